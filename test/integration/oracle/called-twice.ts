@@ -33,6 +33,8 @@ export interface TwiceComponents {
 export interface PlainCall {
   /** The folder it was made in: paths are part of what compilers write. */
   readonly home: string
+  /** When it began: `__DATE__` is part of it, too. */
+  readonly day: string
   readonly called: Called
   readonly files: FolderSnapshot
 }
@@ -44,10 +46,26 @@ const JOBS_RECENT = 50
 let calls = 0
 
 /** Calls one command plainly and then through the mesh, in the same folder, which is as new both times. */
-export async function calledTwice(
+export async function calledTwice(components: TwiceComponents, row: OracleRow, place: Place): Promise<CalledTwice> {
+  const day = today(row)
+  const { plainCalls } = components
+  if (plainCalls.get(row)?.day !== day) plainCalls.delete(row)
+  const compared = await compareCalls(components, row, place, day)
+  // Calls on both sides of midnight are right to differ.
+  return today(row) === day ? compared : calledTwice(components, row, place)
+}
+
+/** In the time zone of a row. */
+function today({ situation: { env } }: OracleRow): string {
+  if (env['TZ'] === undefined) return new Date().toDateString()
+  return execFileSync('date', ['+%F'], { env: { ...machineEnvironment(), TZ: env['TZ'] }, encoding: 'utf8' })
+}
+
+async function compareCalls(
   { mesh, project, root, plainCalls }: TwiceComponents,
   row: OracleRow,
   place: Place,
+  day: string,
 ): Promise<CalledTwice> {
   const { tool, situation } = row
   calls += 1
@@ -71,7 +89,7 @@ export async function calledTwice(
     rmSync(home, { recursive: true })
     if (situation.before === undefined) linkTree(project, home)
     else renameSync(pristine, home)
-    return { home, called, files }
+    return { home, day, called, files }
   }
   try {
     linkTree(project, home)
