@@ -15,7 +15,8 @@ export function olderNodeNotice(
 
 /** `0.9.1` before `0.10.0`. */
 export function isOlder(version: string, other: string): boolean {
-  return version.localeCompare(other, 'en', { numeric: true }) < 0
+  // The first comparison by locale loads its tables: 15 ms at the start of a build.
+  return version !== other && version.localeCompare(other, 'en', { numeric: true }) < 0
 }
 
 /** A build may be at work although no call of it is: between two links, say. */
