@@ -34,7 +34,7 @@ export type Row = Shaped<typeof isRow>
 export const isGoal = fields({
   contender: text,
   atMost: number,
-  /** The better of these is what counts. */
+  /** The better of these is what counts. With none, `atMost` is in the unit of the table. */
   over: list(text, MANY),
 })
 export type Goal = Shaped<typeof isGoal>

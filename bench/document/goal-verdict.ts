@@ -13,7 +13,16 @@ export interface GoalVerdict {
   readonly rounds: string
 }
 
-export function goalVerdict({ rows }: Pick<Table, 'rows'>, { contender, atMost, over }: Goal): GoalVerdict {
+export function goalVerdict(table: Pick<Table, 'rows' | 'unit'>, goal: Goal): GoalVerdict {
+  return goal.over.length === 0 ? absoluteVerdict(table, goal) : relativeVerdict(table, goal)
+}
+
+function absoluteVerdict({ rows, unit }: Pick<Table, 'rows' | 'unit'>, { contender, atMost }: Goal): GoalVerdict {
+  const values = countedValues(rows.find((row) => row.contender === contender))
+  return { goal: `at most ${atMost} ${unit}`, ...judged(values, atMost, unit) }
+}
+
+function relativeVerdict({ rows }: Pick<Table, 'rows'>, { contender, atMost, over }: Goal): GoalVerdict {
   const goal = `at most ${atMost} × ${over.length > 1 ? 'the better of ' : ''}${over.join(', ')}`
   const rowOf = (name: string) => rows.find((row) => row.contender === name)
   const better = over
@@ -21,14 +30,17 @@ export function goalVerdict({ rows }: Pick<Table, 'rows'>, { contender, atMost, 
     .filter((row) => countedValues(row).length > 0)
     .sort((a, b) => median(countedValues(a)) - median(countedValues(b)))[0]
   const ratios = better === undefined ? [] : pairedRatios(valuesOf(rowOf(contender)), valuesOf(better))
-  if (better === undefined || ratios.length === 0) return { goal, measured: undefined, reached: false, rounds: '' }
-  const middle = median(ratios)
+  return { goal, ...judged(ratios, atMost, `× ${better?.contender}`) }
+}
+
+function judged(values: readonly number[], atMost: number, unit: string): Omit<GoalVerdict, 'goal'> {
+  if (values.length === 0) return { measured: undefined, reached: false, rounds: '' }
+  const middle = median(values)
   const reached = middle <= atMost
   return {
-    goal,
-    measured: `${besideGoal(middle, atMost)} × ${better.contender}`,
+    measured: `${besideGoal(middle, atMost)} ${unit}`,
     reached,
-    rounds: roundsWords(ratios, atMost, reached),
+    rounds: roundsWords(values, atMost, reached),
   }
 }
 

@@ -27,7 +27,7 @@ export const micro: Suite = {
   title: 'What the parts cost',
   question:
     'Parts of the way of a compile, each by itself and warm, the median of many calls; then where the time of a whole compile over the mesh goes, and of a local hit, by the account of the node and beside the compiler alone: each row is a median of its own, so they need not add up. Both ends of a session are in one process here, so its times are those of two nodes.',
-  rounds: { full: 1, quick: 1 },
+  rounds: { full: 3, quick: 1 },
   contenders: [hybridgrid],
   packages: { hyperfine: 'hyperfine', 'dpkg-source': 'dpkg-dev' },
   run: ({ quick, rounds, say }) =>

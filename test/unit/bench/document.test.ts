@@ -37,6 +37,13 @@ describe('a table of the document', () => {
     assert.match(tableSection(slow), /1\.21 × distcc, \*\*not reached\*\* \(2 rounds, 1\.17 – 1\.25\)\./)
   })
 
+  test('holds a goal that names no other contender against the figure itself', () => {
+    const table = { ...TABLE, unit: 's', rows: [row('32 nodes', [40, 50, 70])] }
+    const within = (atMost: number) => tableSection({ ...table, goals: [{ contender: '32 nodes', atMost, over: [] }] })
+    assert.match(within(60), /32 nodes at most 60 s: 50\.0+ s, reached \(3 rounds, .*; 1 above the goal\)/)
+    assert.match(within(45), /\*\*not reached\*\*/)
+  })
+
   test('tells by how little a goal was missed', () => {
     const near = { ...TABLE, rows: [...TABLE.rows.slice(0, 3), row('hybridgrid', [36.1, 54.1])] }
     assert.match(tableSection(near), /0\.902 × distcc, \*\*not reached\*\*/)
