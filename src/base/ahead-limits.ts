@@ -35,3 +35,12 @@ export const AHEAD_VAIN_BUILDS = 20
 export const AHEAD_RESULTS_MAX = 20_000
 /** A peer that had no room after all is left alone for so long: until it has told its load anew. */
 export const AHEAD_PEER_REST_MS = 1_000
+
+/** Compiles that were started before their build came to them, and are not asked for yet: each holds its outputs in memory. */
+export const SPECULATIONS_MAX = 16
+/** The part of the peers' slots that guesses from one rule may take: the build goes on in the others, even if all are wrong. */
+export const SPECULATION_SLOTS_SHARE = 0.5
+/** Names in a folder that is searched for long sources: some 10 ms, for which launchers wait. */
+export const SPECULATION_FOLDER_MAX = 2_000
+/** Rules and sources that are remembered for it, some 100 bytes each. */
+export const SPECULATION_MEMORY_MAX = 8_192

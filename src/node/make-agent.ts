@@ -34,6 +34,7 @@ import { JobMemory } from '../scheduler/placing/job-memory.ts'
 import { Paces } from '../scheduler/placing/paces.ts'
 import { createRemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import { TreeWay } from '../scheduler/remote/tree-way.ts'
+import { NO_SPECULATION, Speculator } from '../scheduler/speculation/speculator.ts'
 import type { Compilers } from './know-compilers.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { type AheadPart, type AheadParts, type PlainAgent, startAhead } from './make-ahead.ts'
@@ -104,7 +105,13 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     own: parts.own,
     counted: parts.countedAhead,
   })
-  const agent: AgentComponents = { ...served, foresight: ahead?.ahead ?? NO_FORESIGHT }
+  const speculator = ahead && new Speculator({ ...served, treeFiles: files, quiet: parts.shared.quiet })
+  if (speculator) stops.add(() => speculator.stop())
+  const agent: AgentComponents = {
+    ...served,
+    foresight: ahead?.ahead ?? NO_FORESIGHT,
+    speculation: speculator ?? NO_SPECULATION,
+  }
   const known = answers(ahead)
   const { dispatcher, costs, memory: jobMemory, paces, reputation, jobs } = agent
   const programs = programAgent(basics, parts, {

@@ -26,9 +26,9 @@ import { watchFolder } from './watch-folder.ts'
 const FOLDERS_LOOK_MS = 3_600_000
 
 /** The agent as it is before anything is foreseen. */
-export type PlainAgent = Omit<AgentComponents, 'foresight'> & {
+export type PlainAgent = Omit<AgentComponents, 'foresight' | 'speculation'> & {
   readonly paces: Paces
-  readonly dispatcher: Pick<Dispatcher, 'countAhead'>
+  readonly dispatcher: Pick<Dispatcher, 'countAhead' | 'slotsFor'>
 }
 
 export interface AheadParts {

@@ -162,7 +162,7 @@ export const SETTINGS = {
     key: 'ahead',
     kind: oneOf('peers', 'all', 'off'),
     fallback: () => 'peers' as const,
-    help: 'where to compile what a saved file changes before a build asks for it: peers, all (this machine, too) or off (default: peers)',
+    help: 'where to compile before a build asks for it, after a save or when a long file comes late: peers, all (this machine, too) or off (default: peers)',
   }),
   coordinatorRole: setting({
     flag: 'coordinator-role',

@@ -22,11 +22,13 @@ import type { CacheWish } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Dispatcher, PeerBerth } from '../placing/dispatcher.ts'
 import { sizeOf } from '../placing/job-costs.ts'
+import type { HeldBerth } from '../remote/compile-at-peers.ts'
 import { type CompileJobComponents, compileRemotely, dispatched } from '../remote/compile-job.ts'
 import type { Runner } from '../remote/overdue-race.ts'
 import type { CompileJob, RemoteOutcome } from '../remote/remote-job.ts'
 import type { RemoteListComponents } from '../remote/remote-list.ts'
 import { actionOf, keepableTree, type PackedTree, type TreeWay } from '../remote/tree-way.ts'
+import type { Speculation } from '../speculation/speculator.ts'
 import { answerKnown } from './answer-known.ts'
 import type { AskingLuck } from './asking-luck.ts'
 import { callOptions, environmentOf } from './call-options.ts'
@@ -73,6 +75,7 @@ export interface AgentComponents
   readonly knownActions: Pick<KnownActions, 'remember' | 'explainMiss'>
   readonly jobs: JobLog
   readonly foresight: Foresight
+  readonly speculation: Speculation
 }
 
 /** Serves one launcher from its first word to its end. Resolves when the launcher is gone; never rejects. */
@@ -193,7 +196,13 @@ async function compile(
     return runHere(components, call, { reason: 'other-files', light: false })
   }
   const source = inFolder(hand.hello.cwd, invocation.source)
-  const job = { ...shipped, reader, hand, size: { source, bytes: tree ? sizeOf(tree.shipment.tree) : 0 } }
+  const job = {
+    ...shipped,
+    reader,
+    hand,
+    build: options.build,
+    size: { source, bytes: tree ? sizeOf(tree.shipment.tree) : 0 },
+  }
   times.treeMs = clock.now() - began.now
   const action = tree === undefined || !options.cache ? undefined : actionOf(tree, began)
   if (tree === undefined || action === undefined) return compileAnew(components, call, { ...job, tree })
@@ -204,12 +213,14 @@ async function compile(
   const cacheable = isKeyOfHomes(action)
   const { site } = tree
   const { outputs } = tree.request
+  const speculation = options.remote && !hasOtherView(components, call) ? components.speculation : undefined
+  const begun = speculation?.take(job, key, tree.request)
   let berth: PeerBerth | undefined
-  let sought = await cache.seek(key, namesAnywhere(site, outputs), hand.closed, (home) => {
-    if (options.remote && cacheable) berth = berthToAskAt(components, home, tree, job)
-    return berth !== undefined
-  })
   try {
+    let sought = await cache.seek(key, namesAnywhere(site, outputs), hand.closed, (home) => {
+      if (options.remote && cacheable && !begun) berth = berthToAskAt(components, home, tree, job)
+      return berth !== undefined
+    })
     const earlier = sought.kind === 'unknown' && (await knownEarlier(cache, tree, action, env, hand.closed))
     if (sought.kind === 'unknown' && earlier) {
       sought.end()
@@ -233,8 +244,9 @@ async function compile(
       const wish: CacheWish | undefined = berth ? 'find' : cacheable ? 'keep' : undefined
       const wishing = wish ? { ...tree, request: { ...tree.request, cache: wish } } : tree
       // Whoever waits for the same finds what was kept, or hears that there is nothing.
-      const ending = compileAnew(components, call, { ...job, tree: wishing, keepable, berth })
+      const ending = compileAnew(components, call, { ...job, tree: wishing, keepable, berth: begun ?? berth })
       if (sought.kind === 'unknown') void ending.then(({ kept }) => kept).then(sought.end, sought.end)
+      speculation?.missed(job, tree.shipment.tree.files[0]?.bytes ?? 0)
       const done = await ending
       const known = done.place.at === 'cache'
       compileLuck.note(known)
@@ -248,6 +260,7 @@ async function compile(
     return typeof done === 'string' ? runHere(components, call, { reason: done, light: false }) : done
   } finally {
     berth?.release()
+    begun?.release()
   }
 }
 
@@ -269,7 +282,7 @@ interface NewCompile extends CompileJob {
   readonly tree: PackedTree | undefined
   readonly keepable?: KeepableCompile
   /** Where it is to be asked for first. */
-  readonly berth?: PeerBerth | undefined
+  readonly berth?: HeldBerth | undefined
 }
 
 async function compileAnew(components: AgentComponents, call: Call, job: NewCompile): Promise<Done> {

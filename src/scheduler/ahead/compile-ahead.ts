@@ -9,6 +9,7 @@ import { JobLog } from '../agent/job-log.ts'
 import type { PeerBerth } from '../placing/dispatcher.ts'
 import { overdueMs } from '../remote/overdue-race.ts'
 import { RemoteError, type RemoteResult } from '../remote/remote-result.ts'
+import { NO_SPECULATION } from '../speculation/speculator.ts'
 import { AheadHand } from './ahead-hand.ts'
 import type { FreePlaces } from './free-places.ts'
 import type { Recipe } from './recipe.ts'
@@ -32,7 +33,7 @@ export type CompileAhead = (recipe: Recipe, berth: PeerBerth, signal: AbortSigna
 
 export interface CompileAheadComponents {
   /** What serves the launchers of builds: a compile ahead goes the same way, so that its result is the same. */
-  readonly agent: Omit<AgentComponents, 'foresight'>
+  readonly agent: Omit<AgentComponents, 'foresight' | 'speculation'>
   readonly processes: ToolchainProcesses
   readonly places: Pick<FreePlaces, 'full'>
 }
@@ -44,6 +45,7 @@ export function createCompileAhead({ agent, processes, places }: CompileAheadCom
     ...agent,
     // What builds are told, and go by, is not to be of compiles that were none of theirs.
     jobs: new JobLog(),
+    speculation: NO_SPECULATION,
     knownActions: KNOWS_NONE,
     compileLuck: new AskingLuck(),
     askingLuck: new AskingLuck(),

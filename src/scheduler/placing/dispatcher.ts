@@ -111,6 +111,12 @@ export class Dispatcher {
     return this.#place({ ...job, tried: new Set(), beforeMs: 0 }, this.#candidates())
   }
 
+  /** Compiles with this compiler that all peers together run at once. */
+  slotsFor(toolchain: ToolchainId): number {
+    const able = this.#candidates().filter(({ toolchains }) => toolchains.has(toolchain))
+    return able.reduce((slots, peer) => slots + capacity(peer), 0)
+  }
+
   /** The place that the job would get now, if that is on `peer`. */
   reserve(job: DispatchJob, peer: PeerId): PeerBerth | undefined {
     if (this.#waiters.size > 0) return undefined // They come first.

@@ -34,8 +34,13 @@ export interface PeerComponents {
   readonly heedsSpeech: (peer: PeerId) => boolean
 }
 
+/** A place on a peer, which may have got the job's tree before any launcher asked for it. */
+export interface HeldBerth extends PeerBerth {
+  readonly begun?: { readonly since: number; result(signal: AbortSignal): Promise<RemoteResult> }
+}
+
 export interface PeerStart {
-  readonly berth: PeerBerth
+  readonly berth: HeldBerth
   readonly placed: DispatchJob
   /** Peers that do not get the job again; those that fail are added. */
   readonly tried: Set<PeerId>
@@ -55,24 +60,27 @@ export async function compileAtPeers(
   const begun = new Map<PeerId, number>()
   const unfit = new Set<PeerId>()
   let { atHome } = job
-  const at = (place: PeerBerth, inputs: Packed): Runner<RemoteOutcome> => {
+  const at = (place: HeldBerth, inputs: Packed): Runner<RemoteOutcome> => {
     const since = clock.now()
-    begun.set(place.peer, since)
+    const early = inputs.shipment.kind === 'tree' ? place.begun : undefined
+    const sentAt = early?.since ?? since
+    begun.set(place.peer, sentAt)
     times.at = place.peer
     times.atSince = clock.wallTime()
     return async (signal) => {
       try {
-        const end = await attempt(components, place.peer, asHeeded(components, place.peer, inputs, job), signal)
+        const asking = early ? { ...components, compileOn: () => early.result(signal) } : components
+        const end = await attempt(asking, place.peer, asHeeded(components, place.peer, inputs, job), signal)
         if (end === 'other-way') treeWay.refusedBy(place.peer, toolchain)
         if (end === 'lost') tried.add(place.peer)
         if (end === 'lost' || end === 'other-way') return undefined
         if (typeof end === 'string') return { kind: 'local', reason: end }
         times.remoteMs = clock.now() - since
-        times.queueMs = Math.min(end.queuedMs, times.remoteMs)
+        times.queueMs = Math.min(Math.max(0, end.queuedMs - (since - sentAt)), times.remoteMs)
         times.compileMs = Math.min(end.usage.wallMs, times.remoteMs - times.queueMs)
         times.sandboxMs = Math.min(end.sandboxMs ?? 0, times.remoteMs - times.queueMs - times.compileMs)
         if (!end.cached) place.waited?.(times.queueMs)
-        learn(components, job, place.peer, end, times.remoteMs)
+        learn(components, job, place.peer, end, clock.now() - sentAt)
         return outcomeOf(components, job, inputs, place.peer, end)
       } finally {
         if (!signal.aborted) begun.delete(place.peer)
@@ -119,7 +127,12 @@ function anew({ request: { cache: _, ...request }, shipment }: Packed): Packed {
 }
 
 /** Peers of the first version speak as the environment says, and would keep results under other keys than we do. */
-function asHeeded({ heedsSpeech }: PeerComponents, peer: PeerId, packed: Packed, job: CompileJob): Packed {
+export function asHeeded(
+  { heedsSpeech }: Pick<PeerComponents, 'heedsSpeech'>,
+  peer: PeerId,
+  packed: Packed,
+  job: CompileJob,
+): Packed {
   if (job.speech === undefined || heedsSpeech(peer)) return packed
   const { request, shipment } = anew(packed)
   const { speech: _, ...rest } = request

@@ -1,7 +1,7 @@
 import { ATTEMPTS_MAX } from '../../base/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { Dispatcher, DispatchJob, PeerBerth } from '../placing/dispatcher.ts'
-import { compileAtPeers, type PeerComponents } from './compile-at-peers.ts'
+import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
+import { compileAtPeers, type HeldBerth, type PeerComponents } from './compile-at-peers.ts'
 import type { CompileJob, RemoteOutcome } from './remote-job.ts'
 import type { RemoteTimes } from './remote-times.ts'
 import type { Packed } from './shipment.ts'
@@ -22,7 +22,7 @@ export async function compileRemotely(
   job: CompileJob,
   packed: PackedTree | undefined,
   times: RemoteTimes,
-  held?: PeerBerth,
+  held?: HeldBerth,
 ): Promise<RemoteOutcome> {
   const hopeless = held ?? components.dispatcher.look(dispatched(components, job))
   if (hopeless.to === 'local') return { kind: 'local', reason: hopeless.reason }
@@ -60,7 +60,7 @@ async function tryPeers(
   job: CompileJob,
   { tree, text: madeText }: Forms,
   times: RemoteTimes,
-  held: PeerBerth | undefined,
+  held: HeldBerth | undefined,
 ): Promise<RemoteOutcome> {
   const { clock, dispatcher, treeWay } = components
   const { closed } = job.hand

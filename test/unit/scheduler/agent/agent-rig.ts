@@ -20,6 +20,7 @@ import { JobMemory } from '../../../../src/scheduler/placing/job-memory.ts'
 import { Paces } from '../../../../src/scheduler/placing/paces.ts'
 import { RemoteError, type RemoteResult } from '../../../../src/scheduler/remote/remote-result.ts'
 import type { PackedTree } from '../../../../src/scheduler/remote/tree-way.ts'
+import { NO_SPECULATION } from '../../../../src/scheduler/speculation/speculator.ts'
 import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
 import { GCC } from '../worker/worker-rig.ts'
 import { type FakeHand, FILE_VIEW } from './fake-hand.ts'
@@ -166,6 +167,7 @@ export function agentBench({
     keepsTexts: false,
     quiet: new QuietTimes({ clock }),
     foresight: NO_FORESIGHT,
+    speculation: NO_SPECULATION,
   }
   /** Serves one launcher to its end. */
   const serve = async (hand: FakeHand) => {
