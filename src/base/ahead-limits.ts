@@ -38,7 +38,7 @@ export const AHEAD_PEER_REST_MS = 1_000
 
 /** Compiles that were started before their build came to them, and are not asked for yet: each holds its outputs in memory. */
 export const SPECULATIONS_MAX = 16
-/** The part of the peers' slots that guesses from one rule may take: the build goes on in the others, even if all are wrong. */
+/** The part of the peers' slots that all these guesses may take: the build goes on in the others, even if all are wrong. */
 export const SPECULATION_SLOTS_SHARE = 0.5
 /** Names in a folder that is searched for long sources: some 10 ms, for which launchers wait. */
 export const SPECULATION_FOLDER_MAX = 2_000

@@ -111,10 +111,15 @@ export async function serveLauncher(components: AgentComponents, hand: LauncherH
   }
 }
 
-function calledWith({ costs }: AgentComponents, { hand }: Call, { place, subject, phases }: JobRecord): CalledWith {
+function calledWith(
+  { costs }: AgentComponents,
+  { hand, speculated }: Call,
+  { place, subject, phases }: JobRecord,
+): CalledWith {
   const { cwd, compiler, args } = hand.hello
   const spent = phases.compileMs ?? phases.remoteMs ?? phases.localMs ?? 0
-  const costMs = place.at === 'cache' ? costs.estimate({ source: inFolder(cwd, subject), bytes: 0 }) : spent
+  const costMs =
+    place.at === 'cache' || speculated ? costs.estimate({ source: inFolder(cwd, subject), bytes: 0 }) : spent
   return { cwd, command: [compiler, ...args], costMs }
 }
 
@@ -205,6 +210,8 @@ async function compile(
   }
   times.treeMs = clock.now() - began.now
   const action = tree === undefined || !options.cache ? undefined : actionOf(tree, began)
+  const speculation = action && options.remote && !hasOtherView(components, call) ? components.speculation : undefined
+  if (speculation === undefined) components.speculation.decline(job)
   if (tree === undefined || action === undefined) return compileAnew(components, call, { ...job, tree })
 
   const asked = clock.now()
@@ -213,8 +220,8 @@ async function compile(
   const cacheable = isKeyOfHomes(action)
   const { site } = tree
   const { outputs } = tree.request
-  const speculation = options.remote && !hasOtherView(components, call) ? components.speculation : undefined
   const begun = speculation?.take(job, key, tree.request)
+  call.speculated = begun !== undefined
   let berth: PeerBerth | undefined
   try {
     let sought = await cache.seek(key, namesAnywhere(site, outputs), hand.closed, (home) => {

@@ -18,6 +18,8 @@ export interface Call {
   readonly look?: Look
   /** Of one translation unit, as soon as that much is known. */
   known?: KnownCompile
+  /** Whether a peer began on it before the call: then `times` has only the rest. */
+  speculated?: boolean
 }
 
 /** Where a call ended up; its launcher is gone. */

@@ -21,8 +21,8 @@ export interface LongSourcesInit {
 /** A source that a build has yet to compile, if it belongs to that build. */
 export interface UnbuiltSource {
   readonly stem: string
-  /** Absolute path. */
-  readonly source: string
+  /** Absolute path of its object. */
+  readonly output: string
   readonly costMs: number
 }
 
@@ -61,10 +61,11 @@ function unbuiltSources(
   return names.flatMap((name) => {
     const stem = stemOf(name)
     const call = applied({ ...rule, args: [] }, stem)
-    if (baseName(call.source) !== name || files.stat(inFolder(cwd, call.output)) !== undefined) return []
+    const output = inFolder(cwd, call.output)
+    if (baseName(call.source) !== name || files.stat(output) !== undefined) return []
     const source = inFolder(cwd, call.source)
     const file = files.stat(source)
     if (typeof file !== 'object' || file.kind !== 'file') return []
-    return { stem, source, costMs: costs.estimate({ source, bytes: file.size + headerBytes }) }
+    return { stem, output, costMs: costs.estimate({ source, bytes: file.size + headerBytes }) }
   })
 }

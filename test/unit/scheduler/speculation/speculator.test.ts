@@ -128,6 +128,30 @@ suite('a long source that a build comes to late', () => {
     assert.equal(longs(), 3)
   })
 
+  test('waits while other guesses have half of the slots', async () => {
+    const { begin, files, clock, quiet, sent } = project({ slots: 2 })
+    files.write(`${FOLDER}/second.c`, ' '.repeat(90_000))
+    quiet.enter()
+    await begin()
+    assert.deepEqual(sent.slice(2), ['long.o'])
+    await clock.run(LONG_MS)
+    assert.deepEqual(sent.slice(2), ['long.o', 'second.o'])
+  })
+
+  test('goes on while the same source is compiled to another object', async () => {
+    const { begin, compile } = project()
+    await begin()
+    await compile('long', { options: ['-fPIC', '-o', 'shared.o'] })
+    assert.equal(await compile('long'), 'write long.o #3')
+  })
+
+  test('is not sent once its own call has kept it here', async () => {
+    const { begin, compile, longs } = project()
+    await compile('long', { env: ['HG_REMOTE=off'] })
+    await begin()
+    assert.equal(longs(), 0)
+  })
+
   test('is called off when the node stops', async () => {
     const { begin, speculation, clock, calledOff } = project()
     await begin()
