@@ -28,6 +28,11 @@ export const sccache: Contender = {
         servers.set(host, other)
         return { argv: command, env: other.env }
       },
+      // A server reads the index of its store once: only a new one finds what another machine has put there.
+      forget: async () => {
+        await endAll([servers.get(client)?.server ?? server])
+        servers.set(client, await startSccache(client, store))
+      },
       cc: ['sccache', 'gcc'],
       counts: async () => {
         const result = await client.run(['sccache', '--show-stats'], { env })

@@ -59,18 +59,23 @@ export function profileOf(runs: readonly ProfiledRun[]): Readonly<Record<string,
   const names = [...new Set(runs.flatMap(({ phases }) => Object.keys(phases)))].filter((name) => name !== TOTAL)
   const medianOf = (part: (run: ProfiledRun) => number) => median(runs.map(part))
   const totalOf = ({ phases }: ProfiledRun) => phases[TOTAL] ?? 0
-  const partsOf = ({ phases }: ProfiledRun) => names.reduce((sum, name) => sum + (phases[name] ?? 0), 0)
+  const outer = names.filter((name) => !WITHIN_REMOTE.has(name))
+  const partsOf = ({ phases }: ProfiledRun) => outer.reduce((sum, name) => sum + (phases[name] ?? 0), 0)
   return {
     'whole command': medianOf(({ wholeMs }) => wholeMs),
     'outside the agent (launcher starts, connects, writes, ends)': medianOf((run) => run.wholeMs - totalOf(run)),
-    ...Object.fromEntries(
-      names.map((name) => [`agent, ${name.replace(/Ms$/, '')}`, medianOf(({ phases }) => phases[name] ?? 0)]),
-    ),
+    ...Object.fromEntries(names.map((name) => [titleOf(name), medianOf(({ phases }) => phases[name] ?? 0)])),
     'agent, all else (the launcher writes the object while it waits)': medianOf((run) => totalOf(run) - partsOf(run)),
   }
 }
 
 const TOTAL = 'totalMs'
+/** The worker's own account of the phase `remoteMs`. */
+const WITHIN_REMOTE: ReadonlySet<string> = new Set(['queueMs', 'sandboxMs', 'compileMs'])
+
+function titleOf(phase: string): string {
+  return `agent, ${WITHIN_REMOTE.has(phase) ? 'remote, of which ' : ''}${phase.replace(/Ms$/, '')}`
+}
 
 /** The last compiles of a node, in the order in which they began. */
 async function latestCompiles(client: Host, count: number): Promise<readonly JobStatus[]> {

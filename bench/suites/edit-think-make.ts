@@ -27,7 +27,7 @@ const EXAMPLES = 8
 const QUICK_EXAMPLES = 6
 const CONTENDERS = [plain, ccache, distcc, icecc, hybridgrid]
 const GOALS = [{ contender: 'hybridgrid', atMost: 0.25, over: ['plain', 'ccache', 'distcc', 'icecc'] }]
-const QUESTION = `built once; then a declaration is added to one file, nothing happens for ${THINK_MS / 1000} seconds, and \`make ${JOBS}\` is timed, links included. A client and four other machines, which share all cores. The examples take these cores some 14 s, more than there is in the pause.`
+const QUESTION = `built once; then a declaration is added to one file, nothing happens for ${THINK_MS / 1000} seconds, and \`make ${JOBS}\` is timed, links included. A client and four other machines, which share all cores. The examples take these cores longer than the pause.`
 
 /** A project, and the files of which one is changed before each build. */
 interface Edited {

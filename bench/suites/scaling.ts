@@ -6,7 +6,7 @@ import type { Suite } from '../suite.ts'
 import { LUA_COMPILES, luas } from '../workloads/luas.ts'
 import { buildTables } from './build-tables.ts'
 
-const WORKERS = [1, 4, 8]
+const WORKERS = [1, 2, 4, 8]
 const QUICK_WORKERS = [2]
 const LUAS = 2
 const QUICK_LUAS = 1

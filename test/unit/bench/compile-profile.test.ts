@@ -16,6 +16,13 @@ describe('where the time of a compile goes', () => {
     assert.equal(profile['agent, all else (the launcher writes the object while it waits)'], 4)
   })
 
+  test("the worker's phases are part of the remote one, and count once", () => {
+    const phases = { treeMs: 1, remoteMs: 20, queueMs: 1, sandboxMs: 2, compileMs: 15, totalMs: 23 }
+    const profile = profileOf([{ wholeMs: 24, phases }])
+    assert.equal(profile['agent, remote, of which compile'], 15)
+    assert.equal(profile['agent, all else (the launcher writes the object while it waits)'], 2)
+  })
+
   test('phases are told by their names, a phase that a run skipped as nothing', () => {
     const profile = profileOf([...runs.slice(0, 2), { wholeMs: 5, phases: { treeMs: 3, totalMs: 4 } }])
     assert.equal(profile['agent, tree'], 2)
