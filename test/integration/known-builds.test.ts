@@ -94,6 +94,24 @@ suite('a build that was started before', {
     await becomesKnown()
   })
 
+  test('is known in another folder, and runs there', async () => {
+    const script = `pwd; echo $PWD; ${WHO}`
+    const cwd = mkdtempSync(join(folder, 'worktree-'))
+    await build(script)
+    const { stdout } = await runCommand([join(BIN, 'hgbuild'), 'sh', '-c', script], { env, cwd })
+    assert.deepEqual(stdout.split('\n', 2), [cwd, cwd])
+    assert.match(stdout, /\/launcher\n$/)
+  })
+
+  test('is looked at anew in another folder if its program is named from there', async () => {
+    const [one, other] = [mkdtempSync(join(folder, 'one-')), mkdtempSync(join(folder, 'other-'))]
+    for (const cwd of [one, other]) writeFileSync(join(cwd, 'configure'), `#!/bin/sh\n${WHO}\n`, { mode: 0o755 })
+    const isKnownIn = async (cwd: string) =>
+      (await runCommand([join(BIN, 'hgbuild'), './configure'], { env, cwd })).stdout.endsWith('/launcher\n')
+    await eventually('the node starts the script by itself', 20_000, () => isKnownIn(one))
+    assert.equal(await isKnownIn(other), false)
+  })
+
   test('is told what is meant for it, and has the last word', async () => {
     const script = "trap 'exit 7' TERM; echo begun; for i in $(seq 600); do sleep 0.05; done"
     for (const time of ['first', 'again']) {

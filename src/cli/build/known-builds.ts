@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { fileView } from '../../base/file-view.ts'
 import type { Random } from '../../base/random.ts'
@@ -35,7 +36,7 @@ export class KnownBuilds implements BuildStarter {
 
   remember(build: unknown): void {
     if (!isKnownBuild(build)) return
-    const others = this.#builds.filter(({ call }) => !isSame(call, build.call))
+    const others = this.#builds.filter(({ call }) => !isSame(call, build.call) || call.cwd !== build.call.cwd)
     this.#builds = [build, ...others].slice(0, BUILDS_MAX)
   }
 
@@ -48,9 +49,9 @@ export class KnownBuilds implements BuildStarter {
       return shape(given) ? given : undefined
     }
     const build = random.hex(BUILD_ID_BYTES)
-    const { words, changes, call, isQuiet, showsProgress } = known
+    const { words, changes, isQuiet, showsProgress } = known
     const begun = clock.now()
-    await ask('build-begins', isAnything, { build, command: words.join(' '), cwd: call.cwd })
+    await ask('build-begins', isAnything, { build, command: words.join(' '), cwd: hand.hello.cwd })
     const say = (text: string) => (isQuiet ? undefined : hand.print('stderr', `hybridgrid: ${text}\n`))
     const slots = async () => (await ask('status', isNodeStatus))?.meshSlots
     let exitCode: number | null = null
@@ -93,9 +94,12 @@ export class KnownBuilds implements BuildStarter {
   }
 
   /** Undefined where anything differs from what the build was started with. */
-  #find({ compiler, args, cwd, env, fileView: view }: LauncherHello): KnownBuild | undefined {
+  #find(hello: LauncherHello): KnownBuild | undefined {
+    const { compiler, args, cwd, env, fileView: view } = hello
     const call = { program: compiler, args, cwd, env: environmentDigest(env), fileView: view }
-    const known = this.#builds.find((each) => isSame(each.call, call))
+    const known = this.#builds.find(
+      (each) => isSame(each.call, call) && (each.call.cwd === cwd || !dependsOnFolder(each, hello)),
+    )
     if (known === undefined || view !== fileView()) return undefined
     const ageMs = this.#components.clock.wallTime() - known.at
     const holds = ageMs >= 0 && ageMs < KNOWN_FOR_MS && lookAt(known.files).stamp === known.stamp
@@ -103,7 +107,14 @@ export class KnownBuilds implements BuildStarter {
   }
 }
 
+/** Only through relative paths, such as `./configure`: builds with one in PATH are never known. */
+function dependsOnFolder({ words: [program = ''] }: KnownBuild, hello: LauncherHello): boolean {
+  const home = environmentOf({ hello }).get('HG_HOME') ?? ''
+  return (program.includes('/') && !isAbsolute(program)) || (home !== '' && !isAbsolute(home))
+}
+
+/** In whatever folder. */
 function isSame(one: KnownBuild['call'], other: KnownBuild['call']): boolean {
-  const same = one.program === other.program && one.cwd === other.cwd && one.env === other.env
+  const same = one.program === other.program && one.env === other.env
   return same && one.fileView === other.fileView && one.args.join('\0') === other.args.join('\0')
 }
