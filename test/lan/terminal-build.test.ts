@@ -45,13 +45,7 @@ suite('a build full of warnings', { skip: labMissing() || debianSourceMissing() 
 
 /** What was said but for our own summary; compilers that run side by side say it in any order. */
 function wordsOf({ stderr }: CommandResult): readonly string[] {
-  const lines = stderr
-    .replaceAll(OF_AR, '')
-    .split('\n')
-    .filter((line) => !line.startsWith('hybridgrid: '))
+  const lines = stderr.split('\n').filter((line) => !line.startsWith('hybridgrid: '))
   assert.ok(lines.length > 100, 'there are warnings')
   return lines.sort()
 }
-
-/** It writes one sentence in pieces, and a compiler beside it may come in between. */
-const OF_AR = /^ar: |`u' modifier ignored since `D' is the default \(see `U'\)\n/gm

@@ -41,7 +41,7 @@ export const isKnownBuild = fields({
 })
 export type KnownBuild = Shaped<typeof isKnownBuild>
 
-/** Variables that differ from call to call of one shell and mean nothing to us; the folder is compared by itself. */
+/** Variables that differ from call to call of one shell and mean nothing to us. */
 const FLEETING: ReadonlySet<string> = new Set(['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS'])
 
 /** Of `NAME=value` each. */

@@ -51,7 +51,8 @@ export function lua(compiler: string, flags = '-g'): Project {
   return {
     name: 'lua5.4',
     version: '5.4',
-    command: ['make', '-C', 'src', '-j4', 'linux', `CC=${compiler} -std=gnu99`, `MYCFLAGS=${flags}`],
+    // With the makefile's `rcu`, ar prints a warning in pieces, which mix with the messages of compilers.
+    command: ['make', '-C', 'src', '-j4', 'linux', 'AR=ar rc', `CC=${compiler} -std=gnu99`, `MYCFLAGS=${flags}`],
     prove: (host, tree) => mustPrint(host, [join(tree, 'src/lua'), '-e', 'print(6 * 7)'], '42\n'),
   }
 }
