@@ -25,12 +25,12 @@ function absoluteVerdict({ rows, unit }: Pick<Table, 'rows' | 'unit'>, { contend
 function relativeVerdict({ rows }: Pick<Table, 'rows'>, { contender, atMost, over }: Goal): GoalVerdict {
   const goal = `at most ${atMost} × ${over.length > 1 ? 'the better of ' : ''}${over.join(', ')}`
   const rowOf = (name: string) => rows.find((row) => row.contender === name)
+  // Ranked by ratio, not by time: the machine's speed changes from round to round.
   const better = over
-    .flatMap((name) => rowOf(name) ?? [])
-    .filter((row) => countedValues(row).length > 0)
-    .sort((a, b) => median(countedValues(a)) - median(countedValues(b)))[0]
-  const ratios = better === undefined ? [] : pairedRatios(valuesOf(rowOf(contender)), valuesOf(better))
-  return { goal, ...judged(ratios, atMost, `× ${better?.contender}`) }
+    .map((name) => ({ name, ratios: pairedRatios(valuesOf(rowOf(contender)), valuesOf(rowOf(name))) }))
+    .filter(({ ratios }) => ratios.length > 0)
+    .sort((a, b) => median(b.ratios) - median(a.ratios))[0]
+  return { goal, ...judged(better?.ratios ?? [], atMost, `× ${better?.name}`) }
 }
 
 function judged(values: readonly number[], atMost: number, unit: string): Omit<GoalVerdict, 'goal'> {

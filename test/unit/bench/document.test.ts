@@ -37,6 +37,11 @@ describe('a table of the document', () => {
     assert.match(tableSection(slow), /1\.21 × distcc, \*\*not reached\*\* \(2 rounds, 1\.17 – 1\.25\)\./)
   })
 
+  test('takes the contender that comes closest within the rounds as the better one, whatever its median time', () => {
+    const rows = [row('distcc', [20, 25, 60]), row('icecc', [10, 30, 30]), row('hybridgrid', [10, 20, 30])]
+    assert.match(tableSection({ ...TABLE, rows }), /1\.00 × icecc, \*\*not reached\*\*/)
+  })
+
   test('holds a goal that names no other contender against the figure itself', () => {
     const table = { ...TABLE, unit: 's', rows: [row('32 nodes', [40, 50, 70])] }
     const within = (atMost: number) => tableSection({ ...table, goals: [{ contender: '32 nodes', atMost, over: [] }] })
