@@ -1,5 +1,6 @@
 import type { Contender, Deployed, Field } from '../contenders/contender.ts'
 import { distcc } from '../contenders/distcc.ts'
+import { distccPump } from '../contenders/distcc-pump.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
 import { icecc } from '../contenders/icecc.ts'
 import type { Deployments } from '../deployments.ts'
@@ -12,7 +13,7 @@ import { luas } from '../workloads/luas.ts'
 import { redisCompiles } from '../workloads/redis-compiles.ts'
 import { smallRedisWords } from '../workloads/small-redis.ts'
 
-const CONTENDERS = [distcc, icecc, hybridgrid]
+const CONTENDERS = [distcc, distccPump, icecc, hybridgrid]
 /** No more than one worker takes, so that none stays at home. */
 const JOBS = 3
 const REMOTE_SHARE_MIN = 0.95

@@ -1,5 +1,6 @@
 import { lua } from '../../test/lan/builds/projects.ts'
 import { distcc } from '../contenders/distcc.ts'
+import { distccPump } from '../contenders/distcc-pump.ts'
 import { hybridgrid, hybridgridJustStarted } from '../contenders/hybridgrid.ts'
 import { icecc } from '../contenders/icecc.ts'
 import { onField } from '../field.ts'
@@ -21,14 +22,14 @@ const UNEVEN_JOBS = UNEVEN.slice(1).map((share) => (share < (UNEVEN[0] ?? 0) ? J
 /** distcc's and icecc's clients do not compile along: neither was faster with it, as the document says. */
 const CLIENT_JOBS = 0
 const QUESTION = `\`make -j${JOBS}\`, nothing remembered, on a client and four workers with a share of a core each.`
-const OTHERS = [distcc, icecc]
+const OTHERS = [distcc, distccPump, icecc]
+const OTHER_NAMES = OTHERS.map(({ name }) => name)
 const EVEN_GOALS = [
-  { contender: hybridgrid.name, atMost: 0.85, over: ['distcc', 'icecc'] },
-  { contender: hybridgridJustStarted.name, atMost: 0.95, over: ['distcc', 'icecc'] },
+  { contender: hybridgrid.name, atMost: 0.85, over: OTHER_NAMES },
+  { contender: hybridgridJustStarted.name, atMost: 0.95, over: OTHER_NAMES },
 ]
-const UNEVEN_GOALS = [{ contender: hybridgrid.name, atMost: 0.75, over: ['distcc', 'icecc'] }]
-const LEFT_OUT =
-  'Left out: make on the client alone, which takes three times as long, and distcc pump, which falls back in redis (performance.md).'
+const UNEVEN_GOALS = [{ contender: hybridgrid.name, atMost: 0.75, over: OTHER_NAMES }]
+const LEFT_OUT = 'Left out: make on the client alone, which takes three times as long.'
 
 /** A project that nobody has built yet, on a small network. */
 export const coldProject: Suite = {

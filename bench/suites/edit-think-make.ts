@@ -28,6 +28,9 @@ const QUICK_EXAMPLES = 6
 const CONTENDERS = [plain, ccache, distcc, icecc, hybridgrid]
 const GOALS = [{ contender: 'hybridgrid', atMost: 0.25, over: ['plain', 'ccache', 'distcc', 'icecc'] }]
 const QUESTION = `built once; then a declaration is added to one file, nothing happens for ${THINK_MS / 1000} seconds, and \`make ${JOBS}\` is timed, links included. A client and four other machines, which share all cores. The examples take these cores longer than the pause.`
+const REDIS_EDITS = ['src/server.h', 'src/t_string.c', 'src/server.h']
+const REDIS_NOTE =
+  "redis' first build deletes `Makefile.dep`, so the build after the first change also runs `gcc -MM` on every source. Later builds do not."
 
 /** A project, and the files of which one is changed before each build. */
 interface Edited {
@@ -39,7 +42,7 @@ interface Edited {
 export const editThinkMake: Suite = {
   name: 'edit-think-make',
   title: 'Edit, think, make',
-  question: `${smallRedisWords('-O0')} and ${EXAMPLES} examples of nlohmann-json 3.11, ${QUESTION}`,
+  question: `${smallRedisWords('-O0')} and ${EXAMPLES} examples of nlohmann-json 3.11, ${QUESTION} ${REDIS_NOTE}`,
   quick: {
     title: 'Edit, think, make',
     question: `lua 5.4 and ${QUICK_EXAMPLES} examples of nlohmann-json 3.11, ${QUESTION}`,
@@ -51,7 +54,7 @@ export const editThinkMake: Suite = {
     onField({ hosts: 5, jobs: 2 }, async function* (deployments, field) {
       const c: Edited = options.quick
         ? { work: await projectWork(field, lua('gcc')), files: ['src/lobject.h', 'src/lvm.c'] }
-        : { work: await projectWork(field, smallRedis('-O0')), files: ['src/server.h', 'src/t_string.c'] }
+        : { work: await projectWork(field, smallRedis('-O0')), files: REDIS_EDITS }
       yield* editTables(deployments, field, c, options)
       const examples = await jsonExamples(field, options.quick ? QUICK_EXAMPLES : EXAMPLES)
       yield* editTables(deployments, field, { work: examples, files: ['include/nlohmann/json.hpp'] }, options)
@@ -61,7 +64,7 @@ export const editThinkMake: Suite = {
 /** What does something while nobody types. The others get the tree as make left it, and type at once: that changes nothing for them. */
 const THINKS_ALONG: ReadonlySet<Contender> = new Set([hybridgrid])
 
-/** A table for each file. In each round there is a tree that was built, and each contender builds again after each edit. */
+/** A table for each edit. In each round there is a tree that was built, and each contender builds again after each edit. */
 async function* editTables(
   deployments: Deployments,
   field: Field,
@@ -73,6 +76,10 @@ async function* editTables(
   const built = join(field.shared, 'built', basename(work.tree))
   await mkdir(dirname(built), { recursive: true })
   await copyTree(work.tree, built)
+  const changes = files.map((file, index) => ({
+    file,
+    title: `after ${files.indexOf(file) < index ? 'another' : 'a'} change of ${file}`,
+  }))
   let edits = 0
   const afterEdit = async (deployed: Deployed, file: string, thinkMs: number): Promise<Run> => {
     edits += 1
@@ -92,15 +99,15 @@ async function* editTables(
       if (thinksAlong) await buildUntimed(field.client, deployed.inside(command), work)
       else await copyTree(built, work.tree)
       const runs: Record<string, Run> = {}
-      for (const file of files) runs[file] = await afterEdit(deployed, file, thinksAlong ? THINK_MS : PAUSE_MS)
+      const pauseMs = thinksAlong ? THINK_MS : PAUSE_MS
+      for (const { file, title } of changes) runs[title] = await afterEdit(deployed, file, pauseMs)
       return runs
     })
   }
   const entrants = CONTENDERS.map((contender) => ({ name: contender.name, measure: measure(contender) }))
-  const rows = await inRounds(rounds, files, entrants)
-  for (const file of files) {
-    yield { title: `after a change of ${file}`, unit: 's', rows: rows[file] ?? [], goals: GOALS, notes: [], at: null }
-  }
+  const titles = changes.map(({ title }) => title)
+  const rows = await inRounds(rounds, titles, entrants)
+  for (const title of titles) yield { title, unit: 's', rows: rows[title] ?? [], goals: GOALS, notes: [], at: null }
 }
 
 /** `CC=` for a contender that does not stand in for the compiler. */

@@ -1,5 +1,6 @@
 import { lua } from '../../test/lan/builds/projects.ts'
 import { distcc } from '../contenders/distcc.ts'
+import { distccPump } from '../contenders/distcc-pump.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
 import { icecc } from '../contenders/icecc.ts'
 import { onField } from '../field.ts'
@@ -12,10 +13,10 @@ import { buildTables } from './build-tables.ts'
 const WORKERS = 8
 const SHARES = [0.1, ...Array.from({ length: WORKERS }, () => 0.2)]
 const JOBS_PER_WORKER = 2
-const CONTENDERS = [distcc, icecc, hybridgrid]
+const CONTENDERS = [distcc, distccPump, icecc, hybridgrid]
 /** icecream's client sends its compiler to every worker before anything is measured, which takes too long for a quick look. */
 const QUICK_CONTENDERS = [distcc, hybridgrid]
-const GOALS = [{ contender: 'hybridgrid', atMost: 0.5, over: ['distcc', 'icecc'] }]
+const GOALS = [{ contender: 'hybridgrid', atMost: 0.5, over: ['distcc', 'distcc pump', 'icecc'] }]
 
 /** An old laptop or a Pi that builds on the machines around it. */
 export const weakClient: Suite = {
