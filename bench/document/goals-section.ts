@@ -8,7 +8,11 @@ const HEADER = ['work', 'goal', 'measured', 'reached']
 export function goalsSection(results: readonly SuiteResult[]): string | undefined {
   const rows = results.flatMap(goalRows)
   if (rows.length === 0) return undefined
-  return ['## Goals', 'The sections below have the details.', markdownTable(HEADER, rows)].join('\n\n')
+  return [
+    '## Goals',
+    '"The better of" is the contender that comes closest by the ratios within rounds. A verdict holds only for the contenders it names: the sections below say which are left out, and [performance.md](performance.md#what-limits-the-missed-goals) lists every missed goal.',
+    markdownTable(HEADER, rows),
+  ].join('\n\n')
 }
 
 /** A row for each goal of a suite: where, what, how near, and whether it is reached. */
