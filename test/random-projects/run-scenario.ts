@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:f
 import { dirname, join } from 'node:path'
 import { type FolderSnapshot, folderSnapshot } from '../integration/oracle/folder-snapshot.ts'
 import { runCommand } from '../lab/command.ts'
+import { nextFileTime } from '../lab/file-time.ts'
 import { isBuild, type Scenario } from './scenario.ts'
 
 /** What was there after one build of a scenario. */
@@ -36,6 +37,7 @@ export async function runScenario(scenario: Scenario, place: ScenarioPlace): Pro
   const env = { ...place.env, TMPDIR, GRID: grid }
   const outcomes: BuildOutcome[] = []
   for (const step of scenario.steps) {
+    await nextFileTime()
     const options = { cwd: join(folder, 'project'), env, timeoutMs: STEP_MAX_MS }
     const { exitCode, stdout, stderr } = await runCommand(['sh', '-c', step], options)
     if (!isBuild(step)) continue

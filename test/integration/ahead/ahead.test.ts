@@ -7,6 +7,7 @@ import { setTimeout } from 'node:timers/promises'
 import { sha256 } from '../../../src/base/digest.ts'
 import { describeResult, mustRun } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { nextFileTime } from '../../lab/file-time.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { seeds } from '../../unit/compiler/seeds.ts'
 import { AheadMesh } from './ahead-mesh.ts'
@@ -75,6 +76,7 @@ for (const [name, open] of Object.entries(PROJECTS)) {
       const project = await open(join(scratch, `${name.replaceAll(' ', '-')}-${seed}`))
       await built(project)
       for (let step = 1; step <= EDITS; step += 1) {
+        await nextFileTime()
         const edits: string[] = []
         do {
           edits.push(project.edit(random, step))

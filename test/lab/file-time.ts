@@ -1,0 +1,21 @@
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+
+/**
+ * Waits until a file written to the temporary folder is newer than all that is there. Files written within one tick of the
+ * kernel's clock get the same time, so make and ninja miss an edit that follows a build at once.
+ */
+export async function nextFileTime(): Promise<void> {
+  const before = fileTime()
+  do await setTimeout(1)
+  while (fileTime() <= before)
+}
+
+function fileTime(): bigint {
+  const probe = mkdtempSync(join(tmpdir(), 'hg-time-'))
+  const { mtimeNs } = statSync(probe, { bigint: true })
+  rmSync(probe, { recursive: true })
+  return mtimeNs
+}
