@@ -329,7 +329,7 @@ test('nor when a peer had failed with the same files: it may read more of them',
   Object.assign(agent.components, { compileOn: async () => compiled({ exitCode: 1, outputs: new Map() }) })
   Object.assign(agent.components.dispatcher, {
     look: () => ({ to: 'peer', peer: PI }),
-    acquire: async () => ({ to: 'peer', peer: PI, release: () => undefined }),
+    acquire: async () => ({ to: 'peer', peer: PI, expectedMs: 100, release: () => undefined }),
   })
   await serve()
   assert.ok(hand.verbs.includes(saidHere('remote-failed')))
