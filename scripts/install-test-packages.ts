@@ -20,6 +20,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   'dpkg-source': 'dpkg-dev',
   curl: 'curl',
   ccache: 'ccache',
+  sccache: 'sccache',
   chromium: 'chromium',
   prometheus: 'prometheus',
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { describeResult, runCommand } from '../lab/command.ts'
+import { nextFileTime } from '../lab/file-time.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -50,6 +51,7 @@ export class BuildFolder {
   async run(...words: readonly string[]): Promise<string> {
     const result = await runCommand(words, { cwd: this.path, env: this.env })
     assert.equal(result.exitCode, 0, describeResult(result))
+    await nextFileTime()
     return result.stdout + result.stderr
   }
 

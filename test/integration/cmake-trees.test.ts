@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { renameSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
+import { sha256 } from '../../src/base/digest.ts'
 import { BuildFolder } from './build-folder.ts'
+import { startSccache } from './sccache-server.ts'
 import { undo } from './undo.ts'
 import { buildReleased, releasedMissing } from './versions/released-program.ts'
 
@@ -12,7 +14,11 @@ import { buildReleased, releasedMissing } from './versions/released-program.ts'
 function missing(...tools: readonly string[]): string | false {
   const absent = tools.find((tool) => spawnSync(tool, ['--version']).status !== 0)
   if (absent !== undefined) return `${absent} is not installed`
-  return spawnSync('sccache', ['--version']).status === 0 && 'where there is sccache, CMake writes down our names'
+  if (existsSync(join(import.meta.dirname, '../../dist/preload.so'))) return false
+  return (
+    spawnSync('sccache', ['--version']).status === 0 &&
+    'with sccache and no preload library, CMake writes down our names'
+  )
 }
 
 /** What the project makes of the compiler's name; the third is what tools for people read. */
@@ -54,6 +60,20 @@ for (const [generator, tool] of [
       assert.match(await project.hgbuild('cmake', '--build', 'tree'), /: no compiles /, 'ccache knows them')
     })
 
+    test('names the real compilers behind sccache, too, and compiles in the mesh', {
+      skip: missing('sccache'),
+    }, async (t) => {
+      const project = new Project(t, generator, { ...(await startSccache(t)), CMAKE_C_COMPILER_LAUNCHER: 'sccache' })
+      const made = () => [...WRITTEN, 'tree/program'].map((file) => sha256(readFileSync(join(project.path, file))))
+      await project.hgbuild('cmake', '-S', '.', '-B', 'tree')
+      assert.match(await project.hgbuild('cmake', '--build', 'tree'), /: 2 compiles: /)
+      const ours = made()
+      rmSync(join(project.path, 'tree'), { recursive: true })
+      await project.run('cmake', '-S', '.', '-B', 'tree')
+      await project.run('cmake', '--build', 'tree')
+      assert.deepEqual(ours, made())
+    })
+
     test('that was made without us stays as it is when CMake runs again', async (t) => {
       const project = new Project(t, generator)
       await project.run('cmake', '-S', '.', '-B', 'tree')
@@ -87,8 +107,8 @@ test('a build tree that the released version made goes on, with the mesh and wit
 class Project extends BuildFolder {
   #edits = 0
 
-  constructor(t: TestContext, generator: string) {
-    super(t, SOURCES, { CMAKE_GENERATOR: generator, CMAKE_EXPORT_COMPILE_COMMANDS: 'ON' })
+  constructor(t: TestContext, generator: string, env: Readonly<Record<string, string>> = {}) {
+    super(t, SOURCES, { CMAKE_GENERATOR: generator, CMAKE_EXPORT_COMPILE_COMMANDS: 'ON', ...env })
   }
 
   edit(): void {

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { BuildFolder } from './build-folder.ts'
+import { startSccache } from './sccache-server.ts'
 
 // Builds that call their compiler by its own path, which no PATH leads to us: what runs it does (src/launcher/preload).
 
@@ -37,6 +38,22 @@ test('a compiler that a build calls by its path compiles in the mesh', { skip: m
     project.write('Makefile', `one.o: one.c\n\t${recipe}\n`)
     assert.match(await project.hgbuild('make'), COMPILED, how)
     await project.run('rm', 'one.o')
+  }
+})
+
+test('what sccache does not know compiles in the mesh, however its compiler is named', {
+  skip: missing('sccache'),
+}, async (t) => {
+  const project = new BuildFolder(t, {}, await startSccache(t))
+  for (const [index, command] of [
+    `sccache ${GCC}`,
+    `cd . && sccache ${GCC}`,
+    `env sccache ${GCC}`,
+    'sccache gcc',
+  ].entries()) {
+    project.write('one.c', `int one = ${index};\n`)
+    project.write('Makefile', `one.o: one.c\n\t${command} -c one.c -o one.o\n`)
+    assert.match(await project.hgbuild('make'), COMPILED, command)
   }
 })
 

@@ -19,8 +19,8 @@ import { type Sha256Hex, sha256 } from '../../src/base/digest.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { CompilersFolder } from '../../src/cli/stand-ins/compilers-folder.ts'
 import type { LauncherProgram } from '../../src/cli/stand-ins/launcher-program.ts'
-import { eventually } from '../lab/eventually.ts'
-import { freePort, listens, runTool, startTool } from './gateway/run-tool.ts'
+import { runTool } from './gateway/run-tool.ts'
+import { startSccache } from './sccache-server.ts'
 import { undo } from './undo.ts'
 
 // Tools that keep compiles by the compiler they call, between which and the compiler stands a name of ours. No node runs.
@@ -56,14 +56,8 @@ for (const launcher of LAUNCHERS) {
     }
 
     test('sccache tells compilers apart', { skip: missing('sccache') }, async (t) => {
-      const port = await freePort()
-      const project = new Project(t, launcher, { SCCACHE_SERVER_PORT: String(port) })
-      const server = { SCCACHE_START_SERVER: '1', SCCACHE_NO_DAEMON: '1', ...project.env }
-      const ended = startTool(t, ['sccache'], { cwd: project.folder, env: server })
-      await eventually('the sccache server listens', 20_000, () => listens(port))
+      const project = new Project(t, launcher, await startSccache(t))
       await project.tellsApart('sccache', 'cc')
-      await runTool(['sccache', '--stop-server'], project)
-      await ended
     })
 
     test('a path that was written down leads to the same compiler under another PATH', async (t) => {
@@ -94,8 +88,6 @@ class Project {
       HOME: this.folder,
       HG_HOME: inside('home'),
       CCACHE_DIR: inside('ccache'),
-      SCCACHE_DIR: inside('sccache'),
-      SCCACHE_CONF: inside('no-config'),
       ...env,
     }
     this.#launcher = launcher

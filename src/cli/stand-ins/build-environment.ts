@@ -68,7 +68,7 @@ function byPreload(
   path: string,
 ): Routed | undefined {
   if (!compilers.hasPreload) return undefined
-  const led = compilers.prepare(path, { tidied: !hasOtherLauncher(env, path), withNice: false })
+  const led = compilers.prepare(path, { tidied: !hasOtherLauncher(env, ['ccache', 'sccache']), withNice: false })
   const preload = compilers.preload(buildTools(path), led, namedCompilers({ words, env }))
   const callers = CALL_COMPILERS.map((name) => findProgram(name, path)).filter((file) => file !== undefined)
   if (preload === undefined || !callers.every((file) => preload.tools.has(file))) return undefined

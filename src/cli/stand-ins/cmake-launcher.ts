@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { ifThere } from '../if-there.ts'
 import { findProgram } from './programs-in-path.ts'
 
@@ -15,22 +15,17 @@ const VARIABLES = ['C', 'CXX', 'OBJC', 'OBJCXX'].map((language) => `CMAKE_${lang
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** Whether CMake can be told. Not one before 3.17. */
+/** Whether CMake can be told. Not one before 3.17, nor where sccache is: projects put that before our launcher, and it fails on what is no compiler. */
 export function takesLauncher(env: Environment, path: string): boolean {
+  if (hasOtherLauncher(env, ['ccache']) || findProgram('sccache', path) !== undefined) return false
   const [major = 0, minor = 0] = versionOf(findProgram('cmake', path))
-  return !hasOtherLauncher(env, path) && (major > 3 || (major === 3 && minor >= 17))
+  return major > 3 || (major === 3 && minor >= 17)
 }
 
-/**
- * Whether CMake has another launcher that would call the compiler past us, or might get one: projects put sccache before what is there, and
- * that fails when it is no compiler.
- */
-export function hasOtherLauncher(env: Environment, path: string): boolean {
-  const others = VARIABLES.map((name) => env[name] || CMAKE_LAUNCHER)
-  return (
-    others.some((launcher) => launcher !== CMAKE_LAUNCHER && !isCcache(launcher)) ||
-    findProgram('sccache', path) !== undefined
-  )
+/** Whether CMake is given a launcher that would call the compiler past us: neither ours, nor one of the programs that are `routed` to us. */
+export function hasOtherLauncher(env: Environment, routed: readonly string[]): boolean {
+  const launchers = VARIABLES.map((name) => env[name] || CMAKE_LAUNCHER)
+  return launchers.some((launcher) => launcher !== CMAKE_LAUNCHER && !routed.includes(basename(launcher)))
 }
 
 /** The variables that tell CMake. */
@@ -58,10 +53,6 @@ export function isOtherTree(command: readonly string[], cwd: string): boolean {
 export function buildFolders(command: readonly string[], cwd: string): readonly string[] {
   const folders = command.map((word, index) => (index === 0 ? cwd : resolve(cwd, word.replace(/^-[BC]/, ''))))
   return [...new Set(folders)]
-}
-
-function isCcache(launcher: string): boolean {
-  return /^(?:.*\/)?ccache$/.test(launcher)
 }
 
 /** By the folder that CMake has its modules in, without running it; one that keeps them elsewhere is taken for a new one. */

@@ -53,3 +53,11 @@ struct way way_of(const char *file, bool is_searched) {
   }
   return nothing;
 }
+
+const char *stand_in_for_sccache(const char *file, char *const *argv) {
+  if (file == NULL || argv == NULL || argv[0] == NULL || argv[1] == NULL) return NULL;
+  const char *slash = strrchr(file, '/');
+  if (strcmp(slash == NULL ? file : slash + 1, "sccache") != 0) return NULL;
+  const char *note = noted(argv[1]);
+  return note != NULL && *note != '\0' && access(note, X_OK) == 0 ? note : NULL;
+}

@@ -14,4 +14,7 @@ struct way {
 /* For a path, or a name that is looked for in PATH. */
 struct way way_of(const char *file, bool is_searched);
 
+/* For `sccache COMPILER …`, what stands in for the compiler; else NULL. sccache's server runs compilers out of this library's reach. */
+const char *stand_in_for_sccache(const char *file, char *const *argv);
+
 #endif
