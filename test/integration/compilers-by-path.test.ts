@@ -57,6 +57,23 @@ test('what sccache does not know compiles in the mesh, however its compiler is n
   }
 })
 
+test('so does what goes through a script called sccache, or to a compiler outside of PATH', {
+  skip: missing('sccache'),
+}, async (t) => {
+  // stdbuf is no build tool: the library does not see what it starts.
+  const project = new BuildFolder(
+    t,
+    { 'own/sccache': '#!/bin/sh\nexec stdbuf -oL env -u LD_PRELOAD sccache "$@"\n' },
+    await startSccache(t),
+  )
+  await project.run('chmod', '+x', 'own/sccache')
+  await project.run('ln', '-s', GCC, 'own/gcc')
+  for (const [index, compiler] of [`own/sccache ${GCC}`, `sccache ${project.path}/own/gcc`].entries()) {
+    project.write('one.c', `int one = ${index};\n`)
+    assert.match(await project.hgbuild('make', 'one.o', `CC=${compiler}`), COMPILED, compiler)
+  }
+})
+
 test('build trees that were made without hgbuild compile in the mesh, and stay as they are', {
   skip: missing('cmake', 'ninja'),
 }, async (t) => {

@@ -87,13 +87,15 @@ const CALL_COMPILERS = ['sh', 'cmake', 'make', 'gmake', 'ninja', 'nice']
 function namedCompilers({ words, env }: BuildCommand): readonly string[] {
   const named: string[] = []
   const note = (word: string) => {
-    named.push(word)
+    named.push(BEHIND_SCCACHE.exec(word)?.[1] ?? word)
     return undefined
   }
   rewriteArguments(words, note)
   rewriteEnvironment(env, note)
   return named
 }
+
+const BEHIND_SCCACHE = /^\s*(?:\S*\/)?sccache[\s;]+([^\s;]+)/
 
 /** Elsewhere a build finds stand-ins in PATH, and is told of them where it was told compilers by their paths. */
 function byNames(

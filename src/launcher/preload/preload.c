@@ -58,6 +58,16 @@ static int start_tool(const struct start *start, const char *file, char *const *
   return start_as(start, file, carried);
 }
 
+static int start_routed(const struct start *start, const char *file, char *const *env) {
+  int error = errno;
+  struct way way = way_of(file, start->is_searched);
+  errno = error;
+  if (way.is_tool) return start_tool(start, file, env);
+  if (way.stand_in != NULL && start_as(start, way.stand_in, env) == 0) return 0;
+  errno = error;
+  return start_as(start, file, env);
+}
+
 static int start_sccache(struct start start, const char *file, const char *compiler, char *const *env) {
   size_t count = 0;
   while (start.argv[count] != NULL) count++;
@@ -65,19 +75,15 @@ static int start_sccache(struct start start, const char *file, const char *compi
   memcpy(argv, start.argv, sizeof argv);
   argv[1] = (char *)compiler;
   start.argv = argv;
-  return start_as(&start, file, env);
+  return start_routed(&start, file, env);
 }
 
 static int start(const struct start *start, const char *file, char *const *env) {
   int error = errno;
-  struct way way = way_of(file, start->is_searched);
   const char *compiler = stand_in_for_sccache(file, start->argv);
-  errno = error;
-  if (way.is_tool) return start_tool(start, file, env);
   if (compiler != NULL && start_sccache(*start, file, compiler, env) == 0) return 0;
-  if (way.stand_in != NULL && start_as(start, way.stand_in, env) == 0) return 0;
   errno = error;
-  return start_as(start, file, env);
+  return start_routed(start, file, env);
 }
 
 REPLACES int execve(const char *file, char *const argv[], char *const env[]) {
