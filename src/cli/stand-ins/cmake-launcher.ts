@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
+import { programName } from '../../base/program-name.ts'
 import { ifThere } from '../if-there.ts'
 import { findProgram } from './programs-in-path.ts'
 
@@ -25,7 +26,7 @@ export function takesLauncher(env: Environment, path: string): boolean {
 /** Whether CMake is given a launcher that would call the compiler past us: neither ours, nor one of the programs that are `routed` to us. */
 export function hasOtherLauncher(env: Environment, routed: readonly string[]): boolean {
   const launchers = VARIABLES.map((name) => env[name] || CMAKE_LAUNCHER)
-  return launchers.some((launcher) => launcher !== CMAKE_LAUNCHER && !routed.includes(basename(launcher)))
+  return launchers.some((launcher) => launcher !== CMAKE_LAUNCHER && !routed.includes(programName(launcher)))
 }
 
 /** The variables that tell CMake. */

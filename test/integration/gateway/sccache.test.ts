@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
 import { sccacheWithWebdav } from '../../../scripts/newer-tools.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { startSccache } from '../sccache-server.ts'
 import { folderOf, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
-import { freePort, listens, runTool, startTool } from './run-tool.ts'
+import { runTool } from './run-tool.ts'
 
 const sccache = sccacheWithWebdav() ?? ''
 const skip = sccache === '' ? 'no sccache here can use WebDAV' : false
@@ -46,20 +47,9 @@ async function compileOnce(
 ) {
   const object = join(folder, 'main.o')
   await rm(object, { force: true })
-  const env = {
-    SCCACHE_WEBDAV_ENDPOINT: endpoint,
-    SCCACHE_SERVER_PORT: String(await freePort()),
-    SCCACHE_CONF: join(folder, 'no-config'),
-    HOME: folder,
-    SCCACHE_WEBDAV_RW_MODE: mode,
-  }
-  const run = { cwd: folder, env }
-  const ended = startTool(t, [sccache], {
-    cwd: folder,
-    env: { ...env, SCCACHE_START_SERVER: '1', SCCACHE_NO_DAEMON: '1' },
-  })
+  const settings = { SCCACHE_WEBDAV_ENDPOINT: endpoint, SCCACHE_WEBDAV_RW_MODE: mode, HOME: folder }
+  const run = { cwd: folder, env: await startSccache(t, sccache, settings) }
   const stats = () => runTool([sccache, '--show-stats', '--stats-format=json'], run)
-  await eventually('the sccache server listens', 20_000, () => listens(Number(env.SCCACHE_SERVER_PORT)))
   await runTool([sccache, 'gcc', '-O2', '-c', 'main.c', '-o', 'main.o'], run)
   // It answers before it has stored.
   const counts = await eventually('sccache has stored what it compiled', 20_000, async () => {
@@ -67,7 +57,6 @@ async function compileOnce(
     return (mode === 'READ_ONLY' || told.misses === stored + told.writeErrors) && told
   })
   await runTool([sccache, '--stop-server'], run)
-  await ended
   return { object: await readFile(object), counts }
 }
 
