@@ -35,7 +35,7 @@ const ONLY_DEPENDS = ['recommends', 'suggests', 'conflicts', 'breaks', 'replaces
 )
 
 /** Where this machine's own packages come from; undefined where that is no Debian. */
-function debianMirror(): string | undefined {
+export function debianMirror(): string | undefined {
   const asked = ['indextargets', '--format', '$(ORIGIN) $(COMPONENT) $(REPO_URI)', 'Identifier: Packages']
   const { stdout } = spawnSync('apt-get', asked, { encoding: 'utf8' })
   return /^Debian main (\S+\/debian\/?)$/m.exec(stdout ?? '')?.[1]

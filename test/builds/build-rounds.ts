@@ -41,8 +41,8 @@ const SAME_EACH_TIME = { SOURCE_DATE_EPOCH: '1700000000' }
 
 /** Builds a project plainly, then over a mesh, then once more: always in the same folder, as paths are part of debug information. */
 export async function buildRounds(project: FullBuild, { hosts, keepIn }: BuildRoundsInit): Promise<readonly Round[]> {
-  const [name, version] = project.source
-  const source = await debianSource(name, version)
+  const [name] = project.source
+  const source = await debianSource(...project.source)
   const lab = createLab({ hosts })
   try {
     const client = lab.host(1)
@@ -60,7 +60,8 @@ export async function buildRounds(project: FullBuild, { hosts, keepIn }: BuildRo
       await copyTree(pristine, tree)
       const after = await runSteps(client, tree, project, ['hgbuild'])
       const jobs = await jobsOf(client)
-      rounds.push({ from, files: await compareFiles(plain, tree), jobs: jobs.slice(known), ...beside(before, after) })
+      const files = await compareFiles(plain, tree, project.unreproducible)
+      rounds.push({ from, files, jobs: jobs.slice(known), ...beside(before, after) })
       known = jobs.length
       await mustEndWell(client, tree, project.prove)
       if (keepIn !== undefined) await keep(join(keepIn, from), { plain, tree, 'node.log': inClient('node.log') })

@@ -11,8 +11,8 @@ export interface FileComparison {
   readonly different: readonly { readonly path: string; readonly kind: FileKind; readonly how: string }[]
 }
 
-/** Compares two trees to the byte: everything that either holds. */
-export async function compareFiles(expected: string, actual: string): Promise<FileComparison> {
+/** Compares two trees to the byte: everything that either holds. Files that match `unreproducible` only have to exist in both. */
+export async function compareFiles(expected: string, actual: string, unreproducible?: RegExp): Promise<FileComparison> {
   const [left, right] = [await filesIn(expected), await filesIn(actual)]
   const compared: Record<FileKind, number> = { object: 0, linked: 0, dependencies: 0, other: 0 }
   const different: FileComparison['different'][number][] = []
@@ -22,6 +22,7 @@ export async function compareFiles(expected: string, actual: string): Promise<Fi
       different.push({ path, kind, how: left.has(path) ? 'missing' : 'unexpected' })
       continue
     }
+    if (unreproducible?.test(path)) continue
     const [before, after] = [await content(join(expected, path)), await content(join(actual, path))]
     const kind = kindOf(path, before)
     compared[kind] += 1

@@ -3,12 +3,14 @@ import { join } from 'node:path'
 
 /** A project that is built in one folder again and again, plainly and over a mesh, from its first `./configure` on. */
 export interface FullBuild {
-  /** Debian's name for the source package, and what its upstream version must begin with. */
-  readonly source: readonly [name: string, version: string]
+  /** Debian's name for the source package, what its upstream version must begin with, and the release if it is not this machine's. */
+  readonly source: readonly [name: string, version: string, suite?: string]
   /** The commands of the build, in their order; over the mesh `hgbuild` stands in front of each. */
   readonly steps: readonly (readonly string[])[]
   /** Whatever must be the same in both builds and would not be: run once on the source. */
   readonly prepare?: (tree: string) => Promise<void>
+  /** Files that differ between two plain builds. They must exist, and what is made of them must be equal. */
+  readonly unreproducible?: RegExp
   /** Shows that what was built works: a command from the source folder that must end well. */
   readonly prove: readonly string[]
 }
@@ -62,6 +64,13 @@ export const FULL_BUILDS: Readonly<Record<string, FullBuild>> = {
       ['ninja', '-C', 'build', '-j4'],
     ],
     prove: ['sh', '-c', 'echo hosts: [h1, h2] | build/util/parse'],
+  },
+  'redis-8': {
+    source: ['redis', '8.0.2', 'trixie'],
+    steps: [['make', '-j4']],
+    // Its default flags are `-O3 -flto=auto`, and gcc gives the sections of LTO objects random names.
+    unreproducible: /^src\/[^/]+\.o$/,
+    prove: ['src/redis-server', '--version'],
   },
   redis: {
     source: ['redis', '7.0.15'],

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { homedir, tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { debianMirror } from '../../../scripts/unpacked-packages.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
 
 const SYSTEM_SOURCES = '/etc/apt'
@@ -16,20 +17,24 @@ export function debianSourceMissing(): string | false {
 
 /**
  * The unpacked source of a Debian source package as its authors made it, without Debian's patches.
- * Fetched once and kept; copy it before use. `version` is what the upstream version must begin with.
+ * Fetched once and kept; copy it before use. `version` is what the upstream version must begin with. `suite` names a
+ * Debian release other than this machine's, such as `trixie`.
  */
-export async function debianSource(name: string, version: string): Promise<string> {
+export async function debianSource(name: string, version: string, suite?: string): Promise<string> {
   const kept = join(cacheFolder(), `${name}-${version}`)
   if (existsSync(kept)) return kept
   await mkdir(cacheFolder(), { recursive: true })
   // On the disk of the cache, so that the tree can be moved there whole.
   const scratch = await mkdtemp(join(cacheFolder(), 'fetch-'))
   try {
-    const description = await fetch(name, scratch)
-    if (!description.includes(`_${version}`)) {
-      throw new Error(`the tests need ${name} ${version}, this system's sources have ${description}`)
+    const file = await fetch(name, scratch, suite)
+    if (!file.includes(`_${version}`)) {
+      throw new Error(`the tests need ${name} ${version}, this system's sources have ${file}`)
     }
-    await mustRun(['dpkg-source', '--skip-patches', '--no-check', '-x', description, 'tree'], { cwd: scratch })
+    const unpack = file.endsWith('.dsc')
+      ? ['dpkg-source', '--skip-patches', '--no-check', '-x', file, 'tree']
+      : ['tar', '-xf', file, '--no-same-owner', '--strip-components=1', '--one-top-level=tree']
+    await mustRun(unpack, { cwd: scratch })
     await rename(join(scratch, 'tree'), kept).catch((error) => {
       if (!existsSync(kept)) throw error // Another run was first.
     })
@@ -45,21 +50,26 @@ export async function copyTree(from: string, to: string): Promise<void> {
   await mustRun(['cp', '-a', '--reflink=auto', from, to])
 }
 
-/** Downloads a source package with an apt configuration of our own, and returns the name of its description file. */
-async function fetch(name: string, folder: string): Promise<string> {
+/**
+ * Downloads a source package with an apt configuration of our own, and returns the name of its description file or, for
+ * another release, of its upstream archive alone: a mirror may list a revision whose Debian files it does not have yet.
+ */
+async function fetch(name: string, folder: string, suite: string | undefined): Promise<string> {
   const apt = await mkdtemp(join(tmpdir(), 'hg-apt-'))
   try {
-    const options = await sourcesOnly(apt)
+    const options = await sourcesOnly(apt, suite)
     const run = (...args: string[]) =>
       runCommand(['apt-get', ...options, ...args], { cwd: folder, timeoutMs: FETCH_MAX_MS })
     const update = await run('update') // A source that has no deb-src makes it fail; the package may come from another.
-    let download = await run('source', '--download-only', name)
+    const source = ['source', '--download-only', ...(suite === undefined ? [] : ['--tar-only'])]
+    let download = await run(...source, name)
     for (const version of download.exitCode === 0 ? [] : await versions(name, options)) {
-      download = await run('source', '--download-only', `${name}=${version}`)
+      download = await run(...source, `${name}=${version}`)
       if (download.exitCode === 0) break
     }
-    const description = (await readdir(folder)).find((file) => file.endsWith('.dsc'))
-    if (download.exitCode === 0 && description !== undefined) return description
+    const wanted = suite === undefined ? /\.dsc$/ : /\.orig\.tar\.\w+$/
+    const file = (await readdir(folder)).find((each) => wanted.test(each))
+    if (download.exitCode === 0 && file !== undefined) return file
     throw new Error(`apt-get source ${name} failed:\n${update.stderr}\n${download.stderr}`)
   } finally {
     await rm(apt, { recursive: true, force: true })
@@ -72,12 +82,17 @@ async function versions(name: string, options: readonly string[]): Promise<reado
   return [...stdout.matchAll(/^Version: (\S+)$/gm)].map(([, version = '']) => version)
 }
 
-/** apt's options for a copy of this system's sources in which every entry is a `deb-src`; the system's own stay as they are. */
-async function sourcesOnly(folder: string): Promise<readonly string[]> {
+/** apt's options for the source packages of `suite`, or else of this system's sources. The system's own settings stay as they are. */
+async function sourcesOnly(folder: string, suite: string | undefined): Promise<readonly string[]> {
   const parts = join(folder, 'parts')
   await mkdir(parts)
   await mkdir(join(folder, 'lists/partial'), { recursive: true })
-  for (const path of await sourceFiles()) {
+  if (suite !== undefined) {
+    const mirror = debianMirror()
+    if (mirror === undefined) throw new Error('this machine has no Debian mirror')
+    await writeFile(join(parts, `${suite}.list`), `deb-src ${mirror} ${suite} main\n`)
+  }
+  for (const path of suite === undefined ? await sourceFiles() : []) {
     const text = await readFile(path, 'utf8')
     const changed = path.endsWith('.sources')
       ? text.replace(/^Types:.*$/gm, 'Types: deb-src')
