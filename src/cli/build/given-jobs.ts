@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { programName } from '../../base/program-name.ts'
-import { fields, flag, text } from '../../base/shape.ts'
+import { fields, flag, number, text } from '../../base/shape.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { type AddedJobsComponents, DELETE_ON_ERROR_OPTION, gnuVersion, needsMakefiles } from './added-jobs.ts'
 import { cmakeBuild, cmakeBuildTool } from './cmake-build.ts'
@@ -78,6 +78,7 @@ export interface PlannedJobsInit {
   readonly stdinIsFile: boolean
   /** Whether the native launcher starts the command, and so can open a jobserver for it. */
   readonly isLaunched: boolean
+  readonly platform?: NodeJS.Platform
 }
 
 /** Runs a build with more jobs than the user asked for. If that fails, it runs again as typed, and that result counts. */
@@ -113,40 +114,72 @@ async function runCmake({ run, slots }: PlannedJobsComponents, { words }: JobsPl
 }
 
 const isOpened = fields({ path: text })
+const isLimit = fields({ path: text, jobs: number })
 const isClosed = fields({ hasLent: flag })
 
 /** Replaces the `-j` with a jobserver of the node, which lends the tokens of compiles that wait for peers. */
 async function runLending(
-  { run, ask, slots, versionOf, deleteOnError }: PlannedJobsComponents,
-  { words, makeFlags, tool, make }: JobsPlan,
+  components: PlannedJobsComponents,
+  plan: JobsPlan,
   jobs: number,
-  { cwd, isLaunched }: PlannedJobsInit,
+  { cwd, isLaunched, platform = process.platform }: PlannedJobsInit,
 ): Promise<FirstTry | undefined> {
+  const { run, ask, slots, versionOf, deleteOnError } = components
+  const { words, makeFlags, tool, make } = plan
   const version = versionOf(tool)
   const options = make === undefined ? ninjaOptions(version, jobs) : makeOptions(gnuVersion(version), jobs)
+  // On macOS, cmake closes the descriptors of a jobserver, and make would warn and run one job at a time.
+  const losesPipe = platform === 'darwin' && cmakeBuild(words) !== undefined && gnuVersion(version) < FIFO_SINCE
+  if (make === undefined ? options === undefined : losesPipe) return runLimited(components, plan, jobs)
   if (options === undefined || !isLaunched || (make !== undefined && setsJobs(make, cwd))) return undefined
   await slots() // A node that has just started first looks for peers.
   const { path } = (await ask('open-jobserver', isOpened, { jobs }).catch(() => undefined)) ?? {}
-  if (path === undefined) return undefined // No peers, or an older node.
-  let ending: Ending | undefined
-  let hasLent = true // Unless the node is still there to deny it.
-  try {
+  if (path === undefined) return undefined // Windows, or an older node.
+  return runAndClose(ask, path, async () => {
     const isMake = makeArgs(words, '') !== undefined
     const variables = isMake && needsMakefiles(version) ? await deleteOnError() : {}
     const command = isMake && !needsMakefiles(version) ? words.toSpliced(1, 0, DELETE_ON_ERROR_OPTION) : words
     const MAKEFLAGS = `${makeFlags} ${options(path)}`
-    ending = variables && (await run(command, { ...variables, MAKEFLAGS, HG_JOBSERVER: path }))
+    return variables && run(command, { ...variables, MAKEFLAGS, HG_JOBSERVER: path })
+  })
+}
+
+/** Raises the `-j` of a tool that cannot join a jobserver. The node holds its local compiles and links to `jobs`. */
+async function runLimited(
+  { run, ask, slots }: PlannedJobsComponents,
+  { words }: JobsPlan,
+  jobs: number,
+): Promise<FirstTry | undefined> {
+  await slots()
+  const limit = await ask('limit-local-jobs', isLimit, { jobs }).catch(() => undefined)
+  if (limit === undefined) return undefined // No peers, or an older node.
+  const command = words.toSpliced(cmakeBuild(words) === undefined ? 1 : words.length, 0, `-j${limit.jobs}`)
+  return runAndClose(ask, limit.path, () => run(command, { HG_JOBSERVER: limit.path }))
+}
+
+async function runAndClose(
+  ask: AskAgent,
+  path: string,
+  build: () => Promise<Ending | undefined>,
+): Promise<FirstTry | undefined> {
+  let ending: Ending | undefined
+  let hasLent = true // Unless the node is still there to deny it.
+  try {
+    ending = await build()
   } finally {
     hasLent = (await ask('close-jobserver', isClosed, { path }).catch(() => undefined))?.hasLent ?? hasLent
   }
   return ending && { ending, added: hasLent ? 'parallelism' : undefined }
 }
 
+/** GNU Make 4.4 opens a jobserver by name. Older versions inherit its descriptors. */
+const FIFO_SINCE = 404
+
 type JobserverOptions = (path: string) => string
 
 /** What each version of make passes to its sub-makes. The launcher replaces `R,W` with descriptors (jobserver.c). */
 function makeOptions(version: number, jobs: number): JobserverOptions | undefined {
-  if (version >= 404) return (path) => `-j${jobs} --jobserver-auth=fifo:${path}`
+  if (version >= FIFO_SINCE) return (path) => `-j${jobs} --jobserver-auth=fifo:${path}`
   if (version >= 402) return () => `-j${jobs} --jobserver-auth=R,W`
   return version >= 381 ? () => '-j --jobserver-fds=R,W' : undefined
 }

@@ -105,6 +105,7 @@ export class JobTokens {
   close(): void {
     while (!this.#closed && this.#extra > 0 && this.#components.pipe.take()) this.#extra -= 1
     this.#closed = true
+    this.#offers.clear()
     while (this.#grant(this.#ending) || this.#grant(this.#starting));
   }
 
@@ -147,14 +148,25 @@ export class JobTokens {
     if (!this.#hasClaims()) this.#progressAt = this.#components.clock.now()
     queue.add(claim)
     this.#settle()
-    if (!this.#polling && this.#hasClaims()) void this.#poll()
   }
 
   #settle(): void {
     if (this.#closed) return
-    const { clock, pipe, peerSlots } = this.#components
     this.#takeFor(this.#ending)
-    if (this.#offers.size === 0) return
+    if (this.#offers.size > 0 && (this.#hasLent || !this.#hasSpareToken())) this.#lendOffers()
+    if (!this.#polling && this.#isWaiting()) void this.#poll()
+  }
+
+  /** A build that never uses up its own tokens is lent none, so it need not run again if it fails. */
+  #hasSpareToken(): boolean {
+    const { pipe } = this.#components
+    const hasOne = pipe.take()
+    if (hasOne) pipe.put()
+    return hasOne
+  }
+
+  #lendOffers(): void {
+    const { clock, pipe, peerSlots } = this.#components
     const most = clock.now() < this.#pausedUntil ? 0 : Math.min(LENT_MAX, LENT_PER_SLOT * peerSlots())
     for (const holder of this.#offers) {
       if (this.#ending.size === 0 && this.#extra < most) {
@@ -190,10 +202,15 @@ export class JobTokens {
     return this.#ending.size + this.#starting.size > 0
   }
 
+  /** Whether something waits for a token to appear in the pipe, or for the pipe to run empty. */
+  #isWaiting(): boolean {
+    return this.#hasClaims() || (this.#offers.size > 0 && !this.#hasLent)
+  }
+
   async #poll(): Promise<void> {
     const { clock } = this.#components
     this.#polling = true
-    while (this.#hasClaims()) {
+    while (!this.#closed && this.#isWaiting()) {
       await clock.sleep(POLL_MS)
       this.#takeFor(this.#ending)
       this.#takeFor(this.#starting)

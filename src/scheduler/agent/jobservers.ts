@@ -9,6 +9,7 @@ import { makePrivateFolder } from '../../base/private-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { fields, number, text } from '../../base/shape.ts'
 import { type JobToken, JobTokens, type JobTokensComponents } from './job-tokens.ts'
+import { LocalJobs } from './local-jobs.ts'
 
 export interface JobserversComponents extends Omit<JobTokensComponents, 'pipe'> {
   readonly random: Random
@@ -30,6 +31,8 @@ export class Jobservers {
   readonly #components: JobserversComponents
   readonly #folder: string
   readonly #open = new Map<string, { readonly tokens: JobTokens; readonly descriptor: number }>()
+  /** Builds whose tool cannot join a jobserver. */
+  readonly #limits = new Map<string, LocalJobs>()
 
   constructor(components: JobserversComponents, { folder }: { readonly folder: string }) {
     this.#components = components
@@ -40,6 +43,7 @@ export class Jobservers {
   answers(): readonly (readonly [string, (args: unknown) => unknown])[] {
     return [
       ['open-jobserver', (args) => (isOpening(args) ? this.#create(args.jobs) : undefined)],
+      ['limit-local-jobs', (args) => (isOpening(args) ? this.#limit(args.jobs) : undefined)],
       ['close-jobserver', (args) => (isClosing(args) ? this.#remove(args.path) : undefined)],
     ]
   }
@@ -48,7 +52,7 @@ export class Jobservers {
   tokenOf(env: ReadonlyMap<string, string>): JobToken | undefined {
     const path = env.get('HG_JOBSERVER') ?? ''
     const tokens = this.#open.get(path)?.tokens
-    if (tokens === undefined) return undefined
+    if (tokens === undefined) return this.#limits.get(path)?.begin()
     // A sub-make with its own -j has a jobserver of its own, or none.
     const auth = [...(env.get('MAKEFLAGS') ?? '').matchAll(/--jobserver-(?:auth|fds)=(\S+)/g)].at(-1)?.[1] ?? ''
     return auth === `fifo:${path}` || Number.parseInt(auth, 10) >= DESCRIPTOR_MIN ? tokens.begin() : undefined
@@ -59,12 +63,24 @@ export class Jobservers {
     for (const path of this.#open.keys()) this.#close(path)
   }
 
+  /** `path` only names the limit. `jobs` is the `-j` that also fills the peers. */
+  #limit(jobs: number): { readonly path: string; readonly jobs: number } | undefined {
+    const { random, peerSlots } = this.#components
+    if (!isJobCount(jobs) || peerSlots() === 0) return undefined
+    const path = `limit-${random.hex(8)}`
+    this.#limits.set(path, new LocalJobs({ jobs }))
+    const [oldest = ''] = this.#limits.keys()
+    if (this.#limits.size > OPEN_MAX) this.#limits.delete(oldest)
+    return { path, jobs: Math.min(JOBS_MAX, jobs + peerSlots()) }
+  }
+
+  /** Also without peers, since one may join during the build. */
   async #create(jobs: number): Promise<{ readonly path: string } | undefined> {
-    const { random, log, peerSlots } = this.#components
+    const { random, log } = this.#components
     const path = join(this.#folder, `jobs-${random.hex(8)}`)
     const fitsMakeFlags = /^[\w/.+@-]+$/.test(path)
-    if (process.platform === 'win32' || !fitsMakeFlags || peerSlots() === 0) return undefined
-    if (!Number.isInteger(jobs) || jobs < 2 || jobs > JOBS_MAX || !makePrivateFolder(this.#folder)) return undefined
+    if (process.platform === 'win32' || !fitsMakeFlags) return undefined
+    if (!isJobCount(jobs) || !makePrivateFolder(this.#folder)) return undefined
     try {
       await promisify(execFile)('mkfifo', ['-m', '600', path], { env: { PATH: `/usr/bin:/bin:${process.env.PATH}` } })
       // The build opens the pipe separately, so neither side changes whether the other blocks.
@@ -82,6 +98,9 @@ export class Jobservers {
   }
 
   async #remove(path: string): Promise<{ readonly hasLent: boolean } | undefined> {
+    const limit = this.#limits.get(path)
+    this.#limits.delete(path)
+    if (limit !== undefined) return { hasLent: limit.hasLent }
     const hasLent = this.#open.get(path)?.tokens.hasLent
     if (hasLent === undefined) return undefined
     this.#close(path)
@@ -96,6 +115,10 @@ export class Jobservers {
     jobserver.tokens.close()
     closeSync(jobserver.descriptor)
   }
+}
+
+function isJobCount(jobs: number): boolean {
+  return Number.isInteger(jobs) && jobs >= 2 && jobs <= JOBS_MAX
 }
 
 function takeToken(descriptor: number): boolean {

@@ -41,14 +41,17 @@ for (const [command, env = {}] of AS_TYPED) {
 }
 
 /** Returns MAKEFLAGS and the command line of each run. */
-async function runs(typed: string, { version = 'GNU Make 4.3', code = 0, hasLent = true, env = {} } = {}) {
+async function runs(
+  typed: string,
+  { version = 'GNU Make 4.3', code = 0, hasLent = true, env = {}, isMac = false } = {},
+) {
   const ran: string[] = []
   const components: PlannedJobsComponents = {
     run: async (words, { MAKEFLAGS = '' } = {}) => {
       ran.push(`${MAKEFLAGS.trim()}|${words.join(' ')}`)
       return { kind: 'exited', code }
     },
-    ask: async (_, shape) => [{ path: '/p', hasLent }].find((answer) => shape(answer)) as never,
+    ask: async (_, shape) => [{ path: '/p', jobs: 12, hasLent }].find((answer) => shape(answer)) as never,
     deleteOnError: async () => ({}),
     report: () => undefined,
     versionOf: () => version,
@@ -58,7 +61,8 @@ async function runs(typed: string, { version = 'GNU Make 4.3', code = 0, hasLent
   const command = typed.split(' ')
   const plan = planJobs(command, env, cwd)
   assert.ok(plan)
-  await runPlanned(components, plan, { command, cwd, stdinIsFile: false, isLaunched: true })
+  const platform = isMac ? 'darwin' : 'linux'
+  await runPlanned(components, plan, { command, cwd, stdinIsFile: false, isLaunched: true, platform })
   return ran
 }
 
@@ -73,8 +77,17 @@ test('the -j becomes a jobserver in the form that each tool knows', async () => 
   assert.deepEqual(await runs('cmake --build . --parallel 4'), ['-j4 --jobserver-auth=R,W|cmake --build .'])
 })
 
-test('an old ninja, and a makefile with its own -j, run as typed', async () => {
-  assert.deepEqual(await runs('ninja -j4', { version: '1.11.1' }), ['|ninja -j4'])
+test('a ninja that cannot join a jobserver gets the -j that the node names', async () => {
+  assert.deepEqual(await runs('ninja -j4 all', { version: '1.11.1' }), ['|ninja -j12 all'])
+})
+
+test('on macOS, cmake passes no descriptors on, so its make gets a larger -j instead', async () => {
+  const mac = { isMac: true, version: 'GNU Make 3.81' }
+  assert.deepEqual(await runs('cmake --build . -j4', mac), ['|cmake --build . -j12'])
+  assert.deepEqual(await runs('make -j4', mac), ['-j --jobserver-fds=R,W|make'])
+})
+
+test('a makefile with its own -j runs as typed', async () => {
   assert.deepEqual(await runs('make -j4 -f own.mk'), ['|make -j4 -f own.mk'])
 })
 

@@ -36,6 +36,17 @@ test('each call lends once, and no more than two tokens per peer slot are lent',
   assert.equal(pipe.count, 4)
 })
 
+test('nothing is lent until the build has used up its own tokens', async () => {
+  const { clock, tokens, pipe } = build()
+  pipe.put()
+  tokens.begin().lend()
+  await clock.run(2 * STALL_MS)
+  assert.deepEqual([tokens.hasLent, pipe.count], [false, 1])
+  pipe.take()
+  await clock.run(100)
+  assert.deepEqual([tokens.hasLent, pipe.count], [true, 1])
+})
+
 test('without peers nothing is lent', async () => {
   const { tokens } = build(0)
   const token = tokens.begin()
