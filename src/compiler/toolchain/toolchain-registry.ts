@@ -94,6 +94,8 @@ export class ToolchainRegistry {
   readonly #identifying = new Map<string, Identifying>()
   /** The fingerprint of the searched directories at the last scan, and whether that scan found it changed. */
   #searched = { contents: '', isNew: false }
+  /** The compilers that the running scan has found. */
+  #discovered: readonly string[] = []
   #stopped = false
   #loaded: Promise<void> | undefined
   #saving: Promise<void> = Promise.resolve()
@@ -168,6 +170,8 @@ export class ToolchainRegistry {
    * Among copies of one driver, such as `g++` and `c++`, the one at `driver` comes first.
    */
   async byId(id: ToolchainId, driver?: string): Promise<Toolchain | undefined> {
+    // The running scan may have announced one copy and not yet reached the other.
+    if (driver !== undefined && this.#discovered.includes(driver)) await this.byDriver(driver)
     const copies = [...this.#entries.values()].filter(({ toolchain }) => toolchain?.id === id)
     for (const { path } of [...copies.filter(({ toolchain }) => toolchain?.driver === driver), ...copies]) {
       const present = await this.byDriver(path)
@@ -194,12 +198,14 @@ export class ToolchainRegistry {
       if (!isSame || !this.#configFolders.areUnchanged(entry.configFolders ?? [])) await this.#identify(entry.path).soon
     }
     // After a change, the next scan searches again: a compiler may have been added just after this listing.
-    for (const path of isNew || this.#searched.isNew ? discoverDrivers(folders) : []) {
+    this.#discovered = isNew || this.#searched.isNew ? discoverDrivers(folders) : []
+    for (const path of this.#discovered) {
       // Each identification takes 0.1 s of CPU, which would compete with the node's first build.
       if (!this.#entries.has(path)) await this.#leisure(stopping)
       if (stopping?.aborted) return
       await this.byDriver(path)
     }
+    this.#discovered = []
     this.#searched = { contents, isNew }
   }
 

@@ -162,6 +162,26 @@ describe('a scan of the machine', () => {
     await registry.saved()
   })
 
+  test('identifies the copy of a driver that a peer asks for, if the scan has not reached it', async (context) => {
+    const { machine, gcc, start } = machineWithGcc(context)
+    const copy = machine.program('bin/gcc-12', GCC, '\x7fELF bin/gcc')
+    const [asked, leisure] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const registry = start(() => {
+      asked.resolve()
+      return leisure.promise
+    })
+    const first = await registry.byDriver(gcc)
+    assert.ok(first !== undefined)
+    const looking = registry.look()
+    await asked.promise
+    assert.equal((await registry.byId(first.id, copy))?.driver, copy)
+    const outside = machine.program('other/gcc', GCC, '\x7fELF bin/gcc')
+    assert.equal((await registry.byId(first.id, outside))?.driver, gcc)
+    leisure.resolve()
+    await looking
+    await registry.saved()
+  })
+
   test('finds the compilers in PATH', async (context) => {
     const { gcc, registry } = machineWithGcc(context)
     await registry.look()
