@@ -4,6 +4,8 @@ import { isSha256, type Sha256Hex, sha256 } from '../base/digest.ts'
 import { INCLUDE_CLOSURE_FILES_MAX } from '../base/limits.ts'
 import { listOf } from '../base/list-of.ts'
 import { isPrecompiledName } from '../compiler/calls/file-name.ts'
+import { isLanguage } from '../compiler/calls/source-language.ts'
+import type { PrecompiledSource } from '../compiler/includes/precompiled-sources.ts'
 import type { InputTree, TreeFile } from '../compiler/trees/input-tree.ts'
 import type { CompileCache } from './compile-cache.ts'
 import type { CompileResult } from './compile-result.ts'
@@ -19,6 +21,8 @@ export interface PrecompiledOrigin {
   readonly key: ActionKey
   /** The files whose timestamps the header embeds. The compiler rejects the header if one has changed. */
   readonly timed: readonly Pick<TreeFile, 'path' | 'mtimeSeconds'>[]
+  /** Absent in the records of earlier versions. */
+  readonly source?: PrecompiledSource
 }
 
 /**
@@ -78,6 +82,11 @@ export class PrecompiledHeaders {
     return tree
   }
 
+  /** What the precompiled header with this digest was made from, even if that was before a restart. */
+  async sourceOf(digest: Sha256Hex): Promise<PrecompiledSource | undefined> {
+    return (await this.#originOf(digest))?.source
+  }
+
   async #mark(tree: InputTree): Promise<InputTree> {
     const times = new Map(tree.files.map(({ path, mtimeSeconds }) => [path, mtimeSeconds]))
     const holds = ({ timed }: PrecompiledOrigin) =>
@@ -115,8 +124,8 @@ function keyOf(header: Sha256Hex): ActionKey {
 
 const RECORD = 'making.json'
 
-function toResult({ key, timed }: PrecompiledOrigin): CompileResult {
-  const row = [key, timed.map(({ path, mtimeSeconds }) => [path, mtimeSeconds])]
+function toResult({ key, timed, source }: PrecompiledOrigin): CompileResult {
+  const row = [key, timed.map(({ path, mtimeSeconds }) => [path, mtimeSeconds]), source?.path, source?.language]
   return { outputs: new Map([[RECORD, Buffer.from(JSON.stringify(row))]]), stdout: NOTHING, stderr: NOTHING }
 }
 
@@ -127,7 +136,9 @@ function fromResult({ outputs }: CompileResult): PrecompiledOrigin | undefined {
     const [path, mtimeSeconds]: readonly unknown[] = Array.isArray(file) ? file : []
     return typeof path === 'string' && typeof mtimeSeconds === 'number' ? { path, mtimeSeconds } : undefined
   })
-  return timed && { key: row[0] as ActionKey, timed }
+  const [, , path, language]: readonly unknown[] = row
+  const hasSource = typeof path === 'string' && typeof language === 'string' && isLanguage(language)
+  return timed && { key: row[0] as ActionKey, timed, ...(hasSource && { source: { path, language } }) }
 }
 
 function parsed(text: string): unknown {

@@ -1,4 +1,6 @@
 import type { CompileInvocation } from './calls/invocation.ts'
+import { isClangInterface } from './calls/module-options.ts'
+import { isWholeInterface } from './includes/interface-sources.ts'
 import { objectState } from './object-formats.ts'
 
 /** A file that a successful command writes. */
@@ -32,7 +34,8 @@ export function defectiveOutput(
 type Check = (bytes: Uint8Array | undefined, path: string) => boolean
 
 const IS_SOUND: Readonly<Record<ExpectedOutput['kind'], Check>> = {
-  object: (bytes) => bytes !== undefined && objectState(bytes) === 'complete',
+  object: (bytes, path) =>
+    bytes !== undefined && (isClangInterface(path) ? isWholeInterface(bytes) : objectState(bytes) === 'complete'),
   program: (bytes) => bytes !== undefined && !isDamaged(bytes),
   text: (bytes) => bytes?.at(-1) === NEWLINE && !/\\\r?\n$/.test(Buffer.from(bytes.subarray(-3)).toString('latin1')),
   optional: (bytes, path) => bytes === undefined || !isDamagedExtraOutput(path, bytes),
@@ -43,6 +46,7 @@ const NEWLINE = 10
 /** Whether an extra output is malformed for the format that its extension implies. */
 export function isDamagedExtraOutput(path: string, bytes: Uint8Array): boolean {
   if (path.endsWith('.dwo')) return objectState(bytes) !== 'complete'
+  if (isClangInterface(path)) return !isWholeInterface(bytes)
   if (path.endsWith('.su')) return bytes.length > 0 && bytes.at(-1) !== NEWLINE
   const start = Buffer.from(bytes.subarray(0, 12)).toString('latin1')
   // The magic number in either byte order, then the version and a timestamp.

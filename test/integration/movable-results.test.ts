@@ -32,6 +32,7 @@ const trees = createTreeBuilder({
 })
 const precompiled: TreePackerComponents['precompiled'] = {
   marked: async (tree) => tree,
+  sourceOf: async () => undefined,
   markedInTime: async (tree) => tree,
 }
 const components = { clock: systemClock, trees, precompiled, takesTrees: () => true, timeZone: undefined }

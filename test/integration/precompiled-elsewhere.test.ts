@@ -18,3 +18,23 @@ test('a compile is cached if its precompiled header lies apart from the source, 
   await build()
   assert.match(project.read('out/m.s'), /4242/)
 })
+
+test('so is one in a directory of them, as with qmake, also after a restart', { skip }, async (t) => {
+  const main = 'int main(void) { return N; }\n'
+  const project = new BuildFolder(t, { 'pre.h': '#include "n.h"\n', 'n.h': '#define N 1\n', 'm.c': main })
+  await project.run('mkdir', 'app.gch')
+  const precompile = () => project.hgbuild('gcc', '-x', 'c-header', '-c', 'pre.h', '-o', 'app.gch/c')
+  const compile = () => project.hgbuild('sh', '-c', 'gcc -include app -S m.c')
+  await precompile()
+  let said = await compile()
+  for (let tries = 0; tries < 20 && !/1 cached/.test(said); tries += 1) said = await compile()
+  assert.match(said, /1 cached/)
+  // The program has the name of the forced include.
+  await project.run('gcc', 'm.s', '-o', 'app')
+  await project.run('hg', 'node', 'stop')
+  assert.match(await compile(), /1 cached/)
+  project.write('n.h', '#define N 4242\n')
+  await precompile()
+  await compile()
+  assert.match(project.read('m.s'), /4242/)
+})

@@ -9,9 +9,9 @@ import {
   noteDependencyOption,
 } from './dependency-options.ts'
 import { baseName, isPrecompiledName, withSuffix } from './file-name.ts'
-import type { ClassifiedOption, CompilerFamily, Language } from './invocation.ts'
+import type { ClassifiedOption, CompilerFamily, Language, ModuleUse } from './invocation.ts'
 import type { LocalReason } from './local-reason.ts'
-import { isMapFile } from './module-map.ts'
+import { type ModuleOptions, moduleEffects } from './module-options.ts'
 import { canCompile, inputKind, isAssembly } from './source-language.ts'
 
 /** A command line with its arguments classified. Where it will run is decided later. */
@@ -41,8 +41,7 @@ export interface CommandLine {
   readonly namedOutputs: readonly string[]
   /** Precompiled headers that options name. */
   readonly precompiled: readonly string[]
-  /** The file that gcc's `-fmodule-mapper=` names. */
-  readonly moduleMap: string | undefined
+  readonly modules: ModuleUse | undefined
   /** The profile paths given to `-fprofile-use` and similar options; '' for an option without a path. */
   readonly profilesUsed: readonly string[]
   /** The first reason found why the call needs an input tree and cannot use preprocessed mode. */
@@ -107,7 +106,7 @@ class WordReader implements CommandLine {
   readonly namedOutputs: string[] = []
   readonly precompiled: string[] = []
   readonly profilesUsed: string[] = []
-  moduleMap: string | undefined
+  modules: ModuleUse | undefined
   needsTree: LocalReason | undefined
   refusal: LocalReason | undefined
   readonly #family: CompilerFamily
@@ -121,7 +120,7 @@ class WordReader implements CommandLine {
   /** The value of `-ftime-trace=`; empty for plain `-ftime-trace`. */
   #timeTrace: string | undefined
   #hasListing = false
-  #hasModuleOptions = false
+  readonly #moduleOptions: ModuleOptions = { values: new Map(), isInterface: false }
 
   constructor(family: CompilerFamily, cxxDriver: boolean) {
     this.#family = family
@@ -150,6 +149,7 @@ class WordReader implements CommandLine {
       this.sources.push({ name: word, language: kind.language })
       this.need(kind.needsTree)
       if (kind.header) this.precompiles = true
+      if (kind.moduleInterface) this.#moduleOptions.isInterface = true
     } else {
       this.sources.push({ name: word, language: undefined })
       this.refuse('refused' in kind ? kind.refused : 'unknown-language')
@@ -240,22 +240,24 @@ class WordReader implements CommandLine {
     return isRemapped || this.sources.some(({ language }) => language !== undefined && isAssembly(language))
   }
 
-  /** Handles gcc's options for C++ modules. */
+  /** Handles an option for C++20 modules. What it does depends on the others. */
   moduleOption(name: string, value: string, words: readonly string[]): void {
-    this.#hasModuleOptions = true
-    this.options.push({ words, stage: 'both', trait: 'one-call' })
+    const { values } = this.#moduleOptions
+    values.set(name, [...(values.get(name) ?? []), value])
+    if (name === '--precompile') this.stopAt('object')
+    else this.options.push({ words, stage: 'both', trait: 'one-call' })
     this.need('modules')
-    if (name.startsWith('-fdeps-') && !this.suffixes.includes('.ddi')) this.suffixes.push('.ddi')
-    if (name !== '-fmodule-mapper=') return
-    if (this.moduleMap !== undefined || !isMapFile(value)) this.refuse('modules')
-    this.moduleMap = value
-    this.namedInputs.push(value)
   }
 
-  /** Only a map file limits which modules a compile can read and write. A listing would quote their sources. */
-  #hasKnownModules(): boolean {
-    const isCxxObject = this.mode === 'object' && this.sources.every(({ language }) => language === 'c++')
-    return this.moduleMap !== undefined && isCxxObject && !this.precompiles && !this.#hasListing
+  #resolveModules(): void {
+    const effects = moduleEffects(this.#moduleOptions, this)
+    // A listing would quote the sources of imported modules.
+    if (effects === undefined || this.precompiles || this.#hasListing) this.refuse('modules')
+    if (effects === undefined) return
+    this.modules = effects.use
+    this.namedInputs.push(...effects.inputs)
+    this.namedOutputs.push(...effects.outputs)
+    this.suffixes.push(...effects.suffixes)
   }
 
   /** Handles `-x`, which applies to the inputs that follow it. */
@@ -266,7 +268,7 @@ class WordReader implements CommandLine {
 
   end(): void {
     if (this.#timeTrace !== undefined) this.#nameTimeTrace(this.#timeTrace)
-    if (this.#hasModuleOptions && !this.#hasKnownModules()) this.refuse('modules')
+    if (this.#moduleOptions.values.size > 0 || this.#moduleOptions.isInterface) this.#resolveModules()
     if (this.#listsUnknownSources()) this.refuse('extra-input')
     if (this.#innerOption !== undefined) this.refuse('unknown-option')
     if (this.#emitsPrecompiled && !this.precompiles) this.refuse('precompiled-header')

@@ -61,8 +61,8 @@ export interface CompileInvocation {
   readonly extraInputs: readonly string[]
   /** The extra inputs that are precompiled headers named on clang's command line. */
   readonly precompiled: readonly string[]
-  /** The extra input that is gcc's module map. The interface that the source exports is an extra output. */
-  readonly moduleMap?: string
+  /** The compiled interface that the source exports, if any, is among the outputs. */
+  readonly modules?: ModuleUse
   /** Why preprocessed mode cannot be used. If no input tree can be sent, the call runs locally with this reason. */
   readonly needsTree: LocalReason | undefined
   readonly dependency: DependencyOutput | undefined
@@ -71,6 +71,15 @@ export interface CompileInvocation {
   /** The complete command line, with response files expanded. */
   readonly args: readonly string[]
 }
+
+/** How a call finds the compiled interfaces of C++20 modules. */
+export type ModuleUse =
+  /** gcc's module map, which is also an extra input. */
+  | { readonly kind: 'map'; readonly map: string }
+  /** The files that clang's `-fmodule-file=` options name. */
+  | { readonly kind: 'named'; readonly imports: readonly string[] }
+  /** It needs none, because it only lists the modules that the source imports and exports. */
+  | { readonly kind: 'scan' }
 
 /** One option with its value, if any, and the compilation stage that it affects. */
 export interface ClassifiedOption {

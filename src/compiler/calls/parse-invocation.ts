@@ -40,6 +40,7 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
   return (
     dependencyList(call, files, args, words) ??
     dependencyLists(call, files, args, words) ??
+    moduleScan(call, files, args, words) ??
     notACompile(call, words) ??
     configureTest(call, files, args, words) ??
     precompiledHeader(call, files, args, words) ??
@@ -107,6 +108,25 @@ function dependencyLists(
   return localOnlyCalls.length === names.length
     ? { ...local('preprocess-only', 'light'), lists: localOnlyCalls }
     : undefined
+}
+
+/** Recognizes gcc's `-E -fdeps-file=`, which CMake runs for every C++20 source before it compiles any. */
+function moduleScan(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  words: CommandLine,
+): LocalInvocation | undefined {
+  const { modules, output, asks, readsStdin, namedOutputs } = words
+  if (modules?.kind !== 'scan' || output === undefined || asks || readsStdin || namedOutputs.length > 1)
+    return undefined
+  if (args.some((word) => word !== '-E' && PREPROCESSING.has(word)) || call.env.has('CXX_MODULE_MAPPER'))
+    return undefined
+  // Files beside the output, such as `.dwo`, come from later stages.
+  const written = { ...words, mode: 'object', suffixes: [] } as const
+  const invocation = refusedCall(call, files, written) ?? readCompile(call, files, args, written)
+  if (invocation.kind === 'local') return undefined
+  return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies' } }
 }
 
 /** Whether the call does nothing but list what its sources include. */
@@ -238,7 +258,7 @@ function readCompile(
   words: CommandLine,
 ): CompileInvocation | LocalInvocation {
   const { family, cwd } = call
-  const { mode, sources, options, suffixes, namedOutputs, moduleMap } = words
+  const { mode, sources, options, suffixes, namedOutputs, modules } = words
   const source = sources[0]
   if (source === undefined || mode === 'preprocess') return local('no-source', 'heavy')
   const { name, language } = source
@@ -247,7 +267,7 @@ function readCompile(
   const told = dependencyOutput(words.dependencies, { family, source: name, output: words.output })
   const output = words.output ?? (mode === 'link' ? 'a.out' : withSuffix(baseName(name), OBJECT_SUFFIX[mode]))
   const extraOutputs = [...suffixes.map((suffix) => withSuffix(output, suffix)), ...namedOutputs]
-  const exported = moduleMap && exportedInterface(files, cwd, moduleMap, name)
+  const exported = modules?.kind === 'map' && exportedInterface(files, cwd, modules.map, name)
   if (exported) extraOutputs.push(exported)
   if (told === 'unclear') return local('unknown-option', 'heavy')
   // Compilers write no dependency file for sources that need no preprocessing.
@@ -266,7 +286,7 @@ function readCompile(
     extraOutputs,
     extraInputs: [...words.namedInputs, ...words.precompiled, ...profileInputs(words.profilesUsed, profiled)],
     precompiled: words.precompiled,
-    ...(moduleMap && { moduleMap }),
+    ...(modules && { modules }),
     needsTree:
       words.needsTree ??
       precompiledNeed(call, files, words) ??

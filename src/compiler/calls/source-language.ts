@@ -50,6 +50,7 @@ export type InputKind =
       readonly needsTree?: LocalReason
       /** A header, which the compiler turns into a precompiled header. */
       readonly header?: true
+      readonly moduleInterface?: true
     }
   | { readonly refused: LocalReason }
   | { readonly linkerInput: true }
@@ -72,7 +73,8 @@ const EXTENSIONS: ReadonlyMap<string, InputKind> = new Map<string, InputKind>([
   ...kinds('hh H hp hpp hxx HPP h++ tcc', { language: 'c++', header: true }),
   ...kinds('inl', { refused: 'precompiled-header' }),
   ...kinds('gch pch', { refused: 'precompiled-header' }),
-  ...kinds('cppm ccm cxxm c++m ixx mpp pcm', { refused: 'modules' }),
+  ...kinds('cppm ccm cxxm c++m', { language: 'c++', moduleInterface: true }),
+  ...kinds('ixx mpp pcm', { refused: 'modules' }),
   ...kinds('f for ftn fpp F FOR FTN f90 F90 f95 F95 f03 F03 f08 F08', { refused: 'unknown-language' }),
   ...kinds('ads adb d di go mod def cu cui cl hip cppi bc ll ast rs', { refused: 'unknown-language' }),
 ])
@@ -94,7 +96,7 @@ const NAMES: ReadonlyMap<string, InputKind> = new Map<string, InputKind>([
   ...kinds('objective-c-header', { language: 'objective-c', header: true }),
   ...kinds('objective-c++-header', { language: 'objective-c++', header: true }),
   ...kinds('c++-system-header c++-user-header', { refused: 'precompiled-header' }),
-  ...kinds('c++-module', { refused: 'modules' }),
+  ...kinds('c++-module', { language: 'c++', moduleInterface: true }),
 ])
 
 const LINKER_INPUT: InputKind = { linkerInput: true }

@@ -2,6 +2,7 @@ import { FAMILIES } from '../families/families.ts'
 import type { Overwriting } from '../families/family.ts'
 import type { CompileInvocation } from './invocation.ts'
 import { isModuleInterface } from './module-map.ts'
+import { isClangInterface } from './module-options.ts'
 
 /** When the compiler writes into an existing file at `path`, instead of replacing it with a new one. */
 export function whenWrittenInto({ family, mode, output, dependency }: WrittenBy, path: string): Overwriting {
@@ -12,7 +13,7 @@ export function whenWrittenInto({ family, mode, output, dependency }: WrittenBy,
     return mode === 'link' ? 'never' : overwrites[mode]
   }
   if (path.endsWith('.dwo')) return overwrites.dwo
-  return path.endsWith('.dia') || isModuleInterface(path) ? 'never' : 'always'
+  return path.endsWith('.dia') || isModuleInterface(path) || isClangInterface(path) ? 'never' : 'always'
 }
 
 type WrittenBy = Pick<CompileInvocation, 'family' | 'mode' | 'output' | 'dependency'>

@@ -50,6 +50,8 @@ export class ClosureWalk {
   /** Whether a file is included by the assembler's `.include`. */
   includesAssembly = false
   #unresolved: UnresolvedReason | undefined
+  #orphan: FileEntry | undefined
+  #listsFolder = false
   #usesDate = false
   #usesTime = false
   #usesTimestamp = false
@@ -87,7 +89,7 @@ export class ClosureWalk {
     for (const name of forcedIncludes) {
       const resolution = this.#graph.resolve(commandLine, { start: 'quote', purpose: 'text', name }, epoch)
       this.#precompiledFor(resolution)
-      this.#take(resolution)
+      this.#take(this.#withoutProgram(resolution))
     }
     for (const name of this.#request.probed ?? []) this.#takePath(name, 'presence')
     this.#walk()
@@ -150,6 +152,8 @@ export class ClosureWalk {
       missing: this.#missing,
       unresolved: this.#unresolved,
       precompiled: this.#precompiled,
+      orphan: this.#orphan,
+      listsFolder: this.#listsFolder,
       usesDate: this.#usesDate,
       usesTime: this.#usesTime,
       usesTimestamp: this.#usesTimestamp,
@@ -277,21 +281,45 @@ export class ClosureWalk {
     for (const entry of entries) {
       const { state } = this.#files.refresh(entry, this.#request.epoch)
       if (state === 'absent') this.#addMissing(entry)
-      else if (state !== 'file') this.giveUp('precompiled-folder')
-      else {
-        if (!this.#hasText(entry)) this.#takeSourceOf(entry)
-        this.#addFound(entry)
-        this.#precompiled.push(entry)
-      }
+      else if (state === 'file') this.#takePrecompiled(entry, this.#hasText(entry) ? 'beside' : 'elsewhere')
+      else this.#takeFromFolder(entry)
     }
   }
 
-  /** Follows the header that a precompiled one was made from. Meson keeps the two in different directories. */
-  #takeSourceOf({ path }: FileEntry): void {
-    const { sourceOfPrecompiled, epoch } = this.#request
-    const source = sourceOfPrecompiled?.(path)
-    if (source !== undefined && this.#files.lookup(source, epoch).state === 'file') this.#takePath(source, 'text')
-    else this.giveUp('precompiled-alone')
+  /** Takes the one precompiled header for the source's language from a directory of them, as qmake makes it. */
+  #takeFromFolder(folder: FileEntry): void {
+    const { family, precompiledUse: use, epoch } = this.#request
+    const all = FAMILIES[family].precompiled.replacesFirstInclude ? use?.sources.filesIn(folder, epoch) : undefined
+    this.#listsFolder = true
+    if (use === undefined || all === undefined) {
+      this.giveUp('precompiled-folder')
+      return
+    }
+    const fitting = all.filter(({ path }) => (use.sources.get(path) ?? use).language === use.language)
+    for (const entry of fitting) this.#takePrecompiled(entry, 'elsewhere')
+    if (fitting.length > 1 || (use.warns && fitting.length < all.length)) this.giveUp('precompiled-folder')
+  }
+
+  /** Also follows the header that it was made from, which Meson and qmake keep elsewhere. */
+  #takePrecompiled(entry: FileEntry, text: 'beside' | 'elsewhere'): void {
+    const { precompiledUse, epoch } = this.#request
+    if (text === 'elsewhere') {
+      const source = precompiledUse?.sources.get(entry.path)
+      if (source === undefined) this.#orphan = entry
+      if (source !== undefined && this.#files.lookup(source.path, epoch).state === 'file')
+        this.#takePath(source.path, 'text')
+      else this.giveUp('precompiled-alone')
+    }
+    this.#addFound(entry)
+    this.#precompiled.push(entry)
+  }
+
+  /** qmake passes `-include app` for `app.gch/c++`, and then links the program `app`. It is not an input. */
+  #withoutProgram(resolution: Resolution): Resolution {
+    const use = this.#request.precompiledUse
+    if (use === undefined || use.onlyPreprocesses || !this.#listsFolder || this.#precompiled.length === 0)
+      return resolution
+    return { ...resolution, nodes: resolution.nodes.filter(({ entry }) => !use.sources.isProgram(entry)) }
   }
 
   /** Whether `x.h` exists next to `x.h.gch`. */

@@ -1,6 +1,7 @@
-import type { CompilerFamily } from '../calls/invocation.ts'
+import type { CompilerFamily, Language } from '../calls/invocation.ts'
 import type { OpaqueReason } from './directive-scan.ts'
 import type { FileEntry } from './known-files.ts'
+import type { PrecompiledSources } from './precompiled-sources.ts'
 import type { SearchPath } from './search-path.ts'
 
 /** The translation unit whose include closure is wanted. */
@@ -13,8 +14,8 @@ export interface ClosureRequest {
   readonly searchPath: SearchPath
   /** Whether the compile creates a precompiled header. If so, it uses no other unless the command line names one. */
   readonly precompiles: boolean
-  /** The header from which the precompiled header at a path was made, if that is known. Both paths are absolute. */
-  readonly sourceOfPrecompiled?: (path: string) => string | undefined
+  /** Without it, only a precompiled header next to its source can be used. */
+  readonly precompiledUse?: PrecompiledUse
   /** Whether the source is assembly. */
   readonly assembled: boolean
   /** The values of `-include` and `-imacros`, in order. */
@@ -29,12 +30,22 @@ export interface ClosureRequest {
   readonly epoch: number
 }
 
+/** What decides which precompiled headers a compile takes, apart from their paths. */
+export interface PrecompiledUse {
+  readonly sources: Pick<PrecompiledSources, 'get' | 'filesIn' | 'isProgram'>
+  readonly language: Language
+  /** Whether the call only preprocesses, and so reads the header itself. */
+  readonly onlyPreprocesses: boolean
+  /** Whether it warns about each precompiled header that it tries in vain. */
+  readonly warns: boolean
+}
+
 /** Why a closure may be incomplete, in which case the action cannot be sent as an input tree. */
 export type UnresolvedReason =
   | OpaqueReason
   /** A path exists but is unreadable or not a regular file. */
   | 'unreadable'
-  /** A directory of precompiled headers, which the compiler tries one by one. */
+  /** A directory of precompiled headers, where the result may depend on the order in which they are tried. */
   | 'precompiled-folder'
   /** A precompiled header without its source: its inputs, which diagnostics may quote, are unknown. */
   | 'precompiled-alone'
@@ -57,6 +68,10 @@ export interface IncludeClosure {
   readonly unresolved: UnresolvedReason | undefined
   /** Precompiled headers that the compiler may use; they are also in `files`. */
   readonly precompiled: readonly FileEntry[]
+  /** A precompiled header that left the closure unresolved because its source is not known. */
+  readonly orphan?: FileEntry | undefined
+  /** Whether the closure depends on the listing of a directory, which `files` and `missing` do not cover. */
+  readonly listsFolder?: boolean
   readonly usesDate: boolean
   readonly usesTime: boolean
   readonly usesTimestamp: boolean

@@ -37,7 +37,7 @@ export class ReportedIncludes {
   async #ask({ invocation, compiler, cwd, env }: ReportedIncludesQuery): Promise<readonly string[] | undefined> {
     const { options, language, source } = invocation
     const words = options.filter(({ stage }) => stage !== 'link').flatMap((option) => option.words)
-    const quiet = words.filter((word) => !word.startsWith('-fdeps-')) // It would write a file.
+    const quiet = words.filter((word) => !/^-f(?:deps-|module-output)/.test(word)) // It would write a file.
     const argv = [compiler, ...quiet, '-M', '-MT', 'told', '-x', language, source]
     const answer = await this.#processes.ask(argv, { cwd, env: Object.fromEntries(env) })
     return answer?.exitCode === 0 ? prerequisites(answer.stdout) : undefined

@@ -126,6 +126,8 @@ const CLANG_ROWS: readonly OptionRow[] = [
     means: { stage: 'both', names: 'precompiled', needsTree: 'precompiled-header' },
   },
   { value: 'next', names: '-emit-pch', means: { local: 'precompiled-header' } },
+  { value: 'none', names: '-fmodule-output --precompile', means: { role: 'modules' } },
+  { value: 'glued', names: '-fmodule-output= -fmodule-file=', means: { role: 'modules' } },
   { value: 'next', names: '-fmodules-user-build-path', means: { local: 'modules' } },
   { value: 'glued', names: '-fbuiltin-module-map -fbuild-session -fno_modules-', means: { local: 'modules' } },
   { value: 'none', names: '-fsystem-module -module-file-info', means: { local: 'modules' } },

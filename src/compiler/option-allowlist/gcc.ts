@@ -70,7 +70,7 @@ const GCC_ROWS: readonly OptionRow[] = [
   { value: 'none', names: '-fpch-preprocess', means: { stage: 'both', needsTree: 'precompiled-header' } },
   { value: 'either', names: '-iplugindir=', means: { local: 'plugin' } },
   { value: 'none', names: '-fmodules-ts -fmodules -fdeps-format=p1689r5', means: { role: 'modules' } },
-  { value: 'glued', names: '-fmodule-mapper=', means: { role: 'modules' } },
+  { value: 'glued', names: '-fmodule-mapper= -fdeps-file= -fdeps-target=', means: { role: 'modules' } },
   { value: 'glued', names: '-fdeps- -flang-info-', means: { local: 'modules' } },
   { value: 'none', names: '-fpreprocessed -fdirectives-only -fdebug-cpp', means: { local: 'unknown-option' } },
   { value: 'none', names: '-fno-directives-only', means: { local: 'unknown-option' } },

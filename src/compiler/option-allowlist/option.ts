@@ -20,7 +20,7 @@ export type OptionRole =
   | 'preprocessor-words' // -Wp,
   | 'assembler-words' // -Wa,
   | 'inner-words' // -Xclang
-  | 'modules' // gcc's -fmodules-ts and its companions: supported only in combination
+  | 'modules' // options for C++20 modules: supported only in certain combinations
   | 'time-trace' // -ftime-trace: what it writes depends on the output's name
   | 'profile-use' // -fprofile-use and similar: what they read depends on the output's name
 

@@ -56,10 +56,11 @@ export function checkedTreeOutputs({
   const invocation = parseInvocation({ family, tool, args, cwd, env: new Map() }, NO_FILES)
   if (invocation.kind === 'compile') {
     // The module map, which names the exported interface, has not arrived yet.
-    const exported = invocation.moduleMap === undefined ? [] : outputs.filter(isModuleInterface).slice(0, 1)
+    const exported = invocation.modules?.kind === 'map' ? outputs.filter(isModuleInterface).slice(0, 1) : []
     return invocation.mode === 'link' ? undefined : [...outputsOf(invocation), ...exported]
   }
-  return invocation.localOnly?.mode === 'dependencies' ? outputsOf(invocation.localOnly) : undefined
+  const { localOnly } = invocation
+  return localOnly?.mode === 'dependencies' && localOnly.modules === undefined ? outputsOf(localOnly) : undefined
 }
 
 function outputsOf({ output, dependency, extraOutputs }: CompileInvocation): readonly string[] {

@@ -1,8 +1,5 @@
-import { posix } from 'node:path'
-import { AgingMap } from '../../base/aging-map.ts'
-import { PRECOMPILED_KNOWN_MAX } from '../../base/cache-limits.ts'
 import type { Clock } from '../../base/clock.ts'
-import { sha256 } from '../../base/digest.ts'
+import { type Sha256Hex, sha256 } from '../../base/digest.ts'
 import type { SeenPlace } from '../../base/seen-places.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
@@ -11,8 +8,9 @@ import { absolutePath } from '../includes/header-name.ts'
 import type { IncludeClosure, UnresolvedReason } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
 import { type FileEntry, KnownFiles } from '../includes/known-files.ts'
-import { ModuleInputs, type ModuleQuery, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
+import { ModuleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
+import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../includes/saved-memory.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
@@ -55,6 +53,8 @@ export interface TreeContext {
   readonly linked?: boolean
   /** Shared by all trees that are built for the same call. */
   readonly look?: Look | undefined
+  /** Finds the source of a precompiled header that was made before this builder was, by its digest. */
+  readonly sourceOfPrecompiled?: (digest: Sha256Hex) => Promise<PrecompiledSource | undefined>
 }
 
 export type BuiltTree =
@@ -123,8 +123,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #links: LinkClosures
   readonly #trees: ClosureTrees
   readonly #remembered: RememberedTrees<BuiltTree>
-  /** The source of each precompiled header that a build has made, by the header's normalized path. */
-  readonly #precompiledSources = new AgingMap<string, string>(PRECOMPILED_KNOWN_MAX / 2)
+  readonly #precompiledSources: PrecompiledSources
   #epoch = 0
 
   constructor({ files, clock, processes, mayBeShown, saved = NOTHING_SAVED }: TreeBuilderComponents) {
@@ -133,6 +132,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     this.#searchPaths = new SearchPaths({ files: this.#view, processes, clock, saved: saved.answers })
     this.#scanner = new IncludeScanner({ files: this.#view })
     this.#precompiled = new PrecompiledInputs({ clock, files: this.#view, processes })
+    this.#precompiledSources = new PrecompiledSources({ files: this.#view, disk: files })
     this.#modules = new ModuleInputs({ files: this.#view })
     this.#reportedIncludes = new ReportedIncludes({ processes })
     this.#links = new LinkClosures({ files: this.#view, disk: files, processes, clock })
@@ -156,7 +156,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     if (look !== undefined) look.epoch = epoch
     const { options, language, mode, source, output } = invocation
     if (mode === 'precompile')
-      this.#precompiledSources.set(posix.normalize(absolutePath(cwd, output)), absolutePath(cwd, source))
+      this.#precompiledSources.set(absolutePath(cwd, output), { path: absolutePath(cwd, source), language })
     const { id, family } = toolchain
     const found = this.#searchPaths.find({
       family,
@@ -180,7 +180,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     if (answer === undefined) return unfit('search-path')
     // The search path's own key is included too, because its directories may have changed.
     const precompiles = invocation.mode === 'precompile' ? 'precompiles' : ''
-    const named = [invocation.source, ...context.outputs, precompiles, invocation.moduleMap, ...invocation.extraInputs]
+    const modules = invocation.modules && JSON.stringify(invocation.modules)
+    const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
     const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
     const key = [answer.searchPath.key, answer.key, ...answer.implicitInputs, ...named, ...linkedWith].join('\0')
     const cached = this.#remembered.find(key, epoch)
@@ -196,6 +197,10 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
           return built
         }
         const first = this.#find(invocation, context, asked, epoch)
+        if (first.orphan !== undefined)
+          return this.#learnSource(first.orphan, context).then((known) =>
+            known ? this.build(invocation, context) : first.built,
+          )
         if (first.built.kind === 'tree' || first.built.why !== 'computed-include') return finish(first)
         return this.#reportedIncludes.find({ invocation, ...context }).then((told) => {
           if (told === undefined) return first.built
@@ -204,6 +209,13 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
         })
       })
     })
+  }
+
+  async #learnSource(precompiled: FileEntry, { sourceOfPrecompiled }: TreeContext): Promise<boolean> {
+    const digest = this.#view.content(precompiled)?.digest
+    const source = digest && (await sourceOfPrecompiled?.(digest))
+    if (source) this.#precompiledSources.set(precompiled.path, source)
+    return Boolean(source)
   }
 
   #precompiledInputs({ precompiled, language }: CompileInvocation, { compiler, cwd }: TreeContext, epoch: number) {
@@ -217,7 +229,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   #find(
-    { family, mode, source, language, extraInputs, moduleMap }: CompileInvocation,
+    { family, mode, source, language, extraInputs, modules, args }: CompileInvocation,
     { compiler, cwd, outputs }: TreeContext,
     { answer: { searchPath, options, looked, implicitInputs }, precompiled, linked, told }: Asked,
     epoch: number,
@@ -235,21 +247,28 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       cwd,
       searchPath,
       precompiles: mode === 'precompile',
-      sourceOfPrecompiled: (path) => this.#precompiledSources.get(posix.normalize(path)),
+      precompiledUse: {
+        sources: this.#precompiledSources,
+        language,
+        onlyPreprocesses: mode === 'dependencies',
+        warns: args.some((arg) => arg.endsWith('invalid-pch')),
+      },
       assembled: isAssembly(language),
       forcedIncludes,
-      probed: moduleMap === undefined ? [] : [STANDARD_HEADER_UNIT],
+      probed: modules === undefined || modules.kind === 'named' ? [] : [STANDARD_HEADER_UNIT],
       defines,
       told,
       epoch,
     })
     const closure = this.#withExtraInputs(included, cwd, [...extraInputs, ...implicitInputs], epoch)
-    if (closure.unresolved !== undefined) return { built: unfit(closure.unresolved) }
+    if (closure.unresolved !== undefined) return { built: unfit(closure.unresolved), orphan: closure.orphan }
     // Outside C++, `import` and `module` are ordinary names. `@import` needs `-fmodules`, which stays local.
-    if (closure.usesModules && LANGUAGES[language].cxx && moduleMap === undefined) return { built: unfit('modules') }
-    // A call with a module map does not link.
-    const more =
-      moduleMap === undefined ? linked : this.#moduleInputs(included, { map: moduleMap, source, outputs, cwd, epoch })
+    if (closure.usesModules && LANGUAGES[language].cxx && modules === undefined) return { built: unfit('modules') }
+    // gcc knows a header by the path that it was found at or, if it is a system header, maybe by its real path.
+    const headers = () =>
+      included.files.flatMap((entry) => [entry.path, this.#trees.realPath(entry, epoch) ?? entry.path])
+    // A call with modules does not link.
+    const more = modules ? this.#modules.find({ use: modules, source, outputs, headers, cwd, epoch }) : linked
     if (more === undefined) return { built: unfit('modules') }
     const all = more === NOTHING_LINKED ? closure : joined(closure, more)
     const { warnsOfMissingSysroot, identifiesFilesByInode } = FAMILIES[family].includes
@@ -269,16 +288,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const from = { entries: [...found.entries, ...notThere, ...linked.absentLinkers], folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
     const places = () => foundPlaces({ ...from, folders: [...folders, ...searched] })
-    return { built: { kind: 'tree', tree, bytes, changes, places, ...uses }, found: from }
-  }
-
-  #moduleInputs(included: IncludeClosure, query: ModuleQuery): FoundAndNot | undefined {
-    const { cwd, epoch } = query
-    const files = this.#modules.interfaces(query)
-    // gcc knows a header by the path that it was found at or, if it is a system header, maybe by its real path.
-    const headers = included.files.flatMap((entry) => [entry.path, this.#trees.realPath(entry, epoch) ?? entry.path])
-    const missing = this.#modules.absentHeaderUnits(headers, cwd, epoch)
-    return files && missing && { files, missing }
+    const built = { kind: 'tree', tree, bytes, changes, places, ...uses } as const
+    return closure.listsFolder ? { built } : { built, found: from }
   }
 
   /** Adds optional inputs that are read rather than included, such as profiles and ignore lists. */
@@ -315,6 +326,8 @@ interface Found {
   readonly built: BuiltTree
   /** What the tree was derived from; undefined if it cannot be cached. */
   readonly found?: Omit<FoundTree, 'tree'>
+  /** A precompiled header whose source is needed. */
+  readonly orphan?: FileEntry | undefined
 }
 
 /** Like `then`, but synchronous if the value is not a promise. */

@@ -8,6 +8,7 @@ import { pause } from '../../base/repeat.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import { plainDiagnostics } from '../../compiler/diagnostics/plain-diagnostics.ts'
+import { exchangesInterfaces } from '../../compiler/includes/module-inputs.ts'
 import { isBelow } from '../../compiler/sandbox/shown-paths.ts'
 import type { BuildObserver, EndedCompile } from '../agent/build-observer.ts'
 import type { BuildMemory } from './build-memory.ts'
@@ -147,7 +148,8 @@ export class Ahead implements BuildObserver {
     builds.noteCall(compile.hello)
     const savedSince = (at: number) => compile.files.some(({ path }) => (this.#saved.get(path) ?? 0) > at)
     const use = this.#made.settle(compile, savedSince)
-    memory.add(compile, use)
+    // Only the build system knows the order of such compiles, and a save may change which interfaces they need.
+    if (!exchangesInterfaces(compile.invocation, compile.files)) memory.add(compile, use)
     this.#forgotten = new AgingMap(FORGOTTEN_MAX / 2)
     this.#broken.clear() // The build reports any errors itself.
     return use === 'ready'

@@ -3,6 +3,7 @@ import { withStdoutAsOutput } from '../../cache/compile-result.ts'
 import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
+import { absolutePath } from '../../compiler/includes/header-name.ts'
 import { isOfMachine } from '../../compiler/sandbox/shown-paths.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { Look } from '../../compiler/trees/tree-builder.ts'
@@ -126,7 +127,8 @@ export async function planPrecompiledHeader(
   const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
   const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
   const key = actionKey(description)
-  const making = { key: identity.key, timed: holdsTimes ? description.tree.files : [] }
+  const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
+  const making = { key: identity.key, timed: holdsTimes ? description.tree.files : [], source }
   return {
     ...plan({ ...action, identity: { ...identity, key, description } }, { lookup: 'local', store: 'now' }),
     caching: {

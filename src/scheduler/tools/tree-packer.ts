@@ -27,7 +27,7 @@ export interface TreePackerComponents {
   readonly trees: TreeBuilder
   /** Whether a peer announces that it takes input trees. */
   readonly takesTrees: (peer: PeerId) => boolean
-  readonly precompiled: Pick<PrecompiledHeaders, 'marked' | 'markedInTime'>
+  readonly precompiled: Pick<PrecompiledHeaders, 'marked' | 'markedInTime' | 'sourceOf'>
   /** This node's TZ. */
   readonly timeZone: string | undefined
   /** Whether debug information may name another worktree (`--shared-debug-info`). */
@@ -115,6 +115,7 @@ export class TreePacker {
       outputs,
       linked,
       look,
+      sourceOfPrecompiled: (digest) => this.#components.precompiled.sourceOf(digest),
     })
     if (built.kind === 'unfit') return undefined
     const { precompiled, sharesDebugInfo = false } = this.#components

@@ -17,7 +17,8 @@ export function equivalentToolchainRefusal(
   { family }: Pick<Toolchain, 'family'>,
   { files, folders }: RequestedTree,
 ): WorkerRefusal | undefined {
-  if (args.some((arg) => OTHER_TARGET.test(arg) || OBJECTIVE_C.test(arg))) return 'arguments-refused'
+  if (args.some((arg) => OTHER_TARGET.test(arg) || OBJECTIVE_C.test(arg) || MODULES.test(arg)))
+    return 'arguments-refused'
   // Under fast math, clang before 19 flushes denormals only if it finds the target's crtfastmath.o, which this machine may lack.
   if (family === 'clang' && args.some((arg) => FAST_MATH.test(arg))) return 'arguments-refused'
   if (input.kind === 'tree') {
@@ -35,6 +36,8 @@ export function equivalentToolchainRefusal(
 const OTHER_TARGET = /^--?target\b|^-arch$|^--sysroot|^-isysroot|^--gcc-toolchain|^-[fg]record-/
 /** The equivalence probes cover only C and C++. */
 const OBJECTIVE_C = /^(?:-x)?objective-c|\.(?:mm?|M|mii?)$/
+/** A compiled module interface is valid only for the build of the compiler that wrote it. */
+const MODULES = /^-fmodule-|^--precompile$/
 const FAST_MATH = /^-(?:Ofast|ffast-math|funsafe-math-optimizations|ffp-model=fast)$/
 const CXX = /^(?:-xc\+\+|c\+\+)|\.(?:cc|cp|cpp|cxx|c\+\+|C|CPP|ii)$/
 /** A multilib gcc is shown with its default variant only. */

@@ -18,6 +18,21 @@ const B = source('b', 'export module b;', 'export import a;')
 const BUILT = `${A}; ${B}; ${map('a', 'b')}; ${EPOCH} g++ ${MAP} -c a.cc b.cc`
 const OLD = source('a', 'export module a;', 'export [[deprecated]] int n();')
 
+const CLANG = '-std=c++20 -g'
+const WITH_HEADER = source(
+  'a',
+  'module;',
+  '#include "pre.h"',
+  'export module a;',
+  'export inline int n() { return 1; }',
+)
+const AS_A = '-x c++-module -fmodule-output=out/a.pcm -c a.cc'
+const TAKES_A = '-fmodule-file=a=out/a.pcm'
+const AS_B = `${TAKES_A} -x c++-module -fmodule-output=out/b.pcm -c b.cc`
+const PCM_A = `${WITH_HEADER}; clang++ ${CLANG} ${AS_A}`
+const USES_B = `${PCM_A}; ${B}; clang++ ${CLANG} ${AS_B}; ${source('m', 'import b;', 'int m = n();')}`
+const USES_A = source('m', 'import a;', 'int m = n();')
+
 export const MODULE_ROWS = oracleTable(`
   a map without modules | g++ | -g ${MAP} -MD -c plain.cpp -o out/plain.o | tree | modules | before: ${map()}
   as CMake compiles     | g++>13 | -g -MD -MT out/p.cpp.o -MF out/p.cpp.o.d ${MAP} -MD -fdeps-format=p1689r5 -x c++ -o out/p.cpp.o -c plain.cpp | tree | modules | before: ${map()}
@@ -31,4 +46,12 @@ export const MODULE_ROWS = oracleTable(`
   a declaration behind a comment | g++ | ${MAP} -c a.cc | modules | | ${EPOCH} before: ${source('a', 'export /**/ module a;')}; ${map('a')}
   a header unit in place of a header | g++ | ${MAP} -c m.cc | modules | | before: ${source('m', '#include "pre.h"')}; ${map()}; mkdir ,
   a mapper that is a program | g++ | ${GCC} -fmodule-mapper=¦false -c plain.cpp | modules | | varying
+  an interface          | clang++>17 | ${CLANG} -MD ${AS_A} | tree | modules | before: ${WITH_HEADER}
+  an interface by its suffix | clang++>17 | ${CLANG} -fmodule-output -c a.cppm -o out/a.o | tree | modules | before: ${A}; mv a.cc a.cppm
+  an interface without an object | clang++>17 | ${CLANG} -x c++-module --precompile a.cc -o out/a.pcm | tree | modules | before: ${WITH_HEADER}
+  an interface that imports | clang++>17 | ${CLANG} -MD ${AS_B} | tree | modules | before: ${PCM_A}; ${B}
+  an indirect import    | clang++>17 | ${CLANG} -MD ${TAKES_A} -fmodule-file=b=out/b.pcm -c m.cc | tree | modules | before: ${USES_B}
+  a warning that quotes an interface | clang++>17 | ${CLANG} ${TAKES_A} -c m.cc | tree | modules | before: ${OLD}; clang++ ${CLANG} ${AS_A}; ${USES_A}
+  an interface that is missing | clang++>17 | ${CLANG} ${TAKES_A} -c m.cc | modules | | before: ${USES_A}
+  an interface whose source is gone | clang++>17 | ${CLANG} ${TAKES_A} -c m.cc | modules | | before: ${PCM_A}; ${USES_A}; rm a.cc
 `)

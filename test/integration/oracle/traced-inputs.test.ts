@@ -75,7 +75,9 @@ suite('a compiler touches no file that its action does not account for', { skip:
   })
 
   for (const [compiler, tools] of Object.entries(COMPILERS)) {
-    const offered = ROWS.filter(({ tool }) => tools.includes(tool))
+    const offered = ROWS.filter(
+      ({ tool, after = 0 }) => tools.includes(tool) && (after === 0 || major(compiler) > after),
+    )
     const rows = withNewOptions(offered, compiler === tools[0] ? MAY_READ : MAY_READ_MORE)
     test(compiler, { skip: installed(compiler) === undefined && 'not installed' }, () => check(audit, compiler, rows))
   }
@@ -104,6 +106,10 @@ function installed(tool: string): string | undefined {
   return findInPath(tool, machineEnvironment()['PATH']?.split(delimiter) ?? [])
 }
 
+function major(compiler: string): number {
+  return Number.parseInt(spawnSync(compiler, ['-dumpversion'], { encoding: 'utf8' }).stdout, 10)
+}
+
 /** To keep the test short, only rows that may be cached and bring an option or a variable that no earlier one has. */
 function withNewOptions(rows: readonly OracleRow[], counted: RegExp): readonly OracleRow[] {
   const seen = new Set<string>()
@@ -112,7 +118,7 @@ function withNewOptions(rows: readonly OracleRow[], counted: RegExp): readonly O
     const options = args.map((arg) => (arg.startsWith('-') ? arg.replace(SAME_KIND, '$1') : arg.replace(/^.*\./s, '.')))
     const before = seen.size
     for (const feature of [...options, ...Object.keys(situation.env)]) if (counted.test(feature)) seen.add(feature)
-    return seen.size > before || (counted === MAY_READ && MODULE_ROWS.some((row) => row.name === name))
+    return seen.size > before || MODULE_ROWS.some((row) => row.name === name)
   })
 }
 
@@ -128,7 +134,9 @@ async function check(audit: InputAudit, compiler: string, rows: readonly OracleR
     const given = Object.entries(variables).map(([name, value]) => [name, inFolder(value)])
     const env = { ...machineEnvironment(), PWD: cwd, ...Object.fromEntries(given) }
     linkTree(project, home)
-    if (preparation !== undefined) await promisify(execFile)('sh', ['-ec', preparation], { cwd, env })
+    // Only the same version of clang can import a compiled module.
+    const script = preparation?.replaceAll(`${row.tool} `, `${MODULE_ROWS.includes(row) ? compiler : row.tool} `)
+    if (script !== undefined) await promisify(execFile)('sh', ['-ec', script], { cwd, env })
     const files = await audit.unaccounted(compiler, row.args.map(inFolder), { cwd, env, log: `${home}.trace` })
     if (files !== undefined) traced += 1
     for (const file of files?.filter((file) => !isHarmless(file)) ?? []) {

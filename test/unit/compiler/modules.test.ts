@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { isMapFile, moduleFiles } from '../../../src/compiler/calls/module-map.ts'
+import { parseInvocation } from '../../../src/compiler/calls/parse-invocation.ts'
+import { interfaceSources, isWholeInterface } from '../../../src/compiler/includes/interface-sources.ts'
 import { directImports } from '../../../src/compiler/includes/module-inputs.ts'
+import { SimRandom } from '../../sim/random.ts'
+import { astFile } from './ast-file.ts'
 import { treeBench } from './trees/tree-rig.ts'
 
 const MAP = '$root .\na a.gcm\na:p p.gcm\n'
@@ -56,4 +60,52 @@ test('a tree has indirect imports, and ends when a header unit appears', async (
   )
   bench.files.write('/ws/usr/include/x.h.gcm', '')
   assert.deepEqual(await bench.build(...ARGS), { kind: 'unfit', why: 'modules' })
+})
+
+test("clang's interface names its sources, unless it refers to a compiled file by path", () => {
+  const sources = ['/ws/a.cppm', `/ws/${'é'.repeat(40)}.h`]
+  assert.deepEqual(interfaceSources(astFile(sources, [1, 1, 77, 1, 98])), sources)
+  assert.equal(interfaceSources(astFile(sources, [1, 1, 77, 1, 98, 1, 0, 77, 1, 99])), undefined)
+  assert.equal(interfaceSources(astFile(['a.cppm'])), undefined)
+})
+
+test("a truncated interface of clang's is refused, and a damaged one never throws", () => {
+  const whole = astFile(['/ws/a.cppm', '/ws/a.h'], [1, 1, 77, 1, 98])
+  for (let length = 0; length < whole.length; length += 1)
+    assert.equal(isWholeInterface(whole.subarray(0, length)), false, `${length} bytes`)
+  for (let seed = 1; seed <= 300; seed += 1) {
+    const random = new SimRandom(seed)
+    const damaged = whole.map((byte, at) => (at >= 4 && random.float() < 0.03 ? random.integer(0, 255) : byte))
+    assert.ok(
+      (interfaceSources(damaged) ?? []).every((path) => path.startsWith('/')),
+      `seed ${seed}`,
+    )
+  }
+})
+
+test("a tree has the sources of clang's interfaces, unless one makes the assembler read a file", async () => {
+  const bench = treeBench({ '/ws/m.cc': 'import a;\n', '/ws/a.cppm': 'export module a;\n', '/ws/a.h': '' })
+  bench.world.family = 'clang'
+  bench.files.write('/ws/a.pcm', astFile(['/ws/a.cppm', '/ws/a.h']))
+  const args = ['-fmodule-file=a=a.pcm', '-c', 'm.cc']
+  assert.deepEqual(
+    (await bench.tree(...args)).tree.files.map(({ path }) => path),
+    ['/ws/m.cc', '/ws/a.pcm', '/ws/a.cppm', '/ws/a.h'],
+  )
+  bench.files.write('/ws/a.h', 'inline void f() { asm(".incbin \\"data\\""); }\n')
+  assert.deepEqual(await bench.build(...args), { kind: 'unfit', why: 'modules' })
+})
+
+test("gcc's scan is cached with all its outputs, unless a mapper may tell it more", () => {
+  const scan = '-E a.cc -MD -MF a.d -fmodules-ts -fdeps-file=a.ddi -fdeps-target=a.o -fdeps-format=p1689r5 -o a.i'
+  const outputsOf = (line: string, env = new Map<string, string>()) => {
+    const files = { read: () => undefined, mayBeReplaced: () => true, exists: () => false }
+    const parsed = parseInvocation({ family: 'gcc', tool: 'g++', args: line.split(' '), cwd: '/ws', env }, files)
+    const call = parsed.kind === 'local' ? parsed.localOnly : undefined
+    return call && [call.output, call.dependency?.path, ...call.extraOutputs]
+  }
+  assert.deepEqual(outputsOf(scan), ['a.i', 'a.d', 'a.ddi'])
+  for (const more of ['-fmodule-mapper=map', '-M', '-fdeps-file=b.ddi'])
+    assert.equal(outputsOf(`${scan} ${more}`), undefined, more)
+  assert.equal(outputsOf(scan, new Map([['CXX_MODULE_MAPPER', 'map']])), undefined)
 })

@@ -68,6 +68,12 @@ export const OUTPUT_ROWS = commandTable(`
   modules                                    | clang | -fmodules -c a.c | heavy modules
   modules, gcc's way                         | g++ | -fmodules-ts -c a.cpp | heavy modules
   a module file                              | clang | -fmodule-file=x.pcm -c a.cpp | heavy modules
+  a named module file                        | clang | -fmodule-file=x=x.pcm -c a.cpp | remote a.o
+  a module output of no interface            | clang | -fmodule-output=x.pcm -c a.cpp | heavy modules
+  a module output with another suffix        | clang | -fmodule-output=x.o -c a.cppm | heavy modules
+  two module outputs                         | clang | -fmodule-output -fmodule-output=x.pcm -c a.cppm | heavy modules
+  a module output beside a precompiled one   | clang | --precompile -fmodule-output=x.pcm a.cppm -o y.pcm | heavy modules
+  a module file in a link                    | clang | -fmodule-file=x=x.pcm a.cpp | heavy modules
   a module map                               | clang | -fmodule-map-file=x -c a.c | heavy modules
   prebuilt modules                           | clang | -fprebuilt-module-path=x -c a.cpp | heavy modules
   no modules                                 | clang | -fno-modules -c a.c | remote a.o

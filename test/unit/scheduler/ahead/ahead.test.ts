@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { compileOf } from '../../compiler/trees/tree-rig.ts'
 import { aheadBench, keyAhead, PROJECT } from './ahead-rig.ts'
 
 const SOURCES = ['a.c', 'b.c', 'c.c', 'd.c', 'e.c', 'f.c']
@@ -13,6 +14,17 @@ test('a saved source is compiled at once, and nothing else', async () => {
   assert.deepEqual(compiled, ['b.c'])
   await clock.run(60_000)
   assert.deepEqual(compiled, ['b.c'])
+})
+
+test('a source that imports modules is left to the build, but not one that only has a module map', async () => {
+  const { clock, compiled, build, save } = aheadBench()
+  const mapped = (source: string) => compileOf(['-fmodules-ts', '-fmodule-mapper=map', '-c', source], PROJECT)
+  await build(['a.cc'], ['all.h'], { invocation: mapped('a.cc') })
+  await build(['b.cc'], ['all.h', 'm.gcm'], { invocation: mapped('b.cc') })
+  await build(['c.cc'], ['all.h'], { invocation: compileOf(['-fmodule-file=m=m.pcm', '-c', 'c.cc'], PROJECT, 'clang') })
+  save('all.h')
+  await clock.run(2_000)
+  assert.deepEqual(compiled, ['a.cc'])
 })
 
 test('of a saved header one source comes first, the one called like it, then all others', async () => {

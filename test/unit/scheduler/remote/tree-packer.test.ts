@@ -43,7 +43,11 @@ test('a tree calls a compiler by the name it was called by, as long as that lead
   assert.deepEqual(names, [called, called, driver])
 })
 
-const UNMARKED = { marked: (tree: InputTree) => tree, markedInTime: async (tree: InputTree) => tree }
+const UNMARKED = {
+  marked: (tree: InputTree) => tree,
+  sourceOf: async () => undefined,
+  markedInTime: async (tree: InputTree) => tree,
+}
 
 const CLOCKS = { usesDate: false, usesTime: false, usesTimestamp: false }
 const NOON = Date.UTC(2031, 4, 6, 12, 34, 56)
