@@ -13,25 +13,28 @@ const PROGRAMS = ['base-files', 'binutils', 'bsdutils', 'coreutils', 'dash', 'fi
 
 /** Outside of the project: 160 MB that a fresh clone need not bring again. */
 const CACHE = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache')
-const FOLDER = join(CACHE, 'hybridgrid-tests', `${GCC}-${CLANG}`)
 const PROJECT = join(import.meta.dirname, '..')
 
 /**
  * Prepares a small Debian that has the newest gcc and clang. Nothing on the machine changes. Returns whether it is there now;
- * else it says why on stderr.
+ * else it says why on stderr. With `more` packages it is another such Debian.
  */
-export function installNewestCompilers(): boolean {
-  if (amongNewestCompilers(['true']) !== undefined) return true
+export function installNewestCompilers(more: readonly string[] = []): boolean {
+  if (amongNewestCompilers(['true'], more) !== undefined) return true
   if (!succeeds(['bwrap', '--bind', '/', '/', ...RIGHTS, 'true'])) {
     console.error('bwrap cannot show programs another system here')
     return false
   }
-  fillFolder(FOLDER, (fresh) => {
-    unpackPackages(fresh, { suite: 'sid', packages: [GCC, CLANG, ...PROGRAMS] })
+  fillFolder(folderWith(more), (fresh) => {
+    unpackPackages(fresh, { suite: 'sid', packages: [GCC, CLANG, ...PROGRAMS, ...more] })
     for (const [name, program] of NAMES) symlinkSync(program, join(fresh, 'root/usr/bin', name))
     writeFileSync(join(fresh, 'root/etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\n')
   })
-  return amongNewestCompilers(['true']) !== undefined
+  return amongNewestCompilers(['true'], more) !== undefined
+}
+
+function folderWith(more: readonly string[]): string {
+  return join(CACHE, 'hybridgrid-tests', [GCC, CLANG, ...more].join('-'))
 }
 
 /** The sandbox of a worker, which is tested in there, makes namespaces of its own. */
@@ -45,8 +48,11 @@ const NAMES = [
 ] as const
 
 /** The same command in that Debian, where the newest compilers are `gcc` and `clang`; undefined where it is not there. */
-export function amongNewestCompilers(command: readonly string[]): readonly string[] | undefined {
-  const root = join(FOLDER, 'root')
+export function amongNewestCompilers(
+  command: readonly string[],
+  more: readonly string[] = [],
+): readonly string[] | undefined {
+  const root = join(folderWith(more), 'root')
   const shown = ['--bind', root, '/', '--dev', '/dev', '--proc', '/proc', '--ro-bind', '/sys', '/sys']
   const places = ['--tmpfs', '/tmp', '--tmpfs', '/var/tmp', '--bind', PROJECT, PROJECT, '--chdir', PROJECT]
   const path = [join(PROJECT, 'node_modules/.bin'), '/usr/bin', '/usr/sbin'].join(':')

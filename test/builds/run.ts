@@ -6,6 +6,7 @@ import { debianSourceMissing } from '../lan/builds/debian-source.ts'
 import { buildRounds, type Round } from './build-rounds.ts'
 import { FULL_BUILDS } from './full-builds.ts'
 import { buildMixed, MIXED_BUILDS } from './mixed-builds.ts'
+import { buildModules, MODULE_BUILDS } from './module-builds.ts'
 import { percent, type Verdict, verdict } from './verdict.ts'
 
 /** The client and two workers. */
@@ -25,12 +26,17 @@ async function main(): Promise<number> {
     console.error(`error: ${missing}`)
     return 2
   }
-  const known = [...Object.keys(FULL_BUILDS), ...Object.keys(MIXED_BUILDS)]
+  const known = [...Object.keys(FULL_BUILDS), ...Object.keys(MIXED_BUILDS), ...Object.keys(MODULE_BUILDS)]
   const names = positionals.length > 0 ? positionals : known
   let failed = false
   console.log(`| ${COLUMNS.join(' | ')} |`)
   console.log(`|${'---|'.repeat(COLUMNS.length)}`)
   for (const name of names) {
+    const compiler = MODULE_BUILDS[name]
+    if (compiler !== undefined) {
+      if (!buildModules(compiler)) failed = true
+      continue
+    }
     const mixed = MIXED_BUILDS[name]
     if (mixed !== undefined) {
       console.log(`${name}\n  ${olderClangMissing() || (await buildMixed(mixed))}`)

@@ -8,11 +8,11 @@ const SPARED_SHARE_MIN = 0.95
  * Files that tell of the run itself: times, process ids, PATH. And where cmake notes the path of the compiler that it
  * found: it leads to us, so that what it compiles later does, too.
  */
-const OF_THE_RUN: readonly RegExp[] = [
+export const OF_THE_RUN: readonly RegExp[] = [
   /(^|\/)config\.log$/,
   /(^|\/)__pycache__\/_sysconfigdata_[\w-]*\.cpython-\d+\.pyc$/, // Made of what the build made, with its time.
   /(^|\/)\.ninja_(deps|log)$/,
-  /(^|\/)CMakeFiles\/(CMakeOutput\.log|rules\.ninja|[\d.]+\/CMakeC(XX)?Compiler\.cmake)$/,
+  /(^|\/)CMakeFiles\/(CMakeOutput\.log|CMakeConfigureLog\.yaml|rules\.ninja|[\d.]+\/CMakeC(XX)?Compiler\.cmake)$/,
   /(^|\/)(CMakeCache\.txt|DartConfiguration\.tcl)$/,
 ]
 
