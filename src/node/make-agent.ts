@@ -68,6 +68,7 @@ export interface AgentParts {
   readonly history: History
   readonly localSlots: Slots
   readonly lightSlots: Slots
+  readonly cores: number
   readonly coreSpeed: number
   /** The number of idle cores. */
   readonly freeCores: () => number
@@ -183,7 +184,10 @@ function clientComponents(
   peers.subscribe({ left: (peer) => relativeSpeeds.forget(peer) })
   const latencyMs = (peer: PeerId) => mesh.latencyMs(peer)
   const { toolchainsInUse } = parts
-  const arrivals = { toolchains: toolchainsInUse, localSlots }
+  const arrivals = {
+    toolchains: toolchainsInUse,
+    idleCores: () => parts.cores - localSlots.used - lightSlots.used,
+  }
   const dispatcher = new Dispatcher({
     clock,
     random,
@@ -194,7 +198,7 @@ function clientComponents(
     latencyMs,
     arrivals,
   })
-  localSlots.subscribe(() => dispatcher.localSlotFreed())
+  for (const slots of [localSlots, lightSlots]) slots.subscribe(() => dispatcher.localSlotFreed())
   return {
     clock,
     random,

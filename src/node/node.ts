@@ -294,6 +294,7 @@ async function startParts(
     history,
     localSlots,
     lightSlots,
+    cores: cpu.cores,
     coreSpeed: speed,
     // Compiles for peers are not subtracted: local builds take priority.
     freeCores: () => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used,

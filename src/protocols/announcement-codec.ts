@@ -10,7 +10,7 @@ import {
   VERSION_TEXT_MAX_LENGTH,
 } from '../base/limits.ts'
 import { added, count, countUpTo, flag, list, type Shape } from '../base/shape.ts'
-import { isToolchainId, isToolchainPath, type ToolchainReference } from '../compiler/shipping/manifest.ts'
+import { isProgramList, isToolchainId, isToolchainPath, type UsedToolchain } from '../compiler/shipping/manifest.ts'
 import {
   type AnnouncedToolchain,
   type Announcement,
@@ -94,7 +94,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
         : before.toolchains,
     shipsToolchains:
       before === undefined || fields.has('shipsToolchains')
-        ? (field(fields, 'shipsToolchains', added(isShippedList)) ?? []).map(decodeReference)
+        ? (field(fields, 'shipsToolchains', added(isShippedList)) ?? []).map(decodeUsed)
         : before.shipsToolchains,
     fetchesToolchains: read('fetchesToolchains', added(flag)) ?? false,
     fetchedPercent: read('fetchedPercent', added(countUpTo(100))),
@@ -126,9 +126,13 @@ function decodeToolchain(value: unknown): AnnouncedToolchain {
   }
 }
 
-function decodeReference(value: unknown): ToolchainReference {
+function decodeUsed(value: unknown): UsedToolchain {
   const fields = asFields(value, 'shipsToolchains')
-  return { id: field(fields, 'id', isToolchainId), driver: field(fields, 'driver', isDriver) }
+  return {
+    id: field(fields, 'id', isToolchainId),
+    driver: field(fields, 'driver', isDriver),
+    programs: field(fields, 'programs', added(isProgramList)) ?? [],
+  }
 }
 
 function parse(frame: Uint8Array): unknown {

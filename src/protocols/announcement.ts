@@ -1,4 +1,4 @@
-import type { ToolchainReference } from '../compiler/shipping/manifest.ts'
+import type { UsedToolchain } from '../compiler/shipping/manifest.ts'
 import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
 import type { PeerId } from './mesh.ts'
 
@@ -44,7 +44,7 @@ export interface NodeDescription {
   readonly coreSpeed: number | undefined
   readonly toolchains: readonly AnnouncedToolchain[]
   /** The compilers that its builds use, for workers to fetch. Empty without a mesh key. */
-  readonly shipsToolchains: readonly ToolchainReference[]
+  readonly shipsToolchains: readonly UsedToolchain[]
   /** Whether it fetches and runs such compilers, or would if the mesh had a key. */
   readonly fetchesToolchains: boolean
   /** How much of the toolchain that it is fetching has arrived; undefined if it fetches none. */

@@ -20,6 +20,10 @@ export const CLANG: Family = {
     // The name of `-cc1as`, which is always in the driver's own file; all else may be in libraries.
     driverSignature: () => 'Clang Integrated Assembler',
   },
+  shipping: {
+    compilers: undefined,
+    expectedFiles: [],
+  },
   includes: {
     searchesFrameworks: true,
     dropsSystemQuoteFolders: false,

@@ -4,6 +4,7 @@ import type { OptionTable } from '../option-allowlist/option.ts'
 export interface Family {
   readonly driver: DriverTraits
   readonly identity: IdentityTraits
+  readonly shipping: ShippingTraits
   readonly includes: IncludeTraits
   readonly precompiled: PrecompiledTraits
   readonly dependencies: DependencyTraits
@@ -44,6 +45,14 @@ interface IdentityTraits {
   readonly isSelfContained: boolean
   /** Text that the real driver's own file contains, and a program that merely starts it does not. */
   readonly driverSignature: (versionOutput: string) => string | undefined
+}
+
+/** What goes to a worker that lacks the toolchain. */
+interface ShippingTraits {
+  /** The compilers proper, if each language has its own. They are large, so only those in use are sent. */
+  readonly compilers: { readonly c: string; readonly cxx: string } | undefined
+  /** Files beside the programs that the driver insists on in a call without `-c`, even if it only lists includes. */
+  readonly expectedFiles: readonly string[]
 }
 
 /** How headers are found. */

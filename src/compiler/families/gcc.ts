@@ -19,6 +19,10 @@ export const GCC: Family = {
     isSelfContained: false,
     driverSignature: (versionOutput) => /^Configured with: (.+?)\s*$/m.exec(versionOutput)?.[1],
   },
+  shipping: {
+    compilers: { c: 'cc1', cxx: 'cc1plus' },
+    expectedFiles: ['liblto_plugin.so'],
+  },
   includes: {
     searchesFrameworks: false,
     dropsSystemQuoteFolders: true,

@@ -7,6 +7,7 @@ import { type FileDigests, type FileStamp, stampFile } from '../toolchain/toolch
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { isManifest, type ToolchainFile, type ToolchainManifest } from './manifest.ts'
 import { probeInstalled } from './manifest-probe.ts'
+import { optionalPrograms } from './optional-programs.ts'
 
 export interface ManifestComponents {
   readonly processes: ToolchainProcesses
@@ -25,10 +26,11 @@ export interface MadeManifest {
 export async function makeManifest(components: ManifestComponents, toolchain: Toolchain): Promise<MadeManifest> {
   const { id, family, version, target, driver, assemblerFolder } = toolchain
   const parts = [driver, ...components.toolchains.partsOf(toolchain)]
-  const libraries = await librariesOf(components, parts)
+  const [libraries, probe] = await Promise.all([librariesOf(components, parts), probeInstalled(components, toolchain)])
   const locale = FAMILIES[family].diagnostics.dependsOnLocale ? localeFiles() : []
   const found = new FoundPaths()
-  for (const path of [...parts, ...libraries.files, ...locale]) found.add(path)
+  for (const path of [...parts, ...expectedFiles(toolchain, parts), ...libraries.files, ...locale]) found.add(path)
+  const optional = optionalParts(toolchain, parts)
 
   const stamps: FileStamp[] = []
   const files: ToolchainFile[] = []
@@ -36,10 +38,10 @@ export async function makeManifest(components: ManifestComponents, toolchain: To
     const stamp = stampFile(path)
     if (stamp === undefined) throw new Error(`${path} is not a file`)
     stamps.push(stamp)
-    files.push({ path, digest: await components.digests.of(stamp), bytes: Number(stamp.size) })
+    const file = { path, digest: await components.digests.of(stamp), bytes: Number(stamp.size) }
+    files.push(optional.has(path) ? { ...file, optional: optional.get(path) } : file)
   }
   const links = Array.from(found.links, ([path, target]) => ({ path, target }))
-  const probe = await probeInstalled(components, toolchain)
   const layout = { files, links, folders: [...found.folders], libraryFolders: libraries.folders }
   const manifest: unknown = {
     id,
@@ -55,6 +57,20 @@ export async function makeManifest(components: ManifestComponents, toolchain: To
   return { manifest, stamps }
 }
 
+function expectedFiles({ family }: Toolchain, parts: readonly string[]): readonly string[] {
+  const beside = (part: string) =>
+    FAMILIES[family].shipping.expectedFiles.map((name) => `${posix.dirname(part)}/${name}`)
+  return parts.flatMap(beside).filter((path) => existsSync(path))
+}
+
+/** The names of the optional programs by their real paths. One that shares its file with another part is required. */
+function optionalParts(toolchain: Toolchain, parts: readonly string[]): ReadonlyMap<string, string> {
+  const names = optionalPrograms(toolchain)
+  const named = parts.map((part) => [realpathSync.native(part), posix.basename(part)] as const)
+  const required = new Set(named.flatMap(([path, name]) => (names.includes(name) ? [] : path)))
+  return new Map(named.filter(([path]) => !required.has(path)))
+}
+
 /** The loaders and shared libraries of the programs among `parts`, and the directories that the libraries are in. */
 async function librariesOf(
   components: ManifestComponents,
@@ -62,8 +78,9 @@ async function librariesOf(
 ): Promise<{ readonly files: readonly string[]; readonly folders: readonly string[] }> {
   const files = new Set<string>()
   const byName = new Map<string, string>()
-  for (const program of new Set(parts.map((path) => realpathSync.native(path)))) {
-    const { loader, libraries } = await loadedLibraries(components, program)
+  const programs = new Set(parts.map((path) => realpathSync.native(path)))
+  const loaded = await Promise.all(Array.from(programs, (program) => loadedLibraries(components, program)))
+  for (const { loader, libraries } of loaded) {
     if (loader !== undefined) files.add(loader)
     for (const library of libraries) {
       const name = posix.basename(library)

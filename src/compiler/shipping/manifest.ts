@@ -18,12 +18,16 @@ export interface ToolchainFile {
   readonly path: string
   readonly digest: Sha256Hex
   readonly bytes: number
+  /** Its name, if it is a program that workers fetch only when a client needs it. */
+  readonly optional?: string | undefined
 }
 
 /** Everything that a Linux compiler needs to run in an empty root, except for headers, which come with each compile. */
 export interface ToolchainManifest
   extends Pick<Toolchain, 'id' | 'family' | 'version' | 'target' | 'driver' | 'assemblerFolder'> {
   readonly files: readonly ToolchainFile[]
+  /** In a worker's copy, the optional programs that were left out of `files`. */
+  readonly omitted?: readonly string[] | undefined
   readonly links: readonly TreeLink[]
   /** Directories that paths pass through on their way to `..`. */
   readonly folders: readonly string[]
@@ -35,6 +39,11 @@ export interface ToolchainManifest
 
 /** A toolchain at one path. The same compiler in another directory looks for its headers elsewhere. */
 export type ToolchainReference = Pick<Toolchain, 'id' | 'driver'>
+
+/** A toolchain that a client's builds use, and the optional programs that they have needed. */
+export interface UsedToolchain extends ToolchainReference {
+  readonly programs: readonly string[]
+}
 
 export function referenceKey({ id, driver }: ToolchainReference): string {
   return `${id}${driver}`
@@ -62,7 +71,7 @@ export function isManifest(value: unknown): value is ToolchainManifest {
   const sizes = new Map(files.map(({ digest, bytes }) => [digest, bytes]))
   if (files.some(({ digest, bytes }) => sizes.get(digest) !== bytes)) return false
   const program = followLinks(driver, new Map(links.map(({ path, target }) => [path, target])))
-  return files.some(({ path }) => path === program)
+  return files.some(({ path, optional }) => path === program && optional === undefined)
 }
 
 const isLinkTarget: Shape<string> = (value): value is string =>
@@ -78,6 +87,8 @@ export const isToolchainPath: Shape<string> = (value): value is string =>
 /** PATH and LD_LIBRARY_PATH split at these characters, or expand them. */
 const isSearchFolder: Shape<string> = (value): value is string => isToolchainPath(value) && !/[:;$]/.test(value)
 const isLabel: Shape<string> = (value): value is string => typeof value === 'string' && /^[\w .+-]{1,64}$/.test(value)
+/** gcc has three optional programs. */
+export const isProgramList = list(isLabel, 8)
 export const isToolchainId: Shape<ToolchainId> = (value): value is ToolchainId => isSha256(value)
 
 const hasManifestFields = fields<ToolchainManifest>({
@@ -88,9 +99,15 @@ const hasManifestFields = fields<ToolchainManifest>({
   driver: isToolchainPath,
   assemblerFolder: added(isSearchFolder),
   files: list(
-    fields<ToolchainFile>({ path: isToolchainPath, digest: isSha256, bytes: countUpTo(TOOLCHAIN_FILE_MAX_BYTES) }),
+    fields<ToolchainFile>({
+      path: isToolchainPath,
+      digest: isSha256,
+      bytes: countUpTo(TOOLCHAIN_FILE_MAX_BYTES),
+      optional: added(isLabel),
+    }),
     MANIFEST_ENTRIES_MAX,
   ),
+  omitted: added(list(isLabel, MANIFEST_ENTRIES_MAX)),
   links: list(fields<TreeLink>({ path: isToolchainPath, target: isLinkTarget }), MANIFEST_ENTRIES_MAX),
   folders: list(isToolchainPath, MANIFEST_ENTRIES_MAX),
   libraryFolders: list(isSearchFolder, MANIFEST_ENTRIES_MAX),

@@ -15,8 +15,8 @@ export interface JobToken {
   reclaim(signal: AbortSignal): Promise<void>
   /** Runs local work with a token. Take local slots inside `work`: a slot that waits for a token can deadlock. */
   hold<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T>
-  /** How many more local compiles the build's `-j` allows. */
-  localRoom(): number
+  /** How many of these idle cores are left by the build's `-j`, and by calls that only wait for a token. */
+  localRoom(idleCores: number): number
   /** The call is over. A token that is still lent is taken back later. */
   end(): void
 }
@@ -92,7 +92,7 @@ export class JobTokens {
       },
       reclaim: (signal) => this.#reclaim(holder, this.#ending, signal),
       hold: (work, signal) => this.#hold(holder, work, signal),
-      localRoom: () => this.#jobs - this.#local,
+      localRoom: (idleCores) => Math.min(this.#jobs, idleCores + this.#working) - this.#local,
       end: () => {
         this.#offers.delete(holder)
         if (holder.isLent) this.#claim(this.#ending, {})

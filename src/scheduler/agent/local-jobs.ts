@@ -27,7 +27,7 @@ export class LocalJobs {
       lend: () => undefined,
       reclaim: async () => undefined,
       hold: (work, signal) => this.#hold(work, signal),
-      localRoom: () => this.#slots.free - this.#slots.waiting,
+      localRoom: (idleCores) => Math.min(this.#slots.free, idleCores) - this.#slots.waiting,
       end: () => {
         this.#calls -= 1
       },

@@ -22,10 +22,12 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
 
       // Preparing can mean preprocessing. That is skipped if no peer is available, and done before a peer's slot is held.
       const prospect = job.lease ?? (policy.where === 'any' ? dispatcher.look(placementOf(components, job)) : undefined)
-      const obstacle = prospect?.to === 'local' ? prospect.reason : await remote?.prepare?.()
-      // A job that runs locally beside busy peers lends its token too, so that the build first queues more jobs for them.
-      if (obstacle === undefined || obstacle === 'peers-busy') token?.lend()
+      const local = prospect?.to === 'local' ? prospect.reason : undefined
+      // A job that gets an idle local core is placed like any other, so that the next job does not count on that core.
+      const obstacle = local === undefined ? await remote?.prepare?.() : TAKES_CORE.has(local) ? undefined : local
       if (obstacle !== undefined) return declined(obstacle)
+      // One that runs locally beside busy peers lends its token too, so that the build first queues more jobs for them.
+      token?.lend()
 
       for (let { lease: held, started } = job; tried.size < ATTEMPTS_MAX; held = started = undefined) {
         const asked = clock.now()
@@ -73,4 +75,5 @@ export function placementOf(
   return remote?.placement?.(job, tried) ?? job
 }
 
+const TAKES_CORE: ReadonlySet<LocalReason> = new Set(['peers-busy', 'toolchain-in-transit'])
 const NOBODY: ReadonlySet<PeerId> = new Set()

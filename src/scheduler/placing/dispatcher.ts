@@ -1,7 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
 import { PEER_QUIET_MS } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
-import type { Slots } from '../../base/slots.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -53,7 +52,7 @@ export interface DispatcherComponents {
   readonly latencyMs: (peer: PeerId) => number | undefined
   /** Set if workers fetch this machine's toolchains. */
   readonly arrivals?:
-    | { readonly toolchains: { isOnItsWay(id: ToolchainId): boolean }; readonly localSlots: Pick<Slots, 'free'> }
+    | { readonly toolchains: { isOnItsWay(id: ToolchainId): boolean }; readonly idleCores: () => number }
     | undefined
 }
 
@@ -61,8 +60,8 @@ export interface DispatcherComponents {
 export type DispatchJob = Pick<PlacementJob, 'toolchain' | 'costMs' | 'memoryBytes' | 'brief' | 'compatible'> & {
   /** The job waits for a peer however long that takes, and never takes a local core. */
   readonly remoteOnly?: true
-  /** How many more local compiles its build allows. */
-  readonly localRoom?: () => number
+  /** How many of the idle local cores its build may use. */
+  readonly localRoom?: (idleCores: number) => number
   /** The only peers that may get it. */
   readonly only?: ReadonlySet<PeerId> | undefined
 }
@@ -249,10 +248,13 @@ export class Dispatcher {
     return this.#components.peers.alive().some(mayReturn) ? { to: 'wait' } : placement
   }
 
-  /** While a toolchain is being shipped, a job that would have to queue locally waits here, where a peer may still get it. */
+  /**
+   * While a toolchain is being shipped, a job that has no local core to itself waits here. A peer may still get it, and
+   * it does not take CPU time from the transfer.
+   */
   #awaitsToolchain({ toolchain, remoteOnly }: DispatchJob): boolean {
     const { arrivals } = this.#components
-    if (arrivals === undefined || (!remoteOnly && arrivals.localSlots.free > this.#promised)) return false
+    if (arrivals === undefined || (!remoteOnly && arrivals.idleCores() > this.#promised)) return false
     return arrivals.toolchains.isOnItsWay(toolchain)
   }
 
@@ -265,7 +267,7 @@ export class Dispatcher {
   #local({ localRoom }: DispatchJob): PlacementLocal {
     const { freeCores, relativeSpeeds } = this.#components
     return {
-      freeCores: Math.min(freeCores(), localRoom?.() ?? Number.POSITIVE_INFINITY) - this.#promised,
+      freeCores: (localRoom?.(freeCores()) ?? freeCores()) - this.#promised,
       relativeSpeed: relativeSpeeds.local,
       unseenWaitMs: this.#unseenWaitMs(),
     }

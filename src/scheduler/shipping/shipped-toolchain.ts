@@ -46,7 +46,7 @@ export class ShippedToolchain {
 
   /** Whether to announce it. One that was kept from an earlier run is checked when the first compile asks for it. */
   get isUsable(): boolean {
-    return this.isComplete && this.failure === undefined
+    return this.isComplete && this.failure === undefined && !this.#stopping.signal.aborted
   }
 
   /** Aborted when it is removed or replaced, or the node stops. */

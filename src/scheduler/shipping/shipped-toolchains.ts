@@ -7,7 +7,9 @@ import {
   type ToolchainFile,
   type ToolchainManifest,
   type ToolchainReference,
+  type UsedToolchain,
 } from '../../compiler/shipping/manifest.ts'
+import { omitsAny, programsIn, withPrograms } from '../../compiler/shipping/optional-programs.ts'
 import type { StoredToolchain, ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
@@ -37,7 +39,7 @@ export interface ShippedToolchainsComponents extends ShippedToolchainComponents 
 /** A toolchain that a client uses and this machine may lack. */
 interface Wanted {
   readonly client: KnownPeer
-  readonly toolchain: ToolchainReference
+  readonly toolchain: UsedToolchain
 }
 
 /** A toolchain that a client uses, and of which not even the manifest could be stored. */
@@ -215,9 +217,13 @@ export class ShippedToolchains {
     if (this.#stopping.signal.aborted) return undefined
     const now = this.#components.clock.now()
     return this.#inUse(clients.filter(isSchedulable)).find(
-      (wanted) =>
-        !this.#all.get(referenceKey(wanted.toolchain))?.isUsable && now >= (this.#retries.get(keyOf(wanted))?.at ?? 0),
+      (wanted) => !this.#has(wanted.toolchain) && now >= (this.#retries.get(keyOf(wanted))?.at ?? 0),
     )
+  }
+
+  #has(used: UsedToolchain): boolean {
+    const kept = this.#all.get(referenceKey(used))
+    return kept?.isUsable === true && !omitsAny(kept.manifest, used.programs)
   }
 
   async #fetchAll(): Promise<void> {
@@ -254,8 +260,10 @@ export class ShippedToolchains {
     const { signal } = this.#stopping
     this.#fetching = null
     changed()
-    const manifest = await fetcher.manifest(client.id, reference, signal)
-    await this.#all.get(referenceKey(reference))?.stop()
+    const whole = await fetcher.manifest(client.id, reference, signal)
+    const earlier = this.#all.get(referenceKey(reference))
+    const manifest = withPrograms(whole, [...reference.programs, ...(earlier ? programsIn(earlier.manifest) : [])])
+    await earlier?.stop()
     const inUse = new Set(this.#inUse().map(({ toolchain }) => referenceKey(toolchain)))
     await this.#makeRoom(manifest, (each) => !inUse.has(referenceKey(each.manifest)))
     // Whatever was stopped or removed during these waits did not include this toolchain.

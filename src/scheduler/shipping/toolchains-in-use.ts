@@ -1,5 +1,10 @@
 import type { Clock } from '../../base/clock.ts'
-import { isToolchainPath, referenceKey, type ToolchainReference } from '../../compiler/shipping/manifest.ts'
+import {
+  isToolchainPath,
+  referenceKey,
+  type ToolchainReference,
+  type UsedToolchain,
+} from '../../compiler/shipping/manifest.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { type Announcement, SHIPPED_DRIVER_MAX_BYTES, SHIPPED_TOOLCHAINS_MAX } from '../../protocols/announcement.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
@@ -31,33 +36,37 @@ function couldFetchFrom(node: Announcement, machine: Platform): boolean {
 /** The compilers that this machine's builds use, which it offers to workers that lack them. */
 export class ToolchainsInUse {
   readonly #components: ToolchainsInUseComponents
-  readonly #used = new Map<string, ToolchainReference & { readonly since: number; at: number }>()
+  readonly #used = new Map<string, UsedToolchain & { readonly since: number; at: number }>()
 
   constructor(components: ToolchainsInUseComponents) {
     this.#components = components
   }
 
-  /** Notes that a compile which may run on a peer needs this toolchain. */
-  note({ id, driver }: ToolchainReference): void {
+  /** Notes that a compile which may run on a peer needs this toolchain, with these optional programs. */
+  note({ id, driver }: ToolchainReference, needed: readonly string[] = []): void {
     const now = this.#components.clock.now()
     const key = referenceKey({ id, driver })
     const known = this.#used.get(key)
-    if (known !== undefined && now - known.at < OFFERED_MS) known.at = now
+    const isOffered = known !== undefined && now - known.at < OFFERED_MS
+    if (isOffered && needed.every((name) => known.programs.includes(name))) known.at = now
     else if (isToolchainPath(driver) && Buffer.byteLength(driver) <= SHIPPED_DRIVER_MAX_BYTES) {
-      this.#used.set(key, { id, driver, since: now, at: now })
+      const programs = [...new Set([...(isOffered ? known.programs : []), ...needed])]
+      this.#used.set(key, { id, driver, programs, since: now, at: now })
       const [oldest] = [...this.#used.values()].sort((one, other) => one.at - other.at)
       if (oldest && this.#used.size > SHIPPED_TOOLCHAINS_MAX) this.#used.delete(referenceKey(oldest))
       if (this.#components.ships) this.#components.changed()
     }
   }
 
-  offered(): readonly ToolchainReference[] {
+  offered(): readonly UsedToolchain[] {
     return this.#components.ships ? this.recent() : []
   }
 
-  recent(): readonly ToolchainReference[] {
+  recent(): readonly UsedToolchain[] {
     const since = this.#components.clock.now() - OFFERED_MS
-    return [...this.#used.values()].filter(({ at }) => at > since).map(({ id, driver }) => ({ id, driver }))
+    return [...this.#used.values()]
+      .filter(({ at }) => at > since)
+      .map(({ id, driver, programs }) => ({ id, driver, programs }))
   }
 
   /** Whether some worker will probably have this toolchain soon. */

@@ -4,6 +4,7 @@ import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { printsAlikeElsewhere } from '../../compiler/diagnostics/plain-locale.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../../compiler/expected-outputs.ts'
 import { importsModules } from '../../compiler/includes/module-inputs.ts'
+import { programsFor } from '../../compiler/shipping/optional-programs.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Action, Policy, RemotePlan } from '../execution/action.ts'
@@ -75,7 +76,7 @@ function remotePlan(components: ToolComponents, call: Call, job: TreeJob, tree: 
 
   return {
     placement(placed) {
-      components.toolchainsInUse?.note(toolchain)
+      components.toolchainsInUse?.note(toolchain, programsFor(invocation))
       return only === undefined ? placed : { ...placed, only: new Set([only]), remoteOnly: true }
     },
 

@@ -5,6 +5,7 @@ import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/in
 import { FAMILIES } from '../../compiler/families/families.ts'
 import { absolutePath } from '../../compiler/includes/header-name.ts'
 import { isOfMachine } from '../../compiler/sandbox/shown-paths.ts'
+import { programsFor } from '../../compiler/shipping/optional-programs.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { Look } from '../../compiler/trees/tree-builder.ts'
 import type { Action, CachePolicy, Outcome, RemotePlan } from '../execution/action.ts'
@@ -53,7 +54,7 @@ export async function planLocalOnly(
   const action = compile.action(tree)
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
   const planned = { ...plan(action, cache), onOutcome }
-  const remote = look && remoteList(components, tree, toolchain)
+  const remote = look && remoteList(components, tree, toolchain, local.localOnly)
   return remote
     ? { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
     : planned
@@ -83,14 +84,16 @@ const LIST_COST_SHARE = 0.1
 const LIST_TIMEOUT_MS = 2_000
 
 function remoteList(
-  { treePacker, peers }: ToolComponents,
+  { treePacker, peers, toolchainsInUse }: ToolComponents,
   tree: PackedTree,
   toolchain: Toolchain,
+  invocation: CompileInvocation,
 ): RemotePlan | undefined {
   if (!tree.distributable || tree.shipment.tree.files.some(({ path }) => isOfMachine(path))) return undefined
   const files = tree.request.outputs.filter((name) => name !== STDOUT_NAME)
   return {
     placement: (job) => {
+      toolchainsInUse?.note(toolchain, programsFor(invocation))
       const able = peers().filter(
         ({ id, announcement }) => announcement.listsIncludes && treePacker.mayGoTo(id, toolchain),
       )

@@ -11,6 +11,7 @@ import { createShippedRunner } from '../../../src/compiler/sandbox/sandbox-runne
 import { makeManifest } from '../../../src/compiler/shipping/make-manifest.ts'
 import type { ToolchainManifest } from '../../../src/compiler/shipping/manifest.ts'
 import { probeShipped } from '../../../src/compiler/shipping/manifest-probe.ts'
+import { programsIn } from '../../../src/compiler/shipping/optional-programs.ts'
 import { ToolchainStore } from '../../../src/compiler/shipping/toolchain-store.ts'
 import { toolchainProcesses } from '../../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/compiler/toolchain/toolchain-registry.ts'
@@ -67,6 +68,24 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
   test('reproduces the client’s probe, and notices if it does not', async () => {
     assert.equal(await probeShipped(runner, manifest, signal), undefined)
     assert.match((await probeShipped(runner, { ...manifest, probe: manifest.id }, signal)) ?? '', /another result/)
+  })
+
+  test('lists includes, for which the driver looks for its linker plugin', async () => {
+    const files = [{ path: 'a.c', bytes: Buffer.from('int a;\n') }]
+    const request = {
+      compiler: manifest.driver,
+      args: ['-nostdinc', '-MM', 'a.c'],
+      cwd: '/home/peer',
+      env: [],
+      files,
+      outputs: [],
+    }
+    const { exitCode, stdout, stderr } = await runner.run(request, signal)
+    assert.deepEqual([exitCode, `${Buffer.from(stdout)}${Buffer.from(stderr)}`], [0, 'a.o: a.c\n'])
+  })
+
+  test('marks only the compiler of the other language as optional', () => {
+    assert.deepEqual(programsIn(manifest), ['cc1plus'])
   })
 
   test('contains the manifest’s files and links, a few devices, and nothing else of the worker', async () => {

@@ -70,13 +70,14 @@ test('a lent token goes to a finished compile before make or a local compile can
   const [local, finished] = [lender(), lender()]
   void local.hold(async () => void resumed.push('local'), signal)
   reclaim(finished, 'finished')
-  assert.equal(local.localRoom(), 1)
+  assert.equal(local.localRoom(8), 1)
+  assert.equal(local.localRoom(1), 0, 'a call that waits for a token has reserved the idle core')
   tokens.begin().lend()
   await clock.run(100)
   assert.deepEqual([...resumed], ['finished'])
   tokens.begin().lend()
   await clock.run(100)
-  assert.deepEqual([resumed, pipe.count, local.localRoom()], [['finished', 'local'], 0, 2])
+  assert.deepEqual([resumed, pipe.count, local.localRoom(8)], [['finished', 'local'], 0, 2])
 })
 
 test('the token of a killed launcher is taken back once', async () => {

@@ -19,7 +19,7 @@ test('local work beyond the -j waits until other work ends, even by failing', as
       .hold(work, signal)
       .catch(() => undefined)
   await setImmediate()
-  assert.deepEqual([started.length, jobs.begin().localRoom()], [2, -1])
+  assert.deepEqual([started.length, jobs.begin().localRoom(8)], [2, -1])
   started[0]?.reject(new Error('killed'))
   await setImmediate()
   assert.equal(started.length, 3)

@@ -15,6 +15,25 @@ const WRONG_CHUNK = await compress(Buffer.alloc(TOOLCHAIN_CHUNK_BYTES))
 const versions = (worker: ShippedToolchains) => worker.offered().map(({ version }) => version.split(' ')[0])
 const largeRequests = ({ requests }: ShippingRig) => requests.filter(({ digest }) => digest === sha256(LARGE))
 
+test('an optional program is fetched only once a client needs it', async (t) => {
+  const rig = new ShippingRig(t)
+  const whole = rig.client('mac', ['driver', 'cc1', 'cc1plus'])
+  const [driver, cc1, cc1plus] = whole.files
+  assert(driver && cc1 && cc1plus)
+  Object.assign(cc1plus, { optional: 'cc1plus' })
+  const worker = await rig.worker('pi')
+  await rig.arrival(worker, { ...whole, files: [driver, cc1] })
+  assert.deepEqual(
+    rig.requests.map(({ digest }) => digest),
+    [driver.digest, cc1.digest],
+  )
+
+  rig.programs = ['cc1plus']
+  await rig.until('cc1plus arrives', () => worker.file({ id: whole.id, digest: cc1plus.digest }) !== undefined)
+  await rig.arrival(worker, whole)
+  assert.equal(rig.requests.length, 3)
+})
+
 test('a worker fetches and probes a client’s compiler, and keeps it across a restart', async (t) => {
   const rig = new ShippingRig(t)
   const manifest = rig.client('desk', FILES)

@@ -44,6 +44,8 @@ export class ShippingRig {
   readonly requests: (FileRequest & { readonly source: string })[] = []
   /** The drivers that workers have run. */
   readonly ran: string[] = []
+  /** The optional programs that all clients need. */
+  programs: readonly string[] = []
   fault: Fault = async (chunk) => chunk
   readonly #nodes = new Map<string, () => Partial<Announcement>>()
   readonly #handlers = new Map<string, (session: MeshSession) => Promise<void>>()
@@ -77,7 +79,10 @@ export class ShippingRig {
     const files = manifest.files.map((file) => ({ ...file, path: join(folder, file.digest) }))
     const own = { of: async () => manifest, withId: async () => [{ ...manifest, files }] }
     this.#serve(name, { own, shipped: () => undefined })
-    this.#nodes.set(name, () => ({ shipsToolchains: [{ id: manifest.id, driver: manifest.driver }], ...facts }))
+    this.#nodes.set(name, () => ({
+      shipsToolchains: [{ id: manifest.id, driver: manifest.driver, programs: this.programs }],
+      ...facts,
+    }))
     this.#announce()
     return manifest
   }

@@ -31,7 +31,7 @@ function client({ free = 0, ships = true, isUnshippable = false } = {}) {
     relativeSpeeds: new RelativeSpeeds({ clock }),
     costs: { typicalMs: 100 },
     latencyMs: () => undefined,
-    arrivals: { toolchains, localSlots: { free } },
+    arrivals: { toolchains, idleCores: () => free },
   })
   toolchains.note(GCC)
   const places: string[] = []
@@ -63,6 +63,12 @@ for (const [outcome, toolchains, place] of [
     assert.deepEqual(places, [place])
   })
 }
+
+test('a compiler is offered with every optional program that its compiles have needed', () => {
+  const { toolchains } = client()
+  for (const needed of [['cc1'], ['cc1plus'], ['cc1']]) toolchains.note(GCC, needed)
+  assert.deepEqual(toolchains.offered(), [{ id: GCC.id, driver: GCC.driver, programs: ['cc1', 'cc1plus'] }])
+})
 
 test('no compile waits for a compiler that is not offered or cannot be shipped', async () => {
   for (const { clock, places } of [client({ ships: false }), client({ isUnshippable: true })]) {
