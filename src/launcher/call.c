@@ -67,14 +67,18 @@ static struct call read_nice(char **argv) {
 
 static bool is_followed(char **argv) { return argv[1] != NULL && strcmp(argv[1], FOLLOWED_OPTION) == 0 && argv[2] != NULL; }
 
+/* The compiler that we stand in for within a link (src/scheduler/lto/split-links.ts), or NULL. */
+static char *link_compiler(void) { return getenv("HG_LINK_COMPILER"); }
+
+/* `argv` begins with the compiler. */
 static struct call read_followed(char **argv) {
-  struct call call = compile_with(argv + 2, false);
+  struct call call = compile_with(argv, false);
   call.is_followed = true;
   return call;
 }
 
 char **build_arguments(char **argv) {
-  if (argv[0] == NULL || argv[1] == NULL || !is_hgbuild(argv[0]) || is_followed(argv)) return NULL;
+  if (argv[0] == NULL || argv[1] == NULL || !is_hgbuild(argv[0]) || is_followed(argv) || link_compiler() != NULL) return NULL;
   char **args = argv + 1 + count_options(argv + 1);
   return *args == NULL || looks_like_compiler(*args) ? NULL : argv + 1;
 }
@@ -107,7 +111,11 @@ static struct call read_arguments(char **argv) {
   if (argv[0] == NULL) argv = no_args;
   if (strcmp(base_name(argv[0]), "nice") == 0) return read_nice(argv);
   if (!is_hgbuild(argv[0])) return read_wrapped(argv);
-  if (is_followed(argv)) return read_followed(argv);
+  if (is_followed(argv)) return read_followed(argv + 2);
+  if (link_compiler() != NULL) {
+    argv[0] = link_compiler();
+    return read_followed(argv);
+  }
   char **args = argv + 1 + count_options(argv + 1);
   if (*args == NULL || !looks_like_compiler(*args)) {
     if (*args != NULL && **args != '-' && !(all_utf8(args) && all_utf8(environ))) run_without_mesh(argv + 1, args);

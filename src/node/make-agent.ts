@@ -29,6 +29,7 @@ import { Jobservers } from '../scheduler/agent/jobservers.ts'
 import { createExecutor } from '../scheduler/execution/executors.ts'
 import { LookupThrottle } from '../scheduler/execution/lookup-throttle.ts'
 import { PendingOutputs } from '../scheduler/execution/pending-outputs.ts'
+import { SplitLinks } from '../scheduler/lto/split-links.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
@@ -62,6 +63,8 @@ export interface AgentParts {
   readonly compilers: Compilers
   readonly toolchainsInUse: ToolchainsInUse
   readonly followLibrary: string | undefined
+  /** The path of the native launcher. */
+  readonly launcher: string | undefined
   readonly files: SyncFiles
   readonly shared: SharedCache
   readonly jobs: JobLog
@@ -118,7 +121,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     drivers: new DriverQueries({ clock, processes: compilers.processes }),
     ledger: new CompatibleLedger({ clock }),
   }
-  const components = { ...client, compatible }
+  const { launcher: standIn } = parts
+  const splitLinks = standIn === undefined ? undefined : new SplitLinks(client, { standIn })
+  const components = { ...client, compatible, splitLinks }
   const verification = startVerification(basics, parts, components)
   const executor = createExecutor(components, verification)
   const ahead = startAhead(basics, {
@@ -208,6 +213,7 @@ function clientComponents(
     fileView: fileView(),
     toolchains,
     toolchainsInUse,
+    ltoCompilers: compilers.ltoCompilers,
     nativeTuning: new NativeTuning({ clock, processes }),
     implicitOptions: new ImplicitOptions({ clock, processes, files: localFiles }),
     localSlots,

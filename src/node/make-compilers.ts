@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { TOOLCHAIN_LEISURE_MAX_MS } from '../base/limits.ts'
 import { pause } from '../base/repeat.ts'
 import { allHomes } from '../base/user-home.ts'
+import { LtoCompilers } from '../compiler/lto/lto-compilers.ts'
 import { condaFolders } from '../compiler/toolchain/conda-folders.ts'
 import { toolchainProcessesUntil } from '../compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../compiler/toolchain/toolchain-registry.ts'
@@ -39,7 +40,7 @@ export function makeCompilers(
   stops.add(() => toolchains.stop())
   /** Cancels all running probes. */
   const cancelProbes = () => probing.abort(new Error('the node is stopping'))
-  return { processes, toolchains, watch, cancelProbes }
+  return { processes, toolchains, watch, ltoCompilers: new LtoCompilers({ clock, processes }), cancelProbes }
 }
 
 /** How often to check whether the build has ended. */

@@ -3,6 +3,7 @@ import { arch, platform } from 'node:os'
 import { join } from 'node:path'
 import type { ByteBudget } from '../base/byte-budget.ts'
 import type { Cache } from '../cache/cache.ts'
+import { FAMILIES } from '../compiler/families/families.ts'
 import type { SyncFiles } from '../compiler/includes/sync-files.ts'
 import type { CompilerRunner } from '../compiler/runner.ts'
 import { sandboxProof } from '../compiler/sandbox/sandbox-proof.ts'
@@ -87,6 +88,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     files,
     cache: new WorkerCache({ clock, self: mesh.self, members, claims, cache: shared.compiles }),
     fitness,
+    ltoCompilers: compilers.ltoCompilers,
     shipped: shipping.shipped,
     inputs,
   })
@@ -108,7 +110,19 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   /** The compilers to announce: installed, equivalent and shipped ones. */
   const offered = (): readonly AnnouncedToolchain[] => {
     const all = [...fitness.offered(), ...equivalents.offered(), ...(shipping.shipped?.offered() ?? [])]
-    return [...new Map(all.map(({ id, version, target }) => [id, { id, version, target }])).values()]
+    // Neither a shipped toolchain nor an equivalent one has the client's lto1.
+    const withLto = new Set(
+      fitness
+        .offered()
+        .flatMap(({ id, family }) => (FAMILIES[family].driver.ltoInterface === 'lto-wrapper' ? [id] : [])),
+    )
+    const announced = all.map(({ id, version, target }) => ({
+      id,
+      version,
+      target,
+      ...(withLto.has(id) && { compilesPartitions: true }),
+    }))
+    return [...new Map(announced.map((toolchain) => [toolchain.id, toolchain])).values()]
   }
   const start = () => Promise.all([equivalents.start(), shipping.shipped?.start()])
   return { worker, fitness, shipping, offered, start }

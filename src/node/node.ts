@@ -63,6 +63,8 @@ export interface NodeInit {
   readonly sandboxHelper: string
   /** Path of the library that follows compiler wrappers; it may be absent. */
   readonly followLibrary?: string
+  /** The native launcher, which stands in for the compiler within links. */
+  readonly launcher?: string
   /** Directory of the web page's files; it may be absent. */
   readonly pageFolder: string
   readonly version: string
@@ -123,6 +125,7 @@ async function startParts(
   {
     sandboxHelper,
     followLibrary,
+    launcher,
     pageFolder,
     renewsIdentity,
     builds,
@@ -287,6 +290,7 @@ async function startParts(
     attention,
     compilers,
     toolchainsInUse: shipping.inUse,
+    launcher,
     followLibrary,
     files,
     shared,

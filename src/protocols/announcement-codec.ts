@@ -58,10 +58,11 @@ function wireFields(announcement: Announcement): Readonly<Record<string, unknown
 }
 
 const hasValidTarget = ({ target }: AnnouncedToolchain): boolean => isMachineWord(target)
-const withPrintableVersion = ({ id, version, target }: AnnouncedToolchain): AnnouncedToolchain => ({
+const withPrintableVersion = ({ id, version, target, compilesPartitions }: AnnouncedToolchain): AnnouncedToolchain => ({
   id,
   version: printable(version, VERSION_TEXT_MAX_LENGTH),
   target,
+  ...(compilesPartitions && { compilesPartitions }),
 })
 
 /**
@@ -123,6 +124,7 @@ function decodeToolchain(value: unknown): AnnouncedToolchain {
     id: field(fields, 'id', isToolchainId),
     version: field(fields, 'version', isVersion),
     target: field(fields, 'target', isMachineWord),
+    ...(field(fields, 'compilesPartitions', added(flag)) && { compilesPartitions: true }),
   }
 }
 

@@ -13,6 +13,8 @@ export interface AnnouncedToolchain {
   /** For display, such as `gcc 12.2.0`. */
   readonly version: string
   readonly target: string
+  /** Whether the node compiles gcc's LTO partitions with it. Earlier versions do not. */
+  readonly compilesPartitions?: boolean
 }
 
 /** Toolchains that one node offers for shipping, and the length of a driver's path, which keep an announcement small. */

@@ -1,3 +1,4 @@
+import type { Sha256Hex } from '../base/digest.ts'
 import type { DiagnosticsFormat } from '../compiler/diagnostics/format.ts'
 import type { Sdk } from '../compiler/preprocessed/sdk.ts'
 import type { RunUsage } from '../compiler/runner.ts'
@@ -35,6 +36,8 @@ export interface CompileRequest {
    * arguments.
    */
   readonly sdk?: Sdk | undefined
+  /** Set if the input is one of gcc's LTO partitions: the digest of the client's lto1. Older workers refuse the arguments. */
+  readonly lto1?: Sha256Hex | undefined
 }
 
 /**

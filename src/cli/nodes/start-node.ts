@@ -10,7 +10,7 @@ import { SerialBuilds } from '../build/serial-builds.ts'
 import type { Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT, type ExitCode } from '../exit-codes.ts'
-import { followFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
+import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
@@ -57,6 +57,7 @@ export async function runNode(initial: Settings, context: Context, starter: Star
       log,
       sandboxHelper: sandboxFile,
       followLibrary: followFile,
+      launcher: launcherFile,
       pageFolder,
       version: packageVersion,
       renewsIdentity,

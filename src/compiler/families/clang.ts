@@ -7,6 +7,7 @@ export const CLANG: Family = {
     acceptsEndOfOptions: true,
     compilesObjectiveC: true,
     runsAssembler: false,
+    ltoInterface: 'distributor',
     implicitOptions: 'config-files',
     sysrootOverridesSdkRoot: true,
     dependsOnItsName: true,

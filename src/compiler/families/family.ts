@@ -23,6 +23,8 @@ interface DriverTraits {
   readonly compilesObjectiveC: boolean
   /** Whether it starts a separate assembler, which can read from a pipe and write listings. */
   readonly runsAssembler: boolean
+  /** Where a link's code generation can be taken over: gcc's lto-wrapper runs lto1, and lld a ThinLTO distributor. */
+  readonly ltoInterface: 'lto-wrapper' | 'distributor'
   /** Where it reads options that are not on the command line. */
   readonly implicitOptions: 'specs-files' | 'config-files'
   /** Whether `-isysroot` makes it ignore `SDKROOT`. */

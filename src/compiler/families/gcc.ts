@@ -7,6 +7,7 @@ export const GCC: Family = {
     acceptsEndOfOptions: false,
     compilesObjectiveC: false,
     runsAssembler: true,
+    ltoInterface: 'lto-wrapper',
     implicitOptions: 'specs-files',
     sysrootOverridesSdkRoot: false,
     dependsOnItsName: false,

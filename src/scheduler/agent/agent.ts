@@ -8,6 +8,8 @@ import type { Executor, Finished } from '../execution/action.ts'
 import { type Call, callOf } from '../execution/call.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
+import type { LauncherCall } from '../lto/split-link.ts'
+import type { SplitLinks } from '../lto/split-links.ts'
 import { namedFolders } from '../privacy/named-paths.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
 import { targetTool } from '../tools/target-tool.ts'
@@ -26,22 +28,23 @@ export type AgentComponents = ExecutorComponents &
     readonly jobs: JobLog
     /** Undefined where wrappers cannot be followed. */
     readonly wrappers?: Pick<FollowedWrappers, 'arrived' | 'follow'> | undefined
+    readonly splitLinks?: Pick<SplitLinks, 'isStandIn' | 'serve'> | undefined
     readonly buildObserver: BuildObserver
     readonly jobservers?: Pick<Jobservers, 'tokenOf'> | undefined
   }
 
-type LauncherCall = Call & { readonly launcher: LauncherConnection }
-
 /** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
 export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
-  const { clock, jobs, quiet, privacy, wrappers } = components
+  const { clock, jobs, quiet, privacy, wrappers, splitLinks } = components
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
-  const token = components.jobservers?.tokenOf(given.env)
+  const isStandIn = splitLinks?.isStandIn(given) === true
+  const token = isStandIn ? undefined : components.jobservers?.tokenOf(given.env)
   const call = { ...(wrappers?.arrived(given) ?? given), launcher, token }
   const tool = toolFor(components, call)
   let ended = () => {}
   try {
+    if (isStandIn) return await splitLinks?.serve(call, (part, plan) => runPartOfLink(components, part, plan))
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
     const planned = await tool.plan(call)
     const compiles = planned.kind === 'untouched' ? planned.compiles : undefined
@@ -72,6 +75,31 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
     token?.end()
     ended()
     leave()
+  }
+}
+
+/** Runs and records one code generation job of a link. Like the link, it may run locally even with `--no-fallback`. */
+async function runPartOfLink(
+  components: AgentComponents,
+  given: LauncherCall,
+  planned: Planned | Untouched,
+): Promise<void> {
+  const call = { ...given, options: { ...given.options, fallback: true } }
+  const { options, began, times } = call
+  const { subject } = planned
+  const action = planned.kind === 'action' ? planned.action : undefined
+  const isPrivate = components.privacy.ofJob({ call, action }) !== undefined
+  const ended = components.jobs.begin({
+    build: options.build,
+    startedAt: began.wallTime,
+    subject,
+    progress: times,
+    isPrivate,
+  })
+  try {
+    record(components, call, { ...planned, isPrivate }, await run(components, call, planned))
+  } finally {
+    ended()
   }
 }
 

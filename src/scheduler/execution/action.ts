@@ -26,6 +26,10 @@ export interface Action {
   /** Undefined when the files that it reads are not known. */
   readonly inputs: Shipment | undefined
   readonly outputs: readonly ExpectedOutput[]
+  /** Where a local run writes `command.outputs`, if that is under other names. */
+  readonly localOutputs?: readonly string[] | undefined
+  /** Files that its inputs were derived from. It is private if one of them is. */
+  readonly origins?: readonly string[] | undefined
   readonly size: CompileSize
   /** Undefined when the result depends on more than is known. */
   readonly identity?: ActionIdentity | undefined

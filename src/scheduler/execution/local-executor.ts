@@ -7,6 +7,7 @@ import { type LauncherConnection, printAll } from '../agent/launcher-connection.
 import type { Executor, Finished, Job } from './action.ts'
 import { type Call, withToken } from './call.ts'
 import type { ExecutorComponents } from './components.ts'
+import type { LocalLink } from './local-links.ts'
 import { outputsByArgs, type Writing, watchOutputs } from './pending-outputs.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
@@ -20,19 +21,22 @@ export function localExecutor(components: ExecutorComponents): Executor {
       // At a terminal, a compiler whose diagnostics format is unknown needs the real stderr.
       const canCapture = reader.format !== undefined || !call.hello.stderrIsTerminal
       const captures = job.onResult !== undefined && !policy.cache?.remoteOnly && canCapture
-      const run = (writing: Writing) => runCaptured(components, job, launcher, writing)
-      const capture = captures ? { outputs: job.action.command.outputs, run } : undefined
+      const run = (writing: Writing, command: Command) => runCaptured(components, job, launcher, writing, command)
+      const capture = captures ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
       return runLocally(components, { ...call, launcher }, { reason, light, capture }, signal)
     },
   }
 }
+
+/** Turns a compiler's command line into the one to run. */
+type Command = (argv: readonly string[]) => readonly string[]
 
 export interface LocalRun {
   readonly reason: LocalReason
   readonly light: boolean
   /** Runs the compiler as a child and resolves to its exit code. Without it, the launcher becomes the compiler. */
   readonly capture?:
-    | { readonly outputs: readonly string[]; run(writing: Writing): Promise<number | undefined> }
+    | { readonly outputs: readonly string[]; run(writing: Writing, command: Command): Promise<number | undefined> }
     | undefined
 }
 
@@ -47,11 +51,12 @@ export function runLocally(
 }
 
 async function runInSlot(
-  { clock, localSlots, lightSlots, pendingOutputs }: ExecutorComponents,
-  { launcher, options, times }: Call & { readonly launcher: LauncherConnection },
+  { clock, localSlots, lightSlots, pendingOutputs, splitLinks }: ExecutorComponents,
+  call: Call & { readonly launcher: LauncherConnection },
   { reason, light, capture }: LocalRun,
   signal: AbortSignal,
 ): Promise<Finished> {
+  const { launcher, options, times } = call
   const finished = { kind: 'finished', place: { at: 'local', reason } } as const
   if (!options.fallback && !ALWAYS_LOCAL.has(reason)) {
     await refuseFallback(launcher, reason)
@@ -63,15 +68,19 @@ async function runInSlot(
   times.atSince = clock.wallTime()
   const { compiler, args, cwd } = launcher.hello
   const writing = pendingOutputs.begin(cwd, capture?.outputs ?? outputsByArgs(args))
+  let link: LocalLink | undefined
   try {
+    link = light ? undefined : await splitLinks?.begin(call, slot)
+    const command: Command = link?.command ?? ((argv) => argv)
     if (options.announces) launcher.print('stderr', announcedReason(reason))
-    if (capture !== undefined) return { ...finished, exitCode: await capture.run(writing) }
-    await launcher.become([compiler, ...args])
+    if (capture !== undefined) return { ...finished, exitCode: await capture.run(writing, command) }
+    await launcher.become(command([compiler, ...args]))
     return finished
   } finally {
     writing.end()
     slot.release()
     times.localMs = clock.now() - begun
+    if (link !== undefined) await link.end()
   }
 }
 
@@ -102,17 +111,18 @@ async function runCaptured(
   { action, reader, onResult }: Job,
   launcher: LauncherConnection,
   writing: Writing,
+  command: Command,
 ): Promise<number | undefined> {
   const { compiler, args, cwd } = launcher.hello
   const { outputs: names } = action.command
   const begun = clock.now()
   const files = names.filter((name) => name !== STDOUT_NAME)
-  const freshOutputs = watchOutputs(treeFiles, cwd, files, clock.wallTime())
+  const freshOutputs = watchOutputs(treeFiles, cwd, action.localOutputs ?? files, clock.wallTime(), files)
   const { ownFormat: format = PLAIN_FORMAT } = reader
-  const argv = [compiler, ...format.args, ...args]
+  const argv = command([compiler, ...format.args, ...args])
   const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
   if (child === undefined || child.overflowed) {
-    await launcher.become([compiler, ...args])
+    await launcher.become(command([compiler, ...args]))
     return undefined
   }
   const { exitCode, stdout, cpuMs } = child
@@ -133,7 +143,7 @@ async function runCaptured(
 
   const stderr = await reader.showOwn(child.stderr)
   if (stderr === undefined) {
-    await launcher.become([compiler, ...args])
+    await launcher.become(command([compiler, ...args]))
   } else {
     printAll(launcher, { stdout, stderr })
     await launcher.exit(exitCode ?? 128 + (child.signal ?? 0))

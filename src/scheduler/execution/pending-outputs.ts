@@ -88,13 +88,15 @@ type Found = ReturnType<SyncFiles['stat']>
 
 /**
  * Records the state of a call's outputs before it runs. The returned function reads those that were written since. It
- * returns undefined if the first output was not written, or if it is unclear whether this call wrote one.
+ * returns undefined if the first output was not written, or if it is unclear whether this call wrote one. `names` are the keys
+ * of the result.
  */
 export function watchOutputs(
   files: Pick<SyncFiles, 'stat' | 'read'>,
   cwd: string,
   outputs: readonly string[],
   wallTime: number,
+  names: readonly string[] = outputs,
 ): () => ReadonlyMap<string, Uint8Array> | undefined {
   const before = outputs.map((name) => files.stat(inFolder(cwd, name)))
   return () => {
@@ -107,7 +109,7 @@ export function watchOutputs(
       const bytes = fate === 'written' ? files.read(path, OUTPUT_MAX_BYTES) : undefined
       // The call has ended, so a change during the read is another program's.
       if (bytes === undefined || !isUnchanged(after, files.stat(path))) return undefined
-      written.set(name, bytes)
+      written.set(names[index] ?? name, bytes)
     }
     return written
   }

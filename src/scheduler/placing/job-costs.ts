@@ -8,6 +8,8 @@ const SOURCES_MAX = 16_384
 const HEADER_SHARE = 1 / 20
 /** The prior: roughly gcc at -O2 on C, with the weight of a few sources. */
 const FIRST = { cpuMs: 1_000, bytes: 250_000, compiles: 5 }
+/** The same for LTO bytecode, measured with gcc at -O3. */
+const FIRST_LTO = { cpuMs: 2_000, bytes: 250_000, compiles: 1 }
 /** The decay of the moving average per compile. About the last twenty count. */
 const DECAY = 0.95
 
@@ -17,6 +19,8 @@ export interface CompileSize {
   readonly source: string
   /** The result of `sizeOf`, or 0 if the inputs are unknown. */
   readonly bytes: number
+  /** Set if the input is LTO bytecode, whose bytes cost more than those of a source. */
+  readonly kind?: 'lto'
 }
 
 /** How much work an input tree is for a compiler, in bytes of source. */
@@ -28,26 +32,27 @@ export function sizeOf({ files }: InputTree): number {
 export class JobCosts {
   readonly #known = new AgingMap<string, number>(SOURCES_MAX)
   /** Sums over recent compiles, so that one small but slow source does not skew the estimates of large ones. */
-  #latest = FIRST
+  readonly #latest = { source: FIRST, lto: FIRST_LTO }
 
   /** CPU time in ms. */
-  estimate({ source, bytes }: CompileSize): number {
-    const bySize = bytes > 0 ? (bytes * this.#latest.cpuMs) / this.#latest.bytes : this.typicalMs
+  estimate({ source, bytes, kind }: CompileSize): number {
+    const latest = this.#latest[kind ?? 'source']
+    const bySize = bytes > 0 ? (bytes * latest.cpuMs) / latest.bytes : this.typicalMs
     return this.#known.get(source) ?? bySize
   }
 
   /** The estimate for a compile of unknown size. */
   get typicalMs(): number {
-    return this.#latest.cpuMs / this.#latest.compiles
+    return this.#latest.source.cpuMs / this.#latest.source.compiles
   }
 
   /** Records the CPU time that a peer reported for a compile. */
-  learn({ source, bytes }: CompileSize, cpuMs: number): void {
+  learn({ source, bytes, kind }: CompileSize, cpuMs: number): void {
     if (!(cpuMs >= 0 && cpuMs <= 1000 * COMPILE_CPU_MAX_SECONDS)) return // No honest worker reports this.
     this.#known.set(source, cpuMs)
     if (!(bytes > 0)) return
-    const latest = this.#latest
-    this.#latest = {
+    const latest = this.#latest[kind ?? 'source']
+    this.#latest[kind ?? 'source'] = {
       cpuMs: DECAY * latest.cpuMs + cpuMs,
       bytes: DECAY * latest.bytes + bytes,
       compiles: DECAY * latest.compiles + 1,

@@ -28,7 +28,7 @@ export class Privacy {
   ofJob({ call, action }: { readonly call: Call; readonly action?: Action | undefined }): PrivateReason | undefined {
     if (!call.options.remote) return 'remote-off'
     const { cwd, args } = call.hello
-    const { inputs, command } = action ?? {}
+    const { inputs, command, origins } = action ?? {}
     // The action's arguments include those from response files.
     const named = namedFolders(cwd, command === undefined ? args : [...args, ...command.args])
     const sent = inputs?.kind === 'project' ? inputs.files.map(({ path }) => path) : []
@@ -37,7 +37,7 @@ export class Privacy {
       inputs?.kind === 'tree'
         ? this.#hasMarker(new Set([...withAncestors(named), ...this.#foldersOf(inputs.tree)]))
         : this.marksFolders(named) || this.marksFiles(cwd, sent)
-    return isMarked ? 'local-only' : undefined
+    return isMarked || (origins !== undefined && this.marksFiles(cwd, origins)) ? 'local-only' : undefined
   }
 
   /** Whether an input tree has a file of a marked project. */

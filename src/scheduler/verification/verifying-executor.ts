@@ -100,7 +100,7 @@ async function compileLocally(
   // A call that links leaves no object behind.
   const redirected = comparison.links ? comparison.redirectedTo?.(`${temporaryFolder}/hg-${random.hex(8)}`) : undefined
   for (const path of redirected?.paths ?? []) launcher.temporary(path)
-  const { args, paths } = redirected ?? { args: launcher.hello.args, paths: names }
+  const { args, paths } = redirected ?? { args: launcher.hello.args, paths: action.localOutputs ?? names }
   const slot = await localSlots.acquire(launcher.closed)
   const writing = pendingOutputs.begin(cwd, paths)
   try {

@@ -1,0 +1,154 @@
+import { setMaxListeners } from 'node:events'
+import { rename, rm } from 'node:fs/promises'
+import type { Clock } from '../../base/clock.ts'
+import { messageOf } from '../../base/errors.ts'
+import type { Logger } from '../../base/log.ts'
+import { momentOf } from '../../cache/cacheable.ts'
+import type { JobToken } from '../agent/job-tokens.ts'
+import type { ChildResult } from '../agent/launcher-connection.ts'
+import type { Call } from '../execution/call.ts'
+import { printed } from '../remote/remote-result.ts'
+import type { Planned, Untouched } from '../tools/tool.ts'
+import { BatchLauncher } from './batch-launcher.ts'
+import { Lanes } from './lanes.ts'
+import type { LauncherCall, RunJob } from './split-link.ts'
+
+/** One piece of a link's code generation. */
+export interface BatchJob {
+  /** The arguments with which the local compiler writes `staged`. */
+  readonly args: readonly string[]
+  /** Where the output is until it is complete, on the same file system. The link must never see a part of it. */
+  readonly staged: string
+  /** The absolute path at which the link expects it. */
+  readonly output: string
+  /** The size of its input, which orders the jobs. */
+  readonly bytes: number
+  plan(call: Call): Promise<Planned | Untouched>
+}
+
+export interface BatchComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly run: RunJob
+  /** How many of these jobs peers can run at once. */
+  readonly peerSlots: () => number
+}
+
+export type Printed = Pick<ChildResult, 'stdout' | 'stderr'>
+
+/** One job in each slot and one waiting for it. The rest wait here, so that a moment without peers does not make all local. */
+const JOBS_PER_SLOT = 2
+/** A batch this small takes a moment wherever it runs, so it leaves the local cores to the build if peers can take it. */
+const SMALL_BYTES = 32 * 1024
+const ENDED = new Error('the link has ended')
+
+/** Runs all code generation jobs of a link, the largest first. Local ones run as children of the link's stand-ins. */
+export class Batch {
+  readonly #components: BatchComponents
+  readonly #jobs: readonly BatchJob[]
+  readonly #isSmall: boolean
+  readonly #cancelled = new AbortController()
+  readonly #lanes = new Lanes(() => this.#wake())
+  /** The jobs that have succeeded, by output. Those that printed something are still staged. */
+  readonly #done = new Map<string, Printed & { readonly staged: string }>()
+  #running: Promise<void> | undefined
+  #unfinished = 0
+  #wake = () => {}
+
+  constructor(components: BatchComponents, jobs: readonly BatchJob[]) {
+    this.#components = components
+    this.#jobs = jobs.toSorted((a, b) => b.bytes - a.bytes)
+    this.#isSmall = jobs.reduce((sum, { bytes }) => sum + bytes, 0) < SMALL_BYTES
+    setMaxListeners(0, this.#cancelled.signal)
+  }
+
+  /** Lets the batch run up to `lanes` local jobs under a stand-in. The first starts it. Resolves when all jobs are over. */
+  async join(standIn: LauncherCall, lanes: number): Promise<void> {
+    const { closed } = standIn.launcher
+    closed.throwIfAborted()
+    const cancel = () => this.#cancelled.abort(ENDED)
+    setMaxListeners(0, closed)
+    closed.addEventListener('abort', cancel, { once: true })
+    const leave = this.#lanes.add(standIn.launcher, lanes)
+    this.#running ??= this.#runAll(standIn)
+    await this.#running
+    leave()
+    closed.removeEventListener('abort', cancel)
+    closed.throwIfAborted()
+  }
+
+  /** Puts a job's output in place and returns what it printed. Undefined if the stand-in has to run that job itself. */
+  async collect(output: string): Promise<Printed | undefined> {
+    const done = this.#done.get(output)
+    if (done !== undefined && printed(done)) await rename(done.staged, output)
+    return done
+  }
+
+  /** Stops the jobs, and removes the files that an interrupted link has left. Never rejects. */
+  async end(): Promise<void> {
+    this.#cancelled.abort(ENDED)
+    await this.#running
+    const paths = this.#jobs.flatMap(({ staged, output }) => [staged, output])
+    await Promise.allSettled(paths.map((path) => rm(path, { force: true })))
+  }
+
+  /** Never rejects. */
+  async #runAll(standIn: LauncherCall): Promise<void> {
+    const { signal } = this.#cancelled
+    const started: Promise<void>[] = []
+    for (const job of this.#jobs) {
+      while (this.#unfinished > 0 && !this.#hasRoom()) await new Promise<void>((resolve) => (this.#wake = resolve))
+      if (signal.aborted) break
+      const call = this.#callFor(job, standIn)
+      // Planning one after the other keeps the order.
+      const planned = await job.plan(call).catch((error: unknown) => this.#noteError(error))
+      if (planned !== undefined) started.push(this.#run(job, call, planned))
+    }
+    await Promise.all(started)
+  }
+
+  #hasRoom(): boolean {
+    const { wanted, room } = this.#lanes
+    return this.#unfinished - wanted < JOBS_PER_SLOT * this.#components.peerSlots() + Math.max(0, room)
+  }
+
+  #callFor({ args }: BatchJob, standIn: LauncherCall): Call & { readonly launcher: BatchLauncher } {
+    const hello = { ...standIn.hello, args }
+    // The link keeps the token of its recipe, and lanes take the place of tokens for its jobs.
+    const token: JobToken = {
+      hold: (work, signal) => this.#lanes.hold(work, signal),
+      localRoom: () => (this.#isSmall ? 0 : this.#lanes.room),
+      lend: () => undefined,
+      reclaim: async () => undefined,
+      end: () => undefined,
+    }
+    const launcher = new BatchLauncher(this.#lanes, hello, this.#cancelled.signal)
+    return { ...standIn, hello, launcher, token, began: momentOf(this.#components.clock), times: {} }
+  }
+
+  async #run(
+    { staged, output }: BatchJob,
+    call: Call & { readonly launcher: BatchLauncher },
+    planned: Planned | Untouched,
+  ): Promise<void> {
+    this.#unfinished += 1
+    try {
+      await this.#components.run(call, planned)
+      const { success } = call.launcher
+      if (success === undefined) return
+      // make skips a partition whose object exists. That keeps finished work if the node is lost, but would drop a warning.
+      if (!printed(success)) await rename(staged, output)
+      this.#done.set(output, { ...success, staged })
+    } catch (error) {
+      this.#noteError(error)
+    } finally {
+      this.#unfinished -= 1
+      this.#wake()
+    }
+  }
+
+  #noteError(error: unknown): undefined {
+    if (this.#cancelled.signal.aborted) return
+    this.#components.log.warn('a part of a link was left to the local compiler', { why: messageOf(error) })
+  }
+}
