@@ -3,8 +3,14 @@ import { parseArgs } from 'node:util'
 export interface BenchOptions {
   readonly quick: boolean
   readonly rounds: number | undefined
-  /** Names of suites; none for all. */
+  /** Names of suites; none for the main ones. */
   readonly suites: readonly string[]
+  /** Measures only these contenders of the main suites; none for the usual ones. */
+  readonly only: readonly string[]
+  /** Adds the main suites' runs to the stored ones instead of replacing those. */
+  readonly add: boolean
+  /** A directory for the logs and CPU samples of each build of the main suites. */
+  readonly keep: string | undefined
   /** Only writes the document anew, from what was measured before. */
   readonly writeOnly: boolean
 }
@@ -23,7 +29,8 @@ export function benchOptions(args: readonly string[], suites: readonly string[])
   if (rounds !== undefined && !(Number.isInteger(rounds) && rounds >= 1 && rounds <= ROUNDS_MAX)) {
     return `--rounds takes a whole number from 1 to ${ROUNDS_MAX}`
   }
-  return { quick: values.quick === true, rounds, suites: positionals, writeOnly: values['write-only'] === true }
+  const { quick = false, add = false, keep, 'write-only': writeOnly = false } = values
+  return { quick, rounds, suites: positionals, only: values.only?.split(',') ?? [], add, keep, writeOnly }
 }
 
 function parsedArgs(args: readonly string[]) {
@@ -31,7 +38,14 @@ function parsedArgs(args: readonly string[]) {
     return parseArgs({
       args: [...args],
       allowPositionals: true,
-      options: { quick: { type: 'boolean' }, rounds: { type: 'string' }, 'write-only': { type: 'boolean' } },
+      options: {
+        quick: { type: 'boolean' },
+        rounds: { type: 'string' },
+        only: { type: 'string' },
+        add: { type: 'boolean' },
+        keep: { type: 'string' },
+        'write-only': { type: 'boolean' },
+      },
     })
   } catch (error) {
     return error instanceof Error ? error.message : String(error)

@@ -8,6 +8,8 @@ export interface Expected {
   readonly shared?: number
   /** At least so many answered from a cache. */
   readonly hits?: number
+  /** So many compiles may fall back to the client; none if left out. */
+  readonly fallbacks?: number
 }
 
 /** What a contender did while `work` ran, by its own counters. */
@@ -30,12 +32,12 @@ export async function counted<T>(
 /** Why a run does not count; null when it does. */
 export function faultOf(
   done: Counts,
-  { remote, shared = 0, hits = 0 }: Expected,
+  { remote, shared = 0, hits = 0, fallbacks = 0 }: Expected,
   complaints: readonly string[],
 ): string | null {
-  if (complaints.length > 0) return `${complaints.length} times it said the like of: ${complaints[0]}`
+  if (complaints.length > fallbacks) return `${complaints.length} times it said the like of: ${complaints[0]}`
   if (remote === undefined) return done.hits < hits ? missed(done.hits, hits) : null // Staying local was right.
-  if (done.strays > 0) return `${done.strays} compiles fell back to the client`
+  if (done.strays > fallbacks) return `${done.strays} compiles fell back to the client`
   if (done.remote < remote) return `only ${done.remote} of at least ${remote} compiles were remote`
   const { alongside = 0 } = done
   if (done.remote + alongside < shared) {

@@ -9,15 +9,27 @@ export interface FieldInit extends LabInit {
   readonly clientJobs?: number
 }
 
-/** Makes a lab whose first host is the client and whose others are its workers, and takes it down after `work`. */
-export async function* onField<T>(
-  { jobs, clientJobs = 0, ...lab }: FieldInit,
-  work: (deployments: Deployments, field: Field) => AsyncIterable<T>,
-): AsyncIterable<T> {
+/** A field with the lab that it stands in. */
+export interface OpenField {
+  readonly field: Field
+  readonly destroy: () => void
+}
+
+/** Makes a lab whose first host is the client and whose others are its workers. */
+export function openField({ jobs, clientJobs = 0, ...lab }: FieldInit): OpenField {
   const { host, hosts, shared, destroy } = createLab(lab)
   const workers = hosts.slice(1)
   const jobsOfEach = typeof jobs === 'number' ? workers.map(() => jobs) : jobs
   const field = { client: host(1), workers, shared, jobs: jobsOfEach, clientJobs, workersShare: workersShare(lab) }
+  return { field, destroy }
+}
+
+/** Does `work` on a new field, and takes that down afterwards. */
+export async function* onField<T>(
+  init: FieldInit,
+  work: (deployments: Deployments, field: Field) => AsyncIterable<T>,
+): AsyncIterable<T> {
+  const { field, destroy } = openField(init)
   const deployments = new Deployments(field)
   try {
     yield* work(deployments, field)

@@ -17,7 +17,7 @@ function systemName(): string {
 
 /** The last commit that changed anything but documents, which results are; `-dirty` when there are changes since. */
 export async function revisionOf(folder: string): Promise<string> {
-  const measured = ['--', '.', ':(exclude)docs']
+  const measured = ['--', '.', ':(exclude)docs', ':(exclude)*.md']
   const git = (...words: string[]) => runCommand(['git', ...words, ...measured], { cwd: folder })
   const last = await git('log', '-1', '--format=%h', '--abbrev=10')
   const changed = await git('status', '--porcelain')

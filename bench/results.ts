@@ -17,6 +17,13 @@ export const isRun = fields({
   remote: nullable(number),
   /** Compiles that the client did as its share of the work, by the same count; null where that is not its business. */
   alongside: late(nullable(number)),
+  /** The main suites' runs can be measured one at a time, so each has its own date and revision. */
+  takenAt: late(text),
+  revision: late(text),
+  /** CPU seconds of each machine, the client first. */
+  cpu: late(list(number, MANY)),
+  /** SHA-256 of the programs that were built. */
+  digest: late(text),
 })
 export type Run = Shaped<typeof isRun>
 

@@ -5,18 +5,26 @@ import { quotaMissing } from '../test/lab/support.ts'
 import { type BenchOptions, benchOptions } from './bench-options.ts'
 import { type DocumentPlace, keepResult, writeDocument } from './document/write-results.ts'
 import { machineWords, noteOf, revisionOf } from './machine.ts'
+import { planSessions } from './main-suites/plan.ts'
+import { Recorder } from './main-suites/recorder.ts'
+import { runStage } from './main-suites/run-stage.ts'
 import { putTemporaryFilesInMemory } from './memory-disk.ts'
 import type { Table } from './results.ts'
 import type { Suite } from './suite.ts'
-import { QUICK_SUITES, SUITES } from './suites/all.ts'
+import { MAIN_SUITES, OTHER_SUITES, SUITES } from './suites/all.ts'
 
 const PACKAGE = join(import.meta.dirname, '..')
-const FULL: DocumentPlace = { folder: join(PACKAGE, 'docs'), file: 'BENCHMARKS.md', data: 'benchmarks' }
+const PATH = `${join(PACKAGE, 'bin')}:${process.env['PATH']}`
+const FULL: DocumentPlace = {
+  folder: join(PACKAGE, 'docs'),
+  file: 'BENCHMARKS.md',
+  data: 'benchmarks',
+  readme: join(PACKAGE, 'README.md'),
+}
 /** Not kept in the repository. */
 const QUICK: DocumentPlace = { folder: join(PACKAGE, 'docs'), file: 'BENCHMARKS.quick.md', data: 'benchmarks.quick' }
 
-/** A quick look begins no further suite after so long: the longest took 95 s on a slow machine, and all is to end within five minutes. */
-const QUICK_MAX_MS = 190_000
+const USAGE = 'npm run bench -- [--quick] [--rounds N] [--only TOOL,...] [--add] [--keep DIR] [--write-only] [SUITE...]'
 
 /** Runs the suites that were asked for, and writes the document. */
 async function main(): Promise<number> {
@@ -24,40 +32,52 @@ async function main(): Promise<number> {
     process.argv.slice(2),
     SUITES.map(({ name }) => name),
   )
-  if (typeof options === 'string') {
-    console.error(`error: ${options}\n  hint: npm run bench -- [--quick] [--rounds N] [SUITE...]`)
-    return 2
-  }
+  if (typeof options === 'string') return refuse(options)
   const place = options.quick ? QUICK : FULL
-  const chosen = options.writeOnly
-    ? []
-    : (options.quick ? QUICK_SUITES : SUITES).filter(
-        ({ name }) => options.suites.length === 0 || options.suites.includes(name),
-      )
-  const obstacle = chosen.length > 0 && prepared(chosen)
+  if (options.writeOnly) {
+    console.error(`wrote ${await writeDocument(place, SUITES)}`)
+    return 0
+  }
+  const isNamed = ({ name }: { readonly name: string }) => options.suites.includes(name)
+  const mainSuites = options.suites.length === 0 ? MAIN_SUITES : MAIN_SUITES.filter(isNamed)
+  const others = OTHER_SUITES.filter(isNamed)
+  const plan = planSessions(mainSuites, options)
+  if (typeof plan === 'string') return refuse(plan)
+  const sessions = plan.flat().map(({ suite, entry }) => ({ ...suite.project, contenders: [entry.contender] }))
+  const obstacle = prepared([...sessions, ...others])
   if (obstacle) {
     console.error(`error: nothing was measured: ${obstacle}`)
     return 1
   }
-  const onDisk = chosen.length > 0 ? putTemporaryFilesInMemory() : undefined
+  const onDisk = putTemporaryFilesInMemory()
   if (onDisk !== undefined) console.error(`files are on disk: ${onDisk}`)
   const machine = machineWords(onDisk === undefined)
+  const about = { machine, revision: await revisionOf(PACKAGE), path: PATH }
+  const recorder = new Recorder(place, { ...options, ...about })
   let failed = false
-  const leftOut: string[] = []
-  for (const suite of chosen) {
-    if (options.quick && performance.now() > QUICK_MAX_MS) leftOut.push(suite.name)
-    else {
-      failed = !(await measured(suite, options, place, machine)) || failed
-      await writeDocument(place, SUITES) // Whoever ends the run has a document of what was measured until then.
-    }
+  for (const stage of plan) {
+    failed = !(await runStage(stage, recorder, { ...options, say })) || failed
+    await writeDocument(place, SUITES) // Whoever ends the run has a document of what was measured until then.
   }
-  if (leftOut.length > 0) console.error(`time was up before ${leftOut.join(', ')}`)
-  console.error(`wrote ${await writeDocument(place, SUITES, leftOut)}`)
+  for (const suite of others) {
+    failed = !(await measured(suite, options, place, machine)) || failed
+    await writeDocument(place, SUITES)
+  }
+  console.error(`wrote ${join(place.folder, place.file)}`)
   return failed ? 1 : 0
 }
 
+function refuse(why: string): number {
+  console.error(`error: ${why}\n  hint: ${USAGE}`)
+  return 2
+}
+
+function say(what: string): void {
+  console.error(`${Math.round(performance.now() / 1000)} s ${what}`)
+}
+
 /** Installs what the suites need. Returns why they cannot run here; false when they can. */
-function prepared(suites: readonly Suite[]): string | false {
+function prepared(suites: readonly Pick<Suite, 'packages' | 'contenders'>[]): string | false {
   const lab = quotaMissing()
   if (lab) return lab
   const packages: Record<string, string> = {}
@@ -79,10 +99,9 @@ async function measured(
   place: DocumentPlace,
   machine: string,
 ): Promise<boolean> {
-  const say = (what: string) => console.error(`${Math.round(performance.now() / 1000)} s [${suite.name}] ${what}`)
+  const tell = (what: string) => say(`[${suite.name}] ${what}`)
   const rounds = asked ?? (quick ? suite.rounds.quick : suite.rounds.full)
   const began = performance.now()
-  const path = `${join(PACKAGE, 'bin')}:${process.env['PATH']}`
   const about = {
     suite: suite.name,
     question: (quick ? suite.quick : undefined)?.question ?? suite.question,
@@ -90,21 +109,21 @@ async function measured(
     takenAt: new Date().toISOString(),
     revision: await revisionOf(PACKAGE),
     machine,
-    contenders: await Promise.all(suite.contenders.map((contender) => noteOf(contender, path))),
+    contenders: await Promise.all(suite.contenders.map((contender) => noteOf(contender, PATH))),
   }
   const tables: Table[] = []
   const seconds = () => (performance.now() - began) / 1000
   const keep = (failure: string | null) => keepResult(place, { ...about, seconds: seconds(), tables, failure })
   try {
-    for await (const table of suite.run({ quick, rounds, say })) {
+    for await (const table of suite.run({ quick, rounds, say: tell })) {
       tables.push(table)
       await keep('it was interrupted')
     }
     await keep(null)
-    say(`${tables.length} tables in ${Math.round(seconds())} s`)
+    tell(`${tables.length} tables in ${Math.round(seconds())} s`)
     return true
   } catch (error) {
-    say(`failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+    tell(`failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
     if (tables.length > 0) await keep(firstLine(messageOf(error)))
     return false
   }

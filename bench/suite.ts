@@ -17,8 +17,6 @@ export interface Suite {
   readonly question: string
   /** The same of a quick look, where it does other work. */
   readonly quick?: { readonly title: string; readonly question: string }
-  /** Whether the document only links its figures, because they are too many to print. */
-  readonly linkOnly?: boolean
   /** How often everything is done unless told: as often as it takes to be sure, or for a quick look. */
   readonly rounds: { readonly full: number; readonly quick: number }
   readonly contenders: readonly Contender[]

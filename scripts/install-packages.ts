@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { delimiter, isAbsolute, join } from 'node:path'
 
-/** Programs of `packages`, a Debian package each, that are not there. */
+/** The keys of `packages` that are not installed: programs, or absolute paths of other files. */
 export function missingPrograms(packages: Readonly<Record<string, string>>): readonly string[] {
   return Object.keys(packages).filter((program) => !installed(program))
 }
@@ -34,6 +34,7 @@ function apt(...args: string[]): boolean {
 }
 
 function installed(program: string): boolean {
+  if (isAbsolute(program)) return existsSync(program)
   const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/sbin']
   return folders.some((folder) => existsSync(join(folder, program)))
 }

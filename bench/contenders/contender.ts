@@ -46,6 +46,8 @@ export interface Deployed {
   counts(): Promise<Counts>
   /** What it printed of compiles that ran locally although they should not have. */
   complaints(result: CommandResult): readonly string[]
+  /** Its own record of each call, as JSON, for profiling. */
+  jobLog?(): Promise<string>
   stop(): Promise<void>
 }
 

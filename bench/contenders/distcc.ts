@@ -8,6 +8,8 @@ import { ownFolder, textOf } from './own-folder.ts'
 
 /** distccd's default is two more than the machine has processors; ours have a part of one. */
 const SPARE_JOBS = 2
+const LOG_SETTING =
+  'with `localhost` it says in a verbose log what it did locally, which costs nothing that could be measured (1.32 s of CPU for 100 compiles of hello.c with and without)'
 
 /** Preprocesses locally, compiles elsewhere. */
 export const distcc: Contender = {
@@ -16,14 +18,24 @@ export const distcc: Contender = {
   version: ['distcc', '--version'],
   settings: [
     '`distccd --daemon` on each worker (the recommended standalone server), `--jobs` as many as the client sends it and two to spare, its log in a file',
-    '`DISTCC_HOSTS` names every worker with `/LIMIT` (2, in client-cpu 3; 1 for an uneven worker that is weaker than the client); without `lzo`, which the manual recommends below 100 Mbit/s only',
-    'in scaling, many-files and heavy-headers its client compiles along: `localhost/1` stands first, where the manual wants it',
-    'in cold-project it only sends: the manual has that for clients of less than a fifth of the whole, and this one is a fifth; `localhost/1` makes no measurable difference there',
-    'with `localhost` it says in a verbose log what it did locally, which costs nothing that could be measured (1.32 s of CPU for 100 compiles of hello.c with and without)',
+    '`DISTCC_HOSTS` names every worker with `/LIMIT` (2); without `lzo`, which the manual recommends below 100 Mbit/s only',
+    'in the main suites, scaling and heavy-headers its client compiles along: `localhost/1` stands first, where the manual wants it',
+    LOG_SETTING,
     'stands in for the compilers through `/usr/lib/distcc` in `PATH`',
   ],
   quietWhenIdle: true,
   start: (field) => startDistcc(field, { option: '', wrap: (command) => command, env: {} }),
+}
+
+/**
+ * For builds with `-flto=auto`. With a log, or called as `cc`, distcc leaves file descriptors 3 and 4 open. gcc takes
+ * them for make's jobserver, and the link fails.
+ */
+export const distccForLto: Contender = {
+  ...distcc,
+  settings: [...distcc.settings.filter((setting) => setting !== LOG_SETTING), '`CC=gcc`'],
+  start: (field) =>
+    startDistcc(field, { option: '', wrap: (command) => command, env: { CC: 'gcc' }, withoutLog: true }),
 }
 
 interface Mode {
@@ -31,10 +43,12 @@ interface Mode {
   readonly option: string
   readonly wrap: (command: readonly string[]) => readonly string[]
   readonly env: Readonly<Record<string, string>>
+  /** The client's own compiles are then not counted, and its fallbacks show only as complaints. */
+  readonly withoutLog?: boolean
 }
 
 /** distcc with servers of its own on all workers. */
-export async function startDistcc(field: Field, { option, wrap, env: added }: Mode): Promise<Deployed> {
+export async function startDistcc(field: Field, { option, wrap, env: added, withoutLog }: Mode): Promise<Deployed> {
   const { client, workers, jobs, clientJobs } = field
   const name = option === '' ? 'distcc' : 'distcc-pump'
   // Two modes may stand side by side.
@@ -55,7 +69,8 @@ export async function startDistcc(field: Field, { option, wrap, env: added }: Mo
     (await said()).every((log) => log.includes('started (')),
   )
   // Only then are local compiles intended, and must be told from those that are not.
-  const clientLog = clientJobs > 0 ? join(await ownFolder(client, `${name}-client`), 'distcc.log') : undefined
+  const clientLog =
+    clientJobs > 0 && !withoutLog ? join(await ownFolder(client, `${name}-client`), 'distcc.log') : undefined
   const local = clientJobs > 0 ? [`localhost/${clientJobs}`] : []
   const env = {
     ...added,

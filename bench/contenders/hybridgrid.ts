@@ -1,4 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
 import { describeResult, type Running } from '../../test/lab/command.ts'
 import type { Host } from '../../test/lab/host.ts'
 import { launchNode } from '../../test/lab/mesh.ts'
@@ -28,24 +30,19 @@ export const hybridgrid: Contender = {
   },
 }
 
-/** The same while nodes still get to know what their machines have. */
-export const hybridgridJustStarted: Contender = {
-  ...hybridgrid,
-  name: 'hybridgrid, just started',
-  settings: [
-    'as hybridgrid, but the build begins as soon as the nodes know each other and their compilers, and is their first',
-  ],
-  start: (field) => startNodes(field),
-}
-
 export interface NodesInit {
   readonly launch?: (host: Host) => Running
   /** How many compilers each node must announce before the mesh counts as ready. */
   readonly compilers?: number
+  /** The directory of the client's `hg` and `hgbuild`, if they are not this checkout's. */
+  readonly bin?: string
 }
 
 /** Starts a node with an empty state directory on each host. */
-export async function startNodes({ client, workers }: Field, { launch, compilers }: NodesInit = {}): Promise<Deployed> {
+export async function startNodes(
+  { client, workers }: Field,
+  { launch, compilers, bin = '' }: NodesInit = {},
+): Promise<Deployed> {
   const hosts = [client, ...workers]
   for (const { home } of hosts) {
     await rm(home, { recursive: true, force: true })
@@ -56,15 +53,18 @@ export async function startNodes({ client, workers }: Field, { launch, compilers
     await endAll(nodes) // They would disturb whoever is measured next.
     throw error
   })
+  const inside = (command: readonly string[]) => ({ argv: [join(bin, 'hgbuild'), '--quiet', ...command], env: {} })
+  const ask = async (...args: string[]) => {
+    const result = await client.run([join(bin, 'hg'), ...args, '--json'])
+    if (result.exitCode !== 0) throw new Error(describeResult(result))
+    return result.stdout
+  }
   return {
-    inside: (command) => ({ argv: ['hgbuild', '--quiet', ...command], env: {} }),
-    elsewhere: async (_host, command) => ({ argv: ['hgbuild', '--quiet', ...command], env: {} }),
+    inside,
+    elsewhere: async (_host, command) => inside(command),
     cc: ['gcc'],
-    counts: async () => {
-      const result = await client.run(['hg', 'stats', '--json'])
-      if (result.exitCode !== 0) throw new Error(describeResult(result))
-      return hybridgridCounts(result.stdout)
-    },
+    counts: async () => hybridgridCounts(await ask('stats')),
+    jobLog: () => ask('jobs', '--last', String(JOBS_LISTED_MAX)),
     complaints: () => [], // Its counters say it.
     stop: () => endAll(nodes),
   }

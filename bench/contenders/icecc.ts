@@ -16,7 +16,7 @@ const NETWORK = 'bench'
 const SOCKET_FOLDER = '/run/icecc'
 const USER = 'icecc'
 /** The first compile sends the packed compiler to a worker, which unpacks it. Its scheduler gives no work to machines that others load. */
-const UNPACK_MAX_MS = 10_000
+const UNPACK_MAX_MS = 60_000
 
 /** Icecream: a scheduler chooses who compiles. */
 export const icecc: Contender = {
@@ -24,9 +24,10 @@ export const icecc: Contender = {
   packages: { icecc: 'icecc', iceccd: 'icecc', 'icecc-scheduler': 'icecc' },
   version: ['icecc', '--version'],
   settings: [
-    'scheduler on the first worker; `iceccd` on every host, on the workers with `-m` compiles at once (2, in client-cpu 3; 1 for an uneven worker that is weaker than the client)',
-    'on the client `-m 1` in scaling, many-files and heavy-headers, so that it compiles along; else `-m 0`, as the manual says for one that only sends; `-m 1` makes no clear difference in cold-project',
+    'scheduler on the first worker; `iceccd` on every host, on the workers with `-m` compiles at once (2)',
+    'on the client `-m 1` in the main suites, so that it compiles along; else `-m 0`, as the manual says for one that only sends',
     'the compiler packed once with `icecc --build-native` and named by `ICECC_VERSION`, sent to every worker before anything is measured and while neither end has a share of a core only; its own compression (zstd 1)',
+    '`ICECC_CARET_WORKAROUND=0`, so that it does not compile files with warnings again locally',
     'stands in for the compilers through `/usr/lib/icecc/bin` in `PATH`',
   ],
   quietWhenIdle: true,
@@ -78,7 +79,11 @@ async function startIcecream({ client, workers, jobs, clientJobs, shared }: Fiel
     daemons.push(host.spawn(argv, { timeoutMs: DAEMON_MAX_MS }))
     if (host !== client) logs.push(log)
   }
-  const env = { PATH: `/usr/lib/icecc/bin:${client.env['PATH']}`, ICECC_VERSION: await packedCompiler(shared) }
+  const env = {
+    PATH: `/usr/lib/icecc/bin:${client.env['PATH']}`,
+    ICECC_VERSION: await packedCompiler(shared),
+    ICECC_CARET_WORKAROUND: '0',
+  }
   return {
     inside: (command) => ({ argv: withSocket(client, command), env }),
     cc: ['gcc'],

@@ -3,7 +3,7 @@ import type { Suite } from '../suite.ts'
 import { suiteTable } from './suite-table.ts'
 
 /** What the document needs to know of a suite, besides its results. */
-export type SuiteDescription = Pick<Suite, 'name' | 'title' | 'question' | 'quick' | 'linkOnly'> & {
+export type SuiteDescription = Pick<Suite, 'name' | 'title' | 'question' | 'quick'> & {
   readonly rounds: { readonly full: number }
 }
 
@@ -17,30 +17,36 @@ export interface DataFiles {
 
 const HEAD = `# Benchmarks
 
-\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), measures, and writes this page. \`npm run bench -- SUITE\` repeats one suite, \`--rounds N\` sets the number of rounds, and \`--quick\` writes a short run to \`docs/BENCHMARKS.quick.md\`. [Where the time goes](performance.md) explains the results.
+\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`) for about an hour, and writes this page. [Where the time goes](performance.md) explains the results.
 
-In each round, all tools do the same work in rotating order. Times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range. Trust ratios more than times, and expect them to move by a tenth between runs.
+|After \`npm run bench --\`|Effect|
+|---|---|
+|\`SUITE…\`|runs these suites|
+|\`--rounds N\`|sets the number of rounds|
+|\`--only TOOL,…\`|measures these tools, and keeps the others' results (main suites)|
+|\`--add\`|adds to the stored runs instead of replacing them (main suites)|
+|\`--keep DIR\`|saves job logs and CPU samples (main suites)|
+|\`--quick\`|writes a short run to \`docs/BENCHMARKS.quick.md\`|
 
-A distributed build counts only if no compile fell back to the client, at least 60 % of the compiles were remote or the client's planned share, and the workers did at least half of their share by CPU. Each suite's name links to its raw data: every run, the client's and the total CPU time, the numbers of remote and local compiles, and each tool's settings.`
+Tools take turns. Times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range. Trust ratios more than times, and expect them to move by a tenth between runs.
 
-const SETUP = `redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, unless "just started", and its client also compiles. The clients of distcc and icecream (icecc) compile only in \`scaling\`, \`many-files\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
+A distributed build counts only if the workers did at least half of their share of the compiles, and none fell back to the client (in the main suites, at most 5 %). Each suite's name links to its raw data: every run, CPU times, the numbers of remote and local compiles, and each tool's settings.`
 
-/** Writes the whole document from the suites' results; `leftOut` names the suites that there was no time for. */
+const SETUP = `In the main suites, the single-machine builds run once, three at a time, which loads the host as a distributed build does. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
+
+/** Writes the whole document from the suites' results. */
 export function benchDocument(
   suites: readonly SuiteDescription[],
   results: readonly SuiteResult[],
   files: DataFiles,
-  leftOut: readonly string[] = [],
 ): string {
   const resultOf = ({ name }: SuiteDescription) => results.find(({ suite }) => suite === name)
   const sections = suites.flatMap((suite) => {
     const result = resultOf(suite)
     return result === undefined ? [] : [suiteSection(suite, result, files)]
   })
-  const missing = suites
-    .filter((suite) => resultOf(suite) === undefined || leftOut.includes(suite.name))
-    .map((suite) => `\`${suite.name}\`${resultOf(suite) === undefined ? '' : ' (below as measured before)'}`)
-  const scope = missing.length > 0 ? [`Left out this time: ${missing.join(', ')}.`] : []
+  const missing = suites.filter((suite) => resultOf(suite) === undefined).map(({ name }) => `\`${name}\``)
+  const scope = missing.length > 0 ? [`Not measured: ${missing.join(', ')}.`] : []
   return `${[HEAD, ...runLines(results), ...scope, ...sections, ...setupSection(results)].join('\n\n')}\n`
 }
 
@@ -60,8 +66,9 @@ function runLines(results: readonly SuiteResult[]): readonly string[] {
   })
 }
 
+/** Slow baselines run once, so each table's longest row counts. */
 function roundsOf({ tables }: SuiteResult): number {
-  return Math.min(...tables.flatMap(({ rows }) => rows.flatMap(({ runs }) => runs.length || [])))
+  return Math.min(...tables.map(({ rows }) => Math.max(...rows.map(({ runs }) => runs.length))))
 }
 
 function suiteSection(suite: SuiteDescription, result: SuiteResult, { data, plotted }: DataFiles): string {
@@ -71,7 +78,7 @@ function suiteSection(suite: SuiteDescription, result: SuiteResult, { data, plot
     `## ${title}`,
     [`[\`${name}\`](${data}/${name}.json):`, result.question ?? question, ...caveats(suite, result)].join(' '),
     ...(plotted.includes(name) ? [`![${title}](${data}/${name}.svg)`] : []),
-    ...(suite.linkOnly ? [] : [suiteTable(result.tables)]),
+    suiteTable(result.tables),
   ].join('\n\n')
 }
 

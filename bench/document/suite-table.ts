@@ -3,7 +3,7 @@ import { extremes, median, pairedRatios } from '../statistics.ts'
 import { figure, markdownTable, ratio } from './figures.ts'
 
 /** The contender that all others are compared with. */
-const OURS = 'hybridgrid'
+export const OURS = 'hybridgrid'
 
 /** A suite's results as one Markdown table, with a line per workload and a column per contender, and the runs that do not count. */
 export function suiteTable(all: readonly Table[]): string {
@@ -12,7 +12,9 @@ export function suiteTable(all: readonly Table[]): string {
   const columns = [...names.filter((name) => name === OURS), ...names.filter((name) => name !== OURS)]
   const lines = tables.map((table) => [table.title, ...columns.map((name) => cell(table, name))])
   const omissions = tables.flatMap(({ title, rows }) => rows.flatMap((row) => omissionLines(title, row)))
-  return [markdownTable(['', ...columns], lines), omissions.join('\n')].join('\n\n').trimEnd()
+  return [markdownTable(['', ...columns], lines), [...omissions, ...programLines(tables)].join('\n')]
+    .join('\n\n')
+    .trimEnd()
 }
 
 /** A further measure of a workload, such as `redis: client CPU`, appears only in the raw data. */
@@ -26,10 +28,38 @@ function cell({ rows, unit }: Table, name: string): string {
   if (values.length === 0) return '-'
   const middle = figure(median(values))
   const ours = rows.find(({ contender }) => contender === OURS)
-  const ratios = row === ours ? [] : pairedRatios(valuesOf(ours), valuesOf(row))
+  const ratios = row === ours ? [] : ratiosOf(ours, row)
   if (ratios.length === 0) return `${middle} ${unit.replace(/^(?:client )?CPU /, '')}`
   const { least, most } = extremes(ratios)
   return `${middle}: **${ratio(median(ratios))}** (${ratio(least)}–${ratio(most)})`
+}
+
+/** Ratios within rounds; if the two rows have different numbers of runs, each of ours to the other's median. */
+export function ratiosOf(ours: Row | undefined, other: Row | undefined): readonly number[] {
+  if (ours?.runs.length === other?.runs.length) return pairedRatios(valuesOf(ours), valuesOf(other))
+  const reference = countedValues(other)
+  return reference.length === 0 ? [] : countedValues(ours).map((value) => value / median(reference))
+}
+
+/** Tools whose programs are those of a plain build. */
+const LOCAL_TOOLS = ['plain', 'ccache']
+
+/** Says whether hybridgrid built the same programs as a local build, where both have been recorded. */
+function programLines(tables: readonly Table[]): readonly string[] {
+  const compared = tables.flatMap(({ title, rows }) => {
+    const digests = (names: readonly string[]) =>
+      rows
+        .filter(({ contender }) => names.includes(contender))
+        .flatMap(({ runs }) => runs.flatMap((run) => run.digest ?? []))
+    const [ours, local] = [digests([OURS]), digests(LOCAL_TOOLS)]
+    return ours.length === 0 || local.length === 0 ? [] : [{ title, equal: ours.every((each) => local.includes(each)) }]
+  })
+  if (compared.length === tables.length && compared.every(({ equal }) => equal)) {
+    return ["- hybridgrid's programs equal the local build's, byte for byte."]
+  }
+  return compared
+    .filter(({ equal }) => !equal)
+    .map(({ title }) => `- **hybridgrid's programs differ from the local build's:** ${title}`)
 }
 
 function omissionLines(title: string, { contender, missing, runs }: Row): readonly string[] {

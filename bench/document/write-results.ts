@@ -1,7 +1,8 @@
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isSuiteResult, type SuiteResult } from '../results.ts'
 import { benchDocument, type SuiteDescription } from './bench-document.ts'
+import { withHeadline } from './headline.ts'
 import { scalingPlot } from './line-plot.ts'
 
 /** Where the document and what belongs to it are kept. */
@@ -12,21 +13,21 @@ export interface DocumentPlace {
   readonly file: string
   /** The folder in it for plots, and for figures as JSON from which the document can be written again. */
   readonly data: string
+  /** The README, whose headline table is written along with the document. */
+  readonly readme?: string
 }
 
 /** Keeps what a suite found, in place of what it found last time. */
 export async function keepResult({ folder, data }: DocumentPlace, result: SuiteResult): Promise<void> {
   await mkdir(join(folder, data), { recursive: true })
-  await writeFile(join(folder, data, `${result.suite}.json`), `${JSON.stringify(result, undefined, 1)}\n`)
+  const path = join(folder, data, `${result.suite}.json`)
+  await writeFile(`${path}.new`, `${JSON.stringify(result, undefined, 1)}\n`)
+  await rename(`${path}.new`, path) // An interrupted write must not destroy earlier results.
 }
 
-/** Writes plots and document from all that is kept; `leftOut` names suites that there was no time for. */
-export async function writeDocument(
-  place: DocumentPlace,
-  suites: readonly SuiteDescription[],
-  leftOut: readonly string[] = [],
-): Promise<string> {
-  const { folder, file, data } = place
+/** Writes plots and document from all that is kept. */
+export async function writeDocument(place: DocumentPlace, suites: readonly SuiteDescription[]): Promise<string> {
+  const { folder, file, data, readme } = place
   const results = await keptResults(place, suites)
   await mkdir(join(folder, data), { recursive: true })
   for (const old of await readdir(join(folder, data))) if (old.endsWith('.svg')) await rm(join(folder, data, old))
@@ -38,13 +39,15 @@ export async function writeDocument(
     plotted.push(result.suite)
   }
   const path = join(folder, file)
-  await writeFile(path, benchDocument(suites, results, { data, plotted }, leftOut))
+  await writeFile(path, benchDocument(suites, results, { data, plotted }))
+  if (readme !== undefined) await writeFile(readme, withHeadline(await readFile(readme, 'utf8'), results))
   return path
 }
 
-async function keptResults(
+/** The stored results of those suites that have any. */
+export async function keptResults(
   { folder, data }: DocumentPlace,
-  suites: readonly SuiteDescription[],
+  suites: readonly { readonly name: string }[],
 ): Promise<readonly SuiteResult[]> {
   const read = suites.map(async ({ name }) => {
     const text = await readFile(join(folder, data, `${name}.json`), 'utf8').catch(() => undefined)

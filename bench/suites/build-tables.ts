@@ -48,9 +48,7 @@ export async function* buildTables(
     title: `${title}: client CPU`,
     unit: 'client CPU s',
     rows: rows.clientCpu.map(uncounted),
-    notes: [
-      'With make, configure, links and what the client compiled itself; what one remote compile costs it: suite client-cpu.',
-    ],
+    notes: ['With make, configure, links and what the client compiled itself.'],
     at,
   }
   const all = rows.allCpu.map(uncounted)

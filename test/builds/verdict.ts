@@ -37,7 +37,9 @@ export function verdict({ from, files, linesUnlike, jobs }: Round): Verdict {
   const configureTests = jobs.filter((job) => job.reason === 'configure-test').length
   const remote = own.filter((job) => job.peer !== null).length
   const cached = own.filter((job) => job.cache !== null).length
-  const share = (from === 'cache' ? cached : remote) / own.length
+  // Builds run more jobs than the peers have slots for, so the client takes its share.
+  const planned = Math.min(remote, own.filter((job) => job.reason === 'peers-busy').length)
+  const share = (from === 'cache' ? cached : remote + planned) / own.length
   const strange = files.different.filter(({ path }) => !OF_THE_RUN.some((pattern) => pattern.test(path)))
   const faults = [
     ...strange.map(({ path, how }) => `differs: ${path} (${how})`),

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mountOf } from '../../src/node/machine/control-groups.ts'
 
@@ -7,6 +7,8 @@ export interface CpuGroup {
   readonly hasQuota: boolean
   /** Lifts its bound, or sets it again. */
   limit(state: 'on' | 'off'): void
+  /** Its directories: in version 1, that of `cpu` and then that of `cpuacct`, unless they are one. */
+  readonly folders: readonly string[]
   /** Files into which a process writes its id to become a member, with all it starts. */
   readonly memberFiles: readonly string[]
   members(): readonly number[]
@@ -17,6 +19,7 @@ export interface CpuGroup {
 
 /** What of control groups this system offers. */
 export interface CpuGroups {
+  readonly version: 1 | 2
   readonly quotas: boolean
   /** Makes a group; `cores` is its share, 0.35 for a third of a core. */
   create(name: string, cores: number | undefined): CpuGroup
@@ -47,12 +50,26 @@ export function groupOf(folders: readonly string[]): Omit<CpuGroup, 'usedSeconds
       .map(Number)
       .filter((pid) => pid > 0)
   return {
+    folders,
     memberFiles,
-    members: () => memberFiles.filter((file) => existsSync(file)).flatMap(membersOf),
+    members: () => folders.flatMap(withSubgroups).flatMap((folder) => membersOf(join(folder, 'cgroup.procs'))),
     remove: () => {
-      for (const folder of folders) if (existsSync(folder)) rmdirSync(folder)
+      for (const folder of folders.flatMap(withSubgroups)) rmdirSync(folder)
     },
   }
+}
+
+/** A group's subgroups and then the group itself; nothing if it is gone. */
+function withSubgroups(folder: string): readonly string[] {
+  if (!existsSync(folder)) return []
+  const subgroups = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+  return [...subgroups.map(({ name }) => join(folder, name)), folder]
+}
+
+/** Sets the quota of a version 1 group, in cores; undefined lifts it. */
+export function setQuota(folder: string, cores: number | undefined): void {
+  writeFileSync(join(folder, 'cpu.cfs_period_us'), String(PERIOD_MICROS))
+  writeFileSync(join(folder, 'cpu.cfs_quota_us'), String(cores === undefined ? -1 : Math.round(cores * PERIOD_MICROS)))
 }
 
 function groupsOfVersion1(cpu: string, cpuacct: string): CpuGroups | undefined {
@@ -60,16 +77,13 @@ function groupsOfVersion1(cpu: string, cpuacct: string): CpuGroups | undefined {
     const folders = [...new Set([join(cpu, name), join(cpuacct, name)])]
     for (const folder of folders) mkdirSync(folder, { recursive: true })
     const limit = (state: 'on' | 'off') => {
-      if (cores === undefined) return
-      writeFileSync(join(cpu, name, 'cpu.cfs_period_us'), String(PERIOD_MICROS))
-      const quota = state === 'on' ? Math.round(cores * PERIOD_MICROS) : -1
-      writeFileSync(join(cpu, name, 'cpu.cfs_quota_us'), String(quota))
+      if (cores !== undefined) setQuota(join(cpu, name), state === 'on' ? cores : undefined)
     }
     limit('on')
     const usedSeconds = () => Number(readFileSync(join(cpuacct, name, 'cpuacct.usage'), 'utf8')) / 1e9
     return { ...groupOf(folders), hasQuota: cores !== undefined, limit, usedSeconds }
   }
-  return usable({ quotas: true, create })
+  return usable({ version: 1, quotas: true, create })
 }
 
 function groupsOfVersion2(root: string): CpuGroups | undefined {
@@ -88,7 +102,7 @@ function groupsOfVersion2(root: string): CpuGroups | undefined {
     }
     return { ...groupOf([folder]), hasQuota: cores !== undefined, limit, usedSeconds }
   }
-  return usable({ quotas: enableCpuController(root), create })
+  return usable({ version: 2, quotas: enableCpuController(root), create })
 }
 
 /** In version 2 a group's children get a controller only if the group hands it down. */

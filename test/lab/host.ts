@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { type CommandOptions, type CommandResult, mustRun, type Running, startCommand } from './command.ts'
 import type { CpuGroup } from './cpu-group.ts'
 import { type Network, processesIn, type Site } from './network.ts'
+import type { SlowCores } from './slow-cores.ts'
 
 export interface HostComponents {
   readonly network: Network
@@ -23,6 +24,8 @@ export interface HostInit {
   readonly locales: string
   /** Undefined for a plain Linux host. */
   readonly system: HostSystem | undefined
+  /** Undefined for a host that sees the machine's cores. */
+  readonly cores: SlowCores | undefined
 }
 
 /** How a host that simulates another system differs. */
@@ -107,6 +110,7 @@ export class Host {
       HOME: this.folder,
       TMPDIR: tmpdir(),
       ...desk,
+      ...this.#init.cores?.env,
       ...(this.#init.system?.env ?? { HG_HOME: this.home }),
     }
   }
@@ -183,7 +187,7 @@ export class Host {
 
   #boot(): string {
     const { namespace } = this.#components.network
-    const mounts = this.#init.system?.mounts.flat() ?? []
+    const mounts = [this.#init.system, this.#init.cores].flatMap((each) => each?.mounts.flat() ?? [])
     const boot = ['-c', BOOT, 'sh', namespace(this.name), this.name, this.#init.hidden.join(' '), ...mounts]
     return execFileSync('sh', boot, { encoding: 'utf8' }).trim()
   }

@@ -7,6 +7,7 @@ import { type CpuGroup, cpuGroups } from './cpu-group.ts'
 import { Host, LAB_LOCALE } from './host.ts'
 import { createNetwork } from './network.ts'
 import { simulatedMac } from './simulated-mac.ts'
+import { type SlowCores, slowCores } from './slow-cores.ts'
 import { LAB_PREFIX, removeFolder, removeGroup, removeNetwork, sweepStaleLabs } from './sweep.ts'
 
 /** A LAN of small machines on one: each host a network namespace on one bridge, with its own folder and share of the CPU. */
@@ -25,6 +26,8 @@ export interface LabInit {
   readonly hosts: number
   /** The share of one core that each host gets: 0.35; or one for each. Without it, as much as the machine has. */
   readonly quota?: number | readonly number[]
+  /** Divides each host's quota into this many slow cores (slow-cores.ts). Check `slowCoresMissing()` first. */
+  readonly cores?: number
   /** Numbers of the hosts that are simulated Macs (simulated-mac.ts). A test that has one skips on `macMissing()`. */
   readonly macs?: readonly number[]
 }
@@ -40,7 +43,9 @@ export function createLab(init: LabInit): Lab {
   const name = `${LAB_PREFIX}${process.pid}-${randomBytes(3).toString('hex')}`
   const folder = join(tmpdir(), name)
   const groups: CpuGroup[] = []
+  const divided: SlowCores[] = []
   const destroy = () => {
+    for (const cores of divided) cores.stop()
     process.removeListener('exit', destroy)
     for (const signal of ENDING_SIGNALS) process.removeListener(signal, exit)
     removeNetwork(name)
@@ -65,9 +70,15 @@ export function createLab(init: LabInit): Lab {
     if (group !== undefined) groups.push(group)
     const hidden = names.filter((other) => other !== host).map(folderOf)
     const system = init.macs?.includes(index + 1) ? simulatedMac(folderOf(host)) : undefined
+    const share = quotaOf(index)
+    const isDivided = init.cores !== undefined && group !== undefined && share !== undefined
+    const cores = isDivided
+      ? slowCores(group, { cores: init.cores, share, folder: folderOf(`${host}-cores`) })
+      : undefined
+    if (cores !== undefined) divided.push(cores)
     return new Host(
       { network, group },
-      { name: host, folder: folderOf(host), hidden, programs: PROGRAMS, locales, system },
+      { name: host, folder: folderOf(host), hidden, programs: PROGRAMS, locales, system, cores },
     )
   })
   return { hosts, shared, host: (number) => existing(hosts[number - 1]), destroy }

@@ -6,20 +6,34 @@ import { workersShare } from '../../../bench/field.ts'
 import { expectedOf } from '../../../bench/suites/build-tables.ts'
 import { shellWords, timesIn } from '../../../bench/timing/hyperfine.ts'
 
-const SUITES = ['single-file', 'micro']
+const SUITES = ['single-file', 'redis']
 const NOTHING = { remote: 0, hits: 0, strays: 0 }
 
 describe('the command line of the benchmarks', () => {
   test('names suites, rounds and a quick look', () => {
-    assert.deepEqual(benchOptions(['--quick', 'micro', '--rounds', '3'], SUITES), {
-      quick: true,
-      rounds: 3,
-      suites: ['micro'],
+    assert.deepEqual(
+      benchOptions(['--quick', 'redis', '--rounds', '3', '--only', 'distcc,icecc', '--add', '--keep', 'logs'], SUITES),
+      {
+        quick: true,
+        rounds: 3,
+        suites: ['redis'],
+        only: ['distcc', 'icecc'],
+        add: true,
+        keep: 'logs',
+        writeOnly: false,
+      },
+    )
+  })
+  test('without words it means the main suites, as often as each suite needs', () => {
+    assert.deepEqual(benchOptions([], SUITES), {
+      quick: false,
+      rounds: undefined,
+      suites: [],
+      only: [],
+      add: false,
+      keep: undefined,
       writeOnly: false,
     })
-  })
-  test('without words it means all, as often as each suite needs', () => {
-    assert.deepEqual(benchOptions([], SUITES), { quick: false, rounds: undefined, suites: [], writeOnly: false })
   })
   for (const args of [['macro'], ['--rounds', '0'], ['--rounds', 'x'], ['--slow']]) {
     test(`${args.join(' ')} is refused in words`, () => assert.equal(typeof benchOptions(args, SUITES), 'string'))

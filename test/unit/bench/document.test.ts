@@ -4,8 +4,10 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { benchDocument } from '../../../bench/document/bench-document.ts'
 import { figure, ratio } from '../../../bench/document/figures.ts'
+import { withHeadline } from '../../../bench/document/headline.ts'
 import { scalingPlot } from '../../../bench/document/line-plot.ts'
 import { suiteTable } from '../../../bench/document/suite-table.ts'
+import { keptResults } from '../../../bench/document/write-results.ts'
 import { isSuiteResult, type Row, type SuiteResult, type Table } from '../../../bench/results.ts'
 import { SUITES } from '../../../bench/suites/all.ts'
 
@@ -44,6 +46,21 @@ describe('the table of a suite', () => {
     assert.match(text, /^- Not counted: distcc in round 2 of hello\.c \(1000\): 5 compiles fell back to the client$/m)
   })
 
+  test('compares each of our runs with a baseline that ran once', () => {
+    const text = suiteTable([{ ...TABLE, rows: [row('plain', [60]), row('hybridgrid', [30, 36])] }])
+    assert.ok(text.includes('|60.0: **0.55** (0.50–0.60)|'), text)
+  })
+
+  test("says whether our programs equal the local build's", () => {
+    const built = (contender: string, digest: string): Row => {
+      return { contender, runs: [{ value: 1, fault: null, remote: null, digest }], missing: null }
+    }
+    const text = (ours: string) =>
+      suiteTable([{ ...TABLE, rows: [built('plain', 'a'), built('distcc', 'b'), built('hybridgrid', ours)] }])
+    assert.match(text('a'), /programs equal/)
+    assert.match(text('b'), /programs differ.*hello\.c/)
+  })
+
   test('has a dash and a reason for what a tool cannot do', () => {
     const unable = { contender: 'hybridgrid', runs: [], missing: 'it has no cache that answers here' }
     const text = suiteTable([{ ...TABLE, rows: [row('distcc', [40]), unable] }])
@@ -56,11 +73,17 @@ describe('the document', () => {
   const suite = { name: 'single-file', title: 'One file', question: 'How long?', rounds: { full: 2 } }
   const files = { data: 'benchmarks', plotted: [] }
 
-  test('in the repository is what the recorded results give', () => {
-    const read = (name: string) => readFileSync(join(import.meta.dirname, '../../../docs', name), 'utf8')
-    const results = SUITES.map(({ name }): unknown => JSON.parse(read(`benchmarks/${name}.json`))).filter(isSuiteResult)
+  test('in the repository is what the recorded results give', async () => {
+    const folder = join(import.meta.dirname, '../../../docs')
+    const read = (name: string) => readFileSync(join(folder, name), 'utf8')
+    const results = await keptResults({ folder, file: 'BENCHMARKS.md', data: 'benchmarks' }, SUITES)
     const expected = benchDocument(SUITES, results, { ...files, plotted: ['scaling'] })
     assert.equal(read('BENCHMARKS.md'), expected, 'run: npm run bench -- --write-only')
+    assert.equal(
+      read('../README.md'),
+      withHeadline(read('../README.md'), results),
+      'run: npm run bench -- --write-only',
+    )
   })
 
   test('says where, when and at which revision the suites ran, and links data and plots', () => {
@@ -68,7 +91,7 @@ describe('the document', () => {
     assert.match(text, /^## One file\n\n\[`single-file`\]\(benchmarks\/single-file\.json\): How long\?$/m)
     assert.match(text, /^Measured 2026-01-02 at revision `abc` on a machine: 2 rounds, 2 min\.$/m)
     assert.match(text, /!\[One file\]\(benchmarks\/single-file\.svg\)/)
-    assert.doesNotMatch(text, /quick look|Only \d|broke off|Left out/)
+    assert.doesNotMatch(text, /quick look|Only \d|broke off|Not measured/)
   })
 
   test('tells runs at different revisions apart, and has the newest version of each tool', () => {
@@ -93,13 +116,9 @@ describe('the document', () => {
     assert.match(benchDocument([suite], [broken], files), /results are missing:\*\* the disk is full/)
   })
 
-  test('names suites that were never measured, or that there was no time for', () => {
-    assert.match(benchDocument([suite], [], files), /^Left out this time: `single-file`\.$/m)
+  test('names suites that were never measured', () => {
+    assert.match(benchDocument([suite], [], files), /^Not measured: `single-file`\.$/m)
     assert.doesNotMatch(benchDocument([suite], [], files), /One file/)
-    assert.match(
-      benchDocument([suite], [RESULT], files, ['single-file']),
-      /^Left out this time: `single-file` \(below as measured before\)\.$/m,
-    )
   })
 
   test('what is kept as JSON is known again, and nothing else', () => {
@@ -110,6 +129,16 @@ describe('the document', () => {
     assert.ok(isSuiteResult({ ...RESULT, tables: [{ ...TABLE, rows: [before] }] }))
     assert.equal(isSuiteResult({ ...RESULT, tables: [{ title: 'hello.c' }] }), false)
   })
+})
+
+test("the README's table shows the faster rival, and only work that was measured", () => {
+  const header = '|Work|hybridgrid|Compared with|Relative time|\n|---|--:|---|--:|\n'
+  const rows = [row('distcc', [50, 50]), row('icecc', [40]), row('hybridgrid', [30, 30])]
+  const redis = { ...RESULT, suite: 'redis', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
+  assert.equal(
+    withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [redis]),
+    `Before\n\n${header}|redis 8 from scratch|30.0 s|icecream, 40.0 s|0.75|\n\nAfter\n`,
+  )
 })
 
 describe('figures and plots', () => {

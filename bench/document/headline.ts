@@ -1,0 +1,62 @@
+import { STEP_TITLES } from '../main-suites/main-suite.ts'
+import { countedValues, type SuiteResult } from '../results.ts'
+import { median } from '../statistics.ts'
+import { figure, ratio } from './figures.ts'
+import { OURS, ratiosOf } from './suite-table.ts'
+
+interface Headline {
+  readonly work: string
+  readonly suite: string
+  readonly table: string
+  /** The fastest of these is shown. */
+  readonly rivals: readonly string[]
+}
+
+const { cold, clean, edit } = STEP_TITLES
+const DISTRIBUTORS = ['distcc', 'icecc']
+
+const HEADLINES: readonly Headline[] = [
+  { work: 'redis 8 from scratch', suite: 'redis', table: cold, rivals: ['plain'] },
+  { work: 'redis 8 from scratch', suite: 'redis', table: cold, rivals: DISTRIBUTORS },
+  { work: `redis 8 ${clean}`, suite: 'redis', table: clean, rivals: ['ccache'] },
+  { work: `redis 8 ${edit}`, suite: 'redis', table: edit, rivals: ['ccache'] },
+  { work: 'curl from scratch', suite: 'curl', table: cold, rivals: ['plain'] },
+  { work: 'curl from scratch', suite: 'curl', table: cold, rivals: DISTRIBUTORS },
+  { work: 'tmux from scratch, four cores per machine', suite: 'four-cores', table: cold, rivals: ['plain'] },
+  {
+    work: 'one small file, compiled by a peer',
+    suite: 'single-file',
+    table: 'hello.c: remote miss, one worker',
+    rivals: DISTRIBUTORS,
+  },
+  {
+    work: 'yaml-cpp in a second worktree',
+    suite: 'worktree',
+    table: 'build in a second worktree',
+    rivals: ['ccache with base_dir'],
+  },
+]
+
+const NAMES: Readonly<Record<string, string>> = { plain: 'plain make', icecc: 'icecream' }
+const HEADER = '|Work|hybridgrid|Compared with|Relative time|\n|---|--:|---|--:|\n'
+
+/** The README with its headline table rewritten from the results. Work that has not been measured is left out. */
+export function withHeadline(readme: string, results: readonly SuiteResult[]): string {
+  const start = readme.indexOf(HEADER)
+  if (start < 0) throw new Error(`the README has no table that begins with\n${HEADER}`)
+  const rest = readme.slice(start).replace(/^(?:\|.*\n)+/, '')
+  return `${readme.slice(0, start)}${HEADER}${HEADLINES.flatMap((each) => line(each, results)).join('')}${rest}`
+}
+
+function line({ work, suite, table, rivals }: Headline, results: readonly SuiteResult[]): readonly string[] {
+  const found = results.find((result) => result.suite === suite)?.tables.find(({ title }) => title === table)
+  if (found === undefined) return []
+  const ours = found.rows.find(({ contender }) => contender === OURS)
+  const [best] = found.rows
+    .filter((row) => rivals.includes(row.contender) && ratiosOf(ours, row).length > 0)
+    .toSorted((a, b) => median(countedValues(a)) - median(countedValues(b)))
+  if (best === undefined) return []
+  const [own, other] = [ours, best].map((row) => `${figure(median(countedValues(row)))} ${found.unit}`)
+  const name = NAMES[best.contender] ?? best.contender
+  return [`|${work}|${own}|${name}, ${other}|${ratio(median(ratiosOf(ours, best)))}|\n`]
+}

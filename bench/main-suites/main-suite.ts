@@ -1,0 +1,70 @@
+import type { Host } from '../../test/lab/host.ts'
+import type { Contender } from '../contenders/contender.ts'
+import type { SuiteDescription } from '../document/bench-document.ts'
+
+/** The builds that one source tree goes through, in this order. */
+export const STEPS = ['cold', 'clean', 'edit'] as const
+export type Step = (typeof STEPS)[number]
+
+/** The titles of the steps' tables. */
+export const STEP_TITLES: Readonly<Record<Step, string>> = {
+  cold: 'from scratch',
+  clean: 'after `make clean`',
+  edit: 'after editing one source',
+}
+
+/** The share of a real core that each machine has: three of them fill two cores. */
+export const MACHINE_SHARE = 0.66
+export const MACHINES = 3
+
+/** A project as it ships, built by `make` without arguments. */
+export interface ShippedProject {
+  readonly name: string
+  /** Programs and files that it needs, and the Debian packages that bring them. */
+  readonly packages: Readonly<Record<string, string>>
+  /** Creates the source tree. */
+  fetch(tree: string): Promise<void>
+  /** Runs once, untimed, before all builds. */
+  readonly configure?: readonly string[]
+  /** Roughly how many compiles a build from scratch has. */
+  readonly compiles: number
+  /** The programs and libraries that are compared with the plain build's. */
+  readonly programs: readonly string[]
+  /** Rejects unless what was built works. */
+  prove(host: Host, tree: string): Promise<void>
+  /** Needed for the steps after the first. */
+  readonly rebuilds?: {
+    /** Roughly how many compiles follow `make clean`. */
+    readonly compiles: number
+    /** Arguments that make the build skip its links, to fill a cache sooner. */
+    readonly withoutLinks: readonly string[]
+    readonly edit: { readonly file: string; readonly from: string; readonly to: string }
+  }
+}
+
+/** How one contender takes part in a main suite. */
+export interface Entry {
+  readonly contender: Contender
+  /** 1 for a tool that uses no other machine. */
+  readonly machines: 1 | typeof MACHINES
+  /** make's `-j`. */
+  readonly jobs: number
+  /** The timed builds. Without `cold`, an untimed build comes first. */
+  readonly steps: readonly Step[]
+  /** Slow baselines run once; `on request` is once too, but only if `--only` names it. */
+  readonly runs: 'every round' | 'once' | 'on request'
+}
+
+/** A suite whose builds take minutes each, so that they are planned, run and stored one at a time. */
+export interface MainSuite extends SuiteDescription {
+  readonly project: ShippedProject
+  /** The slow cores that each machine's share is divided into; if left out, one process may use all of it. */
+  readonly cores?: number
+  readonly entries: readonly Entry[]
+}
+
+/** One entry's builds, in a lab and a source tree of their own. */
+export interface SessionPlan {
+  readonly suite: MainSuite
+  readonly entry: Entry
+}

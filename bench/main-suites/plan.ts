@@ -1,0 +1,29 @@
+import type { BenchOptions } from '../bench-options.ts'
+import type { MainSuite, SessionPlan } from './main-suite.ts'
+
+/** Sessions that share the host: either one on several machines, or any number on one machine each. */
+export type Stage = readonly SessionPlan[]
+
+/**
+ * Orders the sessions so that a run that is stopped early lacks the least: every figure is measured once before any is
+ * repeated. A string says what is wrong with the options.
+ */
+export function planSessions(
+  suites: readonly MainSuite[],
+  { only, rounds, quick }: Pick<BenchOptions, 'only' | 'rounds' | 'quick'>,
+): readonly Stage[] | string {
+  const all = suites.flatMap((suite) => suite.entries.map((entry) => ({ suite, entry })))
+  const unknown = only.filter((name) => !all.some(({ entry }) => entry.contender.name === name))
+  if (unknown.length > 0) return `none of the chosen main suites has ${unknown.join(', ')}`
+  const chosen = all.filter(({ entry }) =>
+    only.length === 0 ? entry.runs !== 'on request' : only.includes(entry.contender.name),
+  )
+  const runsOf = ({ suite, entry }: SessionPlan) =>
+    entry.runs === 'every round' ? (rounds ?? (quick ? 1 : suite.rounds.full)) : 1
+  const alone = chosen.filter(({ entry }) => entry.machines === 1)
+  const distributed = chosen.filter(({ entry }) => entry.machines > 1)
+  const inTurns = Array.from({ length: Math.max(0, ...distributed.map(runsOf)) }, (_, round) =>
+    distributed.filter((session) => round < runsOf(session)),
+  )
+  return [...(alone.length > 0 ? [alone] : []), ...inTurns.flat().map((session) => [session])]
+}

@@ -1,0 +1,170 @@
+import { createHash } from 'node:crypto'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { messageOf } from '../../src/base/errors.ts'
+import { type CommandResult, describeResult } from '../../test/lab/command.ts'
+import { slowCoresMissing } from '../../test/lab/slow-cores.ts'
+import { copyTree } from '../../test/lan/builds/debian-source.ts'
+import type { Call, Deployed } from '../contenders/contender.ts'
+import { counted, type Expected, faultOf } from '../fault.ts'
+import { type OpenField, openField } from '../field.ts'
+import type { Run } from '../results.ts'
+import { expectedOf } from '../suites/build-tables.ts'
+import { tinyProject } from '../workloads/tiny-project.ts'
+import { MACHINE_SHARE, type SessionPlan, type ShippedProject, type Step } from './main-suite.ts'
+import { saveProfile, withCpuSamples } from './profile.ts'
+
+export interface SessionOptions {
+  /** Builds a tiny project instead of the suite's. */
+  readonly quick: boolean
+  /** Where profiles go; undefined for nowhere. */
+  readonly keep: string | undefined
+  readonly say: (what: string) => void
+}
+
+/** The client mounts its trees here in every lab, because their path ends up in the programs that are compared. */
+const WORK = '/srv'
+/** Makes builds reproducible: redis puts the time into its programs otherwise. */
+const BUILD_ENV = { SOURCE_DATE_EPOCH: '1700000000' }
+/** About four times the longest build. */
+const BUILD_MAX_MS = 2_400_000
+const JOBS_PER_WORKER = 2
+/** A few fallbacks change little, and a build of many minutes should not be discarded for them. */
+const FALLBACK_SHARE_MAX = 0.05
+const HIT_SHARE_MIN = 0.9
+
+/** Source trees that are fetched and configured, by project name. */
+const pristineTrees = new Map<string, string>()
+
+/** One contender's builds of one project, in a lab and a source tree of their own. */
+export class Session {
+  readonly plan: SessionPlan
+  readonly #options: SessionOptions
+  readonly #project: ShippedProject
+  readonly #lab: OpenField
+  /** The source tree as this process sees it. */
+  readonly #tree: string
+  #deployed: Deployed | undefined
+  #digest: string | undefined
+
+  constructor(plan: SessionPlan, options: SessionOptions) {
+    const { cores, project } = plan.suite
+    const obstacle = cores !== undefined && slowCoresMissing()
+    if (obstacle) throw new Error(obstacle)
+    this.plan = plan
+    this.#options = options
+    this.#project = options.quick ? tinyProject : project
+    const machines = { hosts: plan.entry.machines, quota: MACHINE_SHARE, ...(cores !== undefined && { cores }) }
+    this.#lab = openField({ ...machines, jobs: JOBS_PER_WORKER * (cores ?? 1), clientJobs: cores ?? 1 })
+    this.#tree = join(this.#lab.field.client.folder, 'work', this.#project.name)
+  }
+
+  /** Does everything that is not timed. */
+  async setUp(): Promise<void> {
+    const { field } = this.#lab
+    const { contender, steps, jobs } = this.plan.entry
+    await this.#createTree()
+    const deployed = await contender.start(field)
+    if (typeof deployed === 'string') throw new Error(deployed)
+    this.#deployed = deployed
+    if (steps.includes('cold')) return
+    const fill = deployed.inside(['make', `-j${jobs}`, ...this.#rebuilds.withoutLinks])
+    await field.client.unlimited(() => this.#run(fill))
+  }
+
+  /** Times one build. Rejects if it fails. */
+  async measure(step: Step): Promise<Run> {
+    const deployed = this.#deployed
+    if (deployed === undefined) throw new Error('the session is not set up')
+    const { client, workers } = this.#lab.field
+    const hosts = [client, ...workers]
+    const build = deployed.inside(['make', `-j${this.plan.entry.jobs}`])
+    if (step === 'clean') await this.#run({ argv: ['make', 'clean'], env: {} })
+    const { result: sampled, done } = await counted(deployed, async () => {
+      if (step === 'edit') await this.#edit()
+      return withCpuSamples(hosts, () => this.#run(build))
+    })
+    const { result, cpu } = sampled
+    const { keep, say } = this.#options
+    if (keep !== undefined) {
+      const name = [this.plan.suite.name, step, this.plan.entry.contender.name, sampled.startedAt].join('-')
+      await saveProfile(join(keep, name), { hosts, deployed, sampled }).catch((error) =>
+        say(`no profile of ${name}: ${messageOf(error)}`),
+      )
+    }
+    const fault = (await this.#checkPrograms(step)) ?? faultOf(done, this.#expected(step), deployed.complaints(result))
+    const remote = workers.length > 0 ? done.remote : null
+    return { value: result.ms / 1000, fault, remote, cpu, digest: this.#digest }
+  }
+
+  async close(): Promise<void> {
+    try {
+      await this.#deployed?.stop()
+    } finally {
+      this.#lab.destroy()
+    }
+  }
+
+  get #rebuilds(): NonNullable<ShippedProject['rebuilds']> {
+    const { rebuilds, name } = this.#project
+    if (rebuilds === undefined) throw new Error(`${name} can only be built from scratch`)
+    return rebuilds
+  }
+
+  async #createTree(): Promise<void> {
+    const { client } = this.#lab.field
+    const { name, configure } = this.#project
+    const work = join(client.folder, 'work')
+    await mkdir(work)
+    const mounted = await client.run(['mount', '--bind', work, WORK])
+    if (mounted.exitCode !== 0) throw new Error(describeResult(mounted))
+    const pristine = pristineTrees.get(name)
+    if (pristine !== undefined) return copyTree(pristine, this.#tree)
+    await this.#project.fetch(this.#tree)
+    if (configure !== undefined) await client.unlimited(() => this.#run({ argv: configure, env: {} }))
+    const folder = mkdtempSync(join(tmpdir(), 'hybridgrid-pristine-'))
+    process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+    await copyTree(this.#tree, folder)
+    pristineTrees.set(name, folder)
+  }
+
+  /** Runs a command in the source tree. Rejects if it fails. */
+  async #run({ argv, env }: Call): Promise<CommandResult> {
+    const inTree = ['sh', '-c', 'cd "$1" && shift && exec "$@"', 'sh', join(WORK, this.#project.name), ...argv]
+    const result = await this.#lab.field.client.run(inTree, { env: { ...env, ...BUILD_ENV }, timeoutMs: BUILD_MAX_MS })
+    if (result.exitCode !== 0) throw new Error(describeResult(result))
+    return result
+  }
+
+  async #edit(): Promise<void> {
+    const { file, from, to } = this.#rebuilds.edit
+    const path = join(this.#tree, file)
+    await writeFile(path, (await readFile(path, 'utf8')).replace(from, to))
+  }
+
+  /** Records the digest of the programs, and says what is wrong with them; null if nothing. */
+  async #checkPrograms(step: Step): Promise<string | null> {
+    const before = this.#digest
+    this.#digest = undefined
+    try {
+      const hash = createHash('sha256')
+      for (const program of this.#project.programs) hash.update(await readFile(join(this.#tree, program)))
+      this.#digest = hash.digest('hex')
+      await this.#project.prove(this.#lab.field.client, this.#tree)
+    } catch (error) {
+      return `its programs do not work: ${messageOf(error).split('\n', 1)[0]}`
+    }
+    return step === 'edit' && this.#digest === before ? 'the edit did not change its programs' : null
+  }
+
+  /** These are lower bounds, because hybridgrid also counts links and LTO partitions. */
+  #expected(step: Step): Expected {
+    const { field } = this.#lab
+    const { compiles } = this.#project
+    if (step === 'clean') return { hits: Math.floor(HIT_SHARE_MIN * this.#rebuilds.compiles) }
+    if (step === 'edit' || field.workers.length === 0) return {}
+    return { ...expectedOf(field, compiles), shared: 0, fallbacks: Math.floor(FALLBACK_SHARE_MAX * compiles) }
+  }
+}

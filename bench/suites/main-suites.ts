@@ -1,0 +1,66 @@
+import { ccache } from '../contenders/ccache.ts'
+import { distccForLto } from '../contenders/distcc.ts'
+import { hybridgrid } from '../contenders/hybridgrid.ts'
+import { icecc } from '../contenders/icecc.ts'
+import { plain } from '../contenders/plain.ts'
+import { type Entry, MACHINE_SHARE, MACHINES, type MainSuite, STEPS } from '../main-suites/main-suite.ts'
+import { curl, redis, tmux } from '../workloads/shipped-projects.ts'
+
+/** What people type. */
+const JOBS = 4
+/** Two for each worker, one for the client's own compile, and one that preprocesses. */
+const RIVAL_JOBS = 6
+const CORES = 4
+
+const PLAIN: Entry = { contender: plain, machines: 1, jobs: JOBS, steps: ['cold'], runs: 'once' }
+const OURS: Entry = { contender: hybridgrid, machines: MACHINES, jobs: JOBS, steps: ['cold'], runs: 'every round' }
+const DISTCC: Entry = {
+  contender: distccForLto,
+  machines: MACHINES,
+  jobs: RIVAL_JOBS,
+  steps: ['cold'],
+  runs: 'on request',
+}
+const ICECC: Entry = { ...DISTCC, contender: icecc }
+
+const COMMON = {
+  rounds: { full: 2 },
+  quick: { title: 'A tiny project', question: 'Thirteen small files, linked with `-flto=auto`.' },
+}
+
+/** A build that LTO dominates: from scratch, from the cache, and after an edit. */
+export const redisSuite: MainSuite = {
+  ...COMMON,
+  name: 'redis',
+  title: 'redis as it ships',
+  question: `redis 8.0.2 with its default flags, \`-O3 -flto=auto\`, on three machines of ${MACHINE_SHARE} core: \`make -j${JOBS}\`, or \`-j${RIVAL_JOBS}\` for distcc and icecream. The edit adds a statement, and make starts at once; it takes one compile and a link that no other tool distributes, so ccache stands for all of them.`,
+  project: redis,
+  entries: [
+    PLAIN,
+    { ...PLAIN, contender: ccache, steps: ['clean', 'edit'] },
+    { ...OURS, steps: STEPS },
+    { ...DISTCC, runs: 'every round' },
+    { ...ICECC, runs: 'once' },
+  ],
+}
+
+/** A build in which libtool's shell scripts load the client. */
+export const curlSuite: MainSuite = {
+  ...COMMON,
+  name: 'curl',
+  title: 'curl as it ships',
+  question: `curl 8.14.1 with OpenSSL, already configured: \`make -j${JOBS}\` on three machines of ${MACHINE_SHARE} core.`,
+  project: curl,
+  entries: [PLAIN, OURS, DISTCC, ICECC],
+}
+
+/** Machines on which `-j4` only fills the client. */
+export const fourCoresSuite: MainSuite = {
+  ...COMMON,
+  name: 'four-cores',
+  title: 'Three machines of four cores',
+  question: `tmux 3.5a, already configured: \`make -j${JOBS}\` on three machines of ${MACHINE_SHARE} core, on which no process gets more than a quarter of that.`,
+  project: tmux,
+  cores: CORES,
+  entries: [PLAIN, OURS],
+}

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { plain } from '../../../bench/contenders/plain.ts'
+import { keptResults } from '../../../bench/document/write-results.ts'
+import type { Step } from '../../../bench/main-suites/main-suite.ts'
+import { planSessions } from '../../../bench/main-suites/plan.ts'
+import { Recorder } from '../../../bench/main-suites/recorder.ts'
+import { MAIN_SUITES } from '../../../bench/suites/all.ts'
+import { redisSuite } from '../../../bench/suites/main-suites.ts'
+
+describe('the plan of the main suites', () => {
+  const planned = (only: readonly string[], rounds?: number) => {
+    const plan = planSessions(MAIN_SUITES, { only, rounds, quick: false })
+    if (typeof plan === 'string') return plan
+    return plan.map((stage) => stage.map(({ suite, entry }) => `${suite.name} ${entry.contender.name}`).join(', '))
+  }
+
+  test('runs single-machine builds together, and everything once before anything twice', () => {
+    assert.deepEqual(planned([]), [
+      'redis plain, redis ccache, curl plain, four-cores plain',
+      ...['redis hybridgrid', 'redis distcc', 'redis icecc', 'curl hybridgrid', 'four-cores hybridgrid'],
+      ...['redis hybridgrid', 'redis distcc', 'curl hybridgrid', 'four-cores hybridgrid'],
+    ])
+  })
+
+  test('runs only the named tools, also where they are optional', () => {
+    assert.deepEqual(planned(['distcc'], 1), ['redis distcc', 'curl distcc'])
+    assert.equal(planned(['sccache']), 'none of the chosen main suites has sccache')
+  })
+})
+
+test("a new measurement replaces only that tool's runs, unless it is added to them", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'hg-bench-results-'))
+  t.after(() => rm(folder, { recursive: true }))
+  const place = { folder, file: 'BENCHMARKS.md', data: 'data' }
+  const measure = async (options: { add: boolean }, ...runs: (readonly [string, Step, number])[]) => {
+    const recorder = new Recorder(place, { ...options, quick: false, machine: 'm', revision: 'r', path: '' })
+    const recorded = runs.map(([name, step, value]) => {
+      const contender = { ...plain, name, version: [process.execPath, '--version'] }
+      const entry = { contender, machines: 1, jobs: 4, steps: [step], runs: 'once' } as const
+      return recorder.record({ suite: redisSuite, entry }, step, { value, fault: null, remote: null })
+    })
+    await Promise.all(recorded)
+    const [result] = await keptResults(place, [redisSuite])
+    return result?.tables.map(({ rows }) =>
+      rows.map((row) => [row.contender, ...row.runs.map(({ value }) => value)].join(' ')),
+    )
+  }
+  const first = await measure({ add: false }, ['b', 'edit', 1], ['a', 'cold', 2], ['b', 'cold', 3], ['a', 'cold', 4])
+  assert.deepEqual(first, [['a 2 4', 'b 3'], ['b 1']])
+  assert.deepEqual(await measure({ add: false }, ['a', 'cold', 5]), [['a 5', 'b 3'], ['b 1']])
+  assert.deepEqual(await measure({ add: true }, ['a', 'cold', 6]), [['a 5 6', 'b 3'], ['b 1']])
+})
