@@ -40,7 +40,11 @@ export const LEVELS: readonly Level[] = [
   {
     name: 'compilers',
     what: 'command lines of the newest gcc and clang',
-    commands: [amongNewest(ORACLE, VERSION_MATTERS), amongNewest('test/integration/compiler-options.test.ts')],
+    commands: [
+      amongNewest(ORACLE, VERSION_MATTERS),
+      amongNewest('test/integration/compiler-options.test.ts'),
+      amongNewest('test/integration/lto-partitions.test.ts'),
+    ],
   },
   { name: 'lan', what: 'a LAN of namespaces', commands: filesOf('lan') },
 ]

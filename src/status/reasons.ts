@@ -89,6 +89,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy:
       '`hg doctor` shows whether it can be sent to peers. Otherwise, install the same version on another machine.',
   },
+  'no-lto-peers': {
+    brief: 'no machine for LTO partitions',
+    remedy:
+      'A worker needs hybridgrid 0.3.0 or later, its sandbox, and the same gcc installed; a shipped one has no lto1.',
+  },
   'toolchain-in-transit': {
     brief: 'while the compiler was being sent',
     remedy: 'No action needed: peers keep the compiler once it has arrived.',

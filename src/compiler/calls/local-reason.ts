@@ -33,6 +33,7 @@ export const LOCAL_REASONS = {
   'other-programs': 'PATH selects an unrecognized assembler, linker or compiler',
   'no-peers': 'no other machine is in the mesh',
   'no-toolchain': 'no other machine has this compiler',
+  'no-lto-peers': 'no other machine can compile LTO partitions with this compiler',
   'toolchain-in-transit': 'its compiler was still being sent to other machines',
   'peers-busy': 'all other machines were busy or slower, and the local machine had a free core',
   'tells-time': 'it may use the date, the time or the age of a file, which differ on other machines',

@@ -6,6 +6,7 @@ import type { Logger } from '../../base/log.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { JobToken } from '../agent/job-tokens.ts'
 import type { ChildResult } from '../agent/launcher-connection.ts'
+import type { RemotePlan } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { printed } from '../remote/remote-result.ts'
 import type { Planned, Untouched } from '../tools/tool.ts'
@@ -53,12 +54,15 @@ export class Batch {
   readonly #done = new Map<string, Printed & { readonly staged: string }>()
   #running: Promise<void> | undefined
   #unfinished = 0
+  /** The size of the jobs that have not started. */
+  #backlogBytes: number
   #wake = () => {}
 
   constructor(components: BatchComponents, jobs: readonly BatchJob[]) {
     this.#components = components
     this.#jobs = jobs.toSorted((a, b) => b.bytes - a.bytes)
-    this.#isSmall = jobs.reduce((sum, { bytes }) => sum + bytes, 0) < SMALL_BYTES
+    this.#backlogBytes = jobs.reduce((sum, { bytes }) => sum + bytes, 0)
+    this.#isSmall = this.#backlogBytes < SMALL_BYTES
     setMaxListeners(0, this.#cancelled.signal)
   }
 
@@ -99,10 +103,11 @@ export class Batch {
     for (const job of this.#jobs) {
       while (this.#unfinished > 0 && !this.#hasRoom()) await new Promise<void>((resolve) => (this.#wake = resolve))
       if (signal.aborted) break
+      this.#backlogBytes -= job.bytes
       const call = this.#callFor(job, standIn)
       // Planning one after the other keeps the order.
       const planned = await job.plan(call).catch((error: unknown) => this.#noteError(error))
-      if (planned !== undefined) started.push(this.#run(job, call, planned))
+      if (planned !== undefined) started.push(this.#run(job, call, this.#withBacklog(job, planned)))
     }
     await Promise.all(started)
   }
@@ -110,6 +115,17 @@ export class Batch {
   #hasRoom(): boolean {
     const { wanted, room } = this.#lanes
     return this.#unfinished - wanted < JOBS_PER_SLOT * this.#components.peerSlots() + Math.max(0, room)
+  }
+
+  /** Tells the dispatcher of the jobs that wait here. */
+  #withBacklog({ bytes }: BatchJob, planned: Planned | Untouched): Planned | Untouched {
+    if (planned.kind !== 'action' || planned.remote === undefined) return planned
+    const { remote } = planned
+    const placement: RemotePlan['placement'] = (job, tried) => ({
+      ...(remote.placement?.(job, tried) ?? job),
+      backlogMs: () => (job.costMs * this.#backlogBytes) / Math.max(1, bytes),
+    })
+    return { ...planned, remote: { ...remote, placement } }
   }
 
   #callFor({ args }: BatchJob, standIn: LauncherCall): Call & { readonly launcher: BatchLauncher } {

@@ -8,6 +8,7 @@ import { readLtoObject } from '../../compiler/lto/lto-object.ts'
 import { ltransArgs, PORTABLE_FILES } from '../../compiler/lto/ltrans-call.ts'
 import { isGuarded, NOTHING_MORE } from '../../compiler/sandbox/shown-paths.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
 import type { RemotePlan } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { printed } from '../remote/remote-result.ts'
@@ -56,6 +57,7 @@ export async function planPartition(
   const tree = { files, links: [], folders: [] }
   const description: ActionDescription = { ...command, compiler: 'lto1', tree, date: undefined, usesTimestamp: false }
   const place = { cwd, source: subject, output: subject }
+  const noneIsAble = components.peers().length > 0 && ablePeers(components, toolchain).size === 0
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
@@ -72,6 +74,7 @@ export async function planPartition(
     policy: {
       where: 'any',
       priority: 'build',
+      localReason: noneIsAble ? 'no-lto-peers' : undefined,
       retries: true,
       hedges: true,
       cache: { lookup: 'mesh', store: 'now' },
@@ -93,17 +96,10 @@ export async function planPartition(
   }
 }
 
-function remotePlan({ peers }: LinkComponents, { toolchain, input }: PartitionInit): RemotePlan {
+function remotePlan(components: LinkComponents, { toolchain, input }: PartitionInit): RemotePlan {
   let inputs: TextShipment | undefined
   return {
-    placement(job) {
-      // Only a sandbox has the client's working directory, which debug information names.
-      const able = peers().filter(
-        ({ announcement: { takesTrees, toolchains } }) =>
-          takesTrees && toolchains.some(({ id, compilesPartitions }) => id === toolchain.id && compilesPartitions),
-      )
-      return { ...job, only: new Set(able.map(({ id }) => id)) }
-    },
+    placement: (job) => ({ ...job, only: ablePeers(components, toolchain) }),
     async prepare(peer) {
       if (peer !== undefined) inputs ??= await textShipment(PORTABLE_FILES.input, await readFile(input))
       return undefined
@@ -117,4 +113,13 @@ function remotePlan({ peers }: LinkComponents, { toolchain, input }: PartitionIn
         : { result: { outputs, stdout, stderr }, readFrom: 'copies' }
     },
   }
+}
+
+function ablePeers({ peers }: LinkComponents, toolchain: Toolchain): ReadonlySet<PeerId> {
+  // Only a sandbox has the client's working directory, which debug information names.
+  const able = peers().filter(
+    ({ announcement: { takesTrees, toolchains } }) =>
+      takesTrees && toolchains.some(({ id, compilesPartitions }) => id === toolchain.id && compilesPartitions),
+  )
+  return new Set(able.map(({ id }) => id))
 }

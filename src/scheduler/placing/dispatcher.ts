@@ -62,6 +62,8 @@ export type DispatchJob = Pick<PlacementJob, 'toolchain' | 'costMs' | 'memoryByt
   readonly remoteOnly?: true
   /** How many of the idle local cores its build may use. */
   readonly localRoom?: (idleCores: number) => number
+  /** The cost of the jobs that will follow it for certain. Slower machines are worth using until those are done. */
+  readonly backlogMs?: () => number
   /** The only peers that may get it. */
   readonly only?: ReadonlySet<PeerId> | undefined
 }
@@ -239,7 +241,13 @@ export class Dispatcher {
     const local = this.#local(job)
     const { only } = job
     const allowed = only === undefined ? candidates : candidates.filter(({ id }) => only.has(id))
-    const placement = place(job, allowed, job.remoteOnly ? { ...local, freeCores: 0 } : local, this.#components.random)
+    const queued = job.backlogMs ? { ...job, beforeMs: job.beforeMs + job.backlogMs() } : job
+    const placement = place(
+      queued,
+      allowed,
+      job.remoteOnly ? { ...local, freeCores: 0 } : local,
+      this.#components.random,
+    )
     if (placement.to === 'local' && placement.reason === 'no-toolchain' && this.#awaitsToolchain(job))
       return { to: 'wait' }
     if (placement.to !== 'local' || !job.remoteOnly || only === undefined) return placement

@@ -28,6 +28,9 @@ export const GCC: Toolchain = {
   driver: '/usr/bin/gcc',
 }
 
+/** The digest of the worker's lto1. */
+export const LTO1 = sha256('lto1')
+
 const WORKER = 'worker' as PeerId
 
 /** Contents in memory. */
@@ -144,6 +147,7 @@ export function workerBench({
     files,
     cache,
     fitness,
+    ltoCompilers: { digestOf: async () => LTO1 },
   })
   const mesh = {
     handle: (_protocol: string, given: typeof handler) => {
