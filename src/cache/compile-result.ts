@@ -40,5 +40,6 @@ export interface StoredOutputs {
 /** Where stdout is among a command's `outputs`, as with `-MM`, it is stored like a file. */
 export function withStdoutAsOutput(outputs: readonly string[], result: CompileResult): CompileResult {
   if (!outputs.includes(STDOUT_NAME)) return result
-  return { ...result, outputs: new Map([[STDOUT_NAME, result.stdout]]), stdout: new Uint8Array() }
+  const files = [...result.outputs].filter(([name]) => name !== STDOUT_NAME && outputs.includes(name))
+  return { ...result, outputs: new Map([[STDOUT_NAME, result.stdout], ...files]), stdout: new Uint8Array() }
 }

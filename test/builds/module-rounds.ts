@@ -50,6 +50,7 @@ async function main(compiler: string, folder: string, mesh: OracleMesh): Promise
       ...strange.map(({ path, how }) => `differs: ${path} (${how})`),
       ...SOURCES.filter((name) => !isSpared(name)).map((name) => `not from the ${from}: ${name}`),
     )
+    if (from === 'cache' && scans < SOURCES.length) faults.push('not all scans came from the cache')
     rmSync(tree, { recursive: true })
   }
   return faults

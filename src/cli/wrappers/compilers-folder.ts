@@ -19,12 +19,14 @@ import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { text } from '../../base/shape.ts'
 import { realName } from '../../base/wrapper-record.ts'
+import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
 import { ifThere } from '../if-there.ts'
 import { isCompilerName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
 import { type LauncherProgram, nodeLauncherScript } from './launcher-program.ts'
 import { isDirectory, linkSurroundings, siblingsIn } from './mirror.ts'
+import { moduleScanners } from './module-scanners.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
 import { findProgram, isBelow, isProgram, pathWithout } from './programs-in-path.ts'
 import { setTime, stampOf, WrapperFiles } from './wrapper-files.ts'
@@ -118,6 +120,12 @@ export class CompilersFolder {
       const wrapper = wrappers.has(compiler) ? undefined : this.wrapper(compiler)
       if (wrapper !== undefined) wrappers.set(compiler, wrapper)
     }
+    // CMake calls them by absolute path, so they need no wrappers in PATH.
+    const scanners = moduleScanners([...wrappers.keys()])
+    if (scanners.length > 0) {
+      const top = this.#fill('abs', new Map(scanners.map((scanner) => [scanner, [scanner]])), [])
+      for (const scanner of scanners) wrappers.set(scanner, join(top, nameBelow(scanner)))
+    }
     return preloadLibrary(this.#components, {
       root: this.#open(),
       library,
@@ -181,7 +189,7 @@ export class CompilersFolder {
   }
 
   #isObsolete(folder: string, wrappers: Wrappers): boolean {
-    const compilers = [...wrappers].flatMap(([name, files]) => (isCompilerName(name) ? files : []))
+    const compilers = [...wrappers].flatMap(([name, files]) => (isCompilerName(name) || isScanDeps(name) ? files : []))
     if (compilers.length === 0 || compilers.some(isProgram)) return false
     const lastUsed = ifThere(() => statSync(folder).mtimeMs)
     return lastUsed !== undefined && this.#components.clock.wallTime() - lastUsed > OBSOLETE_AFTER_MS

@@ -13,6 +13,7 @@ export const GCC: Family = {
     dependsOnItsName: false,
     isCrossCompiler: false,
     warnsOfUnusedOptions: false,
+    moduleScanner: undefined,
   },
   identity: {
     versionLine: /^gcc version ([\w.+-]+)/m,

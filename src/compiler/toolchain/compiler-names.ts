@@ -20,6 +20,11 @@ export function isCxxDriver(tool: string): boolean {
   return CXX_DRIVERS.has(plainName(tool))
 }
 
+/** Whether a program is clang's scanner for module dependencies. */
+export function isScanDeps(tool: string): boolean {
+  return /(?:^|\/)clang-scan-deps(?:-[\d.]+)?$/.test(tool)
+}
+
 /** Strips the directory, target, version and extension: `/usr/bin/aarch64-linux-gnu-g++-12.exe` becomes `g++`. */
 function plainName(tool: string): string {
   const name = tool.slice(Math.max(tool.lastIndexOf('/'), tool.lastIndexOf('\\')) + 1)

@@ -4,6 +4,7 @@ import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import { announcedReason } from '../../compiler/calls/local-reason.ts'
 import { TARGET_VARIABLE } from '../../compiler/targets.ts'
+import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
 import type { Executor, Finished } from '../execution/action.ts'
 import { type Call, callOf } from '../execution/call.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
@@ -12,6 +13,7 @@ import type { LauncherCall } from '../lto/split-link.ts'
 import type { SplitLinks } from '../lto/split-links.ts'
 import { namedFolders } from '../privacy/named-paths.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
+import { scanDepsTool } from '../tools/scan-deps-tool.ts'
 import { targetTool } from '../tools/target-tool.ts'
 import type { Planned, Tool, ToolComponents, Untouched } from '../tools/tool.ts'
 import type { BuildObserver } from './build-observer.ts'
@@ -103,7 +105,8 @@ async function runPartOfLink(
   }
 }
 
-function toolFor(components: ToolComponents, { env }: Call): Tool {
+function toolFor(components: ToolComponents, { env, hello }: Call): Tool {
+  if (isScanDeps(hello.compiler)) return scanDepsTool(components)
   return env.has(TARGET_VARIABLE) ? targetTool(components) : compilerTool(components)
 }
 

@@ -1,0 +1,20 @@
+import { realpathSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { FAMILIES } from '../../compiler/families/families.ts'
+import { compilerFamily } from '../../compiler/toolchain/compiler-names.ts'
+import { ifThere } from '../if-there.ts'
+import { isProgram } from './programs-in-path.ts'
+
+/** The paths at which CMake finds `clang-scan-deps` for these compilers: beside each clang, or beside its real file. */
+export function moduleScanners(compilers: readonly string[]): readonly string[] {
+  const candidates = compilers.flatMap((compiler) => {
+    const family = compilerFamily(compiler)
+    const scanner = family && FAMILIES[family].driver.moduleScanner
+    if (scanner === undefined) return []
+    return [compiler, ifThere(() => realpathSync(compiler)) ?? compiler].flatMap((file) => {
+      const [version = ''] = /-[\d.]+$/.exec(basename(file)) ?? []
+      return ['', version].map((suffix) => join(dirname(file), scanner + suffix))
+    })
+  })
+  return [...new Set(candidates)].filter(isProgram).sort()
+}
