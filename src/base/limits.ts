@@ -436,12 +436,6 @@ export const REPORTED_INCLUDES_AT_ONCE_MAX = 4
 export const PRECOMPILED_ANSWERS_MAX = 128
 /** Cached compiler answers about linking, about 4 KiB each: one per toolchain, directory and set of link options. */
 export const LINKER_ANSWERS_MAX = 256
-/** A library read by the link of a configure test. Hashing larger ones (LLVM's) would block the agent too long. */
-export const LINK_FILE_MAX_BYTES = 32 * MIB
-/** Files read by the link of one configure test: a dozen of the compiler's own, and a few per requested library. */
-export const LINK_FILES_MAX = 256
-/** Linker inputs whose own dependencies are cached, about 100 bytes each. */
-export const LINK_PARTS_MAX = 4_000
 /**
  * Files whose digest and directives are saved for the next start (about 0.3 KiB each), and the total saved size. Per
  * 1,000 files, loading takes 4 ms and saving 2 ms.

@@ -26,6 +26,8 @@ export interface ActionDescription {
   readonly root?: string | undefined
   /** The output files, as the command line names them. */
   readonly outputs?: readonly string[]
+  /** Whether the files are a linker's inputs rather than a source and its headers. */
+  readonly isLink?: boolean
 }
 
 /** The cache key of an action. The order of files, links, directories and variables does not affect it. */

@@ -11,6 +11,8 @@ export type MissReason =
   | { readonly code: 'source-changed' }
   /** Headers were changed, added or removed: the first one's path and the total count. */
   | { readonly code: 'header-changed'; readonly path: string; readonly count: number }
+  /** The same for the inputs of a link. */
+  | { readonly code: 'input-changed'; readonly path: string; readonly count: number }
   /** The compile uses `__DATE__`. */
   | { readonly code: 'date-changed' }
   /** Links or directories differ. */
@@ -27,11 +29,11 @@ export function missReason(before: ActionDescription | undefined, now: ActionDes
   if (!isSameList(before.args, now.args)) return { code: 'arguments-changed' }
   if (!isSameList(before.env.toSorted(), now.env.toSorted())) return { code: 'environment-changed' }
   const times = before.usesTimestamp || now.usesTimestamp
-  const [source] = now.tree.files
+  const source = now.isLink ? undefined : now.tree.files[0]
   if (source !== undefined && !isEqualFile(before.tree.files[0], source, times)) return { code: 'source-changed' }
   const headers = changedFiles(before.tree.files, now.tree.files, times)
   const [path] = headers
-  if (path !== undefined) return { code: 'header-changed', path, count: headers.length }
+  if (path !== undefined) return { code: now.isLink ? 'input-changed' : 'header-changed', path, count: headers.length }
   if (before.date !== now.date) return { code: 'date-changed' }
   return isSamePlace(before, now) ? { code: 'expired' } : { code: 'paths-changed' }
 }

@@ -10,6 +10,7 @@ import { localFiles } from '../compiler/calls/local-files.ts'
 import { DriverQueries } from '../compiler/compatible/driver-queries.ts'
 import { DiagnosticsProbe } from '../compiler/diagnostics/diagnostics-probe.ts'
 import type { SyncFiles } from '../compiler/includes/sync-files.ts'
+import { LinkInputs } from '../compiler/links/link-inputs.ts'
 import { ProgramFiles } from '../compiler/programs/program-inputs.ts'
 import { ImplicitOptions } from '../compiler/toolchain/implicit-options.ts'
 import { NativeTuning } from '../compiler/toolchain/native-tuning.ts'
@@ -41,6 +42,7 @@ import { createRemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import type { ToolchainsInUse } from '../scheduler/shipping/toolchains-in-use.ts'
 import { Speculator } from '../scheduler/speculation/speculator.ts'
 import { CompatibleLedger } from '../scheduler/tools/compatible-ledger.ts'
+import { LinkCosts } from '../scheduler/tools/link-costs.ts'
 import { TreePacker } from '../scheduler/tools/tree-packer.ts'
 import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
 import type { History } from '../status/history/history.ts'
@@ -248,5 +250,10 @@ function clientComponents(
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === mesh.self || peers.get(peer)?.announcement.version !== undefined,
     precompiled,
+    // Only the linkers of Linux are understood.
+    links:
+      process.platform === 'linux'
+        ? { inputs: new LinkInputs({ clock, files, processes }), results: shared.links, costs: new LinkCosts() }
+        : undefined,
   }
 }

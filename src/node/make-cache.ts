@@ -6,6 +6,7 @@ import { systemStateFile } from '../base/saved-state.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
+import { LinkResults } from '../cache/link-results.ts'
 import { Claims } from '../cache/mesh/claims.ts'
 import { MeshCache } from '../cache/mesh/mesh-cache.ts'
 import { MeshEntries } from '../cache/mesh/mesh-entries.ts'
@@ -96,5 +97,6 @@ export function shareCache(
 
   const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })
-  return { compiles, entries, quiet, members, claims, provenance }
+  const links = new LinkResults({ ...cache, cache: compiles }, { cacheBytes: settings.cacheSize })
+  return { compiles, links, entries, quiet, members, claims, provenance }
 }

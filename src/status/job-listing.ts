@@ -53,9 +53,9 @@ export const isStats = fields({
 })
 export type Stats = Shaped<typeof isStats>
 
-/** Formats a miss as its code, plus the changed header and the number of other changed headers. */
+/** Formats a miss as its code, plus the changed file and the number of other changed files. */
 function missText(miss: MissReason): string {
-  if (miss.code !== 'header-changed') return miss.code
+  if (!('path' in miss)) return miss.code
   const others = miss.count > 1 ? ` and ${miss.count - 1} more` : ''
   return `${miss.code}: ${miss.path}${others}`
 }

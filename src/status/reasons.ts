@@ -162,6 +162,11 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
     remedy:
       'If a script regenerates that header in every build, keep its content the same, for example without a timestamp.',
   },
+  'input-changed': {
+    brief: 'linker input changed',
+    why: 'a file that it links has changed',
+    remedy: 'No action needed.',
+  },
   'date-changed': {
     brief: 'date changed',
     why: 'it uses the date or time',

@@ -29,6 +29,8 @@ export interface BlobStore {
   checkable(digest: BlobDigest): CheckableFile | undefined
   /** Verifies a blob that a reader found corrupt, and drops it if so. */
   recheck(digest: BlobDigest): void
+  /** Removes a blob, unless it is held. */
+  discard(digest: BlobDigest): void
   /** Protects blobs, even unwritten ones, from eviction until released. Held blobs may exceed the size limit. */
   hold(digests: Iterable<BlobDigest>): () => void
 }
@@ -101,6 +103,11 @@ export class DiskBlobs implements BlobStore {
   recheck(digest: BlobDigest): void {
     const file = this.#files.get('blobs', digest)
     if (file !== undefined) this.#checked(file, this.#files.readNow(file))
+  }
+
+  discard(digest: BlobDigest): void {
+    const file = this.#files.get('blobs', digest)
+    if (file !== undefined && !this.#files.index.isHeld(digest)) this.#files.discard(file)
   }
 
   hold(digests: Iterable<BlobDigest>): () => void {

@@ -1,14 +1,14 @@
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Sha256Hex } from '../../base/digest.ts'
-import { LINK_FILE_MAX_BYTES, LINK_FILES_MAX, LINK_PARTS_MAX, LINKER_ANSWERS_MAX } from '../../base/limits.ts'
-import { absolutePath, folderOf, joinedPath } from '../includes/header-name.ts'
+import { LINKER_ANSWERS_MAX } from '../../base/limits.ts'
+import { isElf } from '../elf-sections.ts'
 import type { FileEntry, KnownFiles } from '../includes/known-files.ts'
 import type { SyncFiles } from '../includes/sync-files.ts'
+import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
+import { type LinkLimits, LinkWalk } from './link-walk.ts'
 import { type LinkerAnswer, LinkerAnswers, type LinkerAnswersComponents } from './linker-answers.ts'
-import type { LinkerInput } from './linker-call.ts'
 import { type LinkerQuestion, type LinkQuery, linkerQuestion } from './linker-question.ts'
-import { LINKER_SCRIPT_MAX_BYTES, readLinkerScript } from './linker-script.ts'
-import { readSharedObject } from './shared-object.ts'
+import { configuredFolders } from './loader-folders.ts'
 
 /** The files that a link reads, apart from the object compiled from its source. */
 export interface LinkClosure {
@@ -19,29 +19,60 @@ export interface LinkClosure {
   readonly absentLinkers: readonly FileEntry[]
 }
 
+export interface FoundLink extends LinkClosure {
+  readonly answer: LinkerAnswer
+  readonly linker: LinkerKind
+  /** The objects and archives among `files`. */
+  readonly linked: ReadonlyMap<FileEntry, LinkPart>
+}
+
+export interface LinkerKind {
+  /** A string that the linker's own file contains, and a wrapper does not. */
+  readonly signature: string
+  /** Whether it reads the dependencies of shared libraries. Some versions of mold do. */
+  readonly readsNeeded: boolean
+  /** Whether it colours its messages at a terminal. */
+  readonly colours: boolean
+}
+
+const BFD: LinkerKind = { signature: 'SEARCH_DIR("', readsNeeded: true, colours: false }
+const LINKERS: readonly LinkerKind[] = [
+  { signature: 'lld is a generic driver', readsNeeded: false, colours: true },
+  { signature: 'MOLD_REPRO', readsNeeded: true, colours: true },
+  { signature: 'GNU gold (%s)', readsNeeded: false, colours: false },
+  BFD,
+]
+
+const MIB = 1024 * 1024
+/** A configure test reads a dozen of the compiler's own files and a few per library, and is too quick to hash LLVM. */
+const TEST_LIMITS: LinkLimits = { filesMax: 256, fileMaxBytes: 32 * MIB, totalMaxBytes: 512 * MIB }
+/** Hashing this much takes a second or two, once for each version of a file. */
+const LINK_LIMITS: LinkLimits = { filesMax: 16_384, fileMaxBytes: 256 * MIB, totalMaxBytes: 512 * MIB }
+/** Classified inputs, about 100 bytes each: those of the largest link, twice. */
+const PARTS_MAX = 2 * LINK_LIMITS.filesMax
+
 export interface LinkClosuresComponents extends LinkerAnswersComponents {
   readonly files: KnownFiles
-  readonly disk: Pick<SyncFiles, 'read'>
+  readonly disk: SyncFiles
 }
 
 /**
- * The include scanner's counterpart for commands that compile and link: finds a link's inputs without linking. They are
- * the linker, `collect2`, plugins, start files, linker scripts, libraries and their dependencies, and each place where
- * one was not found.
+ * The include scanner's counterpart for links: finds a link's inputs without linking. They are the linker, `collect2`,
+ * plugins, start files, objects, scripts, libraries and their dependencies, and each place where one was not found.
  *
  * The driver is asked once per kind of link which linker it would start and how, and the linker where it searches
  * (`--verbose`). The first `libx.so` or `libx.a` on that path counts, or only `libx.a` for a static link, and scripts
- * such as `libc.so` are followed.
+ * such as `libc.so` and thin archives are followed.
  *
- * The inputs are unknown with thin archives, with scripts that `readLinkerScript` refuses, with a linker that is a script
- * or starts another program, and if a needed library is missing or exists twice with different content.
+ * The inputs are unknown with an option that `linker-options.ts` lacks, with scripts that `linker-script.ts` refuses,
+ * with a linker that is a script or starts another program, and if a needed library is missing.
  */
 export class LinkClosures {
   readonly #files: KnownFiles
-  readonly #disk: LinkClosuresComponents['disk']
+  readonly #disk: SyncFiles
   readonly #answers: LinkerAnswers
-  readonly #parts = new AgingMap<Sha256Hex, LinkPart>(LINK_PARTS_MAX / 2)
-  readonly #linkers = new AgingMap<Sha256Hex, boolean>(LINKER_ANSWERS_MAX / 2)
+  readonly #parts = new AgingMap<Sha256Hex, LinkPart>(PARTS_MAX / 2)
+  readonly #linkers = new AgingMap<Sha256Hex, LinkerKind | 'unknown'>(LINKER_ANSWERS_MAX / 2)
 
   constructor(components: LinkClosuresComponents) {
     this.#files = components.files
@@ -50,7 +81,7 @@ export class LinkClosures {
   }
 
   /** Returns undefined if a file is missing or the linker may read unknown files. Synchronous when cached. */
-  find(query: LinkQuery): LinkClosure | undefined | Promise<LinkClosure | undefined> {
+  find(query: LinkQuery): FoundLink | undefined | Promise<FoundLink | undefined> {
     const question = linkerQuestion(query)
     if (question === undefined) return undefined
     const answer = this.#answers.find(query, question)
@@ -58,206 +89,46 @@ export class LinkClosures {
     return answer && this.#walk(query, question, answer)
   }
 
-  #walk({ cwd, epoch }: LinkQuery, question: LinkerQuestion, answer: LinkerAnswer): LinkClosure | undefined {
-    if (!this.#isLinker(this.#files.lookup(answer.linker, epoch))) return undefined
-    const part = (entry: FileEntry) => this.#part(entry)
-    const walk = new LinkWalk({ files: this.#files, part }, { cwd, epoch, question, answer })
+  #walk({ cwd, epoch, invocation }: LinkQuery, question: LinkerQuestion, answer: LinkerAnswer): FoundLink | undefined {
+    const isTest = invocation.source !== undefined
+    const linker = this.#kindOf(this.#files.lookup(answer.linker, epoch))
+    // A test's result has one output, and its key does not cover what lld finds through `#pragma comment(lib)`.
+    if (linker === 'unknown' || (isTest && (linker !== BFD || answer.call.extraOutputs.length > 0))) return undefined
+    if (linker === BFD && answer.linkerFolders.length === 0) return undefined
+    let configured: readonly string[] | undefined
+    const walk = new LinkWalk(
+      {
+        files: this.#files,
+        part: (entry) => this.#part(entry),
+        configuredFolders: () => (configured ??= configuredFolders(this.#disk)),
+      },
+      { cwd, epoch, question, answer, limits: isTest ? TEST_LIMITS : LINK_LIMITS, readsNeeded: linker.readsNeeded },
+    )
     if (!walk.run()) return undefined
     const absentLinkers = answer.absentLinkers.map((path) => this.#files.lookup(path, epoch))
-    return { files: [...walk.files], missing: [...walk.missing], absentLinkers }
+    return { files: [...walk.files], missing: [...walk.missing], absentLinkers, answer, linker, linked: walk.linked }
   }
 
-  /** Whether a file is a real linker. A wrapper could pass any arguments to the linker that it starts. */
-  #isLinker(entry: FileEntry): boolean {
-    const content = this.#files.content(entry)
-    if (content === undefined) return false
-    const cached = this.#linkers.get(content.digest)
-    if (cached !== undefined) return cached
-    const bytes = Buffer.from(this.#disk.read(entry.path, LINK_FILE_MAX_BYTES) ?? [])
-    const isLinker = bytes.toString('latin1', 0, ELF.length) === ELF && bytes.includes(LINKER_SIGNATURE)
-    this.#linkers.set(content.digest, isLinker)
-    return isLinker
+  /** Recognizes a real linker. A wrapper could pass any arguments to the linker that it starts. */
+  #kindOf(entry: FileEntry): LinkerKind | 'unknown' {
+    const read = (bytes: Buffer) =>
+      (isElf(bytes) && LINKERS.find(({ signature }) => bytes.includes(signature))) || 'unknown'
+    return this.#derived(this.#linkers, entry, read) ?? 'unknown'
   }
 
-  /** Classifies a linker input and finds the further files that it refers to. */
   #part(entry: FileEntry): LinkPart {
+    return this.#derived(this.#parts, entry, readLinkPart) ?? UNKNOWN_PART
+  }
+
+  /** Reads something from a file, once for each content. */
+  #derived<T>(cache: AgingMap<Sha256Hex, T>, entry: FileEntry, read: (bytes: Buffer) => T): T | undefined {
     const content = this.#files.content(entry)
-    if (content === undefined) return UNKNOWN
-    const cached = this.#parts.get(content.digest)
-    if (cached !== undefined) return cached
-    const bytes = this.#disk.read(entry.path, LINK_FILE_MAX_BYTES)
-    const part = bytes === undefined ? UNKNOWN : readPart(bytes)
-    this.#parts.set(content.digest, part)
-    return part
-  }
-}
-
-const ELF = '\x7fELF'
-/** A string in the built-in script of GNU linkers, which `--verbose` prints. */
-const LINKER_SIGNATURE = 'SEARCH_DIR('
-
-type LinkPart =
-  /** An object or archive, which refers to no other file. */
-  | { readonly kind: 'plain' }
-  | { readonly kind: 'script'; readonly inputs: readonly LinkerInput[] }
-  | { readonly kind: 'shared'; readonly soname: string | undefined; readonly needed: readonly string[] }
-  | { readonly kind: 'unknown' }
-
-const PLAIN = { kind: 'plain' } as const
-const UNKNOWN = { kind: 'unknown' } as const
-
-function readPart(bytes: Uint8Array): LinkPart {
-  const head = Buffer.from(bytes.subarray(0, 8)).toString('latin1')
-  if (head === '!<arch>\n') return PLAIN // A thin archive (`!<thin>`) refers to other files.
-  if (head.startsWith(ELF)) {
-    const shared = readSharedObject(bytes)
-    return shared === undefined ? PLAIN : { kind: 'shared', ...shared }
-  }
-  const inputs = bytes.length > LINKER_SCRIPT_MAX_BYTES ? undefined : readLinkerScript(bytes)
-  return inputs === undefined ? UNKNOWN : { kind: 'script', inputs }
-}
-
-interface WalkInit {
-  readonly cwd: string
-  readonly epoch: number
-  readonly question: LinkerQuestion
-  readonly answer: LinkerAnswer
-}
-
-/** Collects the inputs of one link. */
-class LinkWalk {
-  readonly files = new Set<FileEntry>()
-  readonly missing = new Set<FileEntry>()
-  readonly #knownFiles: KnownFiles
-  readonly #part: (entry: FileEntry) => LinkPart
-  readonly #init: WalkInit
-  /** The library search path. */
-  readonly #folders: readonly string[]
-  readonly #searched = new Set<string>()
-  readonly #sonames = new Set<string>()
-  readonly #needed = new Set<string>()
-
-  constructor(
-    { files, part }: { readonly files: KnownFiles; readonly part: (entry: FileEntry) => LinkPart },
-    init: WalkInit,
-  ) {
-    this.#knownFiles = files
-    this.#part = part
-    this.#init = init
-    const { question, answer, cwd } = init
-    const explicit = [...question.folders, ...answer.call.folders].map((path) => absolutePath(cwd, path))
-    this.#folders = [...new Set([...explicit, ...answer.linkerFolders])]
-  }
-
-  /** Returns false if some input cannot be found. */
-  run(): boolean {
-    const { question, answer, cwd } = this.#init
-    const { call, linker, absentFolders } = answer
-    for (const folder of absentFolders) this.#lookAt(folder)
-    const programs = [linker, call.program, ...call.plugins]
-    return (
-      programs.every((path) => this.#take(absolutePath(cwd, path))) &&
-      [...call.inputs, ...question.libraries].every((input) => this.#input(input)) &&
-      this.#openNeeded() &&
-      this.files.size <= LINK_FILES_MAX
-    )
-  }
-
-  #input(input: LinkerInput): boolean {
-    if (input.kind === 'library') return this.#library(input)
-    const path = absolutePath(this.#init.cwd, input.path)
-    return this.#comesFirst(path) && this.#open(path)
-  }
-
-  /**
-   * The driver takes its own files from the first directory that has them, so the earlier ones must still lack them.
-   */
-  #comesFirst(path: string): boolean {
-    const { driverFolders } = this.#init.answer
-    const name = path.slice(path.lastIndexOf('/') + 1)
-    const found = driverFolders.findIndex((folder) => joinedPath(folder, name) === path)
-    return driverFolders
-      .slice(0, Math.max(found, 0))
-      .every((folder) => this.#lookAt(joinedPath(folder, name)) === 'absent')
-  }
-
-  #library({ name, form }: Extract<LinkerInput, { kind: 'library' }>): boolean {
-    const key = `${form} ${name}`
-    if (this.#searched.has(key)) return true
-    this.#searched.add(key)
-    const names = form === 'any' ? [`lib${name}.so`, `lib${name}.a`] : [`lib${name}.a`]
-    return this.#search(this.#folders.flatMap((folder) => names.map((file) => joinedPath(folder, file))))
-  }
-
-  /** Opens the first of `paths` that exists. */
-  #search(paths: readonly string[]): boolean {
-    for (const path of paths) {
-      const state = this.#lookAt(path)
-      if (state === 'file') return this.#open(path)
-      if (state !== 'absent') return false
-    }
-    return false
-  }
-
-  /**
-   * Opens the dependencies of shared libraries. The linker reads their symbols but copies nothing from them.
-   * Directories listed only in `ld.so.conf` are not searched, so a library that is only there makes the walk fail.
-   */
-  #openNeeded(): boolean {
-    const { question, answer, cwd } = this.#init
-    const folders = [...question.loaderFolders.map((path) => absolutePath(cwd, path)), ...answer.linkerFolders]
-    // The set may grow during iteration.
-    for (const name of this.#needed) {
-      const places = folders.map((folder) => joinedPath(folder, name))
-      if (!this.#sonames.has(name) && !this.#openAny(places)) return false
-    }
-    return true
-  }
-
-  /** Opens the first of `paths` that exists. Linkers search in different orders, so all matches must be identical. */
-  #openAny(paths: readonly string[]): boolean {
-    const existing = paths.filter((path) => this.#lookAt(path) !== 'absent')
-    const digests = new Set(existing.map((path) => this.#digestOf(path)))
-    const [first] = existing
-    return first !== undefined && digests.size === 1 && this.#open(first)
-  }
-
-  #open(path: string): boolean {
-    const entry = this.#knownFiles.lookup(path, this.#init.epoch)
-    if (this.files.has(entry)) return true
-    if (!this.#take(path)) return false
-    const part = this.#part(entry)
-    if (part.kind === 'shared') {
-      this.#sonames.add(part.soname ?? entry.name)
-      for (const name of part.needed) this.#needed.add(name)
-    }
-    return part.kind === 'script' ? part.inputs.every((input) => this.#ofScript(input, path)) : part.kind !== 'unknown'
-  }
-
-  /** A relative path in a script is searched in the working directory, the script's directory and the library path. */
-  #ofScript(input: LinkerInput, script: string): boolean {
-    if (input.kind === 'library') return this.#library(input)
-    if (input.path.startsWith('/')) return this.#open(absolutePath('/', input.path))
-    const folders = [this.#init.cwd, folderOf(script), ...this.#folders]
-    return this.#openAny(folders.map((folder) => joinedPath(folder, input.path)))
-  }
-
-  #digestOf(path: string): string | undefined {
-    return this.#knownFiles.content(this.#knownFiles.lookup(path, this.#init.epoch))?.digest
-  }
-
-  /** Records an input file. Returns false if it is missing, unreadable or too large. */
-  #take(path: string): boolean {
-    const entry = this.#knownFiles.lookup(path, this.#init.epoch)
-    this.files.add(entry)
-    const small = entry.stat !== undefined && entry.stat.size <= LINK_FILE_MAX_BYTES
-    return entry.state === 'file' && small && this.#knownFiles.content(entry) !== undefined
-  }
-
-  /** Returns the state of `path`, and records it as a failed lookup if it is absent. */
-  #lookAt(path: string): FileEntry['state'] {
-    const entry = this.#knownFiles.lookup(path, this.#init.epoch)
-    if (entry.state === 'absent') this.missing.add(entry)
-    return entry.state
+    const cached = content && cache.get(content.digest)
+    if (content === undefined || cached !== undefined) return cached
+    const bytes = this.#files.bytes(entry)
+    if (bytes === undefined) return undefined
+    const derived = read(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+    cache.set(content.digest, derived)
+    return derived
   }
 }

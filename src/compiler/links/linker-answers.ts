@@ -1,8 +1,11 @@
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
+import { sha256 } from '../../base/digest.ts'
 import { LINKER_ANSWERS_MAX, SEARCH_PATH_RETRY_MS } from '../../base/limits.ts'
+import { baseName } from '../calls/file-name.ts'
 import { joinedPath, tidyPath } from '../includes/header-name.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
+import { loadedLibraries } from '../toolchain/loaded-libraries.ts'
 import { driverFolders, pathFolders } from '../toolchain/program-folders.ts'
 import { findInPath } from '../toolchain/toolchain-driver.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
@@ -22,6 +25,14 @@ export interface LinkerAnswer {
   readonly absentLinkers: readonly string[]
   /** The linker's built-in library directories, which it searches after all `-L` directories. */
   readonly linkerFolders: readonly string[]
+  /** Where further code that the link may run is or would be: the linker's libraries and gcc's programs for LTO. */
+  readonly programs: readonly string[]
+}
+
+/** What a linker says about itself. */
+interface LinkerFacts {
+  readonly folders: readonly string[]
+  readonly libraries: readonly string[]
 }
 
 interface CachedQuery {
@@ -43,6 +54,7 @@ export class LinkerAnswers {
   readonly #processes: ToolchainProcesses
   readonly #clock: Clock
   readonly #cache = new AgingMap<string, CachedQuery>(LINKER_ANSWERS_MAX / 2)
+  readonly #facts = new AgingMap<string, LinkerFacts>(LINKER_ANSWERS_MAX / 2)
 
   constructor({ files, processes, clock }: LinkerAnswersComponents) {
     this.#files = files
@@ -53,7 +65,7 @@ export class LinkerAnswers {
   /** Synchronous when cached; running the compiler takes about 20 ms. */
   find(query: LinkQuery, question: LinkerQuestion): LinkerAnswer | undefined | Promise<LinkerAnswer | undefined> {
     const { toolchain, compiler, cwd, epoch } = query
-    const key = JSON.stringify([toolchain, compiler, cwd, question.args, question.env])
+    const key = sha256(JSON.stringify([toolchain, compiler, cwd, question.args, question.env]))
     const cached = this.#cache.get(key)
     if (cached !== undefined && this.#isValid(cached, epoch)) {
       return cached.answer === 'awaited' ? cached.pending : cached.answer
@@ -80,30 +92,69 @@ export class LinkerAnswers {
     return this.#files.lookup(path, epoch).state === 'absent'
   }
 
-  async #ask({ compiler, cwd, epoch }: LinkQuery, { args, env }: LinkerQuestion): Promise<LinkerAnswer | undefined> {
-    const ask = (...extraArgs: readonly string[]) =>
-      this.#processes.ask([compiler, ...args, ...extraArgs], { cwd, env })
-    const [linking, places, named] = await Promise.all([
-      ask('-###'),
-      ask('-print-search-dirs'),
-      ask('-print-prog-name=ld'),
-    ])
-    const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr) : undefined
+  async #ask(query: LinkQuery, { args, env }: LinkerQuestion): Promise<LinkerAnswer | undefined> {
+    const { compiler, cwd, epoch, invocation } = query
+    const ask = (extraArg: string) => this.#processes.ask([compiler, ...args, extraArg], { cwd, env })
+    const [linking, places] = await Promise.all([ask('-###'), ask('-print-search-dirs')])
+    const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr, invocation.source) : undefined
+    if (linking === undefined || call === undefined) return undefined
     const searched = places?.stdout ?? ''
     const inPath = pathFolders(env['PATH'], cwd)
-    const linker = findProgram(named?.stdout.trim() ?? '', inPath)
-    if (call === undefined || linker === undefined) return undefined
-    const absentLinkers = placesBefore(linker, driverFolders(searched, 'programs'), inPath)
-    if (!absentLinkers.every((path) => this.#isAbsent(path, epoch))) return undefined
-    const about = await this.#processes.ask([linker, ...emulation(linking?.stderr ?? ''), '--verbose'], { cwd, env })
-    const linkerFolders = [...(about?.stdout ?? '').matchAll(/SEARCH_DIR\("=?([^"]+)"\)/g)].flatMap(
-      ([, path]) => path ?? [],
+    const own = driverFolders(searched, 'programs')
+    const collects = baseName(call.program) === 'collect2'
+    const name = collects ? `ld${call.flavour === undefined ? '' : `.${call.flavour}`}` : baseName(call.program)
+    const linker = findProgram(
+      collects ? ((await ask(`-print-prog-name=${name}`))?.stdout.trim() ?? '') : call.program,
+      inPath,
     )
+    if (linker === undefined) return undefined
+    const absentLinkers = placesBefore(linker, name, own, inPath)
+    if (!absentLinkers.every((path) => this.#isAbsent(path, epoch))) return undefined
+    const facts = await this.#factsOf(query, [linker, ...emulation(linking.stderr)], env)
     const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
     const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
-    if (linkerFolders.length === 0 || !areKnown) return undefined
+    if (facts === undefined || !areKnown) return undefined
     const absentFolders = ownFolders.filter((path) => this.#isAbsent(path, epoch))
-    return { call, linker, linkerFolders, driverFolders: ownFolders, absentFolders, absentLinkers }
+    // A driver may prefer a linker whose name begins with the target.
+    const prefixed = `${/^Target: (.+)$/m.exec(linking.stderr)?.[1]}-${name}`
+    const programs = [
+      ...facts.libraries,
+      ...own.flatMap((folder) => ['lto1', 'lto-wrapper'].map((program) => joinedPath(folder, program))),
+      ...[...own, ...inPath].map((folder) => joinedPath(folder, prefixed)),
+    ]
+    return {
+      call,
+      linker,
+      linkerFolders: facts.folders,
+      driverFolders: ownFolders,
+      absentFolders,
+      absentLinkers,
+      programs,
+    }
+  }
+
+  /** Undefined for a linker with a built-in sysroot, which changes the meaning of absolute paths. */
+  async #factsOf(
+    { epoch, invocation }: LinkQuery,
+    argv: readonly [string, ...string[]],
+    env: LinkerQuestion['env'],
+  ): Promise<LinkerFacts | undefined> {
+    const [linker] = argv
+    const isTest = invocation.source !== undefined
+    const key = JSON.stringify([argv, isTest, this.#files.lookup(linker, epoch).stat])
+    const cached = this.#facts.get(key)
+    if (cached !== undefined) return cached
+    const ask = (option: string) => this.#processes.ask([...argv, option], { cwd: '/', env })
+    const [about, sysroot, loaded] = await Promise.all([
+      ask('--verbose'),
+      ask('--print-sysroot'),
+      isTest ? undefined : loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker),
+    ])
+    if (about === undefined || sysroot === undefined || /^\/./.test(sysroot.stdout)) return undefined
+    const folders = [...about.stdout.matchAll(/SEARCH_DIR\("=?([^"]+)"\)/g)].flatMap(([, path]) => path ?? [])
+    const facts = { folders, libraries: loaded?.libraries ?? [] }
+    this.#facts.set(key, facts)
+    return facts
   }
 }
 
@@ -113,9 +164,14 @@ function findProgram(name: string, inPath: readonly string[]): string | undefine
 }
 
 /** Returns the paths tried before `linker`. gcc's `collect2` prefers other names in the driver's own directories. */
-function placesBefore(linker: string, own: readonly string[], inPath: readonly string[]): readonly string[] {
-  const places = [...own, ...inPath].map((folder) => joinedPath(folder, 'ld'))
-  const preferred = own.flatMap((folder) => ['real-ld', 'collect-ld'].map((name) => joinedPath(folder, name)))
+function placesBefore(
+  linker: string,
+  name: string,
+  own: readonly string[],
+  inPath: readonly string[],
+): readonly string[] {
+  const places = [...own, ...inPath].map((folder) => joinedPath(folder, name))
+  const preferred = own.flatMap((folder) => ['real-ld', 'collect-ld'].map((other) => joinedPath(folder, other)))
   return [...new Set([...preferred, ...places.slice(0, Math.max(places.indexOf(linker), 0))])]
 }
 

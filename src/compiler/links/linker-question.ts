@@ -1,13 +1,13 @@
-import type { CompileInvocation } from '../calls/invocation.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 import type { LinkerInput } from './linker-call.ts'
 
-/** The parts of a compile-and-link command that affect the link. */
+/** The parts of a command that affect its link. */
 export interface LinkQuery {
   readonly toolchain: ToolchainId
   /** The compiler as it was invoked. */
   readonly compiler: string
-  readonly invocation: Pick<CompileInvocation, 'args' | 'source'>
+  /** `source` is set for a configure test, which compiles and links. */
+  readonly invocation: { readonly args: readonly string[]; readonly source?: string | undefined }
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   readonly epoch: number
@@ -25,12 +25,14 @@ export interface LinkerQuestion {
 }
 
 /** Builds the driver query for a command. Returns undefined if the link may depend on inputs that cannot be tracked. */
-export function linkerQuestion({ invocation: { args }, env }: LinkQuery): LinkerQuestion | undefined {
-  if (args.some((arg) => UNSUPPORTED.test(arg)) || UNSUPPORTED_VARIABLES.some((name) => env.has(name))) return undefined
+export function linkerQuestion({ invocation: { args, source }, env }: LinkQuery): LinkerQuestion | undefined {
+  const isUnsupported = (arg: string) =>
+    UNSUPPORTED.test(arg) || (source !== undefined && UNSUPPORTED_IN_TESTS.test(arg))
+  if (args.some(isUnsupported) || UNSUPPORTED_VARIABLES.some((name) => env.has(name))) return undefined
   const path = env.get('LD_LIBRARY_PATH')
   const loaderFolders = path === undefined ? [] : path.split(/[:;]/)
   const queryEnv = { LC_ALL: 'C', ...variables(env) }
-  if (args.some((arg) => VERBATIM.test(arg))) {
+  if (source === undefined || args.some((arg) => VERBATIM.test(arg))) {
     return { args, env: queryEnv, libraries: [], folders: [], loaderFolders }
   }
   const form = args.some((arg) => STATIC.test(arg)) ? 'archive' : 'any'
@@ -51,18 +53,31 @@ export function linkEnvironment(env: ReadonlyMap<string, string>): string {
   return JSON.stringify(names.map((name) => env.get(name) ?? null))
 }
 
-/** Link-time optimization compiles again; other linkers, plugins and specs read additional files. */
-const UNSUPPORTED =
-  /^(?:-flto|-fwhole-program|-fuse-linker-plugin|-fuse-ld|-ffat-lto|-specs|--specs|-B|-wrapper|-fplugin|-l:|-###)/
+/** These run other programs, read or write further files, or print measurements. */
+const UNSUPPORTED = /^(?:--?specs|-B|-wrapper|-fplugin|-###|-fno-use-linker-plugin|-flto-(?:incremental|report))/
+
+/** The key of a configure test covers neither the compiler that LTO runs nor what that reads. */
+const UNSUPPORTED_IN_TESTS = /^(?:-flto|-fwhole-program|-fuse-linker-plugin|-fuse-ld|--ld-path|-ffat-lto)/
 
 /** Unsupported variables that linkers read. Those of the compiler driver are rejected elsewhere. */
-const UNSUPPORTED_VARIABLES = ['LD_RUN_PATH', 'LDEMULATION', 'GNUTARGET', 'LD_OPTIONS', 'LPATH'] as const
+const UNSUPPORTED_VARIABLES = [
+  'LD_RUN_PATH',
+  'LDEMULATION',
+  'GNUTARGET',
+  'LD_OPTIONS',
+  'LPATH',
+  'COLLECT_NO_DEMANGLE',
+  'LLD_REPRODUCE',
+  'LLD_VERSION',
+  'MOLD_DEBUG',
+  'MOLD_REPRO',
+] as const
 
 /** Excludes `-static-libgcc`, which applies only to that library. */
 const STATIC = /^--?static(?:-pie)?$/
 
 /** Options that take a separate value or make the order matter. With one of these, no argument is removed. */
-const VERBATIM = /^(?:-Wl,|-Xlinker$|-l$|-L$|-T|-u$|-z$|-e$|-h$|-D$|-I$|-U$)/
+const VERBATIM = /^(?:-Wl,|-Xlinker$|-l$|-l:|-L$|-T|-u$|-z$|-e$|-h$|-D$|-I$|-U$)/
 
 /** Options that do not affect a link. If such an argument is another option's value, that option is in `VERBATIM`. */
 const COMPILER_ONLY =

@@ -4,6 +4,8 @@ export interface SharedObject {
   readonly soname: string | undefined
   /** The `DT_NEEDED` entries. */
   readonly needed: readonly string[]
+  /** The directories of `DT_RUNPATH` and `DT_RPATH`. */
+  readonly runPaths: readonly string[]
 }
 
 /** Limit on the entries read from a dynamic section; libraries have about thirty. */
@@ -16,6 +18,8 @@ const PT_DYNAMIC = 2
 const DT_NEEDED = 1
 const DT_STRTAB = 5
 const DT_SONAME = 14
+const DT_RPATH = 15
+const DT_RUNPATH = 29
 const ET_DYN = 3
 
 /**
@@ -67,7 +71,8 @@ class ElfReader {
     const names = table - loaded.address + loaded.offset
     const named = (wanted: number) =>
       entries.filter(({ tag }) => tag === wanted).map(({ value }) => this.#name(names + value))
-    return { soname: named(DT_SONAME)[0], needed: named(DT_NEEDED) }
+    const runPaths = [...named(DT_RUNPATH), ...named(DT_RPATH)].flatMap((list) => list.split(':'))
+    return { soname: named(DT_SONAME)[0], needed: named(DT_NEEDED), runPaths }
   }
 
   #segments(): readonly Segment[] {
@@ -99,7 +104,7 @@ class ElfReader {
   #name(at: number): string {
     const end = this.#bytes.indexOf(0, at)
     if (end < 0 || end - at > NAME_MAX_BYTES) throw new RangeError('a name without an end')
-    return Buffer.from(this.#bytes.subarray(at, end)).toString('latin1')
+    return Buffer.from(this.#bytes.subarray(at, end)).toString()
   }
 
   #short(at: number): number {

@@ -112,9 +112,10 @@ function toolFor(components: ToolComponents, { env, hello }: Call): Tool {
 
 async function run(components: AgentComponents, call: LauncherCall, planned: Planned | Untouched): Promise<Finished> {
   const { closed } = call.launcher
-  if (planned.kind === 'untouched')
-    return (await runParts(components, call, planned)) ?? runLocally(components, call, planned, closed)
-  const outcome = await components.executor.execute({ ...planned, call }, closed)
+  const outcome =
+    planned.kind === 'untouched'
+      ? ((await runParts(components, call, planned)) ?? (await runLocally(components, call, planned, closed)))
+      : await components.executor.execute({ ...planned, call }, closed)
   planned.onOutcome?.(outcome)
   assert(outcome.kind === 'finished', 'a job with a launcher ends that launcher')
   return outcome

@@ -74,6 +74,10 @@ export interface CachePolicy {
   readonly store: 'now' | 'later' | 'never'
   /** A configure test: its inputs vanish when the launcher exits, and its failure is a result, too. */
   readonly isProbe?: boolean
+  /** Whether its inputs are checked before the launcher exits, because the build may remove them next. */
+  readonly checksFirst?: boolean
+  /** Larger outputs are neither read nor stored. */
+  readonly outputMaxBytes?: number
   /** Whether a local run does more than the action (it links, too), so that only a peer's result is stored. */
   readonly remoteOnly?: boolean
   /** Whether peers must learn neither the key nor the result. Set by the privacy executor. */

@@ -156,7 +156,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
       const save = identity && produced.readFrom && saverOf(components, job, identity, produced)
       if (save === undefined) return produced.result
       const isValid = () => caching.isValid(produced, ended)
-      const checksFirst = policy.isProbe === true || produced.readFrom === 'copies'
+      const checksFirst = policy.isProbe || policy.checksFirst || produced.readFrom === 'copies'
       if (checksFirst && !(await isValid())) return produced.result
       // A launcher copies large outputs from the cache's files faster than it receives them.
       const result =

@@ -108,7 +108,7 @@ const ALWAYS_LOCAL: ReadonlySet<LocalReason> = new Set([
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(
   { clock, relativeSpeeds, treeFiles }: ExecutorComponents,
-  { action, reader, onResult }: Job,
+  { action, policy, reader, onResult }: Job,
   launcher: LauncherConnection,
   writing: Writing,
   command: Command,
@@ -117,7 +117,14 @@ async function runCaptured(
   const { outputs: names } = action.command
   const begun = clock.now()
   const files = names.filter((name) => name !== STDOUT_NAME)
-  const freshOutputs = watchOutputs(treeFiles, cwd, action.localOutputs ?? files, clock.wallTime(), files)
+  const freshOutputs = watchOutputs(
+    treeFiles,
+    cwd,
+    action.localOutputs ?? files,
+    clock.wallTime(),
+    files,
+    policy.cache?.outputMaxBytes,
+  )
   const { ownFormat: format = PLAIN_FORMAT } = reader
   const argv = command([compiler, ...format.args, ...args])
   const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })

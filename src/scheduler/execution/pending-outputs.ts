@@ -97,6 +97,7 @@ export function watchOutputs(
   outputs: readonly string[],
   wallTime: number,
   names: readonly string[] = outputs,
+  maxBytes = OUTPUT_MAX_BYTES,
 ): () => ReadonlyMap<string, Uint8Array> | undefined {
   const before = outputs.map((name) => files.stat(inFolder(cwd, name)))
   return () => {
@@ -106,7 +107,8 @@ export function watchOutputs(
       const after = files.stat(path)
       const fate = fateOf(before[index], after, wallTime)
       if (fate === 'untouched' && index > 0) continue
-      const bytes = fate === 'written' ? files.read(path, OUTPUT_MAX_BYTES) : undefined
+      const bytes =
+        fate === 'written' && isFile(after) && after.size <= maxBytes ? files.read(path, maxBytes) : undefined
       // The call has ended, so a change during the read is another program's.
       if (bytes === undefined || !isUnchanged(after, files.stat(path))) return undefined
       written.set(names[index] ?? name, bytes)

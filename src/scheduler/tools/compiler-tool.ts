@@ -5,6 +5,7 @@ import { parseInvocation } from '../../compiler/calls/parse-invocation.ts'
 import type { Call } from '../execution/call.ts'
 import { planCompile } from './compile-plan.ts'
 import { concreteArgs, runsOtherPrograms, untouched } from './compiler-call.ts'
+import { planLink } from './link-plan.ts'
 import { planDependencyLists, planLocalOnly, planPrecompiledHeader } from './local-only-plans.ts'
 import { hasOtherView, seenFromElsewhere } from './other-view.ts'
 import type { Planned, Tool, ToolComponents, Untouched } from './tool.ts'
@@ -36,7 +37,9 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
 
   const invocation = isElsewhere ? seenFromElsewhere(parsed, hello.args) : parsed
   if (invocation.kind === 'compile') return planCompile(components, call, invocation, toolchain)
-  const { localOnly, lists, separate } = invocation
+  const { localOnly, lists, separate, reason, light } = invocation
+  const link = reason === 'not-a-compile' && !light ? await planLink(components, call, toolchain) : undefined
+  if (link !== undefined) return link
   const usesCache = call.options.cache || call.options.recache
   if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
   if (!usesCache || localOnly === undefined) return { ...untouched(call, invocation), compiles: separate }

@@ -4,31 +4,34 @@ import { linkCommand } from '../../compiler/calls/link-command.ts'
 import { whenWrittenInto } from '../../compiler/calls/written-into.ts'
 import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY } from '../../protocols/launcher-messages.ts'
 import { type LauncherConnection, printAll } from '../agent/launcher-connection.ts'
-import type { Produced } from '../execution/action.ts'
+import type { Plan, Produced } from '../execution/action.ts'
 import type { ToolComponents } from './tool.ts'
 
 type Delivered = Pick<Produced, 'result' | 'exitCode'>
 
 /** Has the launcher write a result's files, print its diagnostics and exit. False if a file could not be written. */
-export async function writeOutputs(
-  { pendingOutputs }: ToolComponents,
+export function writeOutputs(
+  components: ToolComponents,
   invocation: CompileInvocation,
+  ...delivery: Parameters<Plan['deliver']>
+): Promise<boolean> {
+  const rights = invocation.mode === 'link' ? 0o777 : 0o666
+  return writeFiles(components, (path) => rights | KEPT_RIGHTS[whenWrittenInto(invocation, path)], ...delivery)
+}
+
+/** Like `writeOutputs`, with the mode of each file's `write` message. */
+export async function writeFiles(
+  { pendingOutputs }: ToolComponents,
+  modeOf: (path: string) => number,
   launcher: LauncherConnection,
   { result, exitCode }: Delivered,
   note?: string,
 ): Promise<boolean> {
   const { outputs, stored } = result
-  const rights = invocation.mode === 'link' ? 0o777 : 0o666
   const write = async (copies: typeof stored) => {
     for (const [path, bytes] of outputs) {
       if (path === STDOUT_NAME) launcher.print('stdout', bytes)
-      else
-        await launcher.write(
-          path,
-          rights | KEPT_RIGHTS[whenWrittenInto(invocation, path)],
-          bytes,
-          copies?.files.get(path),
-        )
+      else await launcher.write(path, modeOf(path), bytes, copies?.files.get(path))
     }
     printAll(launcher, result, note)
     return launcher.exit(exitCode)

@@ -1,10 +1,12 @@
 import type { Random } from '../../base/random.ts'
+import type { LinkResults } from '../../cache/link-results.ts'
 import type { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import type { FileReader } from '../../compiler/calls/local-files.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { DriverQueries } from '../../compiler/compatible/driver-queries.ts'
 import type { DiagnosticsProbe } from '../../compiler/diagnostics/diagnostics-probe.ts'
+import type { LinkInputs } from '../../compiler/links/link-inputs.ts'
 import type { ProgramFiles } from '../../compiler/programs/program-inputs.ts'
 import type { ImplicitOptions } from '../../compiler/toolchain/implicit-options.ts'
 import type { NativeTuning } from '../../compiler/toolchain/native-tuning.ts'
@@ -18,6 +20,7 @@ import type { LookupThrottle } from '../execution/lookup-throttle.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 import type { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
+import type { LinkCosts } from './link-costs.ts'
 import type { QualifiedCompilers } from './qualified-compilers.ts'
 import type { TreePacker } from './tree-packer.ts'
 
@@ -39,14 +42,18 @@ export interface Described {
   readonly subject: string
   /** Whether summaries count it as a compile. */
   readonly isCompile: boolean | 'if-cached'
+  /** Whether it only links. Its subject is then its output. */
+  readonly isLink?: boolean
+  /** Called with the outcome. It may throw, to end the call by `giveUp`. */
+  onOutcome?(outcome: Outcome): void
 }
 
 export interface Planned extends Plan, Described {
   readonly kind: 'action'
   /** Set for the compile of one translation unit, which may be repeated ahead of the next build. */
   readonly invocation?: CompileInvocation | undefined
-  /** Called with the outcome. It may throw, to end the call by `giveUp`. */
-  onOutcome?(outcome: Outcome): void
+  /** Called after a cache miss. */
+  readonly onMiss?: () => void
 }
 
 /** A call that runs locally just as it is, and is not cached. */
@@ -67,6 +74,13 @@ export interface CompatibleComponents {
   readonly compilers: QualifiedCompilers
   readonly drivers: Pick<DriverQueries, 'defaults'>
   readonly ledger: CompatibleLedger
+}
+
+/** What a node needs to cache links. */
+export interface LinkComponents {
+  readonly inputs: LinkInputs
+  readonly results: LinkResults
+  readonly costs: LinkCosts
 }
 
 /** What the tools use of a node. */
@@ -90,6 +104,8 @@ export interface ToolComponents
   readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
+  /** Undefined where links are not cached. */
+  readonly links?: LinkComponents | undefined
   readonly programFiles: Pick<ProgramFiles, 'gather'>
 
   /** The peers in the mesh, including those that are silent for the moment. */

@@ -10,13 +10,17 @@ describe('a shared object', () => {
     for (const little of [true, false]) {
       test(`has a soname and dependencies: ${wide ? 64 : 32} bits, ${little ? 'little' : 'big'} endian`, () => {
         const bytes = sharedObject({ soname: 'libm.so.6', needed: ['libc.so.6', 'ld.so.2'] }, { wide, little })
-        assert.deepEqual(readSharedObject(bytes), { soname: 'libm.so.6', needed: ['libc.so.6', 'ld.so.2'] })
+        assert.deepEqual(readSharedObject(bytes), {
+          soname: 'libm.so.6',
+          needed: ['libc.so.6', 'ld.so.2'],
+          runPaths: [],
+        })
       })
     }
   }
 
   test('may have no name, and need nothing', () => {
-    assert.deepEqual(readSharedObject(sharedObject({ needed: [] })), { soname: undefined, needed: [] })
+    assert.deepEqual(readSharedObject(sharedObject({ needed: [] })), { soname: undefined, needed: [], runPaths: [] })
   })
 
   test('is none when it is something else, or cut short', () => {
@@ -43,7 +47,7 @@ describe('a shared object', () => {
 describe('a linker script in place of a library', () => {
   const read = (text: string) => readLinkerScript(Buffer.from(text))
   const file = (path: string) => ({ kind: 'file', path })
-  const library = (name: string) => ({ kind: 'library', name, form: 'any' })
+  const library = (name: string) => ({ kind: 'library', name })
 
   test('names files, some of which are only taken as needed', () => {
     const text =

@@ -15,7 +15,7 @@ const OBJECT = '\x7fELF object'
 const SYSTEM: Readonly<Record<string, string | Uint8Array>> = {
   '/bin/ld': '\x7fELF SEARCH_DIR("=/lib")',
   '/gcc/collect2': 'starts the linker',
-  '/gcc/plugin.so': 'a plugin',
+  '/gcc/liblto_plugin.so': 'a plugin',
   '/lib/crt1.o': OBJECT,
   '/gcc/libgcc.a': ARCHIVE,
   '/lib/libc.so': 'GROUP ( /lib/libc.so.6 /lib/libc_nonshared.a AS_NEEDED ( /lib/ld.so.2 ) )',
@@ -44,7 +44,7 @@ function bench(more: Readonly<Record<string, string | Uint8Array>> = {}) {
     const line = [
       '/gcc/collect2',
       '-plugin',
-      '/gcc/plugin.so',
+      '/gcc/liblto_plugin.so',
       '-o',
       'x',
       '/lib/crt1.o',
@@ -55,7 +55,7 @@ function bench(more: Readonly<Record<string, string | Uint8Array>> = {}) {
     const stderr = ` as -o /tmp/o.o /tmp/s.s\n ${[...line, '-lgcc', '-lc'].join(' ')}\n`
     const stdout = argv.includes('-print-search-dirs')
       ? 'programs: =/gcc/\nlibraries: =/gcc/:/new/:/lib/\n'
-      : argv.includes('--verbose')
+      : argv[0] === '/bin/ld'
         ? 'SEARCH_DIR("=/usr/local/lib"); SEARCH_DIR("=/lib");'
         : '/bin/ld\n'
     return { exitCode: 0, stdout, stderr }
@@ -119,8 +119,32 @@ describe('what a link reads', () => {
     assert.equal(await find(['-ln']), undefined)
     const env = new Map([['LD_LIBRARY_PATH', '/none:/opt']])
     assert.ok(paths(await found(find(['-ln'], env))).includes('/opt/libdeep.so.1'))
-    disk.write('/none/libdeep.so.1', sharedObject({ needed: ['libother.so'] }))
-    assert.equal(await find(['-ln'], env), undefined, 'two that differ')
+    disk.write('/none/libdeep.so.1', sharedObject({ needed: ['libc.so.6'] }))
+    const both = paths(await found(find(['-ln'], env))).filter((path) => path.includes('libdeep'))
+    assert.deepEqual(both, ['/none/libdeep.so.1', '/opt/libdeep.so.1'])
+  })
+
+  test('is looked for in the directories of ld.so.conf and -rpath', async () => {
+    const deep = sharedObject({ needed: [] })
+    const { find } = bench({
+      '/etc/ld.so.conf': '# A comment\ninclude ld.so.conf.d/*.conf\n',
+      '/etc/ld.so.conf.d/opt.conf': '/opt\n',
+      '/lib/libn.so': sharedObject({ needed: ['libdeep.so.1'] }),
+      '/opt/libdeep.so.1': deep,
+      '/lib/sub/libdeep.so.1': deep,
+    })
+    const all = paths(await found(find(['-ln', '-Wl,-rpath=$ORIGIN/sub']))).filter((path) => path.includes('libdeep'))
+    assert.deepEqual(all, ['/lib/sub/libdeep.so.1', '/opt/libdeep.so.1'])
+  })
+
+  test('includes every file that a linker script names', async () => {
+    const { find } = bench({
+      '/ws/x.ld': 'INCLUDE more.ld\nSECTIONS { .text : { start.o(.text) *(.text*) } }',
+      '/gcc/more.ld': 'GROUP(-lm)',
+      '/ws/start.o': OBJECT,
+    })
+    const more = paths(await found(find(['-Wl,-Tx.ld']))).filter((path) => !ALWAYS.includes(path))
+    assert.deepEqual(more, ['/gcc/more.ld', '/lib/libm.so', '/ws/start.o', '/ws/x.ld'])
   })
 
   test('changes with a library that comes earlier on the path', async () => {
@@ -170,9 +194,13 @@ describe('what a link reads is not known', () => {
   > = {
     'when a library is missing': [['-lnowhere']],
     'when a library says more than which others it stands for': [['-ls'], { '/lib/libs.so': 'SECTIONS { }' }],
-    'when an archive only names its files': [['-lt'], { '/lib/libt.a': '!<thin>\n' }],
+    'when an archive is damaged': [['-lt'], { '/lib/libt.a': '!<thin>\nx' }],
+    'when a library is for another machine': [
+      ['-lt'],
+      { '/lib/libt.so': sharedObject({ needed: [] }, { wide: false }) },
+    ],
     'when what a library needs is nowhere': [['-ln'], { '/lib/libn.so': sharedObject({ needed: ['libgone.so.1'] }) }],
-    'when what a library needs is there twice': [
+    'when what a library needs is no shared library': [
       ['-ln'],
       {
         '/lib/libn.so': sharedObject({ needed: ['libd.so.1'] }),
@@ -185,8 +213,9 @@ describe('what a link reads is not known', () => {
     'when a program starts the linker': [[], { '/bin/ld': OBJECT }],
     'when the whole program is optimized at the end': [['-flto']],
     'when another linker is asked for': [['-fuse-ld=gold']],
-    'when a library is named by its file': [['-l:libm.a']],
-    'when the linker is told to read a script': [['-Wl,-Tx.ld']],
+    'when the linker is told to read a missing script': [['-Wl,-Tx.ld']],
+    'when a script changes the search path': [['-Wl,-Tx.ld'], { '/ws/x.ld': 'SEARCH_DIR(/opt)' }],
+    'when a test writes a second file': [['-Wl,-Map=x.map']],
   }
   for (const [when, [args, more]] of Object.entries(unknown)) {
     test(when, async () => assert.equal(await bench(more).find(args), undefined))

@@ -19,12 +19,18 @@ InstalledDir: /usr/bin
 `
 
 const library = (name: string, form = 'any') => ({ kind: 'library', name, form })
-const file = (path: string) => ({ kind: 'file', path })
+const file = (path: string) => ({ kind: 'file', path, form: 'any' })
+const SOURCE = 'conftest.c'
+const parseLink = (args: string) => parseLinkerCall(` /bin/ld ${args}\n`, undefined)
 
 describe('the linker command of a driver', () => {
   test('is read from gcc', () => {
-    assert.deepEqual(parseLinkerCall(GCC), {
+    assert.deepEqual(parseLinkerCall(GCC, SOURCE), {
       program: '/gcc/collect2',
+      flavour: undefined,
+      runPaths: [],
+      outputs: ['conftest'],
+      extraOutputs: [],
       plugins: ['/gcc/liblto_plugin.so'],
       folders: ['.', '/gcc'],
       inputs: [
@@ -39,22 +45,52 @@ describe('the linker command of a driver', () => {
   })
 
   test('is read from clang, which quotes all', () => {
-    const call = parseLinkerCall(CLANG)
+    const call = parseLinkerCall(CLANG, SOURCE)
     assert.deepEqual(call?.folders, ['/opt/my lib'])
     assert.deepEqual(call?.inputs, [file('/lib/Scrt1.o'), library('c')])
   })
 
+  test('names scripts, search paths and further outputs in every spelling', () => {
+    const call = parseLink(
+      '-T a.ld -Tb.ld --script=c -version-script v --dynamic-list=d -rpath /x:/y --rpath-link=/z -L /l -l:e.a -Map m --dependency-file=x.d -hlibx.so',
+    )
+    assert.deepEqual(
+      call?.inputs.map((input) => `${input.kind} ${'path' in input ? input.path : input.name}`),
+      ['script a.ld', 'script b.ld', 'script c', 'data v', 'data d', 'library :e.a'],
+    )
+    assert.deepEqual([call?.runPaths, call?.folders, call?.extraOutputs], [['/x', '/y', '/z'], ['/l'], ['m', 'x.d']])
+  })
+
+  test('restores the form of libraries at --pop-state', () => {
+    const inputs = parseLink('--push-state -Bstatic -la --pop-state -lb')?.inputs
+    assert.deepEqual(inputs, [library('a', 'archive'), library('b')])
+  })
+
+  test('is not read from a link that runs further commands', () =>
+    assert.equal(parseLinkerCall(GCC, undefined), undefined))
+
   for (const word of [
-    '-T list.ld',
-    '--version-script=v',
-    '-rpath /opt',
-    '--dynamic-list=d',
-    '-l:libx.a',
     '-R x',
     '@file',
+    '-soname @file',
+    '-r',
+    '--just-symbols=x',
+    '--build-id=uuid',
+    '--sysroot=/opt',
+    '-L=/lib',
+    '-b binary',
+    '-Map=%.map',
+    '-library-path=/opt',
+    '-lto-sample-profile=x',
+    '-plugin /own.so',
+    '-plugin-opt=save-temps',
+    '-plugin-opt=dwo_dir=x',
+    '-plugin-opt=cs-profile-path=x',
+    '--thinlto-cache-dir=x',
+    '-lz -static',
   ]) {
     test(`is rejected where it may read a file that we do not know: ${word}`, () => {
-      assert.equal(parseLinkerCall(GCC.replace(' -lm ', ` ${word} `)), undefined)
+      assert.equal(parseLinkerCall(GCC.replace(' -lm ', ` ${word} `), SOURCE), undefined)
     })
   }
 
@@ -64,6 +100,6 @@ describe('the linker command of a driver', () => {
     'one command': ' ld -o a.out x.o -lc\n',
     'a link of something else': GCC.replaceAll('/tmp/cc2.o', '').replace('-o  /tmp', '-o /tmp/cc9.o /tmp'),
   })) {
-    test(`is not read from ${what}`, () => assert.equal(parseLinkerCall(printed), undefined))
+    test(`is not read from ${what}`, () => assert.equal(parseLinkerCall(printed, SOURCE), undefined))
   }
 })

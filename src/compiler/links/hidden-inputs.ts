@@ -1,0 +1,93 @@
+import { inflateSync, zstdDecompressSync } from 'node:zlib'
+import { type ElfSection, elfSections } from '../elf-sections.ts'
+import { assemblerObjection } from '../option-allowlist/assembler.ts'
+import { isBitcode } from './link-part.ts'
+
+/**
+ * Whether an object may make the link read or write files that its command line does not name. LTO assembles `asm`
+ * statements during the link, including their `.incbin` and `.include`, and lld obeys `#pragma comment(lib)`.
+ */
+export function hasHiddenInputs(object: Buffer): boolean {
+  if (isBitcode(object)) return hasHiddenInputsInBitcode(object)
+  const sections = elfSections(object)
+  if (sections === undefined) return true
+  return sections.some((section) => isTelling(section, object.subarray(section.from, section.to)))
+}
+
+function isTelling({ name }: ElfSection, contents: Buffer): boolean {
+  if (name === '.deplibs' || name.startsWith('.gnu.offload_lto_')) return true
+  if (name === '.llvm.lto' || name === '.llvmbc') return hasHiddenInputsInBitcode(contents)
+  if (name === '.gnu.lto_.opts') return hasUnknownOptions(contents.toString('latin1'))
+  if (!name.startsWith('.gnu.lto_')) return false
+  const text = decompressed(contents)?.toString('latin1')
+  return text === undefined || READS_FILE.test(text)
+}
+
+const READS_FILE = /\.inc(?:bin|lude[\s"])/i
+
+/** gcc repeats an object's assembler and target options during the link. Each is in single quotes. */
+function hasUnknownOptions(options: string): boolean {
+  const forAssembler = [...options.matchAll(/'-Xassembler' '([^']*)'/g)].map(([, arg = '']) => arg)
+  return options.includes("=native'") || assemblerObjection(forAssembler) !== undefined
+}
+
+const ZSTD_MAGIC = 0xfd2fb528
+/** The largest sections hold the declarations of a C++ source, a few MiB. */
+const SECTION_MAX_BYTES = 128 * 1024 * 1024
+
+/** gcc compresses each section with zstd or zlib, except for its symbol tables and version. */
+function decompressed(section: Buffer): Buffer | undefined {
+  if (section.length < 4) return section
+  const isZlib = section[0] === 0x78 && section.readUInt16BE(0) % 31 === 0
+  const decompress = section.readUInt32LE(0) === ZSTD_MAGIC ? zstdDecompressSync : isZlib ? inflateSync : undefined
+  try {
+    return decompress?.(section, { maxOutputLength: SECTION_MAX_BYTES }) ?? section
+  } catch {
+    return undefined // Its contents are unknown.
+  }
+}
+
+function hasHiddenInputsInBitcode(bitcode: Buffer): boolean {
+  bitcodePattern ??= new RegExp(
+    [
+      ...['.incbin', '.include'].map((directive) => [...directive].flatMap(asOperand)),
+      [...'dependent-libraries'].flatMap((character) => bitsOf(character.charCodeAt(0), 8)),
+    ]
+      .flatMap(atEveryBit)
+      .join('|'),
+  )
+  return bitcodePattern.test(bitcode.toString('latin1'))
+}
+
+let bitcodePattern: RegExp | undefined
+
+/** Undefined matches both values. */
+type Bit = number | undefined
+
+function bitsOf(value: number, count: number): readonly Bit[] {
+  return Array.from({ length: count }, (_, at) => (value >> at) & 1)
+}
+
+/** LLVM writes assembly in unabbreviated records, each character as a VBR6 of two chunks. Letters match either case. */
+function asOperand(character: string): readonly Bit[] {
+  const code = character.charCodeAt(0)
+  const [caseBit, ...high] = bitsOf(code >> 5, 6)
+  return [...bitsOf(code, 5), 1, /[a-z]/.test(character) ? undefined : caseBit, ...high]
+}
+
+/** Patterns for the bytes that hold these bits, one for each position in a byte at which they can begin. */
+function atEveryBit(bits: readonly Bit[]): readonly string[] {
+  const values = Array.from({ length: 256 }, (_, value) => value)
+  return values.slice(0, 8).map((shift) => {
+    const shifted = [...Array.from({ length: shift }, () => undefined), ...bits]
+    let pattern = ''
+    for (let at = 0; at < shifted.length; at += 8) {
+      const wanted = shifted.slice(at, at + 8)
+      const matching = values.filter((value) =>
+        wanted.every((bit, n) => bit === undefined || bit === ((value >> n) & 1)),
+      )
+      pattern += `[${matching.map((value) => `\\x${value.toString(16).padStart(2, '0')}`).join('')}]`
+    }
+    return pattern
+  })
+}

@@ -1,0 +1,78 @@
+import { sha256 } from '../../base/digest.ts'
+import { type ActionDescription, actionKey } from '../../cache/action-key.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import type { FileSnapshot, LinkInputs, LinkSnapshot } from '../../compiler/links/link-inputs.ts'
+import { type LinkInvocation, parseLink } from '../../compiler/links/link-invocation.ts'
+import { linkEnvironment } from '../../compiler/links/linker-question.ts'
+import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { Call } from '../execution/call.ts'
+import type { ToolComponents } from './tool.ts'
+
+/** A link with its inputs as they were at one moment. */
+export interface LinkAction extends LinkSnapshot {
+  readonly description: ActionDescription
+  readonly key: ActionKey
+}
+
+/** Parses a call that may be a link. `-march=native` is resolved, so that the key names the CPU. */
+export async function linkOf(
+  { nativeTuning, files }: ToolComponents,
+  { hello: { compiler, tool, args, cwd }, env }: Call,
+  toolchain: Toolchain,
+): Promise<LinkInvocation | undefined> {
+  const tuned = await nativeTuning.concrete({ toolchain, compiler, args, cwd })
+  return parseLink({ family: toolchain.family, toolchain, tool, args: tuned, cwd, env }, files)
+}
+
+/** Undefined if the link's outputs may depend on more than is known. */
+export async function linkAction(
+  { toolchains }: ToolComponents,
+  inputs: LinkInputs,
+  { hello: { compiler, cwd }, env }: Call,
+  toolchain: Toolchain,
+  link: LinkInvocation,
+): Promise<LinkAction | undefined> {
+  const { args } = link
+  // With LTO, gcc runs the assembler.
+  if (!link.isUnderstood || toolchains.runsOtherPrograms({ compiler, args, cwd, env })) return undefined
+  const found = await inputs.ofLink({ toolchain: toolchain.id, compiler, invocation: { args }, cwd, env })
+  const responses = inputs.ofFiles(cwd, link.responseFiles)
+  if (found === undefined || responses === undefined || found.outputs[0] !== link.output) return undefined
+  const description: ActionDescription = {
+    toolchain: sha256(`link 1 ${toolchain.id} ${found.programs}`) as ToolchainId,
+    compiler,
+    cwd,
+    args,
+    // PATH counts through the programs that it leads to.
+    env: [linkEnvironment(new Map([...env, ['PATH', '']])), ...variables(env, RECORDED), ...jobserverOf(link, env)],
+    tree: { files: found.files, links: [], folders: [] },
+    date: undefined,
+    usesTimestamp: false,
+    isLink: true,
+  }
+  return { ...found, changes: [...found.changes, ...responses.changes], description, key: actionKey(description) }
+}
+
+/** The key of a link that prints. Its messages depend on the locale, and on the sources that they quote. */
+export function keyWithMessages({ description }: LinkAction, { env }: Call, quoted: FileSnapshot): ActionKey {
+  const { tree } = description
+  return actionKey({
+    ...description,
+    env: [...description.env, 'prints', ...variables(env, LOCALE)],
+    tree: { ...tree, files: [...tree.files, ...quoted.files] },
+  })
+}
+
+/** Variables that LTO may write into the output. */
+const RECORDED = ['PWD', 'SOURCE_DATE_EPOCH', 'NIX_STORE']
+const LOCALE = ['LANG', 'LANGUAGE', 'LC_ALL', 'LC_CTYPE', 'LC_MESSAGES', 'GCC_COLORS']
+
+function variables(env: ReadonlyMap<string, string>, names: readonly string[]): readonly string[] {
+  return names.flatMap((name) => (env.has(name) ? [`${name}=${env.get(name)}`] : []))
+}
+
+/** Unless it is told how many jobs to run, gcc's LTO warns if it finds no jobserver. */
+function jobserverOf({ args }: LinkInvocation, env: ReadonlyMap<string, string>): readonly string[] {
+  const mayWarn = /^-flto(?:=jobserver)?$/.test(args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) ?? '')
+  return mayWarn ? (/--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? []) : []
+}

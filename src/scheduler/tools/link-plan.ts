@@ -1,0 +1,186 @@
+import { type Moment, whyNotStored } from '../../cache/cacheable.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import { QUOTED_SOURCES_MAX } from '../../cache/link-results.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import { isElf } from '../../compiler/elf-sections.ts'
+import { isReplaceable, type LinkInvocation } from '../../compiler/links/link-invocation.ts'
+import { quotedSources } from '../../compiler/links/quoted-sources.ts'
+import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
+import type { CachingPlan, DiagnosticsReader, Produced } from '../execution/action.ts'
+import type { Call } from '../execution/call.ts'
+import { writeFiles } from './delivery.ts'
+import { readerOf } from './diagnostics.ts'
+import { keyWithMessages, type LinkAction, linkAction, linkOf } from './link-action.ts'
+import { hasOtherView } from './other-view.ts'
+import type { LinkComponents, Planned, ToolComponents, Untouched } from './tool.ts'
+
+interface LinkJob {
+  readonly call: Call
+  readonly toolchain: Toolchain
+  readonly link: LinkInvocation
+  readonly isWorthCaching: () => boolean
+}
+
+/** Plans a call that only links; undefined for any other. It runs locally, and is cached if that is slow. */
+export async function planLink(
+  components: ToolComponents,
+  call: Call,
+  toolchain: Toolchain,
+): Promise<Planned | Untouched | undefined> {
+  const { links, clock, treeFiles } = components
+  const { hello, options, times } = call
+  const link = await linkOf(components, call, toolchain)
+  if (link === undefined) return undefined
+  const described = { subject: link.output, isCompile: false, isLink: true }
+  const uncached = { kind: 'untouched', ...described, reason: 'not-a-compile', light: false } as const
+  const usesCache = (options.cache || options.recache) && !options.verify
+  if (links === undefined || !usesCache || hasOtherView(components, call)) return uncached
+
+  const step = inFolder(hello.cwd, link.output)
+  const sizeOf = (name: string) => {
+    const stat = treeFiles.stat(inFolder(hello.cwd, name))
+    return typeof stat === 'object' ? stat.size : 0
+  }
+  const inputBytes = link.inputs.reduce((sum, name) => sum + sizeOf(name), 0)
+  const isWorthCaching = () => link.optimizes || links.costs.isWorthCaching(step, inputBytes)
+  const planned = isWorthCaching() && (await planCached(components, links, { call, toolchain, link, isWorthCaching }))
+  if (planned) return { ...planned, ...described }
+  const onOutcome = () => times.atSince !== undefined && links.costs.note(step, clock.wallTime() - times.atSince)
+  return { ...uncached, onOutcome }
+}
+
+async function planCached(
+  components: ToolComponents,
+  links: LinkComponents,
+  job: LinkJob,
+): Promise<Omit<Planned, 'subject' | 'isCompile'> | undefined> {
+  const { call, toolchain, link } = job
+  const { cwd } = call.hello
+  const { output, args } = link
+  const action = await linkAction(components, links.inputs, call, toolchain, link)
+  if (action === undefined || call.launcher === undefined || !mayWrite(components, cwd, action.outputs))
+    return undefined
+  const { description, outputs } = action
+  const names = await links.results.quotedBy(action.key, call.launcher.closed)
+  const quoted = names && links.inputs.ofFiles(cwd, names)
+  const key = quoted ? keyWithMessages(action, call, quoted) : action.key
+  call.times.treeMs = components.clock.now() - call.began.now
+
+  const caching = new LinkCaching(components, links, job, action)
+  const { outputMaxBytes } = links.results
+  return {
+    kind: 'action',
+    action: {
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs },
+      inputs: undefined,
+      outputs: outputs.map((path) => ({ path, kind: path === output ? 'program' : 'text' })),
+      size: { source: inFolder(cwd, output), bytes: 0 },
+      identity: { key, description, site: undefined, place: { cwd, source: '', output } },
+    },
+    policy: {
+      where: 'local',
+      priority: 'build',
+      localReason: 'not-a-compile',
+      cache: { lookup: 'local', store: 'now', checksFirst: true, outputMaxBytes },
+    },
+    reader: linkReader(components, job, action),
+    caching,
+    onMiss: () => void caching.isComplete(),
+    onOutcome: (outcome) => outcome.kind === 'finished' && outcome.lookup?.found && links.results.noteUse(key),
+    deliver: (...delivery) =>
+      writeFiles(components, (path) => (path === output ? 0o777 : 0o666 | KEEPS_RIGHTS), ...delivery),
+  }
+}
+
+/** Linkers replace their main output, unless it is empty: then some write into it, and it keeps its permissions. */
+function mayWrite({ files, treeFiles }: ToolComponents, cwd: string, outputs: readonly string[]): boolean {
+  const existing = treeFiles.stat(inFolder(cwd, outputs[0] ?? ''))
+  const isEmpty = typeof existing === 'object' && existing.size === 0
+  return (
+    !isEmpty && new Set(outputs).size === outputs.length && outputs.every((name) => isReplaceable(files, cwd, name))
+  )
+}
+
+/** A linker that colours its messages needs the real terminal to print them. */
+function linkReader(
+  components: ToolComponents,
+  { call, toolchain, link }: LinkJob,
+  action: LinkAction,
+): DiagnosticsReader {
+  // LTO writes debug information, which records options, if the objects have some.
+  const reader = readerOf(components, call, toolchain, [...link.args, '-g'])
+  if (!action.linker.colours || !call.hello.stderrIsTerminal) return reader
+  const show = async (stderr: Uint8Array) => (stderr.length === 0 ? stderr : undefined)
+  return { ...reader, show, showOwn: show }
+}
+
+/** Checks and stores the result of one link. */
+class LinkCaching implements CachingPlan {
+  readonly #components: ToolComponents
+  readonly #links: LinkComponents
+  readonly #job: LinkJob
+  readonly #action: LinkAction
+  #isComplete: Promise<boolean> | undefined
+  #messages: { readonly key: ActionKey; readonly quoted: readonly string[] } | undefined
+
+  constructor(components: ToolComponents, links: LinkComponents, job: LinkJob, action: LinkAction) {
+    this.#components = components
+    this.#links = links
+    this.#job = job
+    this.#action = action
+  }
+
+  /** Searches the objects while the link runs. A hit needs no search: the same objects passed it before. */
+  isComplete(): Promise<boolean> {
+    this.#isComplete ??= this.#action.isComplete().catch(() => false) // Then the result is not stored.
+    return this.#isComplete
+  }
+
+  async isValid({ result, exitCode }: Produced, ended: Moment): Promise<boolean> {
+    const { call, link, isWorthCaching } = this.#job
+    if (exitCode !== 0) return false
+    this.#links.costs.note(inFolder(call.hello.cwd, link.output), result.costMs ?? 0)
+    if (!isWorthCaching() || !this.#isDeliverable(result) || !(await this.isComplete())) return false
+    const now = await this.#again().catch(() => undefined) // Then it is not known.
+    const names = quotedSources(result.stderr)
+    const quoted = names && names.length <= QUOTED_SOURCES_MAX && this.#links.inputs.ofFiles(call.hello.cwd, names)
+    if (now?.key !== this.#action.key || !quoted) return false
+    if (result.stderr.length + result.stdout.length > 0)
+      this.#messages = { key: keyWithMessages(now, call, quoted), quoted: names }
+    const inputs = [...now.changes, ...quoted.changes]
+    const run = { clock: NO_CLOCK, exitCode, stdoutBytes: result.stdout.length, began: call.began, ended }
+    return whyNotStored({ ...run, readFrom: 'files', inputs }) === undefined
+  }
+
+  store(result: CompileResult, costMs: number): Promise<void> {
+    const { key } = this.#action
+    return this.#links.results.store(
+      { inputs: key, result: this.#messages?.key ?? key },
+      result,
+      costMs,
+      this.#messages?.quoted,
+    )
+  }
+
+  /** Whether a hit would leave the same files. Other formats than ELF hold the time, or come with further files. */
+  #isDeliverable({ outputs }: CompileResult): boolean {
+    const { call, link } = this.#job
+    const stat = this.#components.treeFiles.stat(inFolder(call.hello.cwd, link.output))
+    const isExecutable = typeof stat === 'object' && (stat.mode & 0o7777) === (0o777 & ~call.hello.umask)
+    const head = Buffer.from(outputs.get(link.output)?.subarray(0, 4) ?? [])
+    return isExecutable && isElf(head) && outputs.size === this.#action.outputs.length
+  }
+
+  /** The same call with the compiler, response files and inputs as they are now. */
+  async #again(): Promise<LinkAction | undefined> {
+    const { call } = this.#job
+    const { compiler, cwd } = call.hello
+    const toolchain = await this.#components.toolchains.byDriver(compiler, { cwd, env: call.env })
+    const link = toolchain && (await linkOf(this.#components, call, toolchain))
+    return toolchain && link && linkAction(this.#components, this.#links.inputs, call, toolchain, link)
+  }
+}
+
+const NO_CLOCK = { usesDate: false, usesTime: false, usesTimestamp: false } as const
