@@ -124,7 +124,8 @@ function stdinFrom(folder: string, file: string): string {
 async function jobsOf(mesh: OracleMesh, build: string, place: Place): Promise<readonly JobStatus[]> {
   if (place.at === 'local' && place.reason === 'not-utf8') return mesh.jobsOf(build, JOBS_RECENT)
   return eventually('the agent noted the call', JOB_NOTED_MAX_MS, async () => {
-    const noted = await mesh.jobsOf(build, JOBS_RECENT)
+    // A row names the place of the call itself. The LTO partitions of a link are jobs of their own.
+    const noted = (await mesh.jobsOf(build, JOBS_RECENT)).filter(({ subject }) => !subject.includes('(LTO partition'))
     return noted.length > 0 && noted
   })
 }
