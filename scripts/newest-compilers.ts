@@ -8,6 +8,7 @@ import { unpackPackages } from './unpacked-packages.ts'
 /** Newer ones than any release of Debian has as its own. */
 const GCC = 'g++-16'
 const CLANG = 'clang-22'
+const LLD = 'lld-22'
 /** What the tests of compilers call besides. */
 const PROGRAMS = ['base-files', 'binutils', 'bsdutils', 'coreutils', 'dash', 'findutils', 'grep', 'libc-bin', 'sed']
 
@@ -26,7 +27,7 @@ export function installNewestCompilers(more: readonly string[] = []): boolean {
     return false
   }
   fillFolder(folderWith(more), (fresh) => {
-    unpackPackages(fresh, { suite: 'sid', packages: [GCC, CLANG, ...PROGRAMS, ...more] })
+    unpackPackages(fresh, { suite: 'sid', packages: [GCC, CLANG, LLD, ...PROGRAMS, ...more] })
     for (const [name, program] of NAMES) symlinkSync(program, join(fresh, 'root/usr/bin', name))
     writeFileSync(join(fresh, 'root/etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\n')
   })
@@ -34,7 +35,7 @@ export function installNewestCompilers(more: readonly string[] = []): boolean {
 }
 
 function folderWith(more: readonly string[]): string {
-  return join(CACHE, 'hybridgrid-tests', [GCC, CLANG, ...more].join('-'))
+  return join(CACHE, 'hybridgrid-tests', [GCC, CLANG, LLD, ...more].join('-'))
 }
 
 /** The sandbox of a worker, which is tested in there, makes namespaces of its own. */
@@ -57,7 +58,7 @@ export function amongNewestCompilers(
   const places = ['--tmpfs', '/tmp', '--tmpfs', '/var/tmp', '--bind', PROJECT, PROJECT, '--chdir', PROJECT]
   const path = [join(PROJECT, 'node_modules/.bin'), '/usr/bin', '/usr/sbin'].join(':')
   const inside = ['bwrap', ...shown, ...places, ...RIGHTS, '--setenv', 'PATH', path]
-  const areThere = succeeds([...inside, 'sh', '-c', 'gcc --version && clang --version'])
+  const areThere = succeeds([...inside, 'sh', '-c', `gcc --version && clang --version && ld.${LLD} --version`])
   return areThere ? [...inside, ...command] : undefined
 }
 

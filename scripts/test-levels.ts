@@ -44,6 +44,7 @@ export const LEVELS: readonly Level[] = [
       amongNewest(ORACLE, VERSION_MATTERS),
       amongNewest('test/integration/compiler-options.test.ts'),
       amongNewest('test/integration/lto-partitions.test.ts'),
+      amongNewest('test/compilers/thin-lto.test.ts'),
     ],
   },
   { name: 'lan', what: 'a LAN of namespaces', commands: filesOf('lan') },

@@ -110,12 +110,10 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   /** The compilers to announce: installed, equivalent and shipped ones. */
   const offered = (): readonly AnnouncedToolchain[] => {
     const all = [...fitness.offered(), ...equivalents.offered(), ...(shipping.shipped?.offered() ?? [])]
-    // Neither a shipped toolchain nor an equivalent one has the client's lto1.
-    const withLto = new Set(
-      fitness
-        .offered()
-        .flatMap(({ id, family }) => (FAMILIES[family].driver.ltoInterface === 'lto-wrapper' ? [id] : [])),
-    )
+    // An equivalent toolchain generates no code for links, and a shipped gcc lacks its lto1.
+    const shipped = all.flatMap(({ id }) => shipping.shipped?.withId(id) ?? []).map(({ manifest }) => manifest)
+    const complete = shipped.filter(({ family }) => FAMILIES[family].driver.ltoInterface === 'distributor')
+    const withLto = new Set([...fitness.offered(), ...complete].map(({ id }) => id))
     const announced = all.map(({ id, version, target }) => ({
       id,
       version,

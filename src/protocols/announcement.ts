@@ -13,7 +13,7 @@ export interface AnnouncedToolchain {
   /** For display, such as `gcc 12.2.0`. */
   readonly version: string
   readonly target: string
-  /** Whether the node compiles gcc's LTO partitions with it. Earlier versions do not. */
+  /** Whether the node compiles gcc's LTO partitions or clang's ThinLTO backends with it. Earlier versions do not. */
   readonly compilesPartitions?: boolean
 }
 

@@ -28,7 +28,6 @@ export function splitGccLink(components: LinkComponents, init: LinkInit): SplitL
 }
 
 class GccLink implements SplitLink {
-  readonly args: readonly string[]
   readonly compiler: string
   readonly #components: LinkComponents
   readonly #init: LinkInit
@@ -36,12 +35,15 @@ class GccLink implements SplitLink {
   readonly #batches = new Map<string, Batch>()
 
   constructor(components: LinkComponents, init: LinkInit) {
-    const { call, toolchain, standIn } = init
+    const { call, toolchain } = init
     this.#components = components
     this.#init = init
-    this.args = ['-wrapper', `/usr/bin/env,COLLECT_GCC=${standIn}`]
     this.compiler = isNameOf(call.hello.compiler, toolchain.driver) ? call.hello.compiler : toolchain.driver
     void components.ltoCompilers.digestOf(toolchain) // The first time, this takes as long as the analysis.
+  }
+
+  command(argv: readonly string[]): readonly string[] {
+    return argv.toSpliced(1, 0, '-wrapper', `/usr/bin/env,COLLECT_GCC=${this.#init.standIn}`)
   }
 
   async serve(standIn: LauncherCall, run: RunJob): Promise<void> {

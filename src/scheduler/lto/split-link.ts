@@ -8,8 +8,8 @@ import type { Planned, ToolComponents, Untouched } from '../tools/tool.ts'
 
 /** A running link whose code generation comes to the agent as calls of the launcher, which stands in for the compiler. */
 export interface SplitLink {
-  /** Go before the user's arguments. */
-  readonly args: readonly string[]
+  /** The command that runs the link `argv` with stand-ins. */
+  command(argv: readonly string[]): readonly string[]
   /** The program that stand-ins call for, and become if the node is lost. */
   readonly compiler: string
   /** Serves one stand-in, and ends its launcher. */
@@ -40,4 +40,7 @@ export interface LinkComponents extends ToolComponents {
 }
 
 /** Returns undefined for a link that has to run untouched. */
-export type Splitter = (components: LinkComponents, init: LinkInit) => SplitLink | undefined
+export type Splitter = (
+  components: LinkComponents,
+  init: LinkInit,
+) => Promise<SplitLink | undefined> | SplitLink | undefined

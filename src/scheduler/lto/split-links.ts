@@ -9,10 +9,14 @@ import type { Family } from '../../compiler/families/family.ts'
 import type { Call } from '../execution/call.ts'
 import type { LocalLink, LocalLinks } from '../execution/local-links.ts'
 import { hasOtherView } from '../tools/other-view.ts'
+import { splitClangLink } from './clang-link.ts'
 import { splitGccLink } from './gcc-link.ts'
 import type { LauncherCall, LinkComponents, RunJob, SplitLink, Splitter } from './split-link.ts'
 
-const SPLITTERS: Readonly<Partial<Record<Family['driver']['ltoInterface'], Splitter>>> = { 'lto-wrapper': splitGccLink }
+const SPLITTERS: Readonly<Record<Family['driver']['ltoInterface'], Splitter>> = {
+  'lto-wrapper': splitGccLink,
+  distributor: splitClangLink,
+}
 
 /** Tells which link a stand-in belongs to. */
 const LINK_VARIABLE = 'HG_LINK'
@@ -40,7 +44,7 @@ export class SplitLinks implements LocalLinks {
     this.#running.set(id, link)
     const variables = [`${LINK_VARIABLE}=${id}`, `${COMPILER_VARIABLE}=${link.compiler}`]
     return {
-      command: ([compiler = '', ...args]) => [ENV_PROGRAM, ...variables, compiler, ...link.args, ...args],
+      command: (argv) => [ENV_PROGRAM, ...variables, ...link.command(argv)],
       end: () => {
         this.#running.delete(id)
         return link.end()
@@ -78,7 +82,7 @@ export class SplitLinks implements LocalLinks {
     const isTest = [...sources.map(({ name }) => name), ...linkerInputs].some((name) => isConfigureTest(name, cwd))
     if (mode !== 'link' || asks || isTest) return undefined
     if (hasSpecsInLibraryPath({ family, toolchain, tool, args, cwd, env }, files)) return undefined
-    return SPLITTERS[FAMILIES[family].driver.ltoInterface]?.(components, {
+    return SPLITTERS[FAMILIES[family].driver.ltoInterface](components, {
       call,
       toolchain,
       args,

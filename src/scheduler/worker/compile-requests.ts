@@ -12,6 +12,7 @@ import { isPortableLtrans, PORTABLE_FILES } from '../../compiler/lto/ltrans-call
 import { sdkIn } from '../../compiler/preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../../compiler/preprocessed/text-arguments.ts'
 import type { CompilerRunner, RunRequest, RunResult } from '../../compiler/runner.ts'
+import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../../compiler/thin-lto/backend-args.ts'
 import { programFolders } from '../../compiler/toolchain/program-folders.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { OwnFiles } from '../../compiler/trees/own-files.ts'
@@ -84,7 +85,6 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
   ): WorkRequest => {
     decoder.learn(input) // Later requests refer to these entries, whatever becomes of this one.
     if (trees === undefined) return { unaskedBytes: 0, validate: async () => 'tree-refused' }
-    const { compiler } = input
     const received = { ...decoder.tree(input.used), source: input.source }
     return {
       unaskedBytes: 0,
@@ -94,6 +94,8 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
         const runnable = await toolchainFor(lookup, request, received)
         if (typeof runnable === 'string') return runnable
         return async (receiving) => {
+          // A ThinLTO backend uses no directory of its compiler, which can therefore be anywhere.
+          const compiler = isBackendCall(request.args) ? runnable.toolchain.driver : input.compiler
           const part = runnable.partToPlace(received, compiler)
           if (part === undefined) throw refused('tree-refused')
           const { view } = runnable.runner
@@ -162,6 +164,11 @@ function refusalOf(
   if (request.lto1 !== undefined) {
     const isPartition = input.kind === 'text' && input.path === PORTABLE_FILES.input && isPortableLtrans(args)
     return isPartition && outputs.every((path) => path === PORTABLE_FILES.output) ? undefined : 'arguments-refused'
+  }
+  if (isBackendCall(args)) {
+    const hasBackend = FAMILIES[family].driver.ltoInterface === 'distributor' && equivalenceArgs === undefined
+    const isBackend = hasBackend && input.kind === 'tree' && format === undefined && areBackendArgs(args)
+    return isBackend && outputs.every((path) => path === REMOTE_OUTPUT) ? undefined : 'arguments-refused'
   }
   if (input.kind === 'text') {
     const checked = checkRemoteArguments(family, args, sdk)

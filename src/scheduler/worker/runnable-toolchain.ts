@@ -1,4 +1,5 @@
 import type { CompilerRunner } from '../../compiler/runner.ts'
+import { isBackendCall } from '../../compiler/thin-lto/backend-args.ts'
 import { anyGccMarkerFiles, gccMarkerFile } from '../../compiler/toolchain/gcc-installation.ts'
 import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { isNameOf } from '../../compiler/toolchain/toolchain-driver.ts'
@@ -71,7 +72,7 @@ export async function findRunnable(
   const toolchain = await toolchains.byId(id, driver)
   if (toolchain !== undefined) {
     const own = installed(components, toolchain)
-    if (input.kind === 'text' || own.answersTo(input.compiler)) return own
+    if (input.kind === 'text' || isBackendCall(request.args) || own.answersTo(input.compiler)) return own
     return { ...own, ...relocatedClang(own, { ...input, args: request.args }) }
   }
   // A copy from a client that has it at another path can still compile preprocessed source.
