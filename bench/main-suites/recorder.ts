@@ -58,7 +58,7 @@ export class Recorder {
 }
 
 /** The tables with one more run, in the order of the steps. */
-export function withRun(
+function withRun(
   tables: readonly Table[],
   step: Step,
   contender: string,
