@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { sha256 } from '../../src/base/digest.ts'
+import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { mustRun, runCommand } from '../lab/command.ts'
 
@@ -95,4 +96,17 @@ test('a link with its own cache, a map or little optimization is left alone', as
   for (const option of ['-Wl,--thinlto-cache-dir=cache', '-Wl,-Map=out/map', '-O1'])
     assert.deepEqual(await link([option, ...INPUTS]), [])
   assert.ok(existsSync(join(cwd, 'cache')))
+})
+
+// This comes last, since the node then leaves all links alone.
+test('code from the header of a local-only project does not leave the machine as bitcode', async () => {
+  mkdirSync(join(cwd, 'secret'))
+  writeFileSync(join(cwd, 'secret', MARKER_NAME), '')
+  writeFileSync(join(cwd, 'secret/key.h'), 'int key = 42;')
+  writeFileSync(join(cwd, 'user.c'), '#include "secret/key.h"')
+  await mustRun([HGBUILD, 'clang', '-flto=thin', '-c', 'user.c'], {
+    cwd,
+    env: { ...machineEnvironment(), ...mesh.env },
+  })
+  assert.deepEqual(await link([...INPUTS, 'user.o']), [])
 })

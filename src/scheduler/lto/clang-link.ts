@@ -32,6 +32,7 @@ export async function splitClangLink(components: LinkComponents, init: LinkInit)
   const { toolchain, args } = init
   const isThin = args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) === '-flto=thin'
   if (!isThin || process.platform !== 'linux' || !REVIEWED_VERSIONS.has(majorVersion(toolchain))) return undefined
+  if (components.privacy.hasMarkedBitcode) return undefined
   // Peers have to make up for the cores that lld would use and a stand-in cannot.
   const peerSlots = backendPeers(components, toolchain).reduce((sum, { announcement }) => sum + announcement.slots, 0)
   if (peerSlots + localLanes() <= availableParallelism() || args.includes('--')) return undefined

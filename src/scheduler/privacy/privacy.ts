@@ -19,9 +19,15 @@ type Files = Pick<InputTree, 'files' | 'links'>
 export class Privacy {
   readonly #files: MarkerFiles
   readonly #foldersOfTrees = new WeakMap<Files['files'], ReadonlySet<string>>()
+  #hasMarkedBitcode = false
 
   constructor({ files }: { readonly files: MarkerFiles }) {
     this.#files = files
+  }
+
+  /** Whether a marked project has used ThinLTO. Its headers may then be in any bitcode, which does not name them. */
+  get hasMarkedBitcode(): boolean {
+    return this.#hasMarkedBitcode
   }
 
   /** A call is private if it runs in a marked project, names a path in one, or reads a file of one. */
@@ -37,6 +43,7 @@ export class Privacy {
       inputs?.kind === 'tree'
         ? this.#hasMarker(new Set([...withAncestors(named), ...this.#foldersOf(inputs.tree)]))
         : this.marksFolders(named) || this.marksFiles(cwd, sent)
+    if (isMarked && (command?.args ?? args).includes('-flto=thin')) this.#hasMarkedBitcode = true
     return isMarked || (origins !== undefined && this.marksFiles(cwd, origins)) ? 'local-only' : undefined
   }
 
