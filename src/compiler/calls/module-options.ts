@@ -1,3 +1,4 @@
+import { majorVersion } from '../toolchain/toolchain.ts'
 import type { Language, ModuleUse } from './invocation.ts'
 import { isMapFile } from './module-map.ts'
 
@@ -30,6 +31,13 @@ interface Call {
 export function isClangInterface(path: string): boolean {
   return /\.(?:pcm|bmi)$/.test(path)
 }
+
+/** Older versions of clang record the colours and width of diagnostics. Workers check calls without a version. */
+export function hasReproducibleInterfaces(version: string | undefined): boolean {
+  return version === undefined || majorVersion({ version }) >= REPRODUCIBLE_SINCE
+}
+
+const REPRODUCIBLE_SINCE = 19
 
 /** Undefined unless the command line determines which compiled interfaces the call can read and write. */
 export function moduleEffects(options: ModuleOptions, call: Call): ModuleEffects | undefined {

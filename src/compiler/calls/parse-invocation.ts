@@ -21,6 +21,7 @@ import { linesOfSources } from './lines-of-sources.ts'
 import type { FileReader } from './local-files.ts'
 import type { LocalReason } from './local-reason.ts'
 import { exportedInterface } from './module-map.ts'
+import { hasReproducibleInterfaces } from './module-options.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from './refused-environment.ts'
 import { expandResponseFiles } from './response-file.ts'
@@ -205,6 +206,8 @@ function refusedCall(call: CompilerCall, files: FileReader, words: CommandLine):
   if (sources.length > 1 || (mode !== 'link' && linkerInputs.length > 0)) return local('several-sources', 'heavy')
   if (refusal !== undefined) return local(refusal, 'heavy')
   if (precompiles) return local('precompiled-header', 'heavy')
+  if (words.modules?.kind === 'named' && !hasReproducibleInterfaces(call.toolchain?.version))
+    return local('modules', 'heavy')
   if (!sources.every(({ name }) => isFileName(name))) return local('no-source', 'heavy')
   if (sources.some(({ name }) => isDevice(name))) return local('stdin-source', 'heavy')
   const args = words.options.flatMap((option) => option.words)

@@ -46,12 +46,12 @@ export const MODULE_ROWS = oracleTable(`
   a declaration behind a comment | g++ | ${MAP} -c a.cc | modules | | ${EPOCH} before: ${source('a', 'export /**/ module a;')}; ${map('a')}
   a header unit in place of a header | g++ | ${MAP} -c m.cc | modules | | before: ${source('m', '#include "pre.h"')}; ${map()}; mkdir ,
   a mapper that is a program | g++ | ${GCC} -fmodule-mapper=¦false -c plain.cpp | modules | | varying
-  an interface          | clang++>17 | ${CLANG} -MD ${AS_A} | tree | modules | before: ${WITH_HEADER}
-  an interface by its suffix | clang++>17 | ${CLANG} -fmodule-output -c a.cppm -o out/a.o | tree | modules | before: ${A}; mv a.cc a.cppm
-  an interface without an object | clang++>17 | ${CLANG} -x c++-module --precompile a.cc -o out/a.pcm | tree | modules | before: ${WITH_HEADER}
-  an interface that imports | clang++>17 | ${CLANG} -MD ${AS_B} | tree | modules | before: ${PCM_A}; ${B}
-  an indirect import    | clang++>17 | ${CLANG} -MD ${TAKES_A} -fmodule-file=b=out/b.pcm -c m.cc | tree | modules | before: ${USES_B}
-  a warning that quotes an interface | clang++>17 | ${CLANG} ${TAKES_A} -c m.cc | tree | modules | before: ${OLD}; clang++ ${CLANG} ${AS_A}; ${USES_A}
-  an interface that is missing | clang++>17 | ${CLANG} ${TAKES_A} -c m.cc | modules | | before: ${USES_A}
-  an interface whose source is gone | clang++>17 | ${CLANG} ${TAKES_A} -c m.cc | modules | | before: ${PCM_A}; ${USES_A}; rm a.cc
+  an interface          | clang++>18 | ${CLANG} -MD ${AS_A} | tree | modules | before: ${WITH_HEADER}
+  an interface by its suffix | clang++>18 | ${CLANG} -fmodule-output -c a.cppm -o out/a.o | tree | modules | before: ${A}; mv a.cc a.cppm
+  an interface without an object | clang++>18 | ${CLANG} -x c++-module --precompile a.cc -o out/a.pcm | tree | modules | before: ${WITH_HEADER}
+  an interface that imports | clang++>18 | ${CLANG} -MD ${AS_B} | tree | modules | before: ${PCM_A}; ${B}
+  an indirect import    | clang++>18 | ${CLANG} -MD ${TAKES_A} -fmodule-file=b=out/b.pcm -c m.cc | tree | modules | before: ${USES_B}
+  a warning that quotes an interface | clang++>18 | ${CLANG} ${TAKES_A} -c m.cc | tree | modules | before: ${OLD}; clang++ ${CLANG} ${AS_A}; ${USES_A}
+  an interface that is missing | clang++>18 | ${CLANG} ${TAKES_A} -c m.cc | modules | | before: ${USES_A}
+  an interface whose source is gone | clang++>18 | ${CLANG} ${TAKES_A} -c m.cc | modules | | before: ${PCM_A}; ${USES_A}; rm a.cc
 `)

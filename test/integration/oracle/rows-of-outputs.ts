@@ -113,7 +113,7 @@ export const OUTPUT_ROWS = oracleTable(`
   a precompiled header along the path  | gcc | -Iinclude -DGIVEN="local.h" -c given.c | tree | precompiled-header | before: gcc -c include/local.h -DGIVEN=\\"local.h\\"
   modules                              | clang | -fmodules -fmodules-cache-path=out/cache -c bare.c | modules
   modules, gcc's way                   | g++ | -fmodules-ts -c plain.cpp | modules
-  a module                             | clang++ | -std=c++20 --precompile module.cppm -o out/m.pcm | unknown-option
+  a module                             | clang++<19 | -std=c++20 --precompile module.cppm -o out/m.pcm | modules
   no modules                           | clang | -fno-modules -c bare.c | tree
   clang's assembler, and the machine's | clang | -fno-integrated-as -c bare.c | host-specific
   clang's assembler by its old name    | clang | -integrated-as -c bare.c | tree
