@@ -3,11 +3,11 @@ import { arch, platform } from 'node:os'
 import { join } from 'node:path'
 import type { ByteBudget } from '../base/byte-budget.ts'
 import type { Cache } from '../cache/cache.ts'
-import { FAMILIES } from '../compiler/families/families.ts'
 import type { SyncFiles } from '../compiler/includes/sync-files.ts'
 import type { CompilerRunner } from '../compiler/runner.ts'
 import { sandboxProof } from '../compiler/sandbox/sandbox-proof.ts'
 import { createSandboxRunner } from '../compiler/sandbox/sandbox-runner.ts'
+import { servesLto } from '../compiler/shipping/optional-programs.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import type { AnnouncedToolchain } from '../protocols/announcement.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
@@ -110,10 +110,9 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   /** The compilers to announce: installed, equivalent and shipped ones. */
   const offered = (): readonly AnnouncedToolchain[] => {
     const all = [...fitness.offered(), ...equivalents.offered(), ...(shipping.shipped?.offered() ?? [])]
-    // An equivalent toolchain generates no code for links, and a shipped gcc lacks its lto1.
+    // An equivalent toolchain generates no code for links.
     const shipped = all.flatMap(({ id }) => shipping.shipped?.withId(id) ?? []).map(({ manifest }) => manifest)
-    const complete = shipped.filter(({ family }) => FAMILIES[family].driver.ltoInterface === 'distributor')
-    const withLto = new Set([...fitness.offered(), ...complete].map(({ id }) => id))
+    const withLto = new Set([...fitness.offered(), ...shipped.filter(servesLto)].map(({ id }) => id))
     const announced = all.map(({ id, version, target }) => ({
       id,
       version,

@@ -24,6 +24,7 @@ export const CLANG: Family = {
   },
   shipping: {
     compilers: undefined,
+    ltoCompiler: undefined,
     expectedFiles: [],
   },
   includes: {

@@ -55,6 +55,8 @@ interface IdentityTraits {
 interface ShippingTraits {
   /** The compilers proper, if each language has its own. They are large, so only those in use are sent. */
   readonly compilers: { readonly c: string; readonly cxx: string } | undefined
+  /** The program beside them that generates code during links, if they do not. It is sent only for `-flto`. */
+  readonly ltoCompiler: string | undefined
   /** Files beside the programs that the driver insists on in a call without `-c`, even if it only lists includes. */
   readonly expectedFiles: readonly string[]
 }

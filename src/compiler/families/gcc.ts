@@ -23,6 +23,7 @@ export const GCC: Family = {
   },
   shipping: {
     compilers: { c: 'cc1', cxx: 'cc1plus' },
+    ltoCompiler: 'lto1',
     expectedFiles: ['liblto_plugin.so'],
   },
   includes: {

@@ -25,11 +25,11 @@ export interface MadeManifest {
 /** Lists what an installed Linux compiler needs to run elsewhere. Rejects with the reason if it cannot be shipped. */
 export async function makeManifest(components: ManifestComponents, toolchain: Toolchain): Promise<MadeManifest> {
   const { id, family, version, target, driver, assemblerFolder } = toolchain
-  const parts = [driver, ...components.toolchains.partsOf(toolchain)]
+  const parts = partsOf(components, toolchain)
   const [libraries, probe] = await Promise.all([librariesOf(components, parts), probeInstalled(components, toolchain)])
   const locale = FAMILIES[family].diagnostics.dependsOnLocale ? localeFiles() : []
   const found = new FoundPaths()
-  for (const path of [...parts, ...expectedFiles(toolchain, parts), ...libraries.files, ...locale]) found.add(path)
+  for (const path of [...parts, ...libraries.files, ...locale]) found.add(path)
   const optional = optionalParts(toolchain, parts)
 
   const stamps: FileStamp[] = []
@@ -57,10 +57,13 @@ export async function makeManifest(components: ManifestComponents, toolchain: To
   return { manifest, stamps }
 }
 
-function expectedFiles({ family }: Toolchain, parts: readonly string[]): readonly string[] {
-  const beside = (part: string) =>
-    FAMILIES[family].shipping.expectedFiles.map((name) => `${posix.dirname(part)}/${name}`)
-  return parts.flatMap(beside).filter((path) => existsSync(path))
+/** The driver, the parts that its id covers, and the files beside them that it also uses. */
+function partsOf({ toolchains }: ManifestComponents, toolchain: Toolchain): readonly string[] {
+  const { ltoCompiler = [], expectedFiles } = FAMILIES[toolchain.family].shipping
+  const parts = [toolchain.driver, ...toolchains.partsOf(toolchain)]
+  const paths = (name: string) => parts.map((part) => `${posix.dirname(part)}/${name}`)
+  const beside = [ltoCompiler, expectedFiles].flat().flatMap((name) => paths(name).find(existsSync) ?? [])
+  return [...parts, ...beside]
 }
 
 /** The names of the optional programs by their real paths. One that shares its file with another part is required. */

@@ -1,18 +1,21 @@
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Toolchain } from '../toolchain/toolchain.ts'
-import type { ToolchainManifest } from './manifest.ts'
+import type { ToolchainFile, ToolchainManifest } from './manifest.ts'
 
-/** The programs that the driver starts for this compile, of those that are shipped only when they are needed. */
-export function programsFor({ family, language }: Pick<CompileInvocation, 'family' | 'language'>): readonly string[] {
-  const { compilers } = FAMILIES[family].shipping
-  return compilers === undefined ? [] : [language.includes('++') ? compilers.cxx : compilers.c]
+/** The programs that this compile and the link of its object start, of those that are shipped only when needed. */
+export function programsFor({ family, language, args }: CompileInvocation): readonly string[] {
+  const { compilers, ltoCompiler } = FAMILIES[family].shipping
+  const usesLto = args.some((arg) => arg === '-flto' || arg.startsWith('-flto='))
+  const compiler = language.includes('++') ? compilers?.cxx : compilers?.c
+  return [compiler ?? [], (usesLto && ltoCompiler) || []].flat()
 }
 
 /** The programs that a worker can do without. The compiler of the driver's own language runs the probe. */
 export function optionalPrograms({ family, cxx }: Pick<Toolchain, 'family' | 'cxx'>): readonly string[] {
-  const { compilers } = FAMILIES[family].shipping
-  return compilers === undefined || cxx === undefined ? [] : [cxx ? compilers.c : compilers.cxx]
+  const { compilers, ltoCompiler } = FAMILIES[family].shipping
+  const other = cxx === undefined ? undefined : cxx ? compilers?.c : compilers?.cxx
+  return [other ?? [], ltoCompiler ?? []].flat()
 }
 
 /** The part of a client's manifest that a worker keeps: all but the optional programs that nobody needs. */
@@ -25,6 +28,16 @@ export function withPrograms(manifest: ToolchainManifest, needed: readonly strin
 /** The optional programs that a manifest has. */
 export function programsIn({ files }: ToolchainManifest): readonly string[] {
   return files.flatMap(({ optional }) => optional ?? [])
+}
+
+/** The file that generates code during links; undefined if the toolchain needs none, or this copy lacks it. */
+export function ltoCompilerIn({ family, files }: ToolchainManifest): ToolchainFile | undefined {
+  const { ltoCompiler } = FAMILIES[family].shipping
+  return ltoCompiler === undefined ? undefined : files.find(({ optional }) => optional === ltoCompiler)
+}
+
+export function servesLto(manifest: ToolchainManifest): boolean {
+  return FAMILIES[manifest.family].shipping.ltoCompiler === undefined || ltoCompilerIn(manifest) !== undefined
 }
 
 export function omitsAny({ omitted = [] }: ToolchainManifest, needed: readonly string[]): boolean {

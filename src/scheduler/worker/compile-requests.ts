@@ -7,14 +7,12 @@ import { mentionsPipe, pipedStages } from '../../compiler/calls/piped-stages.ts'
 import { asked, isDiagnosticsFormat, PLAIN_FORMAT, withoutRecordedOptions } from '../../compiler/diagnostics/format.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { LtoCompilers } from '../../compiler/lto/lto-compilers.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../../compiler/lto/ltrans-call.ts'
 import { sdkIn } from '../../compiler/preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../../compiler/preprocessed/text-arguments.ts'
 import type { CompilerRunner, RunRequest, RunResult } from '../../compiler/runner.ts'
 import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../../compiler/thin-lto/backend-args.ts'
 import { programFolders } from '../../compiler/toolchain/program-folders.ts'
-import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { OwnFiles } from '../../compiler/trees/own-files.ts'
 import { checkedTreeOutputs } from '../../compiler/trees/tree-arguments.ts'
 import {
@@ -41,8 +39,6 @@ export interface CompileRequestsComponents extends Omit<RunnableToolchainCompone
   readonly contents: Contents
   readonly files: SyncFiles
   readonly cache: Pick<WorkerCache, 'job'>
-  /** Without it, LTO partitions are refused. */
-  readonly ltoCompilers?: Pick<LtoCompilers, 'digestOf'> | undefined
   /** Memory for inputs on their way. */
   readonly inputs: ByteBudget
 }
@@ -127,7 +123,7 @@ const NO_TREE: RequestedTree = { files: [], folders: [] }
 
 /** The compiler for a request, or why it is not to be run. */
 async function toolchainFor(
-  components: RunnableToolchainComponents & Pick<CompileRequestsComponents, 'files' | 'ltoCompilers'>,
+  components: RunnableToolchainComponents & Pick<CompileRequestsComponents, 'files'>,
   request: CompileRequest,
   tree: RequestedTree,
 ): Promise<RunnableToolchain | WorkerRefusal> {
@@ -135,20 +131,8 @@ async function toolchainFor(
   const runnable = await findRunnable(components, request)
   if (typeof runnable === 'string') return runnable
   if (sdk !== undefined && sdkIn(sdk.folder, components.files)?.settings !== sdk.settings) return 'toolchain-missing'
-  if (lto1 !== undefined && !(await hasLto1(components, runnable.toolchain, lto1))) return 'toolchain-missing'
+  if (lto1 !== undefined && (await runnable.ltoCompiler()) !== lto1) return 'toolchain-missing'
   return refusalOf(request, runnable, tree) ?? (await runnable.objection()) ?? runnable
-}
-
-/** Only installed compilers are asked for their lto1: a shipped one must not run outside its sandbox. */
-async function hasLto1(
-  { toolchains, ltoCompilers }: Pick<CompileRequestsComponents, 'toolchains' | 'ltoCompilers'>,
-  toolchain: Toolchain,
-  digest: string,
-): Promise<boolean> {
-  const installed = await toolchains.byId(toolchain.id)
-  if (installed?.driver !== toolchain.driver || FAMILIES[installed.family].driver.ltoInterface !== 'lto-wrapper')
-    return false
-  return installed.equivalenceArgs === undefined && (await ltoCompilers?.digestOf(installed)) === digest
 }
 
 /** Checks a request against the same option allowlist that the client used. Undefined if it may run. */

@@ -1,4 +1,7 @@
+import { FAMILIES } from '../../compiler/families/families.ts'
+import type { LtoCompilers } from '../../compiler/lto/lto-compilers.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
+import { ltoCompilerIn } from '../../compiler/shipping/optional-programs.ts'
 import { isBackendCall } from '../../compiler/thin-lto/backend-args.ts'
 import { anyGccMarkerFiles, gccMarkerFile } from '../../compiler/toolchain/gcc-installation.ts'
 import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
@@ -20,6 +23,8 @@ export interface RunnableToolchain {
   partToPlace(tree: InputTree, compiler: string): PlacedPart | undefined
   /** Empty files by which clang recognizes a gcc installation in this directory of a tree. */
   markersOf(folder: string): readonly string[]
+  /** The digest of its lto1, if it has one. */
+  ltoCompiler(): Promise<string | undefined>
   /** Why it may not run at the moment. */
   objection(): Promise<WorkerRefusal | undefined>
   /** Reports that a compile could not be started. */
@@ -36,6 +41,8 @@ export interface RunnableToolchainComponents {
   }
   readonly own: Pick<OwnFiles, 'partToPlace'>
   readonly fitness: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
+  /** Without it, installed compilers take no LTO partitions. */
+  readonly ltoCompilers?: Pick<LtoCompilers, 'digestOf'> | undefined
   readonly shipped?: Pick<ShippedToolchains, 'withId' | 'used'> | undefined
 }
 
@@ -61,6 +68,7 @@ export async function findRunnable(
       answersTo: () => true, // `partToPlace` links the name to the driver.
       partToPlace: (tree, compiler) => root.partToPlace(tree, compiler),
       markersOf: anyGccMarkerFiles,
+      ltoCompiler: async () => ltoCompilerIn(copy.manifest)?.digest,
       objection: async () => undefined,
       doubt: () => void runner.renew(),
       ended: async () => {
@@ -89,7 +97,7 @@ async function isInstalledAndFit(
 }
 
 function installed(
-  { runner, toolchains, own, fitness }: RunnableToolchainComponents,
+  { runner, toolchains, own, fitness, ltoCompilers }: RunnableToolchainComponents,
   toolchain: Toolchain,
 ): RunnableToolchain {
   return {
@@ -104,6 +112,10 @@ function installed(
     answersTo: (compiler) => isNameOf(compiler, toolchain.driver),
     partToPlace: (tree, compiler) => own.partToPlace(tree, compiler),
     markersOf: (folder) => [gccMarkerFile(folder) ?? anyGccMarkerFiles(folder)].flat(),
+    ltoCompiler: async () => {
+      const hasOne = FAMILIES[toolchain.family].driver.ltoInterface === 'lto-wrapper'
+      return hasOne && toolchain.equivalenceArgs === undefined ? ltoCompilers?.digestOf(toolchain) : undefined
+    },
     objection: () => fitness.objection(toolchain),
     doubt: (why) => fitness.doubt(toolchain, why),
     ended: async (exitCode) => {

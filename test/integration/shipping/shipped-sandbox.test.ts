@@ -84,8 +84,8 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     assert.deepEqual([exitCode, `${Buffer.from(stdout)}${Buffer.from(stderr)}`], [0, 'a.o: a.c\n'])
   })
 
-  test('marks only the compiler of the other language as optional', () => {
-    assert.deepEqual(programsIn(manifest), ['cc1plus'])
+  test('marks the compilers for C++ and LTO as optional', () => {
+    assert.deepEqual(programsIn(manifest), ['cc1plus', 'lto1'])
   })
 
   test('contains the manifest’s files and links, a few devices, and nothing else of the worker', async () => {
