@@ -30,6 +30,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
 const MORE_COMPILERS: Readonly<Record<string, string>> = {
   'clang-19': 'clang-19 libclang-rt-19-dev',
   'ld64.lld-19': 'lld-19',
+  mold: 'mold',
   'aarch64-linux-gnu-gcc': 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross',
   'arm-none-eabi-gcc': 'gcc-arm-none-eabi libnewlib-dev',
 }

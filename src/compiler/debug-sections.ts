@@ -5,7 +5,9 @@ export function namesOutsideDebugInfo(object: Buffer, name: string): boolean {
   let sections: readonly ElfSection[] | undefined
   for (let at = object.indexOf(name); at !== -1; at = object.indexOf(name, at + 1)) {
     sections ??= (elfSections(object) ?? []).filter((section) => section.name.startsWith('.debug_'))
-    if (!sections.some(({ from, to }) => at >= from && at < to)) return true
+    const offset = object.byteOffset + at
+    if (!sections.some(({ bytes }) => offset >= bytes.byteOffset && offset < bytes.byteOffset + bytes.length))
+      return true
   }
   return false
 }

@@ -1,57 +1,56 @@
-/** A section of an ELF file, with its file offsets. */
 export interface ElfSection {
+  /** In Latin-1, so that no byte is lost. */
   readonly name: string
-  readonly from: number
-  readonly to: number
+  readonly bytes: Buffer
 }
 
-/** The offsets of fields in the ELF file header and in a section header. */
-interface Layout {
-  readonly wide: boolean
-  readonly sections: number
-  readonly counts: number
-  readonly offset: number
-  readonly size: number
-  readonly link: number
+/** The sections of an ELF file that have contents, without the table of their names. Undefined for any other input. */
+export function elfSections(bytes: Uint8Array): readonly ElfSection[] | undefined {
+  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  if (!isElf(file)) return undefined
+  try {
+    return readSections(file)
+  } catch (error) {
+    if (error instanceof RangeError) return undefined // A header or a section lies beyond the end of the file.
+    throw error
+  }
 }
-
-const LAYOUTS: Readonly<Record<number, Layout>> = {
-  1: { wide: false, sections: 0x20, counts: 0x2e, offset: 0x10, size: 0x14, link: 0x18 },
-  2: { wide: true, sections: 0x28, counts: 0x3a, offset: 0x18, size: 0x20, link: 0x28 },
-}
-
-const LITTLE_ENDIAN = 1
-const HEADER_BYTES = 64
-const ENTRY_MIN_BYTES = 40
-const SHN_XINDEX = 0xffff
-/** Callers compare only the beginnings of names, and C++ makes very long ones. */
-const NAME_MAX_BYTES = 32
 
 export function isElf(bytes: Buffer): boolean {
   return bytes.toString('latin1', 0, 4) === '\x7fELF'
 }
 
-/** Lists the sections of an ELF file, with long names cut short. Undefined for other files and damaged tables. */
-export function elfSections(object: Buffer): readonly ElfSection[] | undefined {
-  const layout = LAYOUTS[object[4] ?? 0]
-  if (layout === undefined || object.length < HEADER_BYTES || !isElf(object)) return undefined
-  const little = object[5] === LITTLE_ENDIAN
-  const short = (at: number) => (little ? object.readUInt16LE(at) : object.readUInt16BE(at))
-  const int = (at: number) => (at + 4 > object.length ? 0 : little ? object.readUInt32LE(at) : object.readUInt32BE(at))
-  const long = (at: number) => (little ? int(at) + int(at + 4) * 2 ** 32 : int(at) * 2 ** 32 + int(at + 4))
-  const word = layout.wide ? long : int
-  const [table, entryBytes] = [word(layout.sections), short(layout.counts)]
-  if (table === 0) return []
-  const header = (index: number) => table + index * entryBytes
-  // Numbers that do not fit into the file header are in the first section's.
-  const count = short(layout.counts + 2) || word(table + layout.size)
-  const namesIndex = short(layout.counts + 4) === SHN_XINDEX ? int(table + layout.link) : short(layout.counts + 4)
-  if (entryBytes < ENTRY_MIN_BYTES || header(count) > object.length) return undefined
-  const names = word(header(namesIndex) + layout.offset)
-  return Array.from({ length: count }, (_, index) => {
-    const from = word(header(index) + layout.offset)
-    const named = Math.min(names + int(header(index)), object.length)
-    const [name = ''] = object.toString('latin1', named, named + NAME_MAX_BYTES).split('\0', 1)
-    return { name, from, to: from + word(header(index) + layout.size) }
-  })
+/** Where the file header and a section header have their fields. */
+const LAYOUTS = {
+  32: { table: 0x20, counts: 0x2e, entryBytes: 0x28, offset: 0x10, size: 0x14, link: 0x18 },
+  64: { table: 0x28, counts: 0x3a, entryBytes: 0x40, offset: 0x18, size: 0x20, link: 0x28 },
+} as const
+const SHN_XINDEX = 0xffff
+const SHT_NOBITS = 8
+
+function readSections(file: Buffer): readonly ElfSection[] {
+  const [isWide, isLittle] = [file[4] === 2, file[5] === 1]
+  const layout = LAYOUTS[isWide ? 64 : 32]
+  const read = (at: number, bytes: number) => (isLittle ? file.readUIntLE(at, bytes) : file.readUIntBE(at, bytes))
+  const address = (at: number) => (isWide ? read(isLittle ? at : at + 2, 6) : read(at, 4))
+  const table = address(layout.table)
+  const headerOf = (index: number) => table + index * layout.entryBytes
+  const contentsOf = (index: number) => {
+    const start = address(headerOf(index) + layout.offset)
+    const end = start + address(headerOf(index) + layout.size)
+    if (end > file.length) throw new RangeError('a section is cut off')
+    return file.subarray(start, end)
+  }
+  // Numbers that do not fit into the file header are in the first section header.
+  const count = read(layout.counts + 2, 2) || address(table + layout.size)
+  const namesIndex = read(layout.counts + 4, 2)
+  const namesAt = namesIndex === SHN_XINDEX ? read(table + layout.link, 4) : namesIndex
+  const names = contentsOf(namesAt)
+  const sections: ElfSection[] = []
+  for (let index = 1; index < count; index += 1) {
+    if (index === namesAt || read(headerOf(index) + 4, 4) === SHT_NOBITS) continue
+    const start = read(headerOf(index), 4)
+    sections.push({ name: names.toString('latin1', start, names.indexOf(0, start)), bytes: contentsOf(index) })
+  }
+  return sections
 }

@@ -26,6 +26,8 @@ export function BuildView({ id, round }: { readonly id: string; readonly round: 
 function Build({ page: { id, name, build, jobs } }: { readonly page: NonNullable<BuildPage> }) {
   useTitle(build.command)
   const compiles = jobs.filter(({ compile }) => compile)
+  const links = jobs.filter(({ link }) => link)
+  const linksCached = links.filter(({ cache }) => cache !== null).length
   const { startedAt, endedAt, exitCode } = build
   return (
     <>
@@ -47,6 +49,7 @@ function Build({ page: { id, name, build, jobs } }: { readonly page: NonNullable
             name="Cache hits"
             value={build.compiles === 0 ? '–' : `${Math.floor((100 * build.cached) / build.compiles)} %`}
           />
+          {links.length > 0 && <Fact name="Links" value={`${links.length} (${linksCached} cached)`} />}
           <Fact name="Time saved (estimate)" value={build.savedMs === null ? '–' : span(build.savedMs)} />
         </dl>
         <Shares build={build} node={name} />
@@ -65,6 +68,12 @@ function Build({ page: { id, name, build, jobs } }: { readonly page: NonNullable
         <Jobs node={id} name={name} jobs={slowestInOrder(criticalPath(jobs))} />
       </section>
       <AllCompiles node={id} name={name} compiles={compiles} />
+      {links.length > 0 && (
+        <section class="card">
+          <h2>Slowest links</h2>
+          <Jobs node={id} name={name} jobs={slowest(links, LISTED)} />
+        </section>
+      )}
     </>
   )
 }

@@ -1,5 +1,5 @@
 import { isJobPage, type JobPage } from '../status/activity.ts'
-import { describeMiss, localReason, REMOTE_EXPLANATION } from '../status/reasons.ts'
+import { describeMiss, localReason, REMOTE_EXPLANATION, UNCACHED_LINK } from '../status/reasons.ts'
 import { useFetched } from './fetched.ts'
 import { dayAndTime, describePlace, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
@@ -10,7 +10,7 @@ const SHOWN_MIN_MS = 0.5
 
 /** Phases in the order in which a compile passes through them. */
 const PHASES = [
-  ['treeMs', 'Scan includes'],
+  ['treeMs', 'Scan inputs'],
   ['lookupMs', 'Look up in the cache'],
   ['preprocessMs', 'Preprocess'],
   ['waitMs', 'Wait for a slot'],
@@ -32,7 +32,7 @@ function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullab
   useTitle(job.subject)
   const total = job.phases['totalMs'] ?? 0
   const here = job.reason === null ? undefined : localReason(job.reason)
-  const miss = job.miss === null ? undefined : describeMiss(job.miss)
+  const miss = job.miss !== null ? describeMiss(job.miss) : job.link && job.cache === null ? UNCACHED_LINK : undefined
   return (
     <>
       <p>

@@ -1,4 +1,4 @@
-import { counts, fields, nullable, number, type Shaped } from '../base/shape.ts'
+import { added, counts, fields, nullable, number, type Shaped } from '../base/shape.ts'
 import type { RunningJob } from '../scheduler/agent/job-log.ts'
 import { type BuildStatus, buildProgress } from './history/builds.ts'
 
@@ -10,6 +10,8 @@ export const isBuildProgress = fields({
   leftMs: nullable(number),
   /** Running compiles by node name; `here` is the client. */
   running: counts,
+  /** Links that are running, if any. */
+  linking: added(number),
 })
 export type BuildProgress = Shaped<typeof isBuildProgress>
 
@@ -20,8 +22,10 @@ export function progressOf(
   now: number,
 ): BuildProgress {
   const byPlace = new Map<string, number>()
-  for (const { build: id, progress } of running) {
+  let linking = 0
+  for (const { build: id, link, progress } of running) {
     if (id !== build?.id || progress.at === undefined) continue
+    if (link) linking += 1
     const place = progress.at === 'here' ? 'here' : nameOf(progress.at)
     byPlace.set(place, (byPlace.get(place) ?? 0) + 1)
   }
@@ -30,5 +34,6 @@ export function progressOf(
     expected: build?.expected?.compiles ?? null,
     leftMs: (build && buildProgress(build, now)?.leftMs) ?? null,
     running: Object.fromEntries(byPlace),
+    ...(linking > 0 && { linking }),
   }
 }

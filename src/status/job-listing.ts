@@ -15,6 +15,8 @@ export const isJobStatus = fields({
   startedAt: number,
   subject: text,
   compile: flag,
+  /** Set if it only links. Its subject is then its output. */
+  link: added(flag),
   /** The peer that compiled it. If both `peer` and `cache` are null it ran locally, and `reason` says why. */
   peer: nullable(text),
   /** How it was sent: as an input `tree` or as preprocessed source (`text`). */
@@ -44,6 +46,9 @@ export const isStats = fields({
   compiles: number,
   remote: number,
   cached: number,
+  /** Calls that only link, and those of them that are among `cached`. Absent if there were none. */
+  links: added(number),
+  linksCached: added(number),
   byMiss: counts,
   byCache: counts,
   byPeer: counts,
@@ -66,13 +71,24 @@ export function placeOf({ peer, cache }: Pick<JobStatus, 'peer' | 'cache'>): str
 }
 
 /** A record of the job log as JSON. */
-export function jobStatus({ build, startedAt, subject, compile, place, miss, exitCode, phases }: JobRecord): JobStatus {
+export function jobStatus({
+  build,
+  startedAt,
+  subject,
+  compile,
+  link,
+  place,
+  miss,
+  exitCode,
+  phases,
+}: JobRecord): JobStatus {
   const producer = place.at === 'peer' ? { id: place.peer, name: place.name } : place.at === 'cache' && place.producer
   return {
     build: build ?? null,
     startedAt,
     subject,
     compile,
+    ...(link && { link }),
     peer: place.at === 'peer' ? place.name : null,
     way: place.at === 'peer' ? place.way : null,
     cache: place.at === 'cache' ? place.name : null,
@@ -87,7 +103,7 @@ export function jobStatus({ build, startedAt, subject, compile, place, miss, exi
 
 /** Totals of the job log as JSON. */
 export function stats(
-  { calls, compiles, remote, cached, byMiss, byCache, byPeer, byReason }: JobTotals,
+  { calls, compiles, remote, cached, links, linksCached, byMiss, byCache, byPeer, byReason }: JobTotals,
   ahead?: AheadTotals,
 ): Stats {
   return {
@@ -95,6 +111,7 @@ export function stats(
     compiles,
     remote,
     cached,
+    ...(links > 0 && { links, linksCached }),
     byMiss: Object.fromEntries(byMiss),
     byCache: Object.fromEntries(byCache),
     byPeer: Object.fromEntries(byPeer),

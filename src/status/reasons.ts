@@ -192,6 +192,12 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
 /** Why a compile ran on a particular peer; the rule is always the same. */
 export const REMOTE_EXPLANATION = 'of all machines with this compiler, it was expected to finish first'
 
+/** Why a link was not looked up in the cache. */
+export const UNCACHED_LINK = {
+  why: 'it is quick, its inputs are not all known, or caching is off',
+  remedy: 'Only slow links and those with -flto are cached, on Linux; see docs/cache.md.',
+}
+
 /** A short label for a local reason. An unknown code, from a newer version, is shown with spaces for its dashes. */
 export function briefReason(reason: string): string {
   return lookUp(LOCAL, reason)?.brief ?? reason.replaceAll('-', ' ')

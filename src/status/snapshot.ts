@@ -102,6 +102,9 @@ export const isBuildSummary = fields({
   ahead: added(number),
   /** The cache hits and remote compiles whose objects are from compatible compilers. */
   compatible: added(number),
+  /** Calls that only link, and the cache hits among them. They are no compiles. */
+  links: added(number),
+  linksCached: added(number),
   /** Remote compiles, by peer name. */
   byPlace: counts,
   /** Local compiles, by reason. */
@@ -209,6 +212,8 @@ export interface BuildTotals {
   readonly compilesCached: number
   readonly ahead: number
   readonly compatible?: number
+  readonly links?: number
+  readonly linksCached?: number
   readonly byPeer: ReadonlyMap<string, number>
   /** All local calls, and those among them that are compiles. */
   readonly byReason: ReadonlyMap<LocalReason, number>
@@ -221,7 +226,17 @@ export interface BuildTotals {
  */
 export function buildSummary(totals: BuildTotals | undefined, ms: number): BuildSummary {
   if (totals === undefined) return { compiles: 0, cached: 0, byPlace: {}, localReasons: {}, ms: Math.round(ms) }
-  const { compiles, compilesCached, ahead, compatible = 0, byPeer, byReason, compilesByReason } = totals
+  const {
+    compiles,
+    compilesCached,
+    ahead,
+    compatible = 0,
+    links = 0,
+    linksCached = 0,
+    byPeer,
+    byReason,
+    compilesByReason,
+  } = totals
   const counted = compilesByReason.get('configure-test') ?? 0
   const tests = byReason.get('configure-test') ?? 0
   const localReasons = new Map(compilesByReason)
@@ -231,6 +246,7 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     cached: compilesCached,
     ...(ahead > 0 && { ahead }),
     ...(compatible > 0 && { compatible }),
+    ...(links > 0 && { links, linksCached }),
     byPlace: Object.fromEntries(byPeer),
     localReasons: Object.fromEntries(localReasons),
     ms: Math.round(ms),

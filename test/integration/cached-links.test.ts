@@ -16,6 +16,7 @@ import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
+const HG = join(import.meta.dirname, '../../bin/hg')
 const NOTED_MAX_MS = 60_000
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-links-')))
@@ -172,10 +173,13 @@ describe('a link through the node', skipWithout('gcc'), () => {
     const plain = run(cwd, frame.replace('%', command))
     const through = run(cwd, frame.replace('%', `${HGBUILD} --quiet ${command}`), { ...mesh.env, HG_BUILD: build })
     assert.deepEqual(through, plain)
-    const job = await eventually('the link was noted', NOTED_MAX_MS, async () => (await mesh.jobsOf(build))[0])
+    const job = await eventually('the link was noted', NOTED_MAX_MS, async () =>
+      (await mesh.jobsOf(build)).find((each) => each.link),
+    )
     return job.cache === null ? job.miss : 'hit'
   }
 
+  const AT_TERMINAL = 'TERM=xterm COLUMNS=200 script -qec "%" /dev/null'
   const LTO = 'gcc -O2 -g -flto=auto'
   const program = () =>
     project(
@@ -205,11 +209,38 @@ describe('a link through the node', skipWithout('gcc'), () => {
     assert.equal(await link(cwd, command, running), 'hit')
   })
 
+  test('counts in the summary, `hg stats` and `hg why`', async () => {
+    const cwd = program()
+    const command = `${LTO} main.o n.o -o app`
+    const hg = (args: string) => run(cwd, `${HG} ${args}`, mesh.env).stdout
+    await link(cwd, command)
+    assert.match(hg('why app'), /^app was linked on this machine/)
+    const before = JSON.parse(hg('stats --json'))
+    writeFileSync(join(cwd, 'Makefile'), `all:\n\t${command}\n\tgcc -shared n.o -o quick.so\n`)
+    assert.match(run(cwd, `${HGBUILD} make`, mesh.env).stderr, /no compiles · 1 of 2 links cached · /)
+    assert.match(hg('why app'), /^app was not linked: /)
+    for (const period of ['', '--all']) {
+      const { links, linksCached } = JSON.parse(hg(`stats --json ${period}`))
+      assert.deepEqual([links - before.links, linksCached - before.linksCached], [2, 1])
+    }
+  })
+
   test('restores its dependency file', skipWithout('clang-19', 'ld.lld-19'), async () => {
     const cwd = project({ 'main.c': MAIN, 'n.c': returning('n', 1) }, 'clang-19 -flto -c main.c n.c')
     const command = 'clang-19 -flto -fuse-ld=lld main.o n.o -Wl,--dependency-file=app.d -o app'
     assert.deepEqual([await link(cwd, command), await link(cwd, command)], ['first-time', 'hit'])
   })
+
+  for (const [command, needs] of [
+    ['gcc -flto=auto main.o -o app', 'gcc'],
+    ['gcc -flto=auto -fuse-ld=mold main.o -o app', 'mold'],
+    ['clang-19 -flto -fuse-ld=lld main.o -o app', 'ld.lld-19'],
+  ] as const) {
+    test(`reports an error in the linker’s own colours: ${command}`, skipWithout(needs), async () => {
+      const cwd = project({ 'main.c': MAIN }, 'gcc -c main.c')
+      assert.equal(await link(cwd, command, AT_TERMINAL), 'first-time')
+    })
+  }
 
   test('repeats a warning, at a terminal too, until the source that it quotes changes', async () => {
     const cwd = project(
@@ -224,9 +255,8 @@ describe('a link through the node', skipWithout('gcc'), () => {
     assert.deepEqual([await link(cwd, command), await link(cwd, command)], ['first-time', 'hit'])
     shell(cwd, 'sed -i s/1/2/ put.c')
     assert.notEqual(await link(cwd, command), 'hit')
-    const atTerminal = 'TERM=xterm COLUMNS=200 script -qec "%" /dev/null'
-    await link(cwd, command, atTerminal)
-    assert.equal(await link(cwd, command, atTerminal), 'hit')
+    await link(cwd, command, AT_TERMINAL)
+    assert.equal(await link(cwd, command, AT_TERMINAL), 'hit')
   })
 
   test('is not cached if it fails or writes further files', async () => {

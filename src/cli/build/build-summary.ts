@@ -15,8 +15,18 @@ export const BUILD_ID_BYTES = 8
 const REASONS_SHOWN = 4
 
 /** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (4 configure tests, 2 other machines busy) · 12.3 s` */
-export function summaryLine({ compiles, cached, ahead = 0, byPlace, localReasons }: BuildSummary, ms: number): string {
-  if (compiles === 0) return `no compiles · ${elapsed(ms)}`
+export function summaryLine(summary: BuildSummary, ms: number): string {
+  return [compilesPart(summary), ...linksPart(summary), elapsed(ms)].join(' · ')
+}
+
+/** Most links are too quick to be cached, so they are only mentioned after a hit. */
+function linksPart({ links = 0, linksCached = 0 }: BuildSummary): readonly string[] {
+  if (linksCached === 0) return []
+  return [`${linksCached < links ? `${linksCached} of ` : ''}${counted(links, 'link')} cached`]
+}
+
+function compilesPart({ compiles, cached, ahead = 0, byPlace, localReasons }: BuildSummary): string {
+  if (compiles === 0) return 'no compiles'
   const remote = Object.values(byPlace).reduce((sum, count) => sum + count, 0)
   const local = Math.max(0, compiles - remote - cached)
   const places = [
@@ -27,7 +37,7 @@ export function summaryLine({ compiles, cached, ahead = 0, byPlace, localReasons
   const shown = reasons.slice(0, REASONS_SHOWN)
   if (reasons.length > REASONS_SHOWN) shown.push('…')
   if (local > 0) places.push(shown.length === 0 ? `${local} here` : `${local} here (${shown.join(', ')})`)
-  return `${counted(compiles, 'compile')}: ${places.join(', ')} · ${elapsed(ms)}`
+  return `${counted(compiles, 'compile')}: ${places.join(', ')}`
 }
 
 /** Sorts counts in descending order, breaking ties by name. */

@@ -5,7 +5,7 @@ import { counted, duration } from '../terminal/wording.ts'
 
 /** `hybridgrid  [#####.....] 104 of 207 · 3 machines · 12 s left` */
 export function progressText(
-  { compiles, expected, leftMs, running }: BuildProgress,
+  { compiles, expected, leftMs, running, linking = 0 }: BuildProgress,
   gaps: readonly ToolchainGap[] = [],
 ): string {
   const machines = Object.keys(running).length
@@ -17,6 +17,7 @@ export function progressText(
     parts.unshift(`[${'#'.repeat(filled)}${'.'.repeat(BAR - filled)}] ${Math.min(compiles, expected)} of ${expected}`)
     if (leftMs !== null) parts.push(`${duration(leftMs)} left`)
   }
+  if (linking > 0) parts.push(`${counted(linking, 'link')} running`)
   const fetching = gaps.filter(({ state }) => state === 'fetching')
   if (fetching.length > 0) parts.push(`compiler being sent to ${transferProgress(fetching)}`)
   return `hybridgrid  ${parts.filter((part) => part !== undefined).join(' · ')}`

@@ -33,7 +33,7 @@ export const statsCommand: Command = {
 }
 
 export function statsTable(
-  { calls, compiles, remote, cached, byMiss, byCache, byPeer, byReason, ahead = {} }: Stats,
+  { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason, ahead = {} }: Stats,
   paint: Paint = PLAIN,
 ): string {
   const missed = Object.values(byMiss).reduce((sum, count) => sum + count, 0)
@@ -46,6 +46,7 @@ export function statsTable(
   return textTable([
     total('compiler calls', calls),
     total('compiles', compiles),
+    ...(links === 0 ? [] : [total('links', links), ['  cached', String(linksCached)]]),
     total('from the cache', withShare(cached, cached + missed)),
     ...parts(byCache, (name) => (name === 'local' ? 'of this machine' : `of ${name}`)),
     total('not in the cache', missed),

@@ -2,7 +2,7 @@ import { printable } from '../../base/printable.ts'
 import { nullable } from '../../base/shape.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { isJobStatus, type JobStatus } from '../../status/job-listing.ts'
-import { describeMiss, localReason, REMOTE_EXPLANATION } from '../../status/reasons.ts'
+import { describeMiss, localReason, REMOTE_EXPLANATION, UNCACHED_LINK } from '../../status/reasons.ts'
 import type { Command } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -11,7 +11,7 @@ import { dayAndTime, elapsed } from '../terminal/wording.ts'
 
 export const why: Command = {
   words: ['why'],
-  summary: 'explain where a source file was last compiled, and why',
+  summary: 'explain where a file was last compiled or linked, and why',
   argument: 'FILE',
   flags: [],
   run: async ({ argument }, { ask, clock, cwd, env, terminal }) => {
@@ -37,6 +37,7 @@ export function whyText(job: JobStatus, now: number, paint: Paint = PLAIN): stri
   const { subject, startedAt, peer, cache, producer, compatible, reason, miss, phases } = job
   const file = paint.strong(printable(subject))
   const when = `${elapsed(phases['totalMs'] ?? 0)}, at ${dayAndTime(startedAt, now)}`
+  const made = job.link ? 'linked' : 'compiled'
   const compiler =
     compatible === undefined
       ? ''
@@ -45,12 +46,12 @@ export function whyText(job: JobStatus, now: number, paint: Paint = PLAIN): stri
     const from = cache === 'local' ? 'this machine’s cache' : `the cache of ${printable(cache)}`
     const madeBy =
       producer === undefined ? 'unknown, because an earlier version stored or relayed it' : printable(producer)
-    return `${file} was not compiled: ${from} had the result (${when}).\n${paint.strong('Produced by:')} ${madeBy}.\n${compiler}`
+    return `${file} was not ${made}: ${from} had the result (${when}).\n${paint.strong('Produced by:')} ${madeBy}.\n${compiler}`
   }
-  const local = reason === null ? undefined : localReason(reason)
-  const missed = miss === null ? undefined : describeMiss(miss)
+  const local = reason === null || job.link ? undefined : localReason(reason)
+  const missed = miss !== null ? describeMiss(miss) : job.link ? UNCACHED_LINK : undefined
   const lines = [
-    `${file} was compiled on ${printable(peer ?? 'this machine')} (${when}).`,
+    `${file} was ${made} on ${printable(peer ?? 'this machine')} (${when}).`,
     ...(peer === null ? [] : [`${paint.strong('Why remotely:')} ${REMOTE_EXPLANATION}.`]),
     ...(local === undefined ? [] : [`${paint.strong('Why locally:')} ${local.why}.`, `  ${local.remedy}`]),
     ...(missed === undefined

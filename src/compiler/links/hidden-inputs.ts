@@ -1,5 +1,5 @@
-import { inflateSync, zstdDecompressSync } from 'node:zlib'
 import { type ElfSection, elfSections } from '../elf-sections.ts'
+import { mayReadFiles } from '../lto/lto-object.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
 import { isBitcode } from './link-part.ts'
 
@@ -9,42 +9,20 @@ import { isBitcode } from './link-part.ts'
  */
 export function hasHiddenInputs(object: Buffer): boolean {
   if (isBitcode(object)) return hasHiddenInputsInBitcode(object)
-  const sections = elfSections(object)
-  if (sections === undefined) return true
-  return sections.some((section) => isTelling(section, object.subarray(section.from, section.to)))
+  return elfSections(object)?.some(hidesInputs) ?? true
 }
 
-function isTelling({ name }: ElfSection, contents: Buffer): boolean {
+function hidesInputs(section: ElfSection): boolean {
+  const { name, bytes } = section
   if (name === '.deplibs' || name.startsWith('.gnu.offload_lto_')) return true
-  if (name === '.llvm.lto' || name === '.llvmbc') return hasHiddenInputsInBitcode(contents)
-  if (name === '.gnu.lto_.opts') return hasUnknownOptions(contents.toString('latin1'))
-  if (!name.startsWith('.gnu.lto_')) return false
-  const text = decompressed(contents)?.toString('latin1')
-  return text === undefined || READS_FILE.test(text)
+  if (name === '.llvm.lto' || name === '.llvmbc') return hasHiddenInputsInBitcode(bytes)
+  return name === '.gnu.lto_.opts' ? hasUnknownOptions(bytes.toString('latin1')) : mayReadFiles(section)
 }
-
-const READS_FILE = /\.inc(?:bin|lude[\s"])/i
 
 /** gcc repeats an object's assembler and target options during the link. Each is in single quotes. */
 function hasUnknownOptions(options: string): boolean {
   const forAssembler = [...options.matchAll(/'-Xassembler' '([^']*)'/g)].map(([, arg = '']) => arg)
   return options.includes("=native'") || assemblerObjection(forAssembler) !== undefined
-}
-
-const ZSTD_MAGIC = 0xfd2fb528
-/** The largest sections hold the declarations of a C++ source, a few MiB. */
-const SECTION_MAX_BYTES = 128 * 1024 * 1024
-
-/** gcc compresses each section with zstd or zlib, except for its symbol tables and version. */
-function decompressed(section: Buffer): Buffer | undefined {
-  if (section.length < 4) return section
-  const isZlib = section[0] === 0x78 && section.readUInt16BE(0) % 31 === 0
-  const decompress = section.readUInt32LE(0) === ZSTD_MAGIC ? zstdDecompressSync : isZlib ? inflateSync : undefined
-  try {
-    return decompress?.(section, { maxOutputLength: SECTION_MAX_BYTES }) ?? section
-  } catch {
-    return undefined // Its contents are unknown.
-  }
 }
 
 function hasHiddenInputsInBitcode(bitcode: Buffer): boolean {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { inflateSync, zstdDecompressSync } from 'node:zlib'
 import type { Sha256Hex } from '../../base/digest.ts'
 import { INPUT_MAX_BYTES } from '../../base/limits.ts'
-import { type ElfSection, elfSections } from './elf-sections.ts'
+import { type ElfSection, elfSections } from '../elf-sections.ts'
 
 /** What matters about gcc's bytecode in an object or a partition. */
 export interface LtoObject {
@@ -27,6 +27,13 @@ export function readLtoObject(bytes: Uint8Array): LtoObject | undefined {
     for (const name of sourceNames(text)) sources.add(name)
   }
   return { digest: digestOf(sections), readsFiles, sources: [...sources] }
+}
+
+/** Whether a section is gcc's bytecode, and cannot be read or has inline assembly that may read files. */
+export function mayReadFiles({ name, bytes }: ElfSection): boolean {
+  if (!name.startsWith(PREFIX)) return false
+  const text = unpacked(bytes)?.toString('latin1')
+  return text === undefined || READS_FILE.test(text)
 }
 
 const PREFIX = '.gnu.lto_'

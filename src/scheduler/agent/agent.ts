@@ -65,6 +65,7 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
       build: call.options.build,
       startedAt: call.began.wallTime,
       subject: planned.subject,
+      link: planned.isLink,
       progress: call.times,
       isPrivate,
     })
@@ -185,6 +186,7 @@ function record(
     exitCode,
     phases,
     ...(ahead && { ahead }),
+    ...(planned.isLink && { link: true }),
   }
   const output = planned.kind === 'action' ? planned.invocation?.output : undefined
   jobs.add(job, { cwd: hello.cwd, command: [hello.compiler, ...hello.args], output, costMs, isPrivate })

@@ -46,6 +46,7 @@ export interface RunningJob {
   /** Milliseconds since 1970. */
   readonly startedAt: number
   readonly subject: string
+  readonly link?: boolean | undefined
   readonly progress: Pick<JobTimes, 'at' | 'atSince'>
   /** Whether other machines must not learn of it. */
   readonly isPrivate?: boolean
@@ -74,6 +75,8 @@ export interface JobRecord {
   readonly subject: string
   /** Whether summaries count it as a compile. */
   readonly compile: boolean
+  /** Whether it only links. Its subject is then its output. */
+  readonly link?: boolean
   readonly place: JobPlace
   /** Why it was a cache miss. Undefined after a hit, or without a lookup. */
   readonly miss?: MissReason | undefined
@@ -94,6 +97,9 @@ export interface JobTotals {
   cached: number
   /** The part of `cached` that are compiles. */
   compilesCached: number
+  /** Calls that only link, and those of them that are among `cached`. */
+  links: number
+  linksCached: number
   /** The part of `cached` that was made ahead. */
   ahead: number
   /** The part of `remote` and `cached` that compatible compilers made. */
@@ -174,6 +180,8 @@ function newTotals(): JobTotals {
     remote: 0,
     cached: 0,
     compilesCached: 0,
+    links: 0,
+    linksCached: 0,
     ahead: 0,
     compatible: 0,
     byMiss: new Map(),
@@ -185,11 +193,12 @@ function newTotals(): JobTotals {
   }
 }
 
-function count(totals: JobTotals, { place, miss, compile, ahead, phases }: JobRecord): void {
+function count(totals: JobTotals, { place, miss, compile, link, ahead, phases }: JobRecord): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
   if (compile) totals.compiles += 1
+  if (link) totals.links += 1
   if (place.at !== 'local' && place.compatible !== undefined) totals.compatible += 1
   if (place.at === 'peer') {
     totals.remote += 1
@@ -197,6 +206,7 @@ function count(totals: JobTotals, { place, miss, compile, ahead, phases }: JobRe
   } else if (place.at === 'cache') {
     totals.cached += 1
     if (compile) totals.compilesCached += 1
+    if (link) totals.linksCached += 1
     if (ahead) totals.ahead += 1
     increment(totals.byCache, nameIn(totals.byCache, place.name))
   } else {

@@ -13,6 +13,16 @@ const STEPS_MAX = 4_000
 /** Decides from earlier links whether a link without LTO is slow enough to be cached. A step is an output's path. */
 export class LinkCosts {
   readonly #measured = new AgingMap<string, number>(STEPS_MAX / 2)
+  readonly #repeated = new AgingMap<string, true>(STEPS_MAX / 2)
+
+  /** Notes that a link had to run a second time to print its warnings at a terminal. */
+  noteRepeated(step: string): void {
+    this.#repeated.set(step, true)
+  }
+
+  wasRepeated(step: string): boolean {
+    return this.#repeated.get(step) === true
+  }
 
   note(step: string, ms: number): void {
     this.#measured.set(step, ms)

@@ -8,11 +8,11 @@ import { isReplaceable, type LinkInvocation } from '../../compiler/links/link-in
 import { quotedSources } from '../../compiler/links/quoted-sources.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
-import type { CachingPlan, DiagnosticsReader, Produced } from '../execution/action.ts'
+import type { CachingPlan, Produced } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { writeFiles } from './delivery.ts'
-import { readerOf } from './diagnostics.ts'
 import { keyWithMessages, type LinkAction, linkAction, linkOf } from './link-action.ts'
+import { linkReader } from './link-diagnostics.ts'
 import { hasOtherView } from './other-view.ts'
 import type { LinkComponents, Planned, ToolComponents, Untouched } from './tool.ts'
 
@@ -39,6 +39,7 @@ export async function planLink(
   if (links === undefined || !usesCache || hasOtherView(components, call)) return uncached
 
   const step = inFolder(hello.cwd, link.output)
+  if (hello.stderrIsTerminal && links.costs.wasRepeated(step)) return uncached
   const sizeOf = (name: string) => {
     const stat = treeFiles.stat(inFolder(hello.cwd, name))
     return typeof stat === 'object' ? stat.size : 0
@@ -70,13 +71,15 @@ async function planCached(
 
   const caching = new LinkCaching(components, links, job, action)
   const { outputMaxBytes } = links.results
+  const reader = linkReader(components, call, toolchain, args, action.linker)
+  const step = inFolder(cwd, output)
   return {
     kind: 'action',
     action: {
       command: { toolchain: toolchain.id, args, cwd, env: [], outputs },
       inputs: undefined,
       outputs: outputs.map((path) => ({ path, kind: path === output ? 'program' : 'text' })),
-      size: { source: inFolder(cwd, output), bytes: 0 },
+      size: { source: step, bytes: 0 },
       identity: { key, description, site: undefined, place: { cwd, source: '', output } },
     },
     policy: {
@@ -85,10 +88,14 @@ async function planCached(
       localReason: 'not-a-compile',
       cache: { lookup: 'local', store: 'now', checksFirst: true, outputMaxBytes },
     },
-    reader: linkReader(components, job, action),
+    reader,
     caching,
     onMiss: () => void caching.isComplete(),
-    onOutcome: (outcome) => outcome.kind === 'finished' && outcome.lookup?.found && links.results.noteUse(key),
+    onOutcome(outcome) {
+      if (outcome.kind !== 'finished') return
+      if (outcome.lookup?.found) links.results.noteUse(key)
+      if (outcome.exitCode === 0 && reader.wasRepeated()) links.costs.noteRepeated(step)
+    },
     deliver: (...delivery) =>
       writeFiles(components, (path) => (path === output ? 0o777 : 0o666 | KEEPS_RIGHTS), ...delivery),
   }
@@ -101,19 +108,6 @@ function mayWrite({ files, treeFiles }: ToolComponents, cwd: string, outputs: re
   return (
     !isEmpty && new Set(outputs).size === outputs.length && outputs.every((name) => isReplaceable(files, cwd, name))
   )
-}
-
-/** A linker that colours its messages needs the real terminal to print them. */
-function linkReader(
-  components: ToolComponents,
-  { call, toolchain, link }: LinkJob,
-  action: LinkAction,
-): DiagnosticsReader {
-  // LTO writes debug information, which records options, if the objects have some.
-  const reader = readerOf(components, call, toolchain, [...link.args, '-g'])
-  if (!action.linker.colours || !call.hello.stderrIsTerminal) return reader
-  const show = async (stderr: Uint8Array) => (stderr.length === 0 ? stderr : undefined)
-  return { ...reader, show, showOwn: show }
 }
 
 /** Checks and stores the result of one link. */

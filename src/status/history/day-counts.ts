@@ -17,10 +17,11 @@ export function countsOf(records: readonly JobRecord[]): readonly DayCount[] {
     const text = key.join('\0')
     counts.set(text, (counts.get(text) ?? 0) + 1)
   }
-  for (const { startedAt, compile, place, miss } of records) {
+  for (const { startedAt, compile, link, place, miss } of records) {
     const day = dayOf(startedAt)
     count(day, 'calls', '')
     if (compile) count(day, 'compiles', '')
+    if (link) count(day, 'links', place.at)
     if (miss !== undefined) count(day, 'miss', miss.code)
     if (place.at === 'local') count(day, 'reason', place.reason)
     else count(day, place.at, place.name.replaceAll('\0', ''))
@@ -41,6 +42,7 @@ export function statsOf(counts: readonly (readonly [kind: string, name: string, 
     compiles: sum('compiles'),
     remote: sum('peer'),
     cached: sum('cache'),
+    ...(sum('links') > 0 && { links: sum('links'), linksCached: of('links')['cache'] ?? 0 }),
     byMiss: of('miss'),
     byCache: of('cache'),
     byPeer: of('peer'),

@@ -26,6 +26,7 @@ const HISTORY: TablesKind = {
   ALTER TABLE jobs ADD COLUMN producer_name TEXT;
   ALTER TABLE jobs ADD COLUMN output TEXT;
   ALTER TABLE jobs ADD COLUMN compatible TEXT;
+  ALTER TABLE jobs ADD COLUMN link INTEGER NOT NULL DEFAULT 0;
   DROP INDEX jobs_by_build;
   CREATE INDEX jobs_by_build ON jobs (build, private);`,
   ],

@@ -259,8 +259,8 @@ export class History {
     const { lastInsertRowid } = this.#tables
       .get(`INSERT INTO jobs
       (id, build, started_at, ended_at, subject, source, compile, at, name, way, reason, miss, exit_code, cost_ms, phases, private,
-      producer_id, producer_name, output, compatible)
-      VALUES ((SELECT coalesce(max(id), ?) + 1 FROM jobs), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`)
+      producer_id, producer_name, output, compatible, link)
+      VALUES ((SELECT coalesce(max(id), ?) + 1 FROM jobs), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`)
       .run(
         // Peers track jobs by id. Starting from the clock keeps ids from being reused if the history is lost.
         Math.floor(this.#components.clock.wallTime()),
@@ -283,6 +283,7 @@ export class History {
         producer ?? null,
         output === undefined ? null : resolve(cwd, output),
         (record.place.at !== 'local' && record.place.compatible) || null,
+        Number(record.link === true),
       )
     const words = command.join('\0')
     if (!compile || words.length > HISTORY_COMMAND_MAX_BYTES) return
@@ -367,6 +368,7 @@ function toJob(row: Row): JobStatus {
     startedAt: Number(started_at),
     subject: String(subject),
     compile: compile === 1,
+    ...(row['link'] === 1 && { link: true }),
     peer: at === 'peer' ? String(name) : null,
     way: textOrNull(way),
     cache: at === 'cache' ? String(name) : null,
