@@ -126,6 +126,16 @@ describe('the inputs of a link', () => {
     })
   }
 
+  test(
+    'are known for arm64, whose driver spells options differently',
+    skipWithout('aarch64-linux-gnu-gcc'),
+    async () => {
+      const cwd = project({ 'n.c': returning('main', 0) }, 'aarch64-linux-gnu-gcc -flto -c n.c')
+      const { files } = await snapshotOf(cwd, ['aarch64-linux-gnu-gcc', '-flto', 'n.o', '-lm'])
+      assert.ok(files.some(({ path }) => /aarch64-linux-gnu.*\/libm\.so/.test(path)))
+    },
+  )
+
   for (const [what, compilers, source] of [
     ['a top-level .incbin', ['gcc', 'clang', 'clang-19'], '__asm__(".data\\n.incbin \\"blob\\"\\n.text");'],
     ['an .include in a function', ['gcc', 'clang', 'clang-19'], 'void f(void) { __asm__(".INCLUDE \\"blob\\""); }'],

@@ -177,6 +177,6 @@ function placesBefore(
 
 /** Extracts the `-m` option, because the linker's built-in directories depend on the target. */
 function emulation(printed: string): readonly string[] {
-  const found = /\s"?-m"?\s+"?(\w+)"?\s/.exec(printed.slice(printed.lastIndexOf('\n ')))
+  const found = /\s"?-m(?:"?\s+"?|(?=aarch64|arm|elf))(\w+)"?\s/.exec(printed.slice(printed.lastIndexOf('\n ')))
   return found?.[1] === undefined ? [] : ['-m', found[1]]
 }

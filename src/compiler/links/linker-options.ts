@@ -48,12 +48,13 @@ const ROWS: readonly (readonly [names: string, option: LinkerOption])[] = [
     { value: 'none', means: 'nothing' },
   ],
   [
-    `m e entry u undefined require-defined dynamic-linker soname wrap defsym hash-style exclude-libs init fini icf
+    `e entry u undefined require-defined dynamic-linker soname wrap defsym hash-style exclude-libs init fini icf
     sort-section compress-debug-sections unresolved-symbols orphan-handling pack-dyn-relocs section-start image-base
     Ttext Tdata Tbss Ttext-segment export-dynamic-symbol package-metadata thread-count thinlto-jobs`,
     { value: 'required', means: 'nothing' },
   ],
   ['demangle sort-common threads flto flto-partition flto-compression-level', { value: 'optional', means: 'nothing' }],
+  ['m', { value: 'required', means: 'nothing', joins: /^-m(?:aarch64|arm|elf)\w*$/ }],
   ['z', { value: 'required', means: 'nothing', joins: /^-z[a-z]/ }],
   ['O', { value: 'required', means: 'nothing', joins: /^-O\d$/ }],
   ['h', { value: 'required', means: 'nothing', joins: /^-hlib/ }],
