@@ -219,7 +219,7 @@ describe('a link through the node', skipWithout('gcc'), () => {
     assert.equal(await link(cwd, command, running), 'hit')
   })
 
-  test('counts in the summary, `hg stats` and `hg why`', async () => {
+  test('counts in the summary, `hg stats` and `hg why`', skipWithout('make'), async () => {
     const cwd = program()
     const command = `${LTO} main.o n.o -o app`
     const hg = (args: string) => run(cwd, `${HG} ${args}`, mesh.env).stdout

@@ -71,8 +71,8 @@ function variables(env: ReadonlyMap<string, string>, names: readonly string[]): 
   return names.flatMap((name) => (env.has(name) ? [`${name}=${env.get(name)}`] : []))
 }
 
-/** Unless it is told how many jobs to run, gcc's LTO warns if it finds no jobserver. */
+/** Unless it is told how many jobs to run, gcc warns if it finds LTO objects and no jobserver. */
 function jobserverOf({ args }: LinkInvocation, env: ReadonlyMap<string, string>): readonly string[] {
-  const mayWarn = /^-flto(?:=jobserver)?$/.test(args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) ?? '')
-  return mayWarn ? (/--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? []) : []
+  const isTold = /^-flto=(?!jobserver)/.test(args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) ?? '')
+  return isTold ? [] : (/--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? [])
 }
