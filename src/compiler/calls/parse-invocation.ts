@@ -99,9 +99,10 @@ function dependencyLists(
   const { sources, output, explicitLanguage } = words
   const names = sources.map(({ name }) => name)
   if (names.length < 2 || output !== undefined || !listsDependencies(call, args, words)) return undefined
-  // The driver reports missing files before any other output, so splitting the call would reorder messages.
-  const there = names.every((name) => files.exists(inFolder(call.cwd, name)))
-  const lines = there && explicitLanguage === undefined ? linesOfSources(args, names) : undefined
+  // An old gcc checks them too. It then prints a message of its own, after which a split call runs again as one.
+  const stops =
+    FAMILIES[call.family].driver.checksSourcesFirst && !names.every((name) => files.exists(inFolder(call.cwd, name)))
+  const lines = !stops && explicitLanguage === undefined ? linesOfSources(args, names) : undefined
   const lists = lines?.map((line) =>
     dependencyList({ ...call, args: line }, files, line, parseCommandLine(call.family, line, compilesCxx(call))),
   )

@@ -5,6 +5,7 @@ export const CLANG: Family = {
   driver: {
     options: CLANG_OPTIONS,
     acceptsEndOfOptions: true,
+    checksSourcesFirst: true,
     compilesObjectiveC: true,
     runsAssembler: false,
     ltoInterface: 'distributor',

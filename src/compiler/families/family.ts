@@ -19,6 +19,8 @@ interface DriverTraits {
   readonly options: OptionTable
   /** Whether `--` ends the options. Otherwise it is an error. */
   readonly acceptsEndOfOptions: boolean
+  /** Whether it always stops before the first source if any is missing. */
+  readonly checksSourcesFirst: boolean
   /** Whether the programs that compile Objective-C are part of the toolchain id. gcc's `cc1obj` is not. */
   readonly compilesObjectiveC: boolean
   /** Whether it starts a separate assembler, which can read from a pipe and write listings. */

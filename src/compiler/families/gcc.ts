@@ -5,6 +5,7 @@ export const GCC: Family = {
   driver: {
     options: GCC_OPTIONS,
     acceptsEndOfOptions: false,
+    checksSourcesFirst: false,
     compilesObjectiveC: false,
     runsAssembler: true,
     ltoInterface: 'lto-wrapper',

@@ -73,7 +73,6 @@ const ONE_CALL: Readonly<Record<string, string>> = {
   'sources are compiled': '-MMD -c a.c b.c',
   'a source may be the value of an option': '-MM -include a.c a.c b.c',
   'the language is said for those behind': '-MM a.c -x c++ b.c',
-  'a source is not there': '-MM a.c absent.c',
   'an object is among them': '-MM a.c b.o',
   'one comes from stdin': '-MM a.c -',
   'an option is not known': '-MM --frobnicate a.c b.c',
@@ -90,6 +89,16 @@ describe('a list of what several sources include', () => {
       )
     })
   }
+
+  test('with a missing source is split for gcc, which lists the others, but not for clang, which stops', () => {
+    const files = { read: () => undefined, mayBeReplaced: () => true, exists: isThere }
+    const lists = (['gcc', 'clang'] as const).map((family) => {
+      const call = { family, tool: family, args: ['-MM', 'a.c', 'absent.c'], cwd: '/w', env: new Map() }
+      const invocation = parseInvocation(call, files)
+      return invocation.kind === 'local' && invocation.lists?.length
+    })
+    assert.deepEqual(lists, [2, undefined])
+  })
 
   for (const [why, line] of Object.entries(ONE_CALL)) {
     test(`is one call where ${why}: ${line}`, () => {
