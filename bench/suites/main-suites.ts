@@ -33,7 +33,7 @@ export const redisSuite: MainSuite = {
   ...COMMON,
   name: 'redis',
   title: 'redis as it ships',
-  question: `redis 8.0.2 with its default flags, \`-O3 -flto=auto\`, on three machines of ${MACHINE_SHARE} core: \`make -j${JOBS}\`, or \`-j${RIVAL_JOBS}\` for distcc and icecream. The edit adds a statement, and make starts at once; it takes one compile and a link that no other tool distributes, so ccache stands for all of them.`,
+  question: `A git checkout of redis 8.0.2 with its default flags, \`-O3 -flto=auto\`, on three machines of ${MACHINE_SHARE} core: \`make -j${JOBS}\`, or \`-j${RIVAL_JOBS}\` for distcc and icecream. The edit adds a statement, and make starts at once; it takes one compile and a link that no other tool distributes, so ccache stands for all of them.`,
   project: redis,
   entries: [
     PLAIN,

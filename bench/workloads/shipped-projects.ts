@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describeResult } from '../../test/lab/command.ts'
 import { copyTree, debianSource } from '../../test/lan/builds/debian-source.ts'
@@ -8,8 +9,8 @@ import type { ShippedProject } from '../main-suites/main-suite.ts'
 /** Builds with `-O3 -flto=auto`, and bundles jemalloc, lua and hiredis. `make clean` leaves those libraries alone. */
 export const redis: ShippedProject = {
   name: 'redis',
-  packages: { 'g++': 'g++', 'pkg-config': 'pkg-config' },
-  fetch: fromDebian13('redis', '8.0.2'),
+  packages: { 'g++': 'g++', 'pkg-config': 'pkg-config', git: 'git' },
+  fetch: asClone(fromDebian13('redis', '8.0.2')),
   compiles: 215,
   programs: ['src/redis-server', 'src/redis-cli', 'src/redis-benchmark'],
   prove: olderRedis.prove,
@@ -52,6 +53,24 @@ export const tmux: ShippedProject = {
 
 function fromDebian13(name: string, version: string): ShippedProject['fetch'] {
   return async (tree) => copyTree(await debianSource(name, version, 'trixie'), tree)
+}
+
+/**
+ * Makes the tree a git repository, as a clone is. Outside of one, redis' `git diff -- ../src ../deps` compares these two
+ * directories, which takes seconds and gives every build another `release.h`.
+ */
+function asClone(fetch: ShippedProject['fetch']): ShippedProject['fetch'] {
+  return async (tree) => {
+    await fetch(tree)
+    // Fixed, because the commit's ID ends up in the programs.
+    const who = { NAME: 'benchmark', EMAIL: 'benchmark@example.invalid', DATE: '1700000000 +0000' }
+    const variables = Object.entries(who).flatMap(([name, value]) =>
+      ['AUTHOR', 'COMMITTER'].map((role) => [`GIT_${role}_${name}`, value]),
+    )
+    const env = { PATH: process.env['PATH'], ...Object.fromEntries(variables) }
+    for (const args of [['init'], ['add', '--all'], ['commit', '--message', 'Import']])
+      execFileSync('git', args, { cwd: tree, env, stdio: 'ignore' })
+  }
 }
 
 function printsVersion(program: string, option: string, version: string): ShippedProject['prove'] {
