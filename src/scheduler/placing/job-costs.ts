@@ -4,8 +4,11 @@ import type { InputTree } from '../../compiler/trees/input-tree.ts'
 
 /** Sources whose cost and memory are remembered; a large project has some ten thousand. */
 const SOURCES_MAX = 16_384
-/** A byte of a header costs this share of a byte of the source, as it is mostly declarations. Measured on redis. */
-const HEADER_SHARE = 1 / 20
+/**
+ * A byte of a header costs this share of a byte of the source, as it is mostly declarations. Measured: 1/20 for redis
+ * without optimization, about 1/80 for curl and 1/240 for tmux.
+ */
+const HEADER_SHARE = 1 / 80
 /** The prior: roughly gcc at -O2 on C, with the weight of a few sources. */
 const FIRST = { cpuMs: 1_000, bytes: 250_000, compiles: 5 }
 /** The same for LTO bytecode, measured with gcc at -O3. */

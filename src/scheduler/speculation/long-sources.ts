@@ -29,7 +29,7 @@ export interface UnbuiltSource {
 /** A source is long if it costs this many times the mean. Among similar sources, the order does not matter. */
 const LONG_TIMES_MEAN = 1.5
 /** It must also take this share of the time that the mesh needs for the whole directory. */
-const LONG_FOLDER_SHARE = 0.15
+const LONG_FOLDER_SHARE = 0.08
 /** Nobody notices a shorter wait. */
 const LONG_MIN_MS = 50
 

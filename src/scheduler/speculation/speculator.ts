@@ -43,8 +43,8 @@ type Mistake = 'unwanted' | 'made-otherwise'
 
 /** A single call may be the whole build, but two of the same form come from a rule. */
 const CALLS_OF_A_RULE = 2
-/** A rule gets half of the slots for guesses, but at least this many, because size predicts cost only roughly. */
-const GUESSES_OF_A_RULE_MIN = 2
+/** A rule may have several guesses for each slot that runs them, because size predicts cost only roughly. */
+const GUESSES_PER_SLOT = 4
 const NOT_WANTED = new Error('no build waits for it')
 
 /**
@@ -108,7 +108,7 @@ export class Speculator implements Executor {
     const open = longSources({ files, costs }, rule, init).filter(
       ({ output }) => this.#asked.get(output) !== build && !this.#guesses.has(output) && !this.#misjudged.get(output),
     )
-    for (const { stem, output } of open.slice(0, Math.max(GUESSES_OF_A_RULE_MIN, atOnce / 2))) {
+    for (const { stem, output } of open.slice(0, GUESSES_PER_SLOT * atOnce)) {
       this.#add({
         like: job,
         args: applied(rule, stem).args,

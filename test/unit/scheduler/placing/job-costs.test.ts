@@ -54,5 +54,5 @@ test('headers count for a part of their size', () => {
     folders: [],
     absent: [],
   })
-  assert.equal(size, 2_000)
+  assert.equal(size, 1_250)
 })
