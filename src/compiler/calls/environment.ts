@@ -25,6 +25,7 @@ const RELEVANT_VARIABLES: readonly string[] = [
   'BASH_ENV',
   'COLORTERM',
   'COLUMNS',
+  'CXX_MODULE_MAPPER',
   'GCC_URLS',
   'HOME',
   'LD_PRELOAD',

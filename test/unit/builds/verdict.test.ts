@@ -27,7 +27,7 @@ test('equal builds whose compiles ran elsewhere have no fault; tests of configur
 })
 
 test('more than one compile of twenty elsewhere than expected is a fault', () => {
-  const home = { ...JOB, ...AT_HOME, reason: 'peers-busy' }
+  const home = { ...JOB, ...AT_HOME, reason: 'remote-failed' }
   const known = { ...JOB, ...AT_HOME, cache: 'local' }
   assert.deepEqual(verdict(round({ jobs: [...times(18, JOB), home, known] })).faults, [
     'only 90.0 % of the compiles came from the peers',
@@ -36,6 +36,14 @@ test('more than one compile of twenty elsewhere than expected is a fault', () =>
   assert.deepEqual([faults, [...strays]], [[], [['h2, first-time', ['a.c']]]])
   assert.deepEqual(verdict(round({ from: 'cache', jobs: [...times(18, known), JOB, home] })).faults, [
     'only 90.0 % of the compiles came from the cache',
+  ])
+})
+
+test('the client may compile as much as its busy peers, but no more', () => {
+  const own = { ...JOB, ...AT_HOME, reason: 'peers-busy' }
+  assert.deepEqual(verdict(round({ jobs: [...times(10, JOB), ...times(10, own)] })).faults, [])
+  assert.deepEqual(verdict(round({ jobs: [...times(9, JOB), ...times(11, own)] })).faults, [
+    'only 90.0 % of the compiles came from the peers',
   ])
 })
 

@@ -68,7 +68,7 @@ export const OUTPUT_ROWS = commandTable(`
   modules                                    | clang | -fmodules -c a.c | heavy modules
   modules, gcc's way                         | g++ | -fmodules-ts -c a.cpp | heavy modules
   a module file                              | clang | -fmodule-file=x.pcm -c a.cpp | heavy modules
-  a named module file                        | clang | -fmodule-file=x=x.pcm -c a.cpp | remote a.o
+  a named module file                        | clang | -fmodule-file=x=x.pcm -c a.cpp | tree modules a.o language=c++
   a module output of no interface            | clang | -fmodule-output=x.pcm -c a.cpp | heavy modules
   a module output with another suffix        | clang | -fmodule-output=x.o -c a.cppm | heavy modules
   two module outputs                         | clang | -fmodule-output -fmodule-output=x.pcm -c a.cppm | heavy modules
