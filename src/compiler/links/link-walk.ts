@@ -1,3 +1,4 @@
+import { isDevice } from '../calls/file-name.ts'
 import { absolutePath, folderOf, joinedPath } from '../includes/header-name.ts'
 import type { FileEntry, KnownFiles } from '../includes/known-files.ts'
 import type { LinkPart } from './link-part.ts'
@@ -66,7 +67,9 @@ export class LinkWalk {
       [...call.inputs, ...question.libraries].every((input) => this.#input(input)) &&
       // A linker skips a library for another machine, and takes one that comes later.
       this.#machines.size <= 1 &&
-      (!readsNeeded || this.#openNeeded())
+      (!readsNeeded || this.#openNeeded()) &&
+      // Paths such as `/proc/self/cwd/lib` and `/dev/fd/3` lead the linker to other files than the node.
+      ![...this.files, ...this.missing].some(({ path }) => isDevice(path))
     )
   }
 

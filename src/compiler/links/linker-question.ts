@@ -65,6 +65,8 @@ const UNSUPPORTED_VARIABLES = [
   'LDEMULATION',
   'GNUTARGET',
   'LD_OPTIONS',
+  'LD_STATS', // Recent versions of bfd report their resource usage, to a file if it names one.
+  'ELF_PACKAGE_METADATA', // Debian's and Ubuntu's linkers copy it into the output.
   'LPATH',
   'COLLECT_NO_DEMANGLE',
   'LLD_REPRODUCE',

@@ -215,13 +215,15 @@ describe('what a link reads is not known', () => {
     'when another linker is asked for': [['-fuse-ld=gold']],
     'when the linker is told to read a missing script': [['-Wl,-Tx.ld']],
     'when a script changes the search path': [['-Wl,-Tx.ld'], { '/ws/x.ld': 'SEARCH_DIR(/opt)' }],
+    'when a search directory depends on the process': [['-L/proc/self/cwd/lib', '-lm']],
+    'when an input is a file descriptor': [['-Wl,--version-script=/dev/fd/3'], { '/dev/fd/3': '{ local: *; };' }],
     'when a test writes a second file': [['-Wl,-Map=x.map']],
   }
   for (const [when, [args, more]] of Object.entries(unknown)) {
     test(when, async () => assert.equal(await bench(more).find(args), undefined))
   }
 
-  for (const name of ['LD_RUN_PATH', 'GNUTARGET']) {
+  for (const name of ['LD_RUN_PATH', 'GNUTARGET', 'LD_STATS', 'ELF_PACKAGE_METADATA']) {
     test(`when the environment configures the linker: ${name}`, async () => {
       assert.equal(await bench().find([], new Map([[name, '/opt']])), undefined)
     })
