@@ -48,6 +48,10 @@ export class BuildFolder {
     return this.run(join(BIN, 'hgbuild'), ...words)
   }
 
+  async stopNode(): Promise<void> {
+    await this.run(join(BIN, 'hg'), 'node', 'stop')
+  }
+
   async run(...words: readonly string[]): Promise<string> {
     const result = await runCommand(words, { cwd: this.path, env: this.env })
     assert.equal(result.exitCode, 0, describeResult(result))

@@ -31,7 +31,7 @@ test('so is one in a directory of them, as with qmake, also after a restart', { 
   assert.match(said, /1 cached/)
   // The program has the name of the forced include.
   await project.run('gcc', 'm.s', '-o', 'app')
-  await project.run('hg', 'node', 'stop')
+  await project.stopNode()
   assert.match(await compile(), /1 cached/)
   project.write('n.h', '#define N 4242\n')
   await precompile()
