@@ -127,6 +127,12 @@ export class KnownFiles {
     return this.#folders.folder(path)
   }
 
+  /** Whether a directory that was revalidated in `epoch` or later had no entry `name` then. False if that is not known. */
+  lacked(path: string, name: string, epoch: number): boolean {
+    const folder = this.#folders.folder(path)
+    return folder.epoch >= epoch && this.#folders.lacks(folder, name, epoch)
+  }
+
   /** Revalidates a directory for `epoch` with at most one `stat`. */
   refreshFolder(folder: Readonly<Folder>, epoch: number): Readonly<Folder> {
     return folder.epoch >= epoch ? folder : this.#folders.refresh(folder as Folder, epoch) // All are made by `folder`.

@@ -1,8 +1,9 @@
 import { posix } from 'node:path'
+import { isNormalPath } from '../../base/normal-path.ts'
 
 /** Whether a header is under `/usr`, so that its path does not depend on the project's directory. */
 export function isSystemHeader(path: string): boolean {
-  return posix.normalize(path).startsWith('/usr/')
+  return (isNormalPath(path) ? path : posix.normalize(path)).startsWith('/usr/')
 }
 
 /**

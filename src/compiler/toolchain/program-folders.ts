@@ -1,4 +1,5 @@
 import { delimiter, dirname, resolve, win32 } from 'node:path'
+import { isNormalPath } from '../../base/normal-path.ts'
 import type { Toolchain } from './toolchain.ts'
 
 /** What determines where a driver finds its programs. */
@@ -16,7 +17,10 @@ export function programFolders(
 
 /** Splits a local call's PATH into absolute directories. An empty entry means `cwd`. */
 export function pathFolders(path: string | undefined, cwd: string): readonly string[] {
-  return (path ?? DEFAULT_PATH).split(delimiter).map((folder) => resolve(cwd, folder))
+  const isPosix = process.platform !== 'win32'
+  return (path ?? DEFAULT_PATH)
+    .split(delimiter)
+    .map((folder) => (isPosix && isNormalPath(folder) ? folder : resolve(cwd, folder)))
 }
 
 /** What the C library searches when PATH is not set. */

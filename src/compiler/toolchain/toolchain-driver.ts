@@ -2,6 +2,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  existsSync,
   lstatSync,
   openSync,
   readlinkSync,
@@ -10,6 +11,7 @@ import {
   statSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { isNormalPath } from '../../base/normal-path.ts'
 import { isOurWrapper } from '../../base/wrapper-record.ts'
 import { COMPILER_WRAPPERS } from './compiler-wrappers.ts'
 
@@ -47,8 +49,14 @@ export function isNameOf(path: string, driver: string): boolean {
 
 /** The first program of that name in `pathFolders`. */
 export function findInPath(name: string, pathFolders: readonly string[]): string | undefined {
-  const file = process.platform === 'win32' && !/\.exe$/i.test(name) ? `${name}.exe` : name
-  return pathFolders.map((folder) => join(folder, file)).find(isExecutable)
+  const isWindows = process.platform === 'win32'
+  const file = isWindows && !/\.exe$/i.test(name) ? `${name}.exe` : name
+  for (const folder of pathFolders) {
+    const joined = `${folder}/${file}`
+    const path = !isWindows && folder !== '' && isNormalPath(joined) ? joined : join(folder, file)
+    if (isExecutable(path)) return path
+  }
+  return undefined
 }
 
 /**
@@ -119,7 +127,7 @@ function leadsToWrapper(path: string): boolean {
 
 function isExecutable(path: string): boolean {
   try {
-    if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false // Common; avoids a costly exception.
+    if (!existsSync(path) || !statSync(path).isFile()) return false // Most paths are absent, and this finds out soonest.
     accessSync(path, constants.X_OK)
     return true
   } catch {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { type BigIntStats, realpathSync, statSync } from 'node:fs'
+import { type BigIntStats, existsSync, realpathSync, statSync } from 'node:fs'
 import { open, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
@@ -40,7 +40,7 @@ const FIELDS = ['dev', 'ino', 'size', 'mtimeNs', 'ctimeNs'] as const
 
 /** Whether the path does not exist or is inaccessible. */
 export function isAbsent(path: string): boolean {
-  return statOf(path) === undefined
+  return !existsSync(path)
 }
 
 /**

@@ -67,6 +67,8 @@ export type BuiltTree =
       changes(): readonly ChangeTimes[] | undefined
       /** The last observed state of every path that the tree was derived from. */
       places(): readonly SeenPlace[]
+      /** Whether this build of the tree found a directory without that entry. It spares a `stat`, and is false if unsure. */
+      lacked?(folder: string, name: string): boolean
       /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */
       readonly usesDate: boolean
       readonly usesTime: boolean
@@ -168,7 +170,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       env,
       epoch,
     })
-    return after(found, (answer) => this.#build(invocation, context, answer, epoch))
+    const built = after(found, (answer) => this.#build(invocation, context, answer, epoch))
+    const lacked = (folder: string, name: string) => this.#view.lacked(folder, name, epoch)
+    return after(built, (tree) => (tree.kind === 'tree' ? { ...tree, lacked } : tree))
   }
 
   #build(

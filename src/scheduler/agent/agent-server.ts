@@ -104,7 +104,7 @@ export class AgentServer {
       const served = isBuild ? serveBuild(fresh) : serveLauncher(fresh)
       served
         .catch((error: unknown) => this.#components.log.warn('a launcher was not served', { why: messageOf(error) }))
-        .finally(() => socket.end())
+        .finally(() => socket.destroyed || socket.end()) // Ending a closed socket costs an error with its stack.
     } else if (message.type === 'query') {
       this.#answer(socket, message.name, message.json).catch((error: unknown) => {
         this.#components.log.warn('a query was not answered', { why: messageOf(error), name: message.name })

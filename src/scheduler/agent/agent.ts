@@ -37,14 +37,13 @@ export type AgentComponents = ExecutorComponents &
 
 /** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
 export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
-  const { clock, jobs, quiet, privacy, wrappers, splitLinks } = components
+  const { clock, quiet, wrappers, splitLinks } = components
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
   const isStandIn = splitLinks?.isStandIn(given) === true
   const token = isStandIn ? undefined : components.jobservers?.tokenOf(given.env)
   const call = { ...(wrappers?.arrived(given) ?? given), launcher, token }
   const tool = toolFor(components, call)
-  let ended = () => {}
   try {
     if (isStandIn) return await splitLinks?.serve(call, (part, plan) => runPartOfLink(components, part, plan))
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
@@ -56,51 +55,46 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
     const isUnknown = planned.kind === 'untouched' && planned.reason === 'unknown-compiler'
     const followed = isUnknown ? await wrappers?.follow(call, launcher) : undefined
     if (followed === 'handed-over') return
-    // A launcher that sees other files may see a marker that the node does not.
-    const isPrivate =
-      planned.kind === 'action'
-        ? privacy.ofJob({ call, action: planned.action }) !== undefined
-        : planned.reason === 'other-files' || privacy.ofJob({ call }) !== undefined
-    ended = jobs.begin({
-      build: call.options.build,
-      startedAt: call.began.wallTime,
-      subject: planned.subject,
-      link: planned.isLink,
-      progress: call.times,
-      isPrivate,
-    })
-    const finished = followed ?? (await run(components, call, planned))
-    const provedPrivate = finished.place.at === 'local' && finished.place.reason === 'local-only'
-    record(components, call, { ...planned, isPrivate: isPrivate || provedPrivate }, finished)
+    await runAndRecord(components, call, planned, followed)
   } catch (error) {
     if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
   } finally {
     token?.end()
-    ended()
     leave()
   }
 }
 
 /** Runs and records one code generation job of a link. Like the link, it may run locally even with `--no-fallback`. */
-async function runPartOfLink(
+function runPartOfLink(components: AgentComponents, call: LauncherCall, planned: Planned | Untouched): Promise<void> {
+  return runAndRecord(components, { ...call, options: { ...call.options, fallback: true } }, planned)
+}
+
+/** Lists a call as running until it has ended, and then records it. `followed` is its outcome if it has run already. */
+async function runAndRecord(
   components: AgentComponents,
-  given: LauncherCall,
+  call: LauncherCall,
   planned: Planned | Untouched,
+  followed?: Finished,
 ): Promise<void> {
-  const call = { ...given, options: { ...given.options, fallback: true } }
-  const { options, began, times } = call
-  const { subject } = planned
-  const action = planned.kind === 'action' ? planned.action : undefined
-  const isPrivate = components.privacy.ofJob({ call, action }) !== undefined
-  const ended = components.jobs.begin({
-    build: options.build,
-    startedAt: began.wallTime,
-    subject,
-    progress: times,
-    isPrivate,
-  })
+  const { jobs, privacy } = components
+  const running = {
+    build: call.options.build,
+    startedAt: call.began.wallTime,
+    subject: planned.subject,
+    link: planned.isLink,
+    progress: call.times,
+    // An action is private until the privacy executor finds otherwise. A launcher that sees other files may see a
+    // marker that the node does not.
+    isPrivate: planned.kind === 'action' || planned.reason === 'other-files' || privacy.ofJob({ call }) !== undefined,
+  }
+  const onShareable = () => {
+    running.isPrivate = false
+  }
+  const ended = jobs.begin(running)
   try {
-    record(components, call, { ...planned, isPrivate }, await run(components, call, planned))
+    const finished = followed ?? (await run(components, call, planned, onShareable))
+    const provedPrivate = finished.place.at === 'local' && finished.place.reason === 'local-only'
+    record(components, call, { ...planned, isPrivate: running.isPrivate || provedPrivate }, finished)
   } finally {
     ended()
   }
@@ -111,12 +105,17 @@ function toolFor(components: ToolComponents, { env, hello }: Call): Tool {
   return env.has(TARGET_VARIABLE) ? targetTool(components) : compilerTool(components)
 }
 
-async function run(components: AgentComponents, call: LauncherCall, planned: Planned | Untouched): Promise<Finished> {
+async function run(
+  components: AgentComponents,
+  call: LauncherCall,
+  planned: Planned | Untouched,
+  onShareable?: () => void,
+): Promise<Finished> {
   const { closed } = call.launcher
   const outcome =
     planned.kind === 'untouched'
       ? ((await runParts(components, call, planned)) ?? (await runLocally(components, call, planned, closed)))
-      : await components.executor.execute({ ...planned, call }, closed)
+      : await components.executor.execute({ ...planned, call, onShareable }, closed)
   planned.onOutcome?.(outcome)
   assert(outcome.kind === 'finished', 'a job with a launcher ends that launcher')
   return outcome

@@ -17,6 +17,8 @@ interface RunningChild {
   readonly settle: (result: ChildResult | undefined) => void
 }
 
+const GONE = new Error('the launcher is gone')
+
 /** One launcher at the other end of the local socket. */
 export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hello: LauncherHello
@@ -124,7 +126,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     // After an `exit` command, a closed socket means that all files were written.
     this.#finished?.(true)
     this.#finished = undefined
-    this.#closing.abort(new Error('the launcher is gone'))
+    this.#closing.abort(GONE)
   }
 
   /** Sends a command that the launcher answers with an `exited` message of the same number. */

@@ -162,6 +162,8 @@ export interface Job extends Plan {
   readonly tried?: ReadonlySet<PeerId>
   /** Called when the first attempt has begun. */
   readonly onAttempt?: (attempt: Attempt) => void
+  /** Called before anything else happens if the job is not private, so that other machines may learn of it. */
+  readonly onShareable?: (() => void) | undefined
   /** Called after a cache miss. */
   readonly onMiss?: () => void
   /** Called with a new result before it is delivered. Resolves to the result to deliver. */

@@ -20,6 +20,7 @@ export function privacyExecutor({ privacy }: Pick<ExecutorComponents, 'privacy'>
     async execute(job, signal) {
       const reason = privacy.ofJob(job)
       if (reason === undefined) {
+        job.onShareable?.()
         const { caching } = job
         return inner.execute(caching?.identify ? { ...job, caching: withCheckedIdentity(caching) } : job, signal)
       }

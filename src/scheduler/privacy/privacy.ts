@@ -4,6 +4,7 @@ import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { InputTree } from '../../compiler/trees/input-tree.ts'
 import type { Action } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
+import type { TreeShipment } from '../remote/shipment.ts'
 import { MARKER_NAME, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
 import { namedFolders } from './named-paths.ts'
 
@@ -13,8 +14,8 @@ export type PrivateReason = 'remote-off' | 'local-only'
 type Files = Pick<InputTree, 'files' | 'links'>
 
 /**
- * Decides which calls are private. Only the places where a marker could be are cached, never the answer: looking for
- * an absent file costs less than checking that its directory is unchanged, and a new marker holds at once.
+ * Decides which calls are private. Only the places where a marker could be are cached, never the answer, so a new
+ * marker holds from the next call on. A directory that the call's own scan has just checked is not searched again.
  */
 export class Privacy {
   readonly #files: MarkerFiles
@@ -41,7 +42,7 @@ export class Privacy {
     // Only a tree has its symlinks resolved already.
     const isMarked =
       inputs?.kind === 'tree'
-        ? this.#hasMarker(new Set([...withAncestors(named), ...this.#foldersOf(inputs.tree)]))
+        ? this.#marksTreeOrFolders(inputs, named)
         : this.marksFolders(named) || this.marksFiles(cwd, sent)
     if (isMarked && (command?.args ?? args).includes('-flto=thin')) this.#hasMarkedBitcode = true
     return isMarked || (origins !== undefined && this.marksFiles(cwd, origins)) ? 'local-only' : undefined
@@ -67,6 +68,12 @@ export class Privacy {
   /** The directory that stands for the whole project of an absolute directory. */
   projectOf(folder: string): string {
     return projectRoot(this.#files, folder)
+  }
+
+  #marksTreeOrFolders({ tree, lacked }: TreeShipment, named: readonly string[]): boolean {
+    const ofTree = this.#foldersOf(tree)
+    const all = [...ofTree, ...[...withAncestors(named)].filter((folder) => !ofTree.has(folder))]
+    return this.#hasMarker(lacked ? all.filter((folder) => !lacked(folder, MARKER_NAME)) : all)
   }
 
   #foldersOf({ files, links }: Files): ReadonlySet<string> {

@@ -33,6 +33,8 @@ export interface TreeShipment {
   readonly tree: InputTree
   /** The contents of `tree.files[index]`. Undefined if they no longer match its digest. */
   contents(index: number): Uint8Array | undefined
+  /** Whether the scan that made `tree` found a directory without that entry. False if that is not known. */
+  readonly lacked?: ((folder: string, name: string) => boolean) | undefined
 }
 
 /** A project's own files, for a peer that compiles and links them with its own compiler, headers and libraries. */

@@ -138,7 +138,7 @@ export class TreePacker {
     return {
       request: { ...request, ...formatField(format), ...(root && { root }) },
       site: site && { ...site, sharesDebugInfo },
-      shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index) },
+      shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
       changes: built.changes,

@@ -7,6 +7,7 @@ import { callOf } from '../../../../src/scheduler/execution/call.ts'
 import { MARKER_NAME } from '../../../../src/scheduler/privacy/marker.ts'
 import { preprocessedFiles } from '../../../../src/scheduler/privacy/named-paths.ts'
 import { compilerTool } from '../../../../src/scheduler/tools/compiler-tool.ts'
+import { treeBench } from '../../compiler/trees/tree-rig.ts'
 import { agentBench, COMPILE, compiled, preprocessed } from '../agent/agent-rig.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
 import { aheadBench, endedCompile, PROJECT } from '../ahead/ahead-rig.ts'
@@ -57,6 +58,18 @@ test('a marker holds from the next compile on, until it is removed', POSIX, asyn
   await serve(new FakeLauncher(COMPILE))
   const places = ended.map(({ place }) => (place.at === 'local' ? place.reason : place.at))
   assert.deepEqual(places, ['peer', 'local-only', 'peer'])
+})
+
+test('a scan vouches that a directory has no marker only while that is so', async () => {
+  const { files, tree } = treeBench({ '/ws/a.c': '#include "sdk/x.h"\n', '/ws/sdk/x.h': '', '/other/y.h': '' })
+  const vouches = async (folder: string) => (await tree('-c', 'a.c')).lacked?.(folder, MARKER_NAME)
+  const answers = []
+  for (let call = 0; call < 20; call += 1) answers.push([await vouches('/ws/sdk'), await vouches('/other')])
+  assert.deepEqual(answers.at(-1), [true, false], 'only a directory that the scan checks')
+  files.write(`/ws/sdk/${MARKER_NAME}`, '')
+  assert.equal(await vouches('/ws/sdk'), false)
+  files.settle()
+  for (let call = 0; call < 20; call += 1) assert.equal(await vouches('/ws/sdk'), false)
 })
 
 test('preprocessed source that includes a marked header is not sent', POSIX, async () => {
