@@ -22,6 +22,13 @@ import type { CheckableFile } from './store/blob-store.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 import { diagnosticsPath, formatOf, mergedDiagnostics } from './stored-diagnostics.ts'
 
+export interface LookupHooks {
+  /** If only one peer would be queried, this can skip the query because that peer gets the compile and looks by itself. */
+  readonly spares?: ((peer: PeerId) => boolean) | undefined
+  /** Called before the lookup waits for peers or for another compile. */
+  readonly onLocalMiss?: () => void
+}
+
 export interface CompileCacheComponents {
   readonly clock: Pick<Clock, 'wallTime'>
   readonly log: Logger
@@ -66,18 +73,18 @@ export class CompileCache {
 
   /**
    * Looks up a result locally and then in the mesh, waiting for any compile of the action that is in progress.
-   * `outputs` are the files that the compile may write; it always writes the first. If only one peer would be queried,
-   * `spares` can skip the query because that peer gets the compile and does the lookup itself. Rejects only with the
-   * reason of `signal`.
+   * `outputs` are the files that the compile may write; it always writes the first. Rejects only with the reason of
+   * `signal`.
    */
   async lookUpAndClaim(
     key: ActionKey,
     outputs: readonly string[],
     signal: AbortSignal,
-    spares: (peer: PeerId) => boolean = () => false,
+    { spares = () => false, onLocalMiss }: LookupHooks = {},
   ): Promise<CacheLookup> {
     const cached = await this.#find(key, outputs)
     if (cached !== undefined) return cached
+    onLocalMiss?.()
     const running = this.#running.get(key)
     if (running === undefined) return this.#lookUpInMesh(key, outputs, this.#claim(key), signal, spares)
     await untilAborted(running, signal)

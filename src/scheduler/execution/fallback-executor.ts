@@ -33,6 +33,12 @@ export async function deliverOrFallBack(
   executor: Executor,
   signal: AbortSignal,
 ): Promise<Outcome> {
+  try {
+    await tokenOf(job.call)?.reclaim(signal)
+  } catch (error) {
+    hit.result.stored?.release()
+    throw error
+  }
   const outcome = await deliver(job, hit, place)
   return outcome.kind === 'declined' ? executor.execute(onlyLocal(job, outcome.reason), signal) : outcome
 }

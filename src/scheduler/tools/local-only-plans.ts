@@ -21,14 +21,21 @@ export interface LocalOnlyCall extends LocalInvocation {
   readonly localOnly: CompileInvocation
 }
 
+/** What the lists of one call share: their check of the file system, and how many answers of peers were usable. */
+interface Siblings {
+  readonly look: Look
+  accepted: number
+  rejected: number
+}
+
 /** Plans a configure test or one dependency list. They end before a peer could answer, but the next build repeats them. */
 export async function planLocalOnly(
   components: ToolComponents,
   call: Call,
   local: LocalOnlyCall,
   toolchain: Toolchain,
-  /** Set for one of many lists: it shares its scan with the others, and may go to a peer. */
-  look?: Look,
+  /** Set for one of many lists, which may go to a peer. */
+  siblings?: Siblings,
 ): Promise<Planned | Untouched> {
   const { localOnlyLookups, lastProbe: lastTest } = components
   const isProbe = local.reason === 'configure-test'
@@ -50,11 +57,11 @@ export async function planLocalOnly(
     const isValid = compile.isValid.bind(compile)
     return { ...plan(compile.action(undefined), cache), caching: { isValid, identify }, onOutcome }
   }
-  const tree = await compile.scan(look)
+  const tree = await compile.scan(siblings?.look)
   const action = compile.action(tree)
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
   const planned = { ...plan(action, cache), onOutcome }
-  const remote = look && remoteList(components, tree, toolchain, local.localOnly)
+  const remote = siblings && remoteList(components, tree, toolchain, local.localOnly, siblings)
   return remote
     ? { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
     : planned
@@ -71,10 +78,10 @@ export function planDependencyLists(
   const { hello } = call
   if (hello.stderrIsTerminal && readerOf(components, call, toolchain, hello.args).format === undefined)
     return untouched(call, local)
-  const look = {}
+  const siblings = { look: {}, accepted: 0, rejected: 0 }
   const parts = lists.map((localOnly) => ({
     args: localOnly.args,
-    plan: (part: Call) => planLocalOnly(components, part, { ...local, localOnly }, toolchain, look),
+    plan: (part: Call) => planLocalOnly(components, part, { ...local, localOnly }, toolchain, siblings),
   }))
   return { ...untouched(call, local), parts }
 }
@@ -82,13 +89,20 @@ export function planDependencyLists(
 /** Listing what a source includes takes about this share of compiling it. */
 const LIST_COST_SHARE = 0.1
 const LIST_TIMEOUT_MS = 2_000
+/**
+ * Once peers have failed this many more lists than they made, the rest stay local. A header that the build has yet to
+ * generate makes most lists fail, and each is then made locally as well.
+ */
+const LIST_FAILURES_MAX = 4
 
 function remoteList(
   { treePacker, peers, toolchainsInUse }: ToolComponents,
   tree: PackedTree,
   toolchain: Toolchain,
   invocation: CompileInvocation,
+  siblings: Siblings,
 ): RemotePlan | undefined {
+  if (siblings.rejected - siblings.accepted >= LIST_FAILURES_MAX) return undefined
   if (!tree.distributable || tree.shipment.tree.files.some(({ path }) => isOfMachine(path))) return undefined
   const files = tree.request.outputs.filter((name) => name !== STDOUT_NAME)
   return {
@@ -107,8 +121,12 @@ function remoteList(
     accept: ({ exitCode, outputs, stdout, stderr }) => {
       // Every list has a rule, and a rule that lacks its end would hide headers from make.
       const isCut = files.length === 0 && stdout.at(-1) !== NEWLINE
-      if (exitCode !== 0 || isCut || !files.every((name) => outputs.has(name))) return 'remote-failed'
-      if (stderr.length > 0) return 'remote-printed'
+      const hasFailed = exitCode !== 0 || isCut || !files.every((name) => outputs.has(name))
+      if (hasFailed || stderr.length > 0) {
+        siblings.rejected += 1
+        return hasFailed ? 'remote-failed' : 'remote-printed'
+      }
+      siblings.accepted += 1
       return { result: withStdoutAsOutput(tree.request.outputs, { outputs, stdout, stderr }), readFrom: 'copies' }
     },
   }

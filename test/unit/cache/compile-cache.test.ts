@@ -400,11 +400,11 @@ test('the only peer that could know is not asked when it is to compile, and is o
   const { cache, mesh } = cacheOverMemory()
   const asked: PeerId[] = []
   const spares = (peer: PeerId) => asked.push(peer) > 0
-  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, spares)
+  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, { spares })
   mesh.sole = PI
   const other = sha256('other') as ActionKey
-  await cache.lookUpAndClaim(other, OUTPUTS, NEVER, spares)
-  await cache.lookUpAndClaim(sha256('third') as ActionKey, OUTPUTS, NEVER, () => false)
+  await cache.lookUpAndClaim(other, OUTPUTS, NEVER, { spares })
+  await cache.lookUpAndClaim(sha256('third') as ActionKey, OUTPUTS, NEVER, { spares: () => false })
   assert.deepEqual(asked, [PI])
   await cache.store(other, RESULT, 40, PI)
   assert.deepEqual(mesh.told, ['find', `find without ${PI}`, 'find', `share ${PI}`])

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { systemClock } from '../../../../src/base/clock.ts'
-import type { CompileCache } from '../../../../src/cache/compile-cache.ts'
+import type { CompileCache, LookupHooks } from '../../../../src/cache/compile-cache.ts'
 import type { CompileResult, StoredOutputs } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
@@ -477,7 +477,7 @@ function cacheBesideReplica() {
     spared,
     /** Where what was kept had come from. */
     from,
-    lookUpAndClaim: async (key: ActionKey, _outputs: unknown, _signal: unknown, spares?: (peer: PeerId) => boolean) => {
+    lookUpAndClaim: async (key: ActionKey, _outputs: unknown, _signal: unknown, { spares }: LookupHooks = {}) => {
       spared.push(spares?.(PI) ?? false)
       return cache.lookUpAndClaim(key)
     },
@@ -547,5 +547,31 @@ for (const [why, world] of [
     const agent = agentBench({ ...usual, ...world })
     await agent.serve(new FakeLauncher(COMPILE))
     assert.deepEqual(cache.spared, [false])
+  })
+}
+
+for (const [where, peers, expected] of [
+  ['with a peer that compiles', [PI], ['lend', 'answer', 'reclaim before 0 commands']],
+  ['without one', [], ['answer', 'reclaim before 0 commands']],
+] as const) {
+  test(`a call ${where} ${peers.length > 0 ? 'lends' : 'keeps'} its job token while the mesh's cache is asked`, async () => {
+    const events: string[] = []
+    const launcher = new FakeLauncher(COMPILE)
+    const known = memoryCache(compiled(), PI)
+    const lookUpAndClaim = (key: ActionKey, _outputs: unknown, _signal: unknown, hooks?: LookupHooks) => {
+      hooks?.onLocalMiss?.()
+      events.push('answer')
+      return known.lookUpAndClaim(key)
+    }
+    const token = {
+      lend: () => events.push('lend'),
+      reclaim: async () => events.push(`reclaim before ${launcher.verbs.length} commands`),
+      end: () => undefined,
+    }
+    const { components, serve, ended } = agentBench({ peers, tree: treeOf(), cache: { ...known, lookUpAndClaim } })
+    Object.assign(components, { jobservers: { tokenOf: () => token } })
+    await serve(launcher)
+    assert.equal(ended[0]?.place.at, 'cache')
+    assert.deepEqual(events, expected)
   })
 }

@@ -60,6 +60,22 @@ test('each source is listed by a call of its own, and all is said in their order
   ])
 })
 
+test('peers get no more lists of a call once most of theirs have failed', async () => {
+  const sources = Array.from({ length: 60 }, (_, at) => `${at}.c`)
+  const askedWith = async (fails: (request: RemoteRequest) => boolean) => {
+    let asked = 0
+    const compileOn: AgentWorld['compileOn'] = async (_peer, request) => {
+      asked += 1
+      return compiled({ ...listed({ argv: request.args }), outputs: new Map(), exitCode: fails(request) ? 1 : 0 })
+    }
+    const verbs = await verbsOf(new FakeLauncher(['-MM', ...sources], [], listed), { compileOn })
+    assert.equal(verbs.filter((verb) => verb.startsWith('print stdout')).length, sources.length)
+    return asked
+  }
+  assert.ok((await askedWith(() => true)) <= 12)
+  assert.equal(await askedWith(({ args }) => args.some((arg) => arg.endsWith('0.c'))), sources.length)
+})
+
 test('peers list sources while the cores here are busy, and what they say is kept', async () => {
   const asked: RemoteRequest[] = []
   const kept: string[] = []
