@@ -18,6 +18,7 @@ export class LtoCompilers {
   readonly #processes: ToolchainProcesses
   readonly #digests: FileDigests
   readonly #paths = new AgingMap<string, string>(TOOLCHAIN_PATHS_MAX / 2)
+  readonly #prepared = new AgingMap<string, true>(TOOLCHAIN_PATHS_MAX / 2)
 
   constructor({ clock, processes }: LtoCompilersComponents) {
     this.#processes = processes
@@ -29,6 +30,13 @@ export class LtoCompilers {
     const path = await this.#pathOf(toolchain)
     const stamp = path !== undefined && isBinary(path) ? stampFile(path) : undefined
     return stamp && this.#digests.of(stamp).catch(() => undefined) // It has just been removed.
+  }
+
+  /** Hashes a toolchain's lto1 in the background, once, so that the first link need not wait for that. */
+  prepare(toolchain: Pick<Toolchain, 'id' | 'driver'>): void {
+    if (this.#prepared.get(toolchain.id + toolchain.driver)) return
+    this.#prepared.set(toolchain.id + toolchain.driver, true)
+    void this.digestOf(toolchain)
   }
 
   async #pathOf({ id, driver }: Pick<Toolchain, 'id' | 'driver'>): Promise<string | undefined> {

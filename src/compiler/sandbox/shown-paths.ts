@@ -22,6 +22,7 @@ export function isShown(path: string, { toolchains, ceded, shipped }: ShownFolde
 }
 
 function isUsuallyShown(path: string): boolean {
+  if (path.startsWith('/usr/include/')) return false // A shortcut for most files of every input tree.
   // Called for every file and failed lookup of every tree, so it inspects only the first components.
   const [, top = '', child, next, below] = path.split('/', 5)
   if (SHOWN_AT_TOP.has(top)) return true

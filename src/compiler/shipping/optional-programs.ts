@@ -4,11 +4,16 @@ import type { Toolchain } from '../toolchain/toolchain.ts'
 import type { ToolchainFile, ToolchainManifest } from './manifest.ts'
 
 /** The programs that this compile and the link of its object start, of those that are shipped only when needed. */
-export function programsFor({ family, language, args }: CompileInvocation): readonly string[] {
-  const { compilers, ltoCompiler } = FAMILIES[family].shipping
+export function programsFor(invocation: CompileInvocation): readonly string[] {
+  const { compilers } = FAMILIES[invocation.family].shipping
+  const compiler = invocation.language.includes('++') ? compilers?.cxx : compilers?.c
+  return [compiler ?? [], ltoCompilerFor(invocation) ?? []].flat()
+}
+
+/** The separate program that generates code when this compile's object is linked, if there is one. */
+export function ltoCompilerFor({ family, args }: CompileInvocation): string | undefined {
   const usesLto = args.some((arg) => arg === '-flto' || arg.startsWith('-flto='))
-  const compiler = language.includes('++') ? compilers?.cxx : compilers?.c
-  return [compiler ?? [], (usesLto && ltoCompiler) || []].flat()
+  return usesLto ? FAMILIES[family].shipping.ltoCompiler : undefined
 }
 
 /** The programs that a worker can do without. The compiler of the driver's own language runs the probe. */

@@ -39,7 +39,7 @@ class GccLink implements SplitLink {
     this.#components = components
     this.#init = init
     this.compiler = isNameOf(call.hello.compiler, toolchain.driver) ? call.hello.compiler : toolchain.driver
-    void components.ltoCompilers.digestOf(toolchain) // The first time, this takes as long as the analysis.
+    components.ltoCompilers.prepare(toolchain) // The first time, this takes as long as the analysis.
   }
 
   command(argv: readonly string[]): readonly string[] {

@@ -36,7 +36,7 @@ export interface LinkInit {
 
 export interface LinkComponents extends ToolComponents {
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
-  readonly ltoCompilers: Pick<LtoCompilers, 'digestOf'>
+  readonly ltoCompilers: Pick<LtoCompilers, 'digestOf' | 'prepare'>
 }
 
 /** Returns undefined for a link that has to run untouched. */

@@ -4,7 +4,7 @@ import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { printsAlikeElsewhere } from '../../compiler/diagnostics/plain-locale.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../../compiler/expected-outputs.ts'
 import { importsModules } from '../../compiler/includes/module-inputs.ts'
-import { programsFor } from '../../compiler/shipping/optional-programs.ts'
+import { ltoCompilerFor, programsFor } from '../../compiler/shipping/optional-programs.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Action, Policy, RemotePlan } from '../execution/action.ts'
@@ -81,6 +81,7 @@ function remotePlan(components: ToolComponents, call: Call, job: TreeJob, tree: 
     },
 
     async prepare(peer) {
+      if (ltoCompilerFor(invocation) !== undefined) components.ltoCompilers?.prepare(toolchain)
       if (tree?.distributable === false) return 'tells-time'
       if (takesTree(peer)) return undefined
       if (text === undefined) {

@@ -7,6 +7,7 @@ import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { DriverQueries } from '../../compiler/compatible/driver-queries.ts'
 import type { DiagnosticsProbe } from '../../compiler/diagnostics/diagnostics-probe.ts'
 import type { LinkInputs } from '../../compiler/links/link-inputs.ts'
+import type { LtoCompilers } from '../../compiler/lto/lto-compilers.ts'
 import type { ProgramFiles } from '../../compiler/programs/program-inputs.ts'
 import type { ImplicitOptions } from '../../compiler/toolchain/implicit-options.ts'
 import type { NativeTuning } from '../../compiler/toolchain/native-tuning.ts'
@@ -96,6 +97,7 @@ export interface ToolComponents
   readonly temporaryFolder: string
 
   readonly toolchains: Pick<ToolchainRegistry, 'byDriver' | 'runsOtherPrograms' | 'placesOf'>
+  readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>
   /** Undefined unless this node ships its compilers to workers. */
   readonly toolchainsInUse?: Pick<ToolchainsInUse, 'note'> | undefined
   readonly compatible?: CompatibleComponents | undefined
