@@ -62,5 +62,7 @@ export const fourCoresSuite: MainSuite = {
   question: `tmux 3.5a, already configured: \`make -j${JOBS}\` on three machines of ${MACHINE_SHARE} core, on which no process gets more than a quarter of that.`,
   project: tmux,
   cores: CORES,
-  entries: [PLAIN, OURS],
+  // Such short builds feel every change in the host's speed, so both take turns.
+  rounds: { full: 3 },
+  entries: [{ ...PLAIN, runs: 'every round' }, OURS],
 }

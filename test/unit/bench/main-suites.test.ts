@@ -18,11 +18,13 @@ describe('the plan of the main suites', () => {
     return plan.map((stage) => stage.map(({ suite, entry }) => `${suite.name} ${entry.contender.name}`).join(', '))
   }
 
-  test('runs single-machine builds together, and everything once before anything twice', () => {
+  test('runs the slow baselines together, and everything once before anything twice', () => {
+    const fourCores = ['four-cores plain', 'four-cores hybridgrid']
     assert.deepEqual(planned([]), [
-      'redis plain, redis ccache, curl plain, four-cores plain',
-      ...['redis hybridgrid', 'redis distcc', 'redis icecc', 'curl hybridgrid', 'four-cores hybridgrid'],
-      ...['redis hybridgrid', 'redis distcc', 'curl hybridgrid', 'four-cores hybridgrid'],
+      'redis plain, redis ccache, curl plain',
+      ...['redis hybridgrid', 'redis distcc', 'redis icecc', 'curl hybridgrid', ...fourCores],
+      ...['redis hybridgrid', 'redis distcc', 'curl hybridgrid', ...fourCores],
+      ...fourCores,
     ])
   })
 
