@@ -47,6 +47,7 @@ const NEWLINE = 10
 export function isDamagedExtraOutput(path: string, bytes: Uint8Array): boolean {
   if (path.endsWith('.dwo')) return objectState(bytes) !== 'complete'
   if (isClangInterface(path)) return !isWholeInterface(bytes)
+  if (path.endsWith('.ddi')) return bytes.at(-1) !== NEWLINE
   if (path.endsWith('.su')) return bytes.length > 0 && bytes.at(-1) !== NEWLINE
   const start = Buffer.from(bytes.subarray(0, 12)).toString('latin1')
   // The magic number in either byte order, then the version and a timestamp.

@@ -209,6 +209,7 @@ async function startParts(
     makesPrograms: settings.slots > 0,
     takesProgramDigests: true,
     listsIncludes: true,
+    scansModules: true,
     tellsCompilers: true,
     failing: fitness.trouble !== undefined,
     user: settings.slots > 0 ? self.user : undefined,

@@ -60,6 +60,8 @@ export interface NodeDescription {
   readonly takesProgramDigests: boolean
   /** Whether it lists a source's includes for peers. Earlier versions do not. */
   readonly listsIncludes: boolean
+  /** Whether it runs gcc's module scans for peers. Earlier versions do not. */
+  readonly scansModules: boolean
   /** Whether it serves toolchain descriptions, so that nodes on other platforms can offer equivalent toolchains. */
   readonly tellsCompilers: boolean
   /** Whether compiles for peers currently fail on it, in which case it has no slots. Not sent by the first release. */

@@ -50,7 +50,8 @@ async function main(compiler: string, folder: string, mesh: OracleMesh): Promise
       ...strange.map(({ path, how }) => `differs: ${path} (${how})`),
       ...SOURCES.filter((name) => !isSpared(name)).map((name) => `not from the ${from}: ${name}`),
     )
-    if (from === 'cache' && scans < SOURCES.length) faults.push('not all scans came from the cache')
+    const hasScans = from === 'cache' || !compiler.includes('clang') // clang-scan-deps always runs locally.
+    if (hasScans && scans < SOURCES.length) faults.push(`not all scans came from the ${from}`)
     rmSync(tree, { recursive: true })
   }
   return faults

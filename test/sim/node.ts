@@ -266,6 +266,7 @@ export class SimNode {
       fetchesToolchains: false,
       fetchedPercent: undefined,
       listsIncludes: false,
+      scansModules: false,
       tellsCompilers: false,
       takesTrees: true,
       user: undefined,

@@ -43,7 +43,7 @@ export interface UntrustedCall {
 
 /**
  * Validates a command line on the worker with the same allowlist that clients use. Returns the outputs if it is a
- * distributable compile or dependency listing, and otherwise undefined. All paths refer to the sandbox.
+ * distributable compile, dependency list or module scan, and otherwise undefined. All paths refer to the sandbox.
  */
 export function checkedTreeOutputs({
   family,
@@ -60,7 +60,9 @@ export function checkedTreeOutputs({
     return invocation.mode === 'link' ? undefined : [...outputsOf(invocation), ...exported]
   }
   const { localOnly } = invocation
-  return localOnly?.mode === 'dependencies' && localOnly.modules === undefined ? outputsOf(localOnly) : undefined
+  return localOnly?.mode === 'dependencies' && (localOnly.modules?.kind ?? 'scan') === 'scan'
+    ? outputsOf(localOnly)
+    : undefined
 }
 
 function outputsOf({ output, dependency, extraOutputs }: CompileInvocation): readonly string[] {

@@ -1,34 +1,22 @@
 import { actionKey } from '../../cache/action-key.ts'
-import { withStdoutAsOutput } from '../../cache/compile-result.ts'
-import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import { absolutePath } from '../../compiler/includes/header-name.ts'
-import { isOfMachine } from '../../compiler/sandbox/shown-paths.ts'
-import { programsFor } from '../../compiler/shipping/optional-programs.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
-import type { Look } from '../../compiler/trees/tree-builder.ts'
-import type { Action, CachePolicy, Outcome, RemotePlan } from '../execution/action.ts'
+import type { Action, CachePolicy, Outcome } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { CompilerCall, untouched } from './compiler-call.ts'
 import { writeOutputs } from './delivery.ts'
 import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
+import { LIST_TIMEOUT_MS, remoteList, type Siblings } from './remote-list.ts'
 import type { Planned, ToolComponents, Untouched } from './tool.ts'
-import type { PackedTree } from './tree-packer.ts'
 
 /** A call that is cached as a whole, its link included. */
 export interface LocalOnlyCall extends LocalInvocation {
   readonly localOnly: CompileInvocation
 }
 
-/** What the lists of one call share: their check of the file system, and how many answers of peers were usable. */
-interface Siblings {
-  readonly look: Look
-  accepted: number
-  rejected: number
-}
-
-/** Plans a configure test or one dependency list. They end before a peer could answer, but the next build repeats them. */
+/** Plans a configure test, a dependency list or a module scan. Most end before a peer could answer, but the next build repeats them. */
 export async function planLocalOnly(
   components: ToolComponents,
   call: Call,
@@ -61,7 +49,7 @@ export async function planLocalOnly(
   const action = compile.action(tree)
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
   const planned = { ...plan(action, cache), onOutcome }
-  const remote = siblings && remoteList(components, tree, toolchain, local.localOnly, siblings)
+  const remote = remoteList(components, tree, toolchain, local.localOnly, siblings)
   return remote
     ? { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
     : planned
@@ -85,54 +73,6 @@ export function planDependencyLists(
   }))
   return { ...untouched(call, local), parts }
 }
-
-/** Listing what a source includes takes about this share of compiling it. */
-const LIST_COST_SHARE = 0.1
-const LIST_TIMEOUT_MS = 2_000
-/**
- * Once peers have failed this many more lists than they made, the rest stay local. A header that the build has yet to
- * generate makes most lists fail, and each is then made locally as well.
- */
-const LIST_FAILURES_MAX = 4
-
-function remoteList(
-  { treePacker, peers, toolchainsInUse }: ToolComponents,
-  tree: PackedTree,
-  toolchain: Toolchain,
-  invocation: CompileInvocation,
-  siblings: Siblings,
-): RemotePlan | undefined {
-  if (siblings.rejected - siblings.accepted >= LIST_FAILURES_MAX) return undefined
-  if (!tree.distributable || tree.shipment.tree.files.some(({ path }) => isOfMachine(path))) return undefined
-  const files = tree.request.outputs.filter((name) => name !== STDOUT_NAME)
-  return {
-    placement: (job) => {
-      toolchainsInUse?.note(toolchain, programsFor(invocation))
-      const able = peers().filter(
-        ({ id, announcement }) => announcement.listsIncludes && treePacker.mayGoTo(id, toolchain),
-      )
-      return { ...job, costMs: LIST_COST_SHARE * job.costMs, brief: true, only: new Set(able.map(({ id }) => id)) }
-    },
-    actionFor: (action) => ({
-      ...action,
-      command: { ...action.command, outputs: files },
-      outputs: action.outputs.filter(({ path }) => path !== STDOUT_NAME),
-    }),
-    accept: ({ exitCode, outputs, stdout, stderr }) => {
-      // Every list has a rule, and a rule that lacks its end would hide headers from make.
-      const isCut = files.length === 0 && stdout.at(-1) !== NEWLINE
-      const hasFailed = exitCode !== 0 || isCut || !files.every((name) => outputs.has(name))
-      if (hasFailed || stderr.length > 0) {
-        siblings.rejected += 1
-        return hasFailed ? 'remote-failed' : 'remote-printed'
-      }
-      siblings.accepted += 1
-      return { result: withStdoutAsOutput(tree.request.outputs, { outputs, stdout, stderr }), readFrom: 'copies' }
-    },
-  }
-}
-
-const NEWLINE = 10
 
 /** Plans a precompiled header. Reusing the stored one also makes every compile that includes it a cache hit. */
 export async function planPrecompiledHeader(

@@ -36,7 +36,7 @@ const USES_A = source('m', 'import a;', 'int m = n();')
 export const MODULE_ROWS = oracleTable(`
   a map without modules | g++ | -g ${MAP} -MD -c plain.cpp -o out/plain.o | tree | modules | before: ${map()}
   as CMake compiles     | g++>13 | -g -MD -MT out/p.cpp.o -MF out/p.cpp.o.d ${MAP} -MD -fdeps-format=p1689r5 -x c++ -o out/p.cpp.o -c plain.cpp | tree | modules | before: ${map()}
-  as CMake scans        | g++>13 | ${GCC} -E -x c++ plain.cpp -MT out/p.ddi -MD -MF out/p.d -fdeps-file=out/p.ddi -fdeps-target=p.o -fdeps-format=p1689r5 -o out/p.i | preprocess-only
+  as CMake scans        | g++>13 | ${GCC} -E -x c++ plain.cpp -MT out/p.ddi -MD -MF out/p.d -fdeps-file=out/p.ddi -fdeps-target=p.o -fdeps-format=p1689r5 -o out/p.i | tree | preprocess-only
   an interface          | g++ | -g ${MAP} -MD -c a.cc | tree | modules | ${EPOCH} before: ${A}; ${map('a')}
   a partition           | g++ | ${MAP} -c p.cc | tree | modules | ${EPOCH} before: ${source('p', 'module a:p;', 'int p;')}; ${map('a:p')}
   an implementation     | g++ | ${MAP} -c i.cc | tree | modules | before: ${BUILT}; ${source('i', 'module a;', 'int i = n();')}; ${map('a')}

@@ -147,6 +147,28 @@ test('a peer that does not list for others is not asked', async () => {
   assert.equal(launcher.verbs.at(-1), 'exit 0')
 })
 
+test("gcc's module scan goes only to a peer that announces it, and has to bring back every file", async () => {
+  const scan = '-E a.cc -MD -MF a.d -fmodules-ts -fdeps-file=a.ddi -fdeps-target=a.o -fdeps-format=p1689r5 -o a.i'
+  const all = ['a.i', 'a.d', 'a.ddi']
+  const placeWith = async (scansModules: boolean, returned: readonly string[]) => {
+    const outputs = new Map(returned.map((name) => [name, Buffer.from('text\n')]))
+    const made = bench({ compileOn: async () => compiled({ outputs }) })
+    const { packLocalOnly } = made.components.treePacker
+    const withOutputs = async (job: TreeJob) => {
+      const packed = await packLocalOnly(job)
+      return packed && { ...packed, request: { ...packed.request, outputs: all } }
+    }
+    Object.assign(made.components.treePacker, { packLocalOnly: withOutputs })
+    const announcement = announcementOf({ listsIncludes: true, scansModules })
+    Object.assign(made.components, { peers: () => [{ id: PI, announcement }] })
+    await made.serve(new FakeLauncher(scan.split(' '), ['HG_QUIET=1'], () => ({ exitCode: 0 })))
+    return made.ended[0]?.place.at
+  }
+  assert.equal(await placeWith(true, all), 'peer')
+  assert.equal(await placeWith(false, all), 'local')
+  assert.equal(await placeWith(true, ['a.i', 'a.d']), 'local')
+})
+
 test('a source that is refused keeps none of the others from being listed, and the call fails', async () => {
   const verbs = await verbsOf(new FakeLauncher(['-MM', 'headless.c', 'b.c'], ['HG_QUIET=1'], listed))
   assert.deepEqual(verbs.filter(isSaid), ['print stderr no header of headless.c;', 'print stdout b.c;', 'exit 1'])

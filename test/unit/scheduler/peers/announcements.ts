@@ -25,6 +25,7 @@ export function announcementOf(facts: Partial<Announcement> = {}): Announcement 
     fetchesToolchains: false,
     fetchedPercent: undefined,
     listsIncludes: false,
+    scansModules: false,
     tellsCompilers: false,
     takesTrees: true,
     user: 1000,
