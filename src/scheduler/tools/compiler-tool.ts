@@ -42,7 +42,8 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
   if (link !== undefined) return link
   const usesCache = call.options.cache || call.options.recache
   if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
-  if (!usesCache || localOnly === undefined) return { ...untouched(call, invocation), compiles: separate }
+  const mayGain = usesCache || localOnly?.modules?.kind === 'scan' // A module scan can also go to a peer.
+  if (!mayGain || localOnly === undefined) return { ...untouched(call, invocation), compiles: separate }
   return (localOnly.mode === 'precompile' ? planPrecompiledHeader : planLocalOnly)(
     components,
     call,
