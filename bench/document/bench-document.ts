@@ -61,8 +61,9 @@ function runLines(results: readonly SuiteResult[]): readonly string[] {
   return [...runs].map(([where, group]) => {
     const names = runs.size === 1 ? '' : ` ${group.map(({ suite }) => `\`${suite}\``).join(', ')}`
     const minutes = Math.round(group.reduce((sum, { seconds }) => sum + seconds, 0) / MINUTE_SECONDS)
-    const rounds = Math.min(...group.map(roundsOf))
-    return `Measured${names} ${where}: ${rounds} ${rounds === 1 ? 'round' : 'rounds'}, ${minutes} min.`
+    const [least, most] = [Math.min(...group.map(roundsOf)), Math.max(...group.map(roundsOf))]
+    const rounds = `${least === most ? '' : `${least} to `}${most} ${most === 1 ? 'round' : 'rounds'}`
+    return `Measured${names} ${where}: ${rounds}, ${minutes} min.`
   })
 }
 
