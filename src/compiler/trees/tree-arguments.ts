@@ -60,9 +60,8 @@ export function checkedTreeOutputs({
     return invocation.mode === 'link' ? undefined : [...outputsOf(invocation), ...exported]
   }
   const { localOnly } = invocation
-  return localOnly?.mode === 'dependencies' && (localOnly.modules?.kind ?? 'scan') === 'scan'
-    ? outputsOf(localOnly)
-    : undefined
+  if (localOnly?.mode !== 'dependencies') return undefined
+  return localOnly.modules === undefined || localOnly.modules.kind === 'scan' ? outputsOf(localOnly) : undefined
 }
 
 function outputsOf({ output, dependency, extraOutputs }: CompileInvocation): readonly string[] {

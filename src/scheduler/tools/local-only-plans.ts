@@ -66,7 +66,7 @@ export function planDependencyLists(
   const { hello } = call
   if (hello.stderrIsTerminal && readerOf(components, call, toolchain, hello.args).format === undefined)
     return untouched(call, local)
-  const siblings = { look: {}, accepted: 0, rejected: 0 }
+  const siblings = { look: {}, netFailures: 0 }
   const parts = lists.map((localOnly) => ({
     args: localOnly.args,
     plan: (part: Call) => planLocalOnly(components, part, { ...local, localOnly }, toolchain, siblings),

@@ -9,11 +9,11 @@ import type { RemotePlan } from '../execution/action.ts'
 import type { ToolComponents } from './tool.ts'
 import type { PackedTree } from './tree-packer.ts'
 
-/** What the lists of one call share: their check of the file system, and how many answers of peers were usable. */
+/** What the lists of one call share: their check of the file system, and how peers have fared with them. */
 export interface Siblings {
   readonly look: Look
-  accepted: number
-  rejected: number
+  /** The lists that peers failed, less those that they made. */
+  netFailures: number
 }
 
 /** How long a peer may take before the list is made locally. */
@@ -39,7 +39,7 @@ export function remoteList(
   siblings: Siblings | undefined,
 ): RemotePlan | undefined {
   const isScan = invocation.modules?.kind === 'scan'
-  if (siblings === undefined ? !isScan : siblings.rejected - siblings.accepted >= LIST_FAILURES_MAX) return undefined
+  if (siblings === undefined ? !isScan : siblings.netFailures >= LIST_FAILURES_MAX) return undefined
   if (!tree.distributable || tree.shipment.tree.files.some(({ path }) => isOfMachine(path))) return undefined
   const files = tree.request.outputs.filter((name) => name !== STDOUT_NAME)
   return {
@@ -61,7 +61,7 @@ export function remoteList(
       const isCut = files.length === 0 && stdout.at(-1) !== NEWLINE
       const hasFailed = exitCode !== 0 || isCut || !files.every((name) => outputs.has(name))
       const objection = hasFailed ? 'remote-failed' : stderr.length > 0 ? 'remote-printed' : undefined
-      if (siblings !== undefined) siblings[objection === undefined ? 'accepted' : 'rejected'] += 1
+      if (siblings !== undefined) siblings.netFailures += objection === undefined ? -1 : 1
       if (objection !== undefined) return objection
       return { result: withStdoutAsOutput(tree.request.outputs, { outputs, stdout, stderr }), readFrom: 'copies' }
     },
