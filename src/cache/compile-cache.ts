@@ -25,8 +25,6 @@ import { diagnosticsPath, formatOf, mergedDiagnostics } from './stored-diagnosti
 export interface LookupHooks {
   /** If only one peer would be queried, this can skip the query because that peer gets the compile and looks by itself. */
   readonly spares?: ((peer: PeerId) => boolean) | undefined
-  /** Called before the lookup waits for peers or for another compile. */
-  readonly onLocalMiss?: () => void
 }
 
 export interface CompileCacheComponents {
@@ -80,11 +78,10 @@ export class CompileCache {
     key: ActionKey,
     outputs: readonly string[],
     signal: AbortSignal,
-    { spares = () => false, onLocalMiss }: LookupHooks = {},
+    { spares = () => false }: LookupHooks = {},
   ): Promise<CacheLookup> {
     const cached = await this.#find(key, outputs)
     if (cached !== undefined) return cached
-    onLocalMiss?.()
     const running = this.#running.get(key)
     if (running === undefined) return this.#lookUpInMesh(key, outputs, this.#claim(key), signal, spares)
     await untilAborted(running, signal)

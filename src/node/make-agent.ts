@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileView } from '../base/file-view.ts'
-import { privateFolder } from '../base/private-folder.ts'
 import type { Slots } from '../base/slots.ts'
 import { temporaryFolder } from '../base/temporary-folder.ts'
 import { PrecompiledHeaders } from '../cache/precompiled-headers.ts'
@@ -26,7 +25,6 @@ import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import { NO_BUILD_OBSERVER } from '../scheduler/agent/build-observer.ts'
 import { FollowedWrappers } from '../scheduler/agent/followed-wrappers.ts'
 import type { JobLog } from '../scheduler/agent/job-log.ts'
-import { Jobservers } from '../scheduler/agent/jobservers.ts'
 import { createExecutor } from '../scheduler/execution/executors.ts'
 import { LookupThrottle } from '../scheduler/execution/lookup-throttle.ts'
 import { PendingOutputs } from '../scheduler/execution/pending-outputs.ts'
@@ -141,19 +139,14 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const { followLibrary: library = '' } = parts
   // LD_PRELOAD splits at spaces and colons, and expands `$`.
   const canFollow = process.platform === 'linux' && existsSync(library) && !/[\s:$]/.test(library)
-  const peerSlots = () => parts.elsewhere.schedulable().reduce((sum, { announcement }) => sum + announcement.slots, 0)
-  const jobservers = new Jobservers({ ...basics, peerSlots }, { folder: privateFolder(stateDirectory) })
-  stops.add(async () => jobservers.stop())
   const agent: AgentComponents = {
     ...components,
-    jobservers,
     executor: speculator ?? executor,
     wrappers: canFollow ? new FollowedWrappers(components, { library }) : undefined,
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
   }
   const handlers = new Map([
     ...answers(ahead),
-    ...jobservers.answers(),
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
     ...qualificationAnswers(qualifications),

@@ -19,7 +19,6 @@ import type { Planned, Tool, ToolComponents, Untouched } from '../tools/tool.ts'
 import type { BuildObserver } from './build-observer.ts'
 import type { FollowedWrappers } from './followed-wrappers.ts'
 import type { JobLog } from './job-log.ts'
-import type { Jobservers } from './jobservers.ts'
 import type { LauncherConnection } from './launcher-connection.ts'
 import { LISTS, serveParts } from './separate-parts.ts'
 
@@ -32,7 +31,6 @@ export type AgentComponents = ExecutorComponents &
     readonly wrappers?: Pick<FollowedWrappers, 'arrived' | 'follow'> | undefined
     readonly splitLinks?: Pick<SplitLinks, 'isStandIn' | 'serve'> | undefined
     readonly buildObserver: BuildObserver
-    readonly jobservers?: Pick<Jobservers, 'tokenOf'> | undefined
   }
 
 /** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
@@ -41,16 +39,14 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
   const isStandIn = splitLinks?.isStandIn(given) === true
-  const token = isStandIn ? undefined : components.jobservers?.tokenOf(given.env)
-  const call = { ...(wrappers?.arrived(given) ?? given), launcher, token }
+  const call = { ...(wrappers?.arrived(given) ?? given), launcher }
   const tool = toolFor(components, call)
   try {
     if (isStandIn) return await splitLinks?.serve(call, (part, plan) => runPartOfLink(components, part, plan))
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
     const planned = await tool.plan(call)
     const compiles = planned.kind === 'untouched' ? planned.compiles : undefined
-    // The parts of a call share one job token, so none of them may lend it.
-    const servePart = (part: LauncherConnection) => serveLauncher({ ...components, jobservers: undefined }, part)
+    const servePart = (part: LauncherConnection) => serveLauncher(components, part)
     if (compiles !== undefined && (await serveParts(launcher, compiles, servePart))) return
     const isUnknown = planned.kind === 'untouched' && planned.reason === 'unknown-compiler'
     const followed = isUnknown ? await wrappers?.follow(call, launcher) : undefined
@@ -59,7 +55,6 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   } catch (error) {
     if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
   } finally {
-    token?.end()
     leave()
   }
 }
@@ -133,7 +128,6 @@ async function runParts(
   const runPart = async (part: LauncherConnection, at: number) => {
     const own = {
       ...call,
-      token: undefined,
       launcher: part,
       hello: part.hello,
       options: { ...options, announces: false },

@@ -12,7 +12,6 @@ import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ActionIdentity, Job } from './action.ts'
 import { cachedFailure, FAILED_EXIT } from './cached-failures.ts'
-import { tokenOf } from './call.ts'
 import type { ExecutorComponents } from './components.ts'
 
 /** A stored result, with the paths and the diagnostics of this call. Whoever gets it releases `result.stored`. */
@@ -106,13 +105,9 @@ async function find(
   signal: AbortSignal,
   skips?: (replica: PeerId) => boolean,
 ): Promise<CacheLookup | Hit> {
-  const { cache, dispatcher } = components
+  const { cache } = components
   const outputs = lookupNames(site, action.command.outputs)
-  if (policy.cache?.lookup === 'exclusive') {
-    // A build that no peer can compile for keeps to its own `-j`, so that it need not run again if it fails.
-    const onLocalMiss = () => dispatcher.slotsFor(action.command.toolchain) > 0 && tokenOf(call)?.lend()
-    return cache.lookUpAndClaim(key, outputs, signal, { spares: skips, onLocalMiss })
-  }
+  if (policy.cache?.lookup === 'exclusive') return cache.lookUpAndClaim(key, outputs, signal, { spares: skips })
   const local = await cache.look(key, outputs, 'here', signal)
   if (local !== undefined) return local
   const stderr = policy.cache?.isProbe ? await cachedFailure(components, call, { key, outputs }, signal) : undefined

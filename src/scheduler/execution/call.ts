@@ -1,7 +1,6 @@
 import type { Moment } from '../../cache/cacheable.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobTimes } from '../agent/job-log.ts'
-import type { JobToken } from '../agent/job-tokens.ts'
 import type { LauncherConnection, LauncherHello } from '../agent/launcher-connection.ts'
 
 /** One call of a compiler: by a build, or by the node itself ahead of a build. */
@@ -14,18 +13,16 @@ export interface Call {
   readonly times: JobTimes
   /** Undefined when no build waits for it. Nothing is then written, printed or run locally. */
   readonly launcher: LauncherConnection | undefined
-  /** Set if the node runs the jobserver of its build. Read it with `tokenOf`. */
-  readonly token?: JobToken | undefined
+  /** Set for a code generation job of a link. */
+  readonly localLimit?: LocalLimit | undefined
 }
 
-/** A call's job token. A copy of the call that no launcher waits for has none. */
-export function tokenOf({ launcher, token }: Pick<Call, 'launcher' | 'token'>): JobToken | undefined {
-  return launcher && token
-}
-
-/** Runs `work` on this machine, within the `-j` of the call's build. */
-export function withToken<T>(call: Call, work: () => Promise<T>, signal: AbortSignal): Promise<T> {
-  return tokenOf(call)?.hold(work, signal) ?? work()
+/** Limits how many jobs of one link run on this machine at once. */
+export interface LocalLimit {
+  /** Runs local work within the limit. Take local slots inside `work`: a slot that waits here can deadlock. */
+  hold<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T>
+  /** How many more jobs may run locally now. */
+  room(): number
 }
 
 /** What the user asked for beside the command line; `hgbuild` sets it in the environment. */

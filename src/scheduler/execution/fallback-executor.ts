@@ -2,7 +2,6 @@ import { printable } from '../../base/printable.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { JobPlace } from '../agent/job-log.ts'
 import type { Declined, Executor, Finished, Job, Outcome, Produced } from './action.ts'
-import { tokenOf } from './call.ts'
 
 /** Delivers a peer's result, and runs the job locally if there is none that can be used. Only this file decides to fall back. */
 export function fallbackExecutor(remote: Executor, local: Executor): Executor {
@@ -15,7 +14,6 @@ export function fallbackExecutor(remote: Executor, local: Executor): Executor {
         outcome.kind === 'declined' && (outcome.reason !== 'remote-failed' || outcome.compatible !== undefined)
       if (outcome.kind === 'answered') {
         const { produced, place } = outcome
-        await tokenOf(job.call)?.reclaim(signal)
         const result = (await job.onResult?.(produced)) ?? produced.result
         outcome = await deliver(job, { ...produced, result }, place)
       }
@@ -33,12 +31,6 @@ export async function deliverOrFallBack(
   executor: Executor,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  try {
-    await tokenOf(job.call)?.reclaim(signal)
-  } catch (error) {
-    hit.result.stored?.release()
-    throw error
-  }
   const outcome = await deliver(job, hit, place)
   return outcome.kind === 'declined' ? executor.execute(onlyLocal(job, outcome.reason), signal) : outcome
 }

@@ -5,7 +5,7 @@ import { announcedReason, LOCAL_REASONS, type LocalReason } from '../../compiler
 import { PLAIN_FORMAT } from '../../compiler/diagnostics/format.ts'
 import { type LauncherConnection, printAll } from '../agent/launcher-connection.ts'
 import type { Executor, Finished, Job } from './action.ts'
-import { type Call, withToken } from './call.ts'
+import type { Call } from './call.ts'
 import type { ExecutorComponents } from './components.ts'
 import type { LocalLink } from './local-links.ts'
 import { outputsByArgs, type Writing, watchOutputs } from './pending-outputs.ts'
@@ -47,7 +47,8 @@ export function runLocally(
   run: LocalRun,
   signal: AbortSignal,
 ): Promise<Finished> {
-  return withToken(call, () => runInSlot(components, call, run, signal), signal)
+  const work = () => runInSlot(components, call, run, signal)
+  return call.localLimit?.hold(work, signal) ?? work()
 }
 
 async function runInSlot(

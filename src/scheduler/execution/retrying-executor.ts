@@ -3,7 +3,6 @@ import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { Declined, Executor, Job } from './action.ts'
-import { tokenOf } from './call.ts'
 import type { ExecutorComponents } from './components.ts'
 
 /** Leases a slot on a peer and has `inner` run the job there. When that peer fails, it tries another. */
@@ -13,7 +12,6 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const { clock, dispatcher } = components
       const { policy, remote } = job
       const { times } = job.call
-      const token = tokenOf(job.call)
       const tried = new Set<PeerId>()
       const failures = new Map<PeerId, string>()
       const declined = (reason: LocalReason): Declined => ({ kind: 'declined', reason, failures })
@@ -26,8 +24,6 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       // A job that gets an idle local core is placed like any other, so that the next job does not count on that core.
       const obstacle = local === undefined ? await remote?.prepare?.() : TAKES_CORE.has(local) ? undefined : local
       if (obstacle !== undefined) return declined(obstacle)
-      // One that runs locally beside busy peers lends its token too, so that the build first queues more jobs for them.
-      token?.lend()
 
       for (let { lease: held, started } = job; tried.size < ATTEMPTS_MAX; held = started = undefined) {
         const asked = clock.now()
@@ -42,7 +38,6 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         try {
           const obstacle = started === undefined ? await remote?.prepare?.(lease.peer) : undefined
           if (obstacle !== undefined) return declined(obstacle)
-          token?.lend() // Preparing may have taken it back.
           const outcome = await inner.execute({ ...job, lease, started, tried }, signal)
           if (outcome.kind !== 'declined') return outcome
           for (const [peer, why] of outcome.failures ?? []) {
@@ -69,8 +64,7 @@ export function placementOf(
   tried: ReadonlySet<PeerId> = NOBODY,
 ): DispatchJob {
   const estimate = { toolchain: command.toolchain, costMs: costs.estimate(size), memoryBytes: memory.estimate(size) }
-  const token = tokenOf(call)
-  const limited = token === undefined ? estimate : { ...estimate, localRoom: token.localRoom }
+  const limited = call.localLimit === undefined ? estimate : { ...estimate, localRoom: call.localLimit.room }
   const job: DispatchJob = policy.where === 'remote' ? { ...limited, remoteOnly: true } : limited
   return remote?.placement?.(job, tried) ?? job
 }

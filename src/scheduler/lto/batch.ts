@@ -4,10 +4,9 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import type { JobToken } from '../agent/job-tokens.ts'
 import type { ChildResult } from '../agent/launcher-connection.ts'
 import type { RemotePlan } from '../execution/action.ts'
-import type { Call } from '../execution/call.ts'
+import type { Call, LocalLimit } from '../execution/call.ts'
 import { printed } from '../remote/remote-result.ts'
 import type { Planned, Untouched } from '../tools/tool.ts'
 import { BatchLauncher } from './batch-launcher.ts'
@@ -130,16 +129,12 @@ export class Batch {
 
   #callFor({ args }: BatchJob, standIn: LauncherCall): Call & { readonly launcher: BatchLauncher } {
     const hello = { ...standIn.hello, args }
-    // The link keeps the token of its recipe, and lanes take the place of tokens for its jobs.
-    const token: JobToken = {
+    const localLimit: LocalLimit = {
       hold: (work, signal) => this.#lanes.hold(work, signal),
-      localRoom: () => (this.#isSmall ? 0 : this.#lanes.room),
-      lend: () => undefined,
-      reclaim: async () => undefined,
-      end: () => undefined,
+      room: () => (this.#isSmall ? 0 : this.#lanes.room),
     }
     const launcher = new BatchLauncher(this.#lanes, hello, this.#cancelled.signal)
-    return { ...standIn, hello, launcher, token, began: momentOf(this.#components.clock), times: {} }
+    return { ...standIn, hello, launcher, localLimit, began: momentOf(this.#components.clock), times: {} }
   }
 
   async #run(

@@ -4,7 +4,7 @@ import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../../compiler/compatible/commands.ts'
 import { compatibleText, usesInt128 } from '../../compiler/compatible/compatible-text.ts'
 import type { DiagnosticsReader } from '../execution/action.ts'
-import { type Call, withToken } from '../execution/call.ts'
+import type { Call } from '../execution/call.ts'
 import { watchOutputs } from '../execution/pending-outputs.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
 import { type Shipment, textShipment } from '../remote/shipment.ts'
@@ -60,13 +60,10 @@ export async function checkSyntax(
 async function runCompiler({ lightSlots }: ToolComponents, call: Call, args: readonly string[], maxBytes: number) {
   const { hello, launcher } = call
   if (launcher === undefined) return undefined
-  const run = async () => {
-    const slot = await lightSlots.acquire(launcher.closed)
-    try {
-      return await launcher.run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes })
-    } finally {
-      slot.release()
-    }
+  const slot = await lightSlots.acquire(launcher.closed)
+  try {
+    return await launcher.run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes })
+  } finally {
+    slot.release()
   }
-  return withToken(call, run, launcher.closed)
 }

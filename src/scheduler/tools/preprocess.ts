@@ -5,7 +5,7 @@ import { isExact, preprocessCommand, textObjection } from '../../compiler/prepro
 import { sdkFolder, sdkIn } from '../../compiler/preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../../compiler/preprocessed/shippable-text.ts'
 import { remoteArguments } from '../../compiler/preprocessed/text-arguments.ts'
-import { type Call, withToken } from '../execution/call.ts'
+import type { Call } from '../execution/call.ts'
 import { watchOutputs } from '../execution/pending-outputs.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
 import { type Packed, textShipment } from '../remote/shipment.ts'
@@ -75,16 +75,10 @@ async function runPreprocessor(
     const bytes = read(invocation.source)
     return bytes === undefined ? FAILED : checked(bytes)
   }
-  const run = async () => {
-    const slot = await lightSlots.acquire(launcher.closed)
-    try {
-      const argv = [hello.compiler, ...args]
-      return await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: INPUT_MAX_BYTES })
-    } finally {
-      slot.release()
-    }
-  }
-  const child = await withToken(call, run, launcher.closed)
+  const slot = await lightSlots.acquire(launcher.closed)
+  const child = await launcher
+    .run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes: INPUT_MAX_BYTES })
+    .finally(() => slot.release())
   if (child === undefined) return FAILED
   if (child.overflowed) return { kind: 'local', reason: 'input-too-large' }
   return child.exitCode === 0 && child.stderr.length === 0 ? checked(child.stdout) : FAILED

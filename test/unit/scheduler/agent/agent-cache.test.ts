@@ -549,29 +549,3 @@ for (const [why, world] of [
     assert.deepEqual(cache.spared, [false])
   })
 }
-
-for (const [where, peers, expected] of [
-  ['with a peer that compiles', [PI], ['lend', 'answer', 'reclaim before 0 commands']],
-  ['without one', [], ['answer', 'reclaim before 0 commands']],
-] as const) {
-  test(`a call ${where} ${peers.length > 0 ? 'lends' : 'keeps'} its job token while the mesh's cache is asked`, async () => {
-    const events: string[] = []
-    const launcher = new FakeLauncher(COMPILE)
-    const known = memoryCache(compiled(), PI)
-    const lookUpAndClaim = (key: ActionKey, _outputs: unknown, _signal: unknown, hooks?: LookupHooks) => {
-      hooks?.onLocalMiss?.()
-      events.push('answer')
-      return known.lookUpAndClaim(key)
-    }
-    const token = {
-      lend: () => events.push('lend'),
-      reclaim: async () => events.push(`reclaim before ${launcher.verbs.length} commands`),
-      end: () => undefined,
-    }
-    const { components, serve, ended } = agentBench({ peers, tree: treeOf(), cache: { ...known, lookUpAndClaim } })
-    Object.assign(components, { jobservers: { tokenOf: () => token } })
-    await serve(launcher)
-    assert.equal(ended[0]?.place.at, 'cache')
-    assert.deepEqual(events, expected)
-  })
-}

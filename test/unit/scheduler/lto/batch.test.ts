@@ -6,7 +6,6 @@ import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { untilAborted } from '../../../../src/base/until-aborted.ts'
-import { withToken } from '../../../../src/scheduler/execution/call.ts'
 import { Batch } from '../../../../src/scheduler/lto/batch.ts'
 import type { LauncherCall, RunJob } from '../../../../src/scheduler/lto/split-link.ts'
 import { eventually } from '../../../lab/eventually.ts'
@@ -29,7 +28,7 @@ function batchOf(t: TestContext, sizes: readonly number[], peerSlots = 0) {
       launcher.print('stderr', warning)
       await launcher.exit(exitCode)
     }
-    return peerSlots > 0 ? work() : withToken(call, work, launcher.closed)
+    return peerSlots > 0 || call.localLimit === undefined ? work() : call.localLimit.hold(work, launcher.closed)
   }
   const jobs = sizes.map((size) => ({
     args: [],
