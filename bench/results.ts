@@ -8,6 +8,10 @@ function late<T>(shape: Shape<T>): Shape<T | undefined> {
   return (value): value is T | undefined => value === undefined || shape(value)
 }
 
+/** How many guesses hybridgrid started and how many a build used, and the compile time of the used and the unused ones. */
+export const isLookAhead = fields({ started: number, used: number, usedMs: number, unusedMs: number })
+export type LookAhead = Shaped<typeof isLookAhead>
+
 /** One measurement of one contender in one round. */
 export const isRun = fields({
   value: number,
@@ -24,6 +28,7 @@ export const isRun = fields({
   cpu: late(list(number, MANY)),
   /** SHA-256 of the programs that were built. */
   digest: late(text),
+  lookAhead: late(isLookAhead),
 })
 export type Run = Shaped<typeof isRun>
 
@@ -68,6 +73,12 @@ export const isSuiteResult = fields({
   failure: late(nullable(text)),
 })
 export type SuiteResult = Shaped<typeof isSuiteResult>
+
+/** The percentage of all machines' CPU time that went into unused guesses; undefined if the run has no such figures. */
+export function unusedPercent({ lookAhead, cpu }: Run): number | undefined {
+  if (lookAhead === undefined || cpu === undefined) return undefined
+  return (100 * lookAhead.unusedMs) / (1000 * cpu.reduce((sum, seconds) => sum + seconds, 0))
+}
 
 /** The values of a row by round; undefined where a run does not count. */
 export function valuesOf(row: Row | undefined): readonly (number | undefined)[] {

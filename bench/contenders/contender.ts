@@ -1,5 +1,6 @@
 import type { CommandResult } from '../../test/lab/command.ts'
 import type { Host } from '../../test/lab/host.ts'
+import type { LookAhead } from '../results.ts'
 
 /** The machines on which contenders are set up, one after the other. */
 export interface Field {
@@ -46,6 +47,8 @@ export interface Deployed {
   counts(): Promise<Counts>
   /** What it printed of compiles that ran locally although they should not have. */
   complaints(result: CommandResult): readonly string[]
+  /** The totals of its look-ahead; undefined if it reports none. */
+  lookAhead?(): Promise<LookAhead | undefined>
   /** Its own record of each call, as JSON, for profiling. */
   jobLog?(): Promise<string>
   stop(): Promise<void>
@@ -56,6 +59,8 @@ export interface Contender {
   readonly name: string
   /** Programs, and the Debian packages that bring them. */
   readonly packages: Readonly<Record<string, string>>
+  /** The program to put before compilers that a build calls by their full path, if the tool misses such calls otherwise. */
+  readonly launcher?: string
   /** Prints its version. */
   readonly version: readonly string[]
   /** How it is set up and why; recorded with the results. */

@@ -15,13 +15,14 @@ const LOG_SETTING =
 export const distcc: Contender = {
   name: 'distcc',
   packages: { distcc: 'distcc', distccd: 'distcc' },
+  launcher: 'distcc',
   version: ['distcc', '--version'],
   settings: [
     '`distccd --daemon` on each worker (the recommended standalone server), `--jobs` as many as the client sends it and two to spare, its log in a file',
     '`DISTCC_HOSTS` names every worker with `/LIMIT` (2); without `lzo`, which the manual recommends below 100 Mbit/s only',
-    'in the main suites, scaling and heavy-headers its client compiles along: `localhost/1` stands first, where the manual wants it',
+    'in the main suites with `-j`, scaling and heavy-headers its client compiles along: `localhost/1` stands first, where the manual wants it',
     LOG_SETTING,
-    'stands in for the compilers through `/usr/lib/distcc` in `PATH`',
+    'stands in for the compilers through `/usr/lib/distcc` in `PATH`, and is the compiler launcher of a CMake project',
   ],
   quietWhenIdle: true,
   start: (field) => startDistcc(field, { option: '', wrap: (command) => command, env: {} }),

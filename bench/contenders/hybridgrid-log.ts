@@ -1,4 +1,5 @@
 import { isStats } from '../../src/status/job-listing.ts'
+import { isLookAhead, type LookAhead } from '../results.ts'
 import type { Counts } from './contender.ts'
 
 /** Reasons for a local compile that the mesh was not meant to have in a benchmark; the others are its choice or rules. */
@@ -19,4 +20,11 @@ export function hybridgridCounts(stats: string): Counts {
   const strays = STRAY_REASONS.reduce((sum, reason) => sum + (value.byReason[reason] ?? 0), 0)
   const { 'peers-busy': share = 0, 'toolchain-in-transit': meanwhile = 0 } = value.byReason
   return { remote: value.remote, hits: value.cached, strays, alongside: share + meanwhile }
+}
+
+/** The look-ahead totals in `hg stats --json`; undefined for a node that has none. */
+export function hybridgridLookAhead(stats: string): LookAhead | undefined {
+  const { lookAhead } = JSON.parse(stats)
+  if (lookAhead === undefined || isLookAhead(lookAhead)) return lookAhead
+  throw new Error(`hg stats has another shape: ${stats}`)
 }

@@ -6,7 +6,7 @@ import type { Host } from '../../test/lab/host.ts'
 import { launchNode } from '../../test/lab/mesh.ts'
 import type { Contender, Deployed, Field } from './contender.ts'
 import { endAll } from './daemons.ts'
-import { hybridgridCounts } from './hybridgrid-log.ts'
+import { hybridgridCounts, hybridgridLookAhead } from './hybridgrid-log.ts'
 import { WARM_FILES, warmNodes } from './warm-nodes.ts'
 import { meshWhole } from './whole-mesh.ts'
 
@@ -64,6 +64,7 @@ export async function startNodes(
     elsewhere: async (_host, command) => inside(command),
     cc: ['gcc'],
     counts: async () => hybridgridCounts(await ask('stats')),
+    lookAhead: async () => hybridgridLookAhead(await ask('stats')),
     jobLog: () => ask('jobs', '--last', String(JOBS_LISTED_MAX)),
     complaints: () => [], // Its counters say it.
     stop: () => endAll(nodes),

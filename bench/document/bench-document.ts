@@ -17,7 +17,7 @@ export interface DataFiles {
 
 const HEAD = `# Benchmarks
 
-\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`) for about an hour, and writes this page. [Where the time goes](performance.md) explains the results.
+\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`, \`serial-cpython\`, \`serial-tmux\`, \`serial-cmake\`) for about two hours, and writes this page. [Where the time goes](performance.md) explains the results.
 
 |After \`npm run bench --\`|Effect|
 |---|---|
@@ -30,9 +30,9 @@ const HEAD = `# Benchmarks
 
 Tools take turns. Times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range. Trust ratios more than times, and expect them to move by a tenth between runs.
 
-A distributed build counts only if the workers did at least half of their share of the compiles, and none fell back to the client (in the main suites, at most 5 %). Each suite's name links to its raw data: every run, CPU times, the numbers of remote and local compiles, and each tool's settings.`
+A distributed build counts only if the workers did at least half of their share of the compiles, and none fell back to the client (in the main suites, at most 5 %). A serial build under \`hgbuild\` counts wherever it compiled. Each suite's name links to its raw data: every run, CPU times, the numbers of remote and local compiles, and each tool's settings.`
 
-const SETUP = `In the main suites, the slow single-machine builds run once, three at a time, which loads the host as a distributed build does. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
+const SETUP = `In the main suites, the slow single-machine builds run once, three at a time, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
 
 /** Writes the whole document from the suites' results. */
 export function benchDocument(

@@ -2,7 +2,7 @@ import { STEP_TITLES } from '../main-suites/main-suite.ts'
 import { countedValues, type SuiteResult } from '../results.ts'
 import { median } from '../statistics.ts'
 import { figure, ratio } from './figures.ts'
-import { OURS, ratiosOf } from './suite-table.ts'
+import { OURS, OURS_PARALLEL, ratiosOf } from './suite-table.ts'
 
 interface Headline {
   readonly work: string
@@ -23,6 +23,8 @@ const HEADLINES: readonly Headline[] = [
   { work: 'curl from scratch', suite: 'curl', table: cold, rivals: ['plain'] },
   { work: 'curl from scratch', suite: 'curl', table: cold, rivals: DISTRIBUTORS },
   { work: 'tmux from scratch, four cores per machine', suite: 'four-cores', table: cold, rivals: ['plain'] },
+  { work: 'tmux from scratch, `make` without `-j`', suite: 'serial-tmux', table: cold, rivals: ['plain'] },
+  { work: 'tmux from scratch, `make` without `-j`', suite: 'serial-tmux', table: cold, rivals: [OURS_PARALLEL] },
   {
     work: 'one small file, compiled by a peer',
     suite: 'single-file',
@@ -37,7 +39,11 @@ const HEADLINES: readonly Headline[] = [
   },
 ]
 
-const NAMES: Readonly<Record<string, string>> = { plain: 'plain make', icecc: 'icecream' }
+const NAMES: Readonly<Record<string, string>> = {
+  plain: 'plain make',
+  icecc: 'icecream',
+  [OURS_PARALLEL]: '`hgbuild make -j4`',
+}
 const HEADER = '|Work|hybridgrid|Compared with|Relative time|\n|---|--:|---|--:|\n'
 
 /** The README with its headline table rewritten from the results. Work that has not been measured is left out. */

@@ -1,9 +1,12 @@
-import { countedValues, type Row, type Table, valuesOf } from '../results.ts'
+import { STEP_TITLES } from '../main-suites/main-suite.ts'
+import { countedValues, type Row, type Table, unusedPercent, valuesOf } from '../results.ts'
 import { extremes, median, pairedRatios } from '../statistics.ts'
 import { figure, markdownTable, ratio } from './figures.ts'
 
 /** The contender that all others are compared with. */
 export const OURS = 'hybridgrid'
+/** `hgbuild make -j4` in the suites that measure serial make. */
+export const OURS_PARALLEL = `${OURS}-j4`
 
 /** A suite's results as one Markdown table, with a line per workload and a column per contender, and the runs that do not count. */
 export function suiteTable(all: readonly Table[]): string {
@@ -12,7 +15,10 @@ export function suiteTable(all: readonly Table[]): string {
   const columns = [...names.filter((name) => name === OURS), ...names.filter((name) => name !== OURS)]
   const lines = tables.map((table) => [table.title, ...columns.map((name) => cell(table, name))])
   const omissions = tables.flatMap(({ title, rows }) => rows.flatMap((row) => omissionLines(title, row)))
-  return [markdownTable(['', ...columns], lines), [...omissions, ...programLines(tables)].join('\n')]
+  return [
+    markdownTable(['', ...columns], lines),
+    [...omissions, ...programLines(tables), ...guessLines(tables)].join('\n'),
+  ]
     .join('\n\n')
     .trimEnd()
 }
@@ -47,11 +53,10 @@ const LOCAL_TOOLS = ['plain', 'ccache']
 /** Says whether hybridgrid built the same programs as a local build, where both have been recorded. */
 function programLines(tables: readonly Table[]): readonly string[] {
   const compared = tables.flatMap(({ title, rows }) => {
-    const digests = (names: readonly string[]) =>
-      rows
-        .filter(({ contender }) => names.includes(contender))
-        .flatMap(({ runs }) => runs.flatMap((run) => run.digest ?? []))
-    const [ours, local] = [digests([OURS]), digests(LOCAL_TOOLS)]
+    const digests = (isWanted: (name: string) => boolean) =>
+      rows.filter(({ contender }) => isWanted(contender)).flatMap(({ runs }) => runs.flatMap((run) => run.digest ?? []))
+    const ours = digests((name) => name.startsWith(OURS))
+    const local = digests((name) => LOCAL_TOOLS.includes(name))
     return ours.length === 0 || local.length === 0 ? [] : [{ title, equal: ours.every((each) => local.includes(each)) }]
   })
   if (compared.length === tables.length && compared.every(({ equal }) => equal)) {
@@ -60,6 +65,16 @@ function programLines(tables: readonly Table[]): readonly string[] {
   return compared
     .filter(({ equal }) => !equal)
     .map(({ title }) => `- **hybridgrid's programs differ from the local build's:** ${title}`)
+}
+
+/** What looking ahead wasted in the builds from scratch. */
+function guessLines(tables: readonly Table[]): readonly string[] {
+  const rows = tables.find(({ title }) => title === STEP_TITLES.cold)?.rows ?? []
+  const shares = rows.flatMap(({ contender, runs }) => {
+    const percents = runs.flatMap((run) => (run.fault === null ? (unusedPercent(run) ?? []) : []))
+    return percents.length === 0 ? [] : `${median(percents).toFixed(1)} % (${contender})`
+  })
+  return shares.length === 0 ? [] : [`- Unused guesses, as a share of all machines' CPU time: ${shares.join(', ')}.`]
 }
 
 function omissionLines(title: string, { contender, missing, runs }: Row): readonly string[] {

@@ -20,15 +20,18 @@ export const MACHINES = 3
 /** A project as it ships, built by `make` without arguments. */
 export interface ShippedProject {
   readonly name: string
+  readonly version: string
   /** Programs and files that it needs, and the Debian packages that bring them. */
   readonly packages: Readonly<Record<string, string>>
-  /** Creates the source tree. */
+  /** Creates the source tree of that name and version. */
   fetch(tree: string): Promise<void>
   /** Runs once, untimed, before all builds. */
   readonly configure?: readonly string[]
+  /** For a build that calls compilers by their full path: reconfigures it to put a launcher before them. */
+  readonly useLauncher?: (launcher: string) => readonly string[]
   /** Roughly how many compiles a build from scratch has. */
   readonly compiles: number
-  /** The programs and libraries that are compared with the plain build's. */
+  /** The programs and libraries that are compared with the plain build's, as glob patterns. */
   readonly programs: readonly string[]
   /** Rejects unless what was built works. */
   prove(host: Host, tree: string): Promise<void>
@@ -47,8 +50,10 @@ export interface Entry {
   readonly contender: Contender
   /** 1 for a tool that uses no other machine. */
   readonly machines: 1 | typeof MACHINES
-  /** make's `-j`. */
-  readonly jobs: number
+  /** make's `-j`; `serial` for none. */
+  readonly jobs: number | 'serial'
+  /** Sets the tool up to send every compile to a worker. */
+  readonly sendOnly?: true
   /** The timed builds. Without `cold`, an untimed build comes first. */
   readonly steps: readonly Step[]
   /** Slow baselines run once; `on request` is once too, but only if `--only` names it. */

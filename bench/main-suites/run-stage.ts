@@ -1,4 +1,5 @@
 import { messageOf } from '../../src/base/errors.ts'
+import { type Run, unusedPercent } from '../results.ts'
 import { MACHINES, type SessionPlan } from './main-suite.ts'
 import type { Stage } from './plan.ts'
 import type { Recorder } from './recorder.ts'
@@ -24,7 +25,7 @@ export async function runStage(stage: Stage, recorder: Recorder, options: Sessio
     for (const step of session.plan.entry.steps) {
       const run = await session.measure(step)
       const cpu = run.cpu?.map((seconds) => seconds.toFixed(0)).join(' + ')
-      const figures = `${run.value.toFixed(1)} s, CPU ${cpu} s, ${run.remote ?? 0} remote, programs ${run.digest?.slice(0, 8)}`
+      const figures = `${run.value.toFixed(1)} s, CPU ${cpu} s, ${run.remote ?? 0} remote${guessesOf(run)}, programs ${run.digest?.slice(0, 8)}`
       options.say(`${labelOf(session.plan)} ${step}: ${figures}${run.fault ? `; NOT COUNTED: ${run.fault}` : ''}`)
       succeeded &&= run.fault === null
       await recorder.record(session.plan, step, run)
@@ -52,6 +53,13 @@ export async function runStage(stage: Stage, recorder: Recorder, options: Sessio
     for (const session of opened) await attempt(session.plan, () => session.close())
   }
   return succeeded
+}
+
+function guessesOf(run: Run): string {
+  if (run.lookAhead === undefined) return ''
+  const { started, used, usedMs, unusedMs } = run.lookAhead
+  const [usedSeconds, unusedSeconds] = [usedMs, unusedMs].map((ms) => (ms / 1000).toFixed(1))
+  return `, ${used} of ${started} guesses used (${usedSeconds} s; unused ${unusedSeconds} s, ${unusedPercent(run)?.toFixed(1)} % of the CPU)`
 }
 
 function labelOf({ suite, entry }: SessionPlan): string {

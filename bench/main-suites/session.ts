@@ -1,19 +1,20 @@
 import { createHash } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { globSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { messageOf } from '../../src/base/errors.ts'
 import { type CommandResult, describeResult } from '../../test/lab/command.ts'
+import type { Host } from '../../test/lab/host.ts'
 import { slowCoresMissing } from '../../test/lab/slow-cores.ts'
-import { copyTree } from '../../test/lan/builds/debian-source.ts'
 import type { Call, Deployed } from '../contenders/contender.ts'
+import { meshAtRest } from '../contenders/whole-mesh.ts'
 import { counted, type Expected, faultOf } from '../fault.ts'
 import { type OpenField, openField } from '../field.ts'
-import type { Run } from '../results.ts'
+import type { LookAhead, Run } from '../results.ts'
 import { expectedOf } from '../suites/build-tables.ts'
 import { tinyProject } from '../workloads/tiny-project.ts'
 import { MACHINE_SHARE, type SessionPlan, type ShippedProject, type Step } from './main-suite.ts'
+import { copyPristineTree } from './pristine-tree.ts'
 import { saveProfile, withCpuSamples } from './profile.ts'
 
 export interface SessionOptions {
@@ -35,9 +36,6 @@ const JOBS_PER_WORKER = 2
 const FALLBACK_SHARE_MAX = 0.05
 const HIT_SHARE_MIN = 0.9
 
-/** Source trees that are fetched and configured, by project name. */
-const pristineTrees = new Map<string, string>()
-
 /** One contender's builds of one project, in a lab and a source tree of their own. */
 export class Session {
   readonly plan: SessionPlan
@@ -57,20 +55,23 @@ export class Session {
     this.#options = options
     this.#project = options.quick ? tinyProject : project
     const machines = { hosts: plan.entry.machines, quota: MACHINE_SHARE, ...(cores !== undefined && { cores }) }
-    this.#lab = openField({ ...machines, jobs: JOBS_PER_WORKER * (cores ?? 1), clientJobs: cores ?? 1 })
+    const clientJobs = plan.entry.sendOnly ? 0 : (cores ?? 1)
+    this.#lab = openField({ ...machines, jobs: JOBS_PER_WORKER * (cores ?? 1), clientJobs })
     this.#tree = join(this.#lab.field.client.folder, 'work', this.#project.name)
   }
 
   /** Does everything that is not timed. */
   async setUp(): Promise<void> {
     const { field } = this.#lab
-    const { contender, steps, jobs } = this.plan.entry
+    const { contender, steps } = this.plan.entry
     await this.#createTree()
+    const reconfigure = contender.launcher && this.#project.useLauncher?.(contender.launcher)
+    if (reconfigure) await field.client.unlimited(() => this.#run({ argv: reconfigure, env: {} }))
     const deployed = await contender.start(field)
     if (typeof deployed === 'string') throw new Error(deployed)
     this.#deployed = deployed
     if (steps.includes('cold')) return
-    const fill = deployed.inside(['make', `-j${jobs}`, ...this.#rebuilds.withoutLinks])
+    const fill = deployed.inside([...this.#make, ...this.#rebuilds.withoutLinks])
     await field.client.unlimited(() => this.#run(fill))
   }
 
@@ -80,13 +81,15 @@ export class Session {
     if (deployed === undefined) throw new Error('the session is not set up')
     const { client, workers } = this.#lab.field
     const hosts = [client, ...workers]
-    const build = deployed.inside(['make', `-j${this.plan.entry.jobs}`])
+    const build = deployed.inside(this.#make)
     if (step === 'clean') await this.#run({ argv: ['make', 'clean'], env: {} })
+    const guessedBefore = await deployed.lookAhead?.()
     const { result: sampled, done } = await counted(deployed, async () => {
       if (step === 'edit') await this.#edit()
       return withCpuSamples(hosts, () => this.#run(build))
     })
     const { result, cpu } = sampled
+    const lookAhead = guessedBefore && (await lookAheadSince(guessedBefore, deployed, hosts))
     const { keep, say } = this.#options
     if (keep !== undefined) {
       const name = [this.plan.suite.name, step, this.plan.entry.contender.name, sampled.startedAt].join('-')
@@ -96,7 +99,7 @@ export class Session {
     }
     const fault = (await this.#checkPrograms(step)) ?? faultOf(done, this.#expected(step), deployed.complaints(result))
     const remote = workers.length > 0 ? done.remote : null
-    return { value: result.ms / 1000, fault, remote, cpu, digest: this.#digest }
+    return { value: result.ms / 1000, fault, remote, cpu, digest: this.#digest, lookAhead }
   }
 
   async close(): Promise<void> {
@@ -107,6 +110,11 @@ export class Session {
     }
   }
 
+  get #make(): readonly string[] {
+    const { jobs } = this.plan.entry
+    return jobs === 'serial' ? ['make'] : ['make', `-j${jobs}`]
+  }
+
   get #rebuilds(): NonNullable<ShippedProject['rebuilds']> {
     const { rebuilds, name } = this.#project
     if (rebuilds === undefined) throw new Error(`${name} can only be built from scratch`)
@@ -115,19 +123,16 @@ export class Session {
 
   async #createTree(): Promise<void> {
     const { client } = this.#lab.field
-    const { name, configure } = this.#project
+    const { configure } = this.#project
     const work = join(client.folder, 'work')
     await mkdir(work)
     const mounted = await client.run(['mount', '--bind', work, WORK])
     if (mounted.exitCode !== 0) throw new Error(describeResult(mounted))
-    const pristine = pristineTrees.get(name)
-    if (pristine !== undefined) return copyTree(pristine, this.#tree)
-    await this.#project.fetch(this.#tree)
-    if (configure !== undefined) await client.unlimited(() => this.#run({ argv: configure, env: {} }))
-    const folder = mkdtempSync(join(tmpdir(), 'hybridgrid-pristine-'))
-    process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
-    await copyTree(this.#tree, folder)
-    pristineTrees.set(name, folder)
+    const create = async () => {
+      await this.#project.fetch(this.#tree)
+      if (configure !== undefined) await client.unlimited(() => this.#run({ argv: configure, env: {} }))
+    }
+    await (this.#options.quick ? create() : copyPristineTree(this.#project, this.#tree, create))
   }
 
   /** Runs a command in the source tree. Rejects if it fails. */
@@ -150,7 +155,11 @@ export class Session {
     this.#digest = undefined
     try {
       const hash = createHash('sha256')
-      for (const program of this.#project.programs) hash.update(await readFile(join(this.#tree, program)))
+      for (const pattern of this.#project.programs) {
+        const programs = globSync(pattern, { cwd: this.#tree }).sort()
+        if (programs.length === 0) throw new Error(`${pattern} was not built`)
+        for (const program of programs) hash.update(await readFile(join(this.#tree, program)))
+      }
       this.#digest = hash.digest('hex')
       await this.#project.prove(this.#lab.field.client, this.#tree)
     } catch (error) {
@@ -165,6 +174,22 @@ export class Session {
     const { compiles } = this.#project
     if (step === 'clean') return { hits: Math.floor(HIT_SHARE_MIN * this.#rebuilds.compiles) }
     if (step === 'edit' || field.workers.length === 0) return {}
-    return { ...expectedOf(field, compiles), shared: 0, fallbacks: Math.floor(FALLBACK_SHARE_MAX * compiles) }
+    const fallbacks = Math.floor(FALLBACK_SHARE_MAX * compiles)
+    const { jobs, sendOnly } = this.plan.entry
+    // The client of a serial build is free whenever make asks, so a tool may rightly keep every compile there.
+    if (jobs === 'serial' && !sendOnly) return { remote: 0, fallbacks }
+    return { ...expectedOf(field, compiles), shared: 0, fallbacks }
+  }
+}
+
+/** Waits for the guesses that outlast the build, because they are unused too. */
+async function lookAheadSince(before: LookAhead, deployed: Deployed, hosts: readonly Host[]): Promise<LookAhead> {
+  await meshAtRest(hosts)
+  const after = (await deployed.lookAhead?.()) ?? before
+  return {
+    started: after.started - before.started,
+    used: after.used - before.used,
+    usedMs: after.usedMs - before.usedMs,
+    unusedMs: after.unusedMs - before.unusedMs,
   }
 }

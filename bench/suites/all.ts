@@ -5,7 +5,7 @@ import { editThinkMake } from './edit-think-make.ts'
 import { heavyHeaders } from './heavy-headers.ts'
 import { idleMesh } from './idle-mesh.ts'
 import { lastRelease } from './last-release.ts'
-import { curlSuite, fourCoresSuite, redisSuite } from './main-suites.ts'
+import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from './main-suites.ts'
 import { noPeers } from './no-peers.ts'
 import { scaling } from './scaling.ts'
 import { shippedCompiler } from './shipped-compiler.ts'
@@ -14,8 +14,8 @@ import { warmRebuild } from './warm-rebuild.ts'
 import { weakClient } from './weak-client.ts'
 import { worktree } from './worktree.ts'
 
-/** What plain `npm run bench` runs, the longest first. */
-export const MAIN_SUITES: readonly MainSuite[] = [redisSuite, curlSuite, fourCoresSuite]
+/** What plain `npm run bench` runs. */
+export const MAIN_SUITES: readonly MainSuite[] = [redisSuite, curlSuite, fourCoresSuite, ...SERIAL_SUITES]
 
 /** These run on request. */
 export const OTHER_SUITES: readonly Suite[] = [

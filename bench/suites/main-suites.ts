@@ -1,10 +1,18 @@
 import { ccache } from '../contenders/ccache.ts'
-import { distccForLto } from '../contenders/distcc.ts'
+import { distcc, distccForLto } from '../contenders/distcc.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
 import { icecc } from '../contenders/icecc.ts'
 import { plain } from '../contenders/plain.ts'
-import { type Entry, MACHINE_SHARE, MACHINES, type MainSuite, STEPS } from '../main-suites/main-suite.ts'
-import { curl, redis, tmux } from '../workloads/shipped-projects.ts'
+import { OURS_PARALLEL } from '../document/suite-table.ts'
+import {
+  type Entry,
+  MACHINE_SHARE,
+  MACHINES,
+  type MainSuite,
+  type ShippedProject,
+  STEPS,
+} from '../main-suites/main-suite.ts'
+import { cpython, curl, redis, tmux, yamlCpp } from '../workloads/shipped-projects.ts'
 
 /** What people type. */
 const JOBS = 4
@@ -41,6 +49,7 @@ export const redisSuite: MainSuite = {
     { ...OURS, steps: STEPS },
     { ...DISTCC, runs: 'every round' },
     { ...ICECC, runs: 'once' },
+    { ...OURS, contender: { ...hybridgrid, name: 'hybridgrid-serial' }, jobs: 'serial', runs: 'on request' },
   ],
 }
 
@@ -65,4 +74,27 @@ export const fourCoresSuite: MainSuite = {
   // Such short builds feel every change in the host's speed, so both take turns.
   rounds: { full: 3 },
   entries: [{ ...PLAIN, runs: 'every round' }, OURS],
+}
+
+/** `make` without `-j`, where only looking ahead can keep more than one machine busy. */
+export const SERIAL_SUITES: readonly MainSuite[] = [
+  serialSuite('serial-cpython', cpython, 'CPython 3.11'),
+  serialSuite('serial-tmux', tmux, 'tmux 3.5a'),
+  serialSuite('serial-cmake', yamlCpp, "yaml-cpp 0.7 with CMake's Makefiles"),
+]
+
+function serialSuite(name: string, project: ShippedProject, words: string): MainSuite {
+  return {
+    ...COMMON,
+    name,
+    title: `Serial make: ${words}`,
+    question: `${words}, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. Only ${OURS_PARALLEL} is \`hgbuild make -j${JOBS}\`. distcc sends every compile to a worker, because with \`localhost\` first it would send none.`,
+    project,
+    entries: [
+      { ...PLAIN, jobs: 'serial' },
+      { ...OURS, jobs: 'serial' },
+      { ...OURS, contender: { ...hybridgrid, name: OURS_PARALLEL } },
+      { ...DISTCC, contender: distcc, jobs: 'serial', sendOnly: true, runs: 'once' },
+    ],
+  }
 }

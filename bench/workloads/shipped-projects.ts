@@ -8,9 +8,8 @@ import type { ShippedProject } from '../main-suites/main-suite.ts'
 
 /** Builds with `-O3 -flto=auto`, and bundles jemalloc, lua and hiredis. `make clean` leaves those libraries alone. */
 export const redis: ShippedProject = {
-  name: 'redis',
+  ...asClone(fromDebian('redis', '8.0.2', 'trixie')),
   packages: { 'g++': 'g++', 'pkg-config': 'pkg-config', git: 'git' },
-  fetch: asClone(fromDebian13('redis', '8.0.2')),
   compiles: 215,
   programs: ['src/redis-server', 'src/redis-cli', 'src/redis-benchmark'],
   prove: olderRedis.prove,
@@ -27,9 +26,8 @@ export const redis: ShippedProject = {
 
 /** Builds with libtool, which compiles each source of the library twice. */
 export const curl: ShippedProject = {
-  name: 'curl',
+  ...fromDebian('curl', '8.14.1', 'trixie'),
   packages: { '/usr/include/openssl/ssl.h': 'libssl-dev', perl: 'perl' },
-  fetch: fromDebian13('curl', '8.14.1'),
   configure: ['./configure', '--with-openssl', '--without-libpsl'],
   compiles: 390,
   programs: ['src/.libs/curl', 'lib/.libs/libcurl.so'],
@@ -38,30 +36,58 @@ export const curl: ShippedProject = {
 
 /** A smaller project that still has enough sources for twelve cores. */
 export const tmux: ShippedProject = {
-  name: 'tmux',
+  ...fromDebian('tmux', '3.5', 'trixie'),
   packages: {
     '/usr/include/event2/event.h': 'libevent-dev',
     '/usr/include/ncurses.h': 'libncurses-dev',
     bison: 'bison',
   },
-  fetch: fromDebian13('tmux', '3.5'),
   configure: ['./configure'],
   compiles: 145,
   programs: ['tmux'],
   prove: printsVersion('tmux', '-V', 'tmux 3.5'),
 }
 
-function fromDebian13(name: string, version: string): ShippedProject['fetch'] {
-  return async (tree) => copyTree(await debianSource(name, version, 'trixie'), tree)
+/** Builds its interpreter with make, and then its extension modules with that interpreter. */
+export const cpython: ShippedProject = {
+  ...fromDebian('python3.11', '3.11'),
+  packages: { 'pkg-config': 'pkg-config' },
+  configure: ['./configure'],
+  compiles: 270,
+  programs: ['python', 'build/lib.*/*.so'],
+  prove: async (host, tree) => {
+    const result = await host.run([join(tree, 'python'), '-c', 'import _decimal, _json'])
+    assert.equal(result.exitCode, 0, describeResult(result))
+  },
+}
+
+/** C++ with CMake's Makefiles, which run a sub-make for each target and call the compiler by its full path. */
+export const yamlCpp: ShippedProject = {
+  ...fromDebian('yaml-cpp', '0.7'),
+  packages: { cmake: 'cmake', 'g++': 'g++' },
+  configure: ['cmake', '-G', 'Unix Makefiles', '-DCMAKE_BUILD_TYPE=Release', '-DYAML_CPP_BUILD_TESTS=OFF', '.'],
+  useLauncher: (launcher) => ['cmake', `-DCMAKE_CXX_COMPILER_LAUNCHER=${launcher}`, '.'],
+  compiles: 34,
+  programs: ['util/parse', 'util/read', 'util/sandbox'],
+  prove: async (host, tree) => {
+    const result = await host.run(['sh', '-c', 'echo "hosts: [h1, h2]" | "$0"', join(tree, 'util/parse')])
+    assert.equal(result.stdout, 'hosts: [h1, h2]\n', describeResult(result))
+  },
+}
+
+type Source = Pick<ShippedProject, 'name' | 'version' | 'fetch'>
+
+function fromDebian(name: string, version: string, suite?: string): Source {
+  return { name, version, fetch: async (tree) => copyTree(await debianSource(name, version, suite), tree) }
 }
 
 /**
  * Makes the tree a git repository, as a clone is. Outside of one, redis' `git diff -- ../src ../deps` compares these two
  * directories, which takes seconds and gives every build another `release.h`.
  */
-function asClone(fetch: ShippedProject['fetch']): ShippedProject['fetch'] {
-  return async (tree) => {
-    await fetch(tree)
+function asClone(source: Source): Source {
+  const fetch = async (tree: string) => {
+    await source.fetch(tree)
     // Fixed, because the commit's ID ends up in the programs.
     const who = { NAME: 'benchmark', EMAIL: 'benchmark@example.invalid', DATE: '1700000000 +0000' }
     const variables = Object.entries(who).flatMap(([name, value]) =>
@@ -71,6 +97,7 @@ function asClone(fetch: ShippedProject['fetch']): ShippedProject['fetch'] {
     for (const args of [['init'], ['add', '--all'], ['commit', '--message', 'Import']])
       execFileSync('git', args, { cwd: tree, env, stdio: 'ignore' })
   }
+  return { ...source, fetch }
 }
 
 function printsVersion(program: string, option: string, version: string): ShippedProject['prove'] {

@@ -27,6 +27,7 @@ function partSource(part: string): string {
 /** Stands in for the main suites' projects in a quick run: it is configured, and linked with LTO in several partitions. */
 export const tinyProject: ShippedProject = {
   name: 'tiny',
+  version: '1',
   packages: {},
   fetch: async (tree) => {
     await mkdir(tree)

@@ -115,7 +115,8 @@ async function sourceFiles(): Promise<readonly string[]> {
   return ['sources.list', ...files].map((name) => join(SYSTEM_SOURCES, name)).filter((path) => existsSync(path))
 }
 
-function cacheFolder(): string {
+/** Where downloads and other slow preparations are kept between runs. */
+export function cacheFolder(): string {
   const caches = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache')
   return process.env['HG_TEST_CACHE'] ?? join(caches, 'hybridgrid-tests')
 }

@@ -59,6 +59,15 @@ describe('the table of a suite', () => {
       suiteTable([{ ...TABLE, rows: [built('plain', 'a'), built('distcc', 'b'), built('hybridgrid', ours)] }])
     assert.match(text('a'), /programs equal/)
     assert.match(text('b'), /programs differ.*hello\.c/)
+    const rows = [built('plain', 'a'), built('hybridgrid', 'a'), built('hybridgrid-j4', 'b')]
+    assert.match(suiteTable([{ ...TABLE, rows }]), /programs differ/)
+  })
+
+  test("gives the unused guesses as a share of all machines' CPU time", () => {
+    const lookAhead = { started: 12, used: 10, usedMs: 30_000, unusedMs: 2_000 }
+    const runs = [{ value: 1, fault: null, remote: 10, cpu: [20, 15, 15], lookAhead }]
+    const rows = [row('plain', [3]), { contender: 'hybridgrid', runs, missing: null }]
+    assert.match(suiteTable([{ ...TABLE, title: 'from scratch', rows }]), /CPU time: 4\.0 % \(hybridgrid\)\.$/)
   })
 
   test('has a dash and a reason for what a tool cannot do', () => {

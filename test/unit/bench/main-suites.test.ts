@@ -8,12 +8,11 @@ import { keptResults } from '../../../bench/document/write-results.ts'
 import type { Step } from '../../../bench/main-suites/main-suite.ts'
 import { planSessions } from '../../../bench/main-suites/plan.ts'
 import { Recorder } from '../../../bench/main-suites/recorder.ts'
-import { MAIN_SUITES } from '../../../bench/suites/all.ts'
-import { redisSuite } from '../../../bench/suites/main-suites.ts'
+import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from '../../../bench/suites/main-suites.ts'
 
 describe('the plan of the main suites', () => {
-  const planned = (only: readonly string[], rounds?: number) => {
-    const plan = planSessions(MAIN_SUITES, { only, rounds, quick: false })
+  const planned = (only: readonly string[], rounds?: number, suites = [redisSuite, curlSuite, fourCoresSuite]) => {
+    const plan = planSessions(suites, { only, rounds, quick: false })
     if (typeof plan === 'string') return plan
     return plan.map((stage) => stage.map(({ suite, entry }) => `${suite.name} ${entry.contender.name}`).join(', '))
   }
@@ -31,6 +30,12 @@ describe('the plan of the main suites', () => {
   test('runs only the named tools, also where they are optional', () => {
     assert.deepEqual(planned(['distcc'], 1), ['redis distcc', 'curl distcc'])
     assert.equal(planned(['sccache']), 'none of the chosen main suites has sccache')
+    assert.deepEqual(planned(['hybridgrid-serial']), ['redis hybridgrid-serial'])
+  })
+
+  test('runs the plain serial builds side by side', () => {
+    const expected = ['serial-cpython plain, serial-tmux plain, serial-cmake plain']
+    assert.deepEqual(planned(['plain'], 1, [...SERIAL_SUITES]), expected)
   })
 })
 
