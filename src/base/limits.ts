@@ -47,13 +47,6 @@ export const LOCAL_MEMORY_MIN_BYTES = 512 * MIB
  */
 export const LOCAL_PATIENCE_MS = 60_000
 
-// --- builds
-
-/** Makefiles remembered as unable to build in parallel: more than anyone works on in a month. */
-export const SERIAL_BUILDS_MAX = 256
-/** A parallel build of such a makefile is tried again after this long. */
-export const SERIAL_BUILDS_KEPT_MS = 30 * 86_400_000
-
 // --- compile protocol
 
 /**

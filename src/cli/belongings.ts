@@ -70,7 +70,7 @@ const STATE = new Set([
   'mesh.key',
   'networks.json',
   'sampling.cbor',
-  'serial-builds.json',
+  'serial-builds.json', // Written by versions up to 0.3.0.
   'service-variables.cjs',
   'service.xml',
   'settings',

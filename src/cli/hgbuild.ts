@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { fstatSync, writeSync } from 'node:fs'
+import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { systemClock } from '../base/clock.ts'
 import { printableLines } from '../base/printable.ts'
@@ -12,7 +12,6 @@ import { ignoreSignals, inProcessState, takeProcessState } from './build/process
 import type { Screen } from './build/progress-line.ts'
 import { endAs, runCommand } from './build/run-command.ts'
 import { runHgbuild } from './build/run-hgbuild.ts'
-import { SerialBuilds } from './build/serial-builds.ts'
 import { currentFolder } from './current-folder.ts'
 import { chooseStateDirectory } from './nodes/state-directory.ts'
 import { packageVersion } from './package-folder.ts'
@@ -60,15 +59,6 @@ function outputOf(program: string, option: string): string {
   return `${stdout ?? ''}${stderr ?? ''}`
 }
 
-function stdinIsFile(): boolean {
-  try {
-    const stdin = fstatSync(0)
-    return stdin.isFile() && stdin.size > 0
-  } catch {
-    return false // stdin is closed.
-  }
-}
-
 const screen: Screen = {
   write: (text) => write(2, text),
   size: () => {
@@ -85,7 +75,6 @@ const ending = await runHgbuild(
     ask: agentOf(stateDirectory, systemClock),
     terminal: { out: (text) => write(1, printableLines(text)), err: (text) => write(2, printableLines(text)) },
     compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
-    serialBuilds: new SerialBuilds({ clock: systemClock }, { stateDirectory }),
     compileAtPeers: (call) => compileAtPeers(systemClock, call),
     run: (given) => {
       const command = { ...given, descriptors, ignored }
@@ -105,8 +94,6 @@ const ending = await runHgbuild(
     madeByPeers: env[MADE_BY_PEERS],
     stderrIsTerminal: isatty(2),
     screen: isatty(1) && isatty(2) && env.TERM !== undefined && env.TERM !== 'dumb' ? screen : undefined,
-    isLaunched: state !== undefined && launcher?.kind === 'native',
-    stdinIsFile: stdinIsFile(),
   },
 )
 endAs(ending)

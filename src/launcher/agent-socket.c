@@ -209,10 +209,8 @@ bool send_hello(const struct call *call) {
 bool send_build(const struct call *call) {
   struct bytes frame = {0};
   begin_frame(&frame, BUILD);
-  struct stat in;
   bool has_screen = isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
-  bool is_file = fstat(STDIN_FILENO, &in) == 0 && S_ISREG(in.st_mode) && in.st_size > 0;
-  put_u8(&frame, (uint8_t)((has_screen ? HAS_SCREEN : 0) | (is_file ? STDIN_IS_FILE : 0)));
+  put_u8(&frame, has_screen ? HAS_SCREEN : 0);
   return send_call(&frame, call);
 }
 

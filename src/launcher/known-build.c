@@ -33,11 +33,7 @@ static bool in_foreground(void) {
   return is;
 }
 
-/* Whether a terminating signal arrived during the build. */
-static volatile sig_atomic_t interrupted;
-
 static void forward(int signal) {
-  if (signal != SIGUSR1 && signal != SIGUSR2) interrupted = 1;
   bool from_keyboard = signal == SIGINT || signal == SIGQUIT;
   if (!(from_keyboard && in_foreground())) kill(build, signal);
 }
@@ -57,42 +53,6 @@ static bool receive_frame(uint8_t *type, struct fields *fields, int timeout_ms) 
     struct pollfd agent = {.fd = agent_fd(), .events = POLLIN};
     if (wait_for(&agent, 1, timeout_ms) == 0 || !receive_from_agent()) return false;
   }
-}
-
-/* How many arguments the agent inserted after `make`. If the build fails, it is retried without them. */
-static size_t added_count;
-
-/* The agent sends that count as the last environment change. Mirrored in src/cli/build/known-builds.ts. */
-static void take_added_count(struct run *run) {
-  static const char NAME[] = "HG_ADDED_ARGUMENTS=";
-  size_t changes = 0, count = 0;
-  while (run->env[changes] != NULL) changes++;
-  while (run->argv[count] != NULL) count++;
-  added_count = 0;
-  if (changes == 0 || strncmp(run->env[changes - 1], NAME, sizeof NAME - 1) != 0) return;
-  size_t added = strtoul(run->env[changes - 1] + sizeof NAME - 1, NULL, 10);
-  if (added < count) added_count = added;
-  run->env[changes - 1] = NULL;
-}
-
-/* The command as the user typed it, and where the environment changes for the first try begin. NULL if not sent. */
-static char **typed_command, **first_try_changes;
-
-/* That command is the end of argv, and an environment change gives its length. Mirrored in known-builds.ts. */
-static void take_typed_command(struct run *run) {
-  static const char NAME[] = "HG_TYPED_ARGUMENTS=";
-  typed_command = NULL;
-  char **change = run->env;
-  while (*change != NULL && strncmp(*change, NAME, sizeof NAME - 1) != 0) change++;
-  if (*change == NULL) return;
-  size_t count = 0, typed = strtoul(*change + sizeof NAME - 1, NULL, 10);
-  while (run->argv[count] != NULL) count++;
-  if (typed == 0 || typed >= count) return;
-  typed_command = reallocate(NULL, (typed + 1) * sizeof *typed_command);
-  memcpy(typed_command, run->argv + count - typed, (typed + 1) * sizeof *typed_command);
-  run->argv[count - typed] = NULL;
-  (*change)[sizeof NAME - 2] = '\0'; /* Now it unsets the variable. */
-  first_try_changes = change;
 }
 
 /* Not with `posix_spawn`: glibc's leaves two signals ignored, and an ignored SIGCHLD would be lost. */
@@ -140,23 +100,17 @@ static bool read_run(struct fields *fields, struct run *run) {
   run->err = take_u8(fields);
   run->argv = take_list(fields);
   run->env = take_list(fields);
-  if (!well_formed(fields) || run->argv[0] == NULL) return false;
-  /* The next frame overwrites this one, and the command may be needed after that. */
-  for (char **argument = run->argv; *argument != NULL; argument++) *argument = text("%s", *argument);
-  for (char **change = run->env; *change != NULL; change++) *change = text("%s", *change);
-  take_added_count(run);
-  take_typed_command(run);
-  return true;
+  return well_formed(fields) && run->argv[0] != NULL;
 }
 
-/* Buffers the agent's messages until it sends the next step: run a build command, or exit. */
-enum next { NOTHING_MORE, ANOTHER_RUN, AGENT_GONE };
+/* Buffers the agent's messages until it sends the next step: run the build, or exit. */
+enum next { NEXT_EXIT, NEXT_RUN, AGENT_GONE };
 static enum next receive_next_step(struct run *run, int timeout_ms) {
   uint8_t type;
   struct fields fields;
   while (receive_frame(&type, &fields, timeout_ms)) {
-    if (type == EXIT) return NOTHING_MORE;
-    if (type == RUN) return read_run(&fields, run) ? ANOTHER_RUN : AGENT_GONE;
+    if (type == EXIT) return NEXT_EXIT;
+    if (type == RUN) return read_run(&fields, run) ? NEXT_RUN : AGENT_GONE;
     if (type != PRINT) continue;
     uint8_t stream = take_u8(&fields);
     size_t count;
@@ -176,44 +130,16 @@ static bool is_quiet(char **changes) {
   return quiet;
 }
 
-/* Does what the lost agent would have done (added-jobs.ts and given-jobs.ts in src/cli/build). */
-static bool retry_without_added(struct run *run, int status) {
-  if (!WIFEXITED(status) || WEXITSTATUS(status) == 0 || interrupted) return false;
-  if (typed_command != NULL) {
-    static const char NOTICE[] = "hybridgrid: the build failed with the parallelism that hgbuild added; retrying without it\n";
-    if (!is_quiet(run->env)) write_all(STDERR_FILENO, NOTICE, sizeof NOTICE - 1);
-    run->argv = typed_command;
-    typed_command = NULL;
-    *first_try_changes = NULL;
-    return start(run);
+static _Noreturn void supervise_build(const struct run *run) {
+  struct rusage usage = {0};
+  int status = await_build(&usage);
+  struct run unused;
+  if (!report_end(run->number, status, &usage) || receive_next_step(&unused, LAUNCHER_SILENCE_MS) == AGENT_GONE) {
+    discard_prints();
+    if (!is_quiet(run->env)) buffer_print(STDERR_FILENO, LOST, sizeof LOST - 1);
   }
-  if (added_count == 0) return false;
-  const char *notice = text("hybridgrid: make failed with the %s that hgbuild added; retrying without it\n", run->argv[1]);
-  if (!is_quiet(run->env)) write_all(STDERR_FILENO, notice, strlen(notice));
-  run->argv[added_count] = run->argv[0];
-  run->argv += added_count;
-  added_count = 0;
-  return start(run);
-}
-
-static _Noreturn void supervise_build(struct run *run) {
-  for (;;) {
-    struct rusage usage = {0};
-    int status = await_build(&usage);
-    /* An interrupted build may exit with any code and must not be retried. */
-    bool reported = report_end(run->number, interrupted ? SIGINT : status, &usage);
-    struct run another;
-    enum next next = reported ? receive_next_step(&another, LAUNCHER_SILENCE_MS) : AGENT_GONE;
-    if (next == ANOTHER_RUN) *run = another;
-    if (next == AGENT_GONE) {
-      discard_prints();
-      disconnect_agent();
-      if (retry_without_added(run, status)) continue;
-      if (!is_quiet(run->env)) buffer_print(STDERR_FILENO, LOST, sizeof LOST - 1);
-    }
-    flush_prints();
-    if (next != ANOTHER_RUN || interrupted || !start(run)) exit_with_status(status);
-  }
+  flush_prints();
+  exit_with_status(status);
 }
 
 void run_known_build(char **args) {
@@ -222,7 +148,7 @@ void run_known_build(char **args) {
   struct call call = {.tool = "hgbuild", .compiler = text("%s/dist/hgbuild.js", package), .args = args};
   install_signal_handlers(no_cleanup);
   struct run run;
-  bool known = send_build(&call) && receive_next_step(&run, FIRST_ANSWER_MS) == ANOTHER_RUN;
+  bool known = send_build(&call) && receive_next_step(&run, FIRST_ANSWER_MS) == NEXT_RUN;
   if (known && why_not_runnable(run.argv[0]) == 0) {
     flush_prints();
     if (start(&run)) {

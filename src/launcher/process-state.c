@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "fatal.h"
-#include "jobserver.h"
 #include "printable.h"
 #include "text.h"
 
@@ -70,7 +69,6 @@ void exec_restored(char **command) {
   char *state = getenv(STATE_VARIABLE);
   if (state != NULL) restore(state);
   unsetenv(STATE_VARIABLE);
-  open_jobserver();
   execvp(command[0], command);
   int error = errno;
   dprintf(STDERR_FILENO, "hgbuild: %s: %s\n", printable(command[0]), error == ENOENT ? "not found" : strerror(error));

@@ -29,10 +29,7 @@ export function encodeFromLauncher(message: FromLauncher): Uint8Array {
     case 'hello':
       return frame(FROM.hello, helloFields(message))
     case 'build':
-      return frame(FROM.build, [
-        u8((message.hasScreen ? HAS_SCREEN : 0) | (message.stdinIsFile ? STDIN_IS_FILE : 0)),
-        ...helloFields(message.hello),
-      ])
+      return frame(FROM.build, [u8(message.hasScreen ? HAS_SCREEN : 0), ...helloFields(message.hello)])
     case 'query':
       return frame(FROM.query, [string(message.name), string(message.json)])
     case 'exited':
@@ -156,8 +153,8 @@ const TO = {
 
 const STDERR_IS_TERMINAL = 1
 const ANNOUNCES_PLACE = 2
+/** Launchers up to 0.3.0 may also set the next bit, which is ignored. */
 const HAS_SCREEN = 1
-const STDIN_IS_FILE = 2
 /** The run ID in a `failed` message that is not about a `run`. */
 const NO_RUN = 0xffffffff
 
@@ -197,7 +194,7 @@ const TO_DECODERS: ReadonlyMap<number, (fields: FieldReader) => ToLauncher> = ne
 function decodeBuild(fields: FieldReader): FromLauncher {
   const flags = fields.u8()
   const hasScreen = (flags & HAS_SCREEN) !== 0
-  return { type: 'build', hasScreen, stdinIsFile: (flags & STDIN_IS_FILE) !== 0, hello: decodeHello(fields) }
+  return { type: 'build', hasScreen, hello: decodeHello(fields) }
 }
 
 function decodeHello(fields: FieldReader): Hello {

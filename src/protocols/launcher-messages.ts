@@ -36,8 +36,6 @@ export type FromLauncher =
       readonly type: 'build'
       /** stdout and stderr are a terminal, so `show` can be used. */
       readonly hasScreen: boolean
-      /** stdin is a file with data to read, which only one run of the build would get. */
-      readonly stdinIsFile: boolean
       /** Its `compiler` is `dist/hgbuild.js`. */
       readonly hello: Extract<FromLauncher, { type: 'hello' }>
     }

@@ -49,20 +49,3 @@ test('--no-remote refuses a --target that only a peer could build, before any no
   }
   assert.equal(existsSync(join(project.path, 'state/home/agent.sock')), false)
 })
-
-test('make 3.81 gets jobs, and its sub-makes delete what a failed job has half written', async (t) => {
-  const project = new BuildFolder(
-    t,
-    {
-      'old/make': '#!/bin/sh\ncase $* in --version) echo GNU Make 3.81;; *--eval*) exit 9;; *) exec make "$@";; esac\n',
-      Makefile: 'all:\n\t@echo list: $(MAKEFILE_LIST)\n\t@$(MAKE) -s -C sub\n',
-      'sub/Makefile': 'out:\n\t@echo half >$@; case "$(MAKEFLAGS)" in *j*) exit 1;; esac; echo whole >$@\n',
-    },
-    { HG_SLOTS: '2' },
-  )
-  await project.run('chmod', '+x', 'old/make')
-  const said = await project.hgbuild('old/make')
-  assert.match(said, /^list: Makefile\nlist: Makefile\n/)
-  assert.match(said, /make failed with the -j2 /)
-  assert.equal(project.read('sub/out'), 'whole\n')
-})

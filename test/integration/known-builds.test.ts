@@ -66,26 +66,6 @@ suite('a build that was started before', {
     })
   }
 
-  test('gets jobs, and is tried again without when it fails, as the first time', async () => {
-    writeFileSync(join(folder, 'Makefile'), 'all:\n\t@echo "$(MAKEFLAGS)" >&2; exit 4\n')
-    const make = () => runCommand([join(BIN, 'hgbuild'), 'make'], { env, cwd: folder })
-    const [first, again] = [await make(), await make()]
-    assert.match(first.stderr, /-j\d.*\n(?:.*\n)*.*retrying without it/)
-    assert.deepEqual(ending(again), ending(first))
-  })
-
-  test('runs one job at a time where more have failed', async () => {
-    writeFileSync(join(folder, 'Makefile'), 'all:\n\t@case "$(MAKEFLAGS)" in *j*) exit 4;; esac; echo made\n')
-    const make = () => runCommand([join(BIN, 'hgbuild'), 'make', 'all'], { env, cwd: folder })
-    assert.match((await make()).stderr, /retrying without it/)
-    const { exitCode, stdout, stderr } = await make()
-    assert.deepEqual([exitCode, stdout], [0, 'made\n'])
-    assert.match(
-      stderr,
-      /^hybridgrid: running one job at a time because this makefile failed in parallel before.*\nhybridgrid: no compiles .*\n$/,
-    )
-  })
-
   test('is looked at anew when the environment or a compiler is another', async () => {
     assert.equal(await isKnown({ CFLAGS: '-O2' }), false)
     assert.equal(await isKnown({ CFLAGS: '-O2' }), true)
@@ -121,24 +101,6 @@ suite('a build that was started before', {
       child.kill('SIGTERM')
       assert.deepEqual(await ended, [7, null], time)
     }
-  })
-
-  test('is tried again without the added -j when the node ends meanwhile', async () => {
-    const stop = `${join(BIN, 'hg')} node stop >/dev/null 2>&1`
-    const recipe = `if [ -e armed ]; then case "$(MAKEFLAGS)" in *j*) ${stop}; exit 4;; esac; fi; env | grep HG_ADDED`
-    writeFileSync(
-      join(folder, 'lost.mk'),
-      `all:\n\t@${recipe}; readlink /proc/$$(cut -d' ' -f4 /proc/$$PPID/stat)/exe\n`,
-    )
-    const make = () => runCommand([join(BIN, 'hgbuild'), 'make', '-f', 'lost.mk'], { env, cwd: folder })
-    await eventually('the node starts make by itself', 20_000, async () =>
-      (await make()).stdout.endsWith('/launcher\n'),
-    )
-    writeFileSync(join(folder, 'armed'), '')
-    const { exitCode, stdout, stderr } = await make()
-    assert.equal(exitCode, 0, stderr)
-    assert.match(stdout, /^\S+\/launcher\n$/)
-    assert.match(stderr, /retrying without it\nhybridgrid: the node stopped during the build/)
   })
 
   test('goes on when the node ends meanwhile', async () => {

@@ -67,7 +67,7 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
     chownSync(lab.host(2).home, USER_ID, USER_ID)
     desk = await DebianHost.boot(lab.host(1), { machine: 'amd64', program: PROJECT, timeoutMs: RUN_MAX_MS })
     await bringLua(desk.folder)
-    writeFileSync(join(desk.folder, 'Makefile'), 'one:\n\t@echo "$(MAKEFLAGS)"\n\t$(CC) -c one.c\n')
+    writeFileSync(join(desk.folder, 'Makefile'), 'one:\n\t$(CC) -c one.c\n')
     writeFileSync(join(desk.folder, 'one.c'), 'int one;\n')
   })
   after(() => lab.destroy())
@@ -82,15 +82,15 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
     assert(!existsSync(join(lab.host(2).home, 'shipped-toolchains')))
   })
 
-  test('with a key, the added -j counts the worker before it has a compiler', async () => {
+  test('with a key, ninja’s -j would count the worker before it has a compiler', async () => {
     await stopNodes()
     const key = randomBytes(32).toString('hex')
     for (const home of [join(desk.folder, 'state'), lab.host(2).home])
       writeFileSync(join(home, 'mesh.key'), key, { mode: 0o600 })
     chownSync(join(lab.host(2).home, 'mesh.key'), USER_ID, USER_ID)
     assert.deepEqual((await startNodes()).toolchains, [])
-    // The client has no slots, so any -j is the worker's.
-    assert.match((await desk.run('hgbuild --no-cache make CC=gcc')).stdout, /-j\d/)
+    // The client has no slots, so all are the worker's.
+    assert.match((await desk.run('hg node status --json')).stdout, /"meshSlots": *[1-9]/)
   })
 
   for (const compiler of COMPILERS) {

@@ -49,7 +49,7 @@ const OPTIONS: readonly BuildOption[] = [
     names: ['--strict-jobs'],
     variable: 'HG_LEND_JOBS',
     value: 'off',
-    help: 'count compiles on other machines towards -j, which otherwise limits only this machine',
+    help: 'do not give ninja a -j that fits the mesh when it has none',
   },
   {
     names: ['--trace'],
@@ -142,8 +142,8 @@ Usage: hgbuild [OPTIONS] COMMAND ARGS...     hgbuild make, hgbuild ninja, hgbuil
 
 ${textTable([...rows, [`  ${TARGET_OPTION}=${TARGET_NAMES}`, 'build for another platform'], ['  --help, -h', 'print this help'], ['  --version', 'print the version']])}
 The build has the same results and exit code as without hgbuild. If no local node is running, one is started in the
-background; it stops after 15 idle minutes. Without -j, make, ninja and cmake --build get one that fits the mesh,
-except for \`make install\`, \`clean\`, \`test\` and the like.
+background; it stops after 15 idle minutes. The command runs once, as typed. Only ninja without -j gets one, if
+the mesh has more slots than ninja would use.
 `
 }
 

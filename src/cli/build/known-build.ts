@@ -2,7 +2,7 @@ import { lstatSync, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { fileView } from '../../base/file-view.ts'
-import { added, cleanText, fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { cleanText, fields, flag, list, number, type Shaped, text } from '../../base/shape.ts'
 import { ifThere } from '../if-there.ts'
 import { configFile, meshKeyFile } from '../nodes/settings-files.ts'
 import { packageFolder } from '../package-folder.ts'
@@ -37,10 +37,6 @@ export const isKnownBuild = fields({
   at: number,
   isQuiet: flag,
   showsProgress: flag,
-  /** The `--version` output of the program that gets an added `-j`; null if none is added. */
-  jobsVersion: nullable(text),
-  /** Set if the build has a `JobsPlan`: its make or ninja, with the `--version` output. */
-  planned: added(fields({ tool: text, version: text, stateDirectory: text })),
 })
 export type KnownBuild = Shaped<typeof isKnownBuild>
 
@@ -66,8 +62,6 @@ export interface StartedBuild {
   readonly stateDirectory: string
   readonly isQuiet: boolean
   readonly showsProgress: boolean
-  readonly jobsVersion: string | null
-  readonly planned?: KnownBuild['planned']
   /** In milliseconds since 1970. */
   readonly startedAt: number
 }
@@ -89,7 +83,6 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   const others = [
     ...['dist/hgbuild.js', 'dist/launcher', 'dist/preload.so'].map((file) => join(packageFolder, file)),
     program.includes('/') ? resolve(cwd, program) : (findProgram(program, path) ?? ''),
-    ...(shown.planned && isAbsolute(shown.planned.tool) ? [shown.planned.tool] : []),
     ...folders,
     ...buildTools(path),
     ...compilers,

@@ -7,21 +7,15 @@ import type { LauncherHello } from '../../scheduler/agent/launcher-connection.ts
 import { environmentOf } from '../../scheduler/execution/call.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
-import { SHELL_EXIT } from '../exit-codes.ts'
-import { type AddedJobsComponents, runWithJobs } from './added-jobs.ts'
 import { buildBeginning } from './build-beginning.ts'
 import { BUILD_ID_BYTES, printSummary } from './build-summary.ts'
-import { deleteOnError } from './delete-on-error.ts'
-import { type PlannedJobsComponents, planJobs, runPlanned } from './given-jobs.ts'
-import { makeArgs } from './jobs-option.ts'
 import { environmentDigest, isKnownBuild, type KnownBuild, stampFiles } from './known-build.ts'
-import type { Ending } from './run-command.ts'
+import { withNinjaJobs } from './ninja-jobs.ts'
 import { withProgress } from './watched-build.ts'
 
 export interface KnownBuildsComponents {
   readonly clock: Clock
   readonly random: Random
-  readonly serialBuilds: AddedJobsComponents['serialBuilds']
 }
 
 /** Enough for the combinations of command, directory and shell that a user builds with in a day. */
@@ -34,9 +28,8 @@ const KNOWN_FOR_MS = 3_600_000
  * about 0.2 s of CPU, longer than a small build, so `hgbuild` tells the node the outcome.
  *
  * Next time, the launcher sends `build`. If the node knows the call, it answers with `run`. The launcher starts the
- * build, forwards signals, sends `exited`, prints what the agent sends until `exit`, and ends as the build did. A second
- * `run` instead of `exit` retries without the added `-j`. If the node is lost, the build goes on, and
- * `HG_ADDED_ARGUMENTS=N` at the end of `env` lets the launcher retry without the first N arguments.
+ * build, forwards signals, sends `exited`, prints what the agent sends until `exit`, and ends as the build did.
+ * If the node is lost, the build goes on.
  *
  * Otherwise the agent closes the socket and the launcher becomes Node.js. That happens if the command, environment, PATH
  * directories, compilers or tools have changed; in another directory if the program or `HG_HOME` is relative; after
@@ -68,31 +61,20 @@ export class KnownBuilds implements BuildStarter {
     const { words, changes, isQuiet, showsProgress } = known
     const begun = clock.now()
     const { cwd, env: given } = launcher.hello
-    const remote = environmentOf({ hello: { env: [...given, ...changes] } }).get('HG_REMOTE')
-    await ask('build-begins', isAnything, buildBeginning(build, { words, cwd, remote }))
+    const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
+    await ask('build-begins', isAnything, buildBeginning(build, { words, cwd, remote: env.HG_REMOTE }))
     const report = (text: string) => (isQuiet ? undefined : launcher.print('stderr', `hybridgrid: ${text}\n`))
     const slots = async () => (await ask('status', isNodeStatus))?.meshSlots
     let exitCode: number | null = null
     try {
-      const env = [...changes, `HG_BUILD=${build}`]
-      const run: AddedJobsComponents['run'] = async (argv, variables = {}) => {
-        const child = await launcher.run({
-          ...withRetry(known, argv, env, variables),
-          stdout: 'inherit',
-          stderr: 'inherit',
-          maxBytes: 0,
-        })
-        if (child === undefined) return { kind: 'not-run', code: SHELL_EXIT.notFound, why: '' }
-        return child.exitCode === undefined
-          ? { kind: 'signalled', signal: 'SIGINT' }
-          : { kind: 'exited', code: child.exitCode }
-      }
-      const work = () => this.#run(launcher, known, { run, report, slots, ask })
+      const argv = await withNinjaJobs({ words, env, cwd }, slots)
+      const request = { argv, env: [...changes, `HG_BUILD=${build}`], maxBytes: 0 }
+      const work = () => launcher.run({ ...request, stdout: 'inherit', stderr: 'inherit' })
       const line = { show: (text: string) => launcher.show(text), end: () => undefined }
       const isShown = launcher.hasScreen && showsProgress
-      const ending = await (isShown ? withProgress({ ask, clock, line }, build, work) : work())
-      if (ending.kind === 'not-run') return
-      if (ending.kind === 'exited') exitCode = ending.code
+      const child = await (isShown ? withProgress({ ask, clock, line }, build, work) : work())
+      if (child === undefined) return
+      exitCode = child.exitCode ?? null
     } catch (error) {
       if (!launcher.closed.aborted) throw error // Otherwise the launcher was killed.
     } finally {
@@ -101,33 +83,6 @@ export class KnownBuilds implements BuildStarter {
     if (launcher.closed.aborted) return
     if (!isQuiet) await printSummary(ask, build, clock.now() - begun, report)
     await launcher.exit(0)
-  }
-
-  /** Runs the build with as many jobs as the mesh can take. */
-  #run(
-    { hello, stdinIsFile }: BuildLauncher,
-    { words, changes, jobsVersion, planned }: KnownBuild,
-    components: Pick<PlannedJobsComponents, 'run' | 'report' | 'slots' | 'ask'>,
-  ): Promise<Ending> {
-    const { serialBuilds } = this.#components
-    if (planned !== undefined) {
-      const { cwd } = hello
-      const env = Object.fromEntries(environmentOf({ hello: { env: [...hello.env, ...changes] } }))
-      const plan = planJobs(words, env, cwd)
-      if (plan?.tool !== planned.tool) return components.run(words)
-      const own = { versionOf: () => planned.version, deleteOnError: () => deleteOnError(planned.stateDirectory, env) }
-      const init = { command: words, cwd, stdinIsFile, isLaunched: true }
-      return runPlanned({ ...components, ...own, serialBuilds }, plan, init)
-    }
-    if (jobsVersion === null) return components.run(words)
-    const makeFlags = environmentOf({ hello }).get('MAKEFLAGS') ?? ''
-    const versionOf = () => jobsVersion
-    const unneeded = async () => undefined // Builds whose make needs this are never recorded.
-    return runWithJobs({ ...components, versionOf, serialBuilds, deleteOnError: unneeded }, words, {
-      cwd: hello.cwd,
-      makeFlags,
-      stdinIsFile,
-    })
   }
 
   /** Finds a record that matches this invocation and is still valid. */
@@ -142,22 +97,6 @@ export class KnownBuilds implements BuildStarter {
     const isValid = ageMs >= 0 && ageMs < KNOWN_FOR_MS && stampFiles(known.files).stamp === known.stamp
     return isValid ? known : undefined
   }
-}
-
-/** Adds what the launcher needs to retry a failed build as typed if the node stops. Mirrored in known-build.c. */
-function withRetry(
-  { words, planned }: KnownBuild,
-  argv: readonly string[],
-  env: readonly string[],
-  variables: Readonly<Record<string, string>>,
-): { readonly argv: readonly string[]; readonly env: readonly string[] } {
-  if (argv === words) return { argv, env }
-  if (planned !== undefined) {
-    const firstOnly = Object.entries(variables).map(([name, value]) => `${name}=${value}`)
-    return { argv: [...argv, ...words], env: [...env, `HG_TYPED_ARGUMENTS=${words.length}`, ...firstOnly] }
-  }
-  const added = makeArgs(words, '') === undefined ? 0 : argv.length - words.length
-  return { argv, env: added === 0 ? env : [...env, `HG_ADDED_ARGUMENTS=${added}`] }
 }
 
 /** Whether the record involves a relative path such as `./configure`. Builds with one in PATH are never recorded. */

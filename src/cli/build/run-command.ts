@@ -7,12 +7,7 @@ import { stdioWith } from './descriptors.ts'
 
 /** How a command ended. */
 export type Ending =
-  | {
-      readonly kind: 'exited'
-      readonly code: number
-      /** We received a termination signal while the command was running. */
-      readonly interrupted?: true
-    }
+  | { readonly kind: 'exited'; readonly code: number }
   | { readonly kind: 'signalled'; readonly signal: NodeJS.Signals }
   /** The program is missing or not executable; `code` is what a shell would return. */
   | { readonly kind: 'not-run'; readonly code: number; readonly why: string }
@@ -37,16 +32,12 @@ export function runCommand({
   ignored,
 }: CommandRun): Promise<Ending> {
   const stopForwarding = new AbortController()
-  let interrupted = false
-  const onInterrupt = () => {
-    interrupted = true
-  }
   const named = calledAs === undefined ? {} : { argv0: calledAs }
   return new Promise<Ending>((resolve) => {
     let child: ChildProcess | undefined
     const signals = FORWARDED.filter((signal) => !ignored.includes(constants.signals[signal]))
     // Install the handlers first: a signal may arrive as soon as the child prints anything.
-    forwardSignals((signal) => child?.kill(signal), signals, onInterrupt, stopForwarding.signal)
+    forwardSignals((signal) => child?.kill(signal), signals, stopForwarding.signal)
     try {
       child = spawn(program, args, { env, stdio: stdioWith(descriptors), ...named })
     } catch (error) {
@@ -55,13 +46,9 @@ export function runCommand({
     }
     child.once('error', (error) => resolve(notRun(error)))
     child.once('exit', (code, signal) =>
-      resolve(signal === null ? exited(code ?? 1, interrupted) : { kind: 'signalled', signal }),
+      resolve(signal === null ? { kind: 'exited', code: code ?? 1 } : { kind: 'signalled', signal }),
     )
   }).finally(() => stopForwarding.abort())
-}
-
-function exited(code: number, interrupted: boolean): Ending {
-  return interrupted ? { kind: 'exited', code, interrupted } : { kind: 'exited', code }
 }
 
 /** Ends this process with the same exit code or signal as the command. */
@@ -78,19 +65,15 @@ export function endAs(ending: Ending): void {
 /** Signals to forward to the build, except when the terminal has already sent them to the whole process group. */
 const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const
 const FROM_KEYBOARD: ReadonlySet<string> = new Set(['SIGINT', 'SIGQUIT'])
-/** User-defined signals, which do not count as an interruption. */
-const USER_SIGNALS: ReadonlySet<string> = new Set(['SIGUSR1', 'SIGUSR2'])
 
 function forwardSignals(
   send: (signal: NodeJS.Signals) => void,
   signals: readonly NodeJS.Signals[],
-  onInterrupt: () => void,
   until: AbortSignal,
 ): void {
   for (const signal of signals) {
     if (process.platform === 'win32' && signal !== 'SIGINT') continue
     const forward = () => {
-      if (!USER_SIGNALS.has(signal)) onInterrupt()
       if (!(FROM_KEYBOARD.has(signal) && inForeground())) send(signal)
     }
     process.on(signal, forward)

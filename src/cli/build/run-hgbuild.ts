@@ -17,20 +17,16 @@ import { type RoutedBuild, routedBuild } from '../wrappers/build-environment.ts'
 import { isCompilerName, isOneCompile } from '../wrappers/compiler-commands.ts'
 import type { CompilersFolder } from '../wrappers/compilers-folder.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
-import { needsMakefiles, runWithJobs } from './added-jobs.ts'
 import { buildBeginning } from './build-beginning.ts'
 import { writeRecords } from './build-records.ts'
 import { BUILD_ID_BYTES, printSummary } from './build-summary.ts'
-import { deleteOnError } from './delete-on-error.ts'
-import { type JobsPlan, planJobs, runPlanned } from './given-jobs.ts'
 import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
-import { wantsJobs } from './jobs-option.ts'
 import { describeBuild } from './known-build.ts'
 import { missedCompiles } from './missed-compiles.ts'
+import { withNinjaJobs } from './ninja-jobs.ts'
 import { type PeerCompile, requirePeerForTarget } from './peer-compile.ts'
 import { ProgressLine, type Screen } from './progress-line.ts'
 import type { CommandRun, Ending } from './run-command.ts'
-import type { SerialBuilds } from './serial-builds.ts'
 import { forTarget, type TargetedCommand, type TargetInit } from './target-option.ts'
 import { unsafeNode } from './unsafe-node.ts'
 import { withProgress } from './watched-build.ts'
@@ -41,7 +37,6 @@ export interface HgbuildComponents {
   readonly ask: AskAgent
   readonly terminal: Pick<Terminal, 'out' | 'err'>
   readonly compilers: CompilersFolder
-  readonly serialBuilds: Pick<SerialBuilds, 'has' | 'add'>
   /** Runs one compiler invocation for another platform. */
   readonly compileAtPeers: (call: PeerCompile) => Promise<Ending>
   readonly run: (command: Omit<CommandRun, 'descriptors' | 'ignored'>) => Promise<Ending>
@@ -58,10 +53,6 @@ export interface HgbuildInit extends TargetInit {
   readonly stderrIsTerminal: boolean
   /** Undefined if the terminal cannot show a progress line. */
   readonly screen: Screen | undefined
-  /** Whether commands are started through the native launcher. */
-  readonly isLaunched?: boolean
-  /** Whether stdin is a non-empty regular file. */
-  readonly stdinIsFile: boolean
 }
 
 /** Runs a build, or one compile, with its compilers routed through the mesh. Ends as the command did; never rejects. */
@@ -233,12 +224,14 @@ async function runBuild(
     ? undefined
     : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, remote: env.HG_REMOTE }))
   told?.catch(() => undefined) // The build runs even if the node does not record it.
-  const plan = node.kind === 'none' ? undefined : planJobs(routed.words, routed.env, cwd)
-  const work = () => runRouted(components, init, routed, { node, report, plan })
+  const work = async () => {
+    const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
+    return run({ words, env: routed.env })
+  }
   const isShown = !inner && init.screen !== undefined && showsProgress(command, env)
   const line = isShown ? new ProgressLine(init.screen) : undefined
   const ended = line === undefined ? work() : withProgress({ ask, clock, line }, build, work)
-  if (!inner) remember(ask, init, routed, begunAt, plan)
+  if (!inner) remember(ask, init, routed, begunAt)
   const ending = await ended
   if (inner || ending.kind === 'not-run') return ending // An outer hgbuild prints the summary.
   const exitCode = ending.kind === 'exited' ? ending.code : null
@@ -252,27 +245,13 @@ async function runBuild(
 }
 
 /** Sends the node a record of how this build was started, so that it can start the next one without Node.js. */
-function remember(ask: AskAgent, init: PlacedInit, routed: RoutedBuild, startedAt: number, plan?: JobsPlan): void {
+function remember(ask: AskAgent, init: PlacedInit, routed: RoutedBuild, startedAt: number): void {
   const { argv, cwd, env, calledWith, stateDirectory } = init
   const reportingOption = env.HG_VERBOSE ?? env.HG_TRACE ?? env.HG_COMPILE_COMMANDS
   if (calledWith === undefined || reportingOption !== undefined) return
-  const getsJobs = wantsJobs(routed.words, env.MAKEFLAGS ?? '')
-  const jobsVersion = getsJobs ? init.outputOf(routed.words[0] ?? '', '--version') : null
-  if (needsMakefiles(jobsVersion ?? '')) return
-  const told = { isQuiet: env.HG_QUIET !== undefined, showsProgress: showsProgress(routed.words, env), jobsVersion }
-  const planned = plan && { tool: plan.tool, version: init.outputOf(plan.tool, '--version'), stateDirectory }
+  const told = { isQuiet: env.HG_QUIET !== undefined, showsProgress: showsProgress(routed.words, env) }
   const build = attempt(
-    () =>
-      describeBuild({
-        argv,
-        cwd,
-        env: calledWith,
-        routed,
-        startedAt,
-        stateDirectory,
-        ...told,
-        ...(planned && { planned }),
-      }),
+    () => describeBuild({ argv, cwd, env: calledWith, routed, startedAt, stateDirectory, ...told }),
     () => undefined,
   )
   if (build !== undefined) ask('remember-build', isAnything, build).catch(() => undefined) // Older nodes lack this query.
@@ -284,28 +263,6 @@ function showsProgress(command: readonly string[], env: Readonly<Record<string, 
   return (
     isBuilder && env.HG_PROGRESS !== 'off' && env.HG_QUIET === undefined && !command.some((word) => /config/.test(word))
   )
-}
-
-/** Runs the build with as many jobs as the mesh can take. */
-function runRouted(
-  components: HgbuildComponents,
-  { cwd, stateDirectory, outputOf, stdinIsFile, isLaunched = false }: HgbuildInit,
-  { words, env }: Pick<CommandRun, 'words' | 'env'>,
-  {
-    node,
-    report,
-    plan,
-  }: { readonly node: EnsuredNode; readonly report: (line: string) => void; readonly plan: JobsPlan | undefined },
-): Promise<Ending> {
-  const { serialBuilds, ask } = components
-  const run = (command: readonly string[], variables = {}) =>
-    components.run({ words: command, env: { ...env, ...variables } })
-  const makeFlags = env.MAKEFLAGS ?? ''
-  const versionOf = (program: string) => outputOf(program, '--version')
-  const slots = () => slotsOfMesh(components, node)
-  const parts = { run, report, versionOf, serialBuilds, slots, deleteOnError: () => deleteOnError(stateDirectory, env) }
-  if (plan !== undefined) return runPlanned({ ...parts, ask }, plan, { command: words, cwd, stdinIsFile, isLaunched })
-  return wantsJobs(words, makeFlags) ? runWithJobs(parts, words, { cwd, makeFlags, stdinIsFile }) : run(words)
 }
 
 function attempt<T>(work: () => T, onError: (why: string) => void): T | undefined {

@@ -6,7 +6,6 @@ import type { RunningNode } from '../../node/node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
-import { SerialBuilds } from '../build/serial-builds.ts'
 import type { Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT, type ExitCode } from '../exit-codes.ts'
@@ -66,7 +65,6 @@ export async function runNode(initial: Settings, context: Context, starter: Star
       builds: new KnownBuilds({
         clock: systemClock,
         random: systemRandom,
-        serialBuilds: new SerialBuilds({ clock: systemClock }, { stateDirectory }),
       }),
     })
   }

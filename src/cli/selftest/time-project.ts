@@ -57,7 +57,7 @@ export async function timeProject(
         return {
           reason: `${shown} fails with hgbuild, but not without: ${failureLine(failed)}`,
           remedy:
-            'if it also fails with a high `-j` alone, the makefile lacks a dependency; otherwise please report it with `hg doctor --report`',
+            'if it has a `-j`, its makefile may lack a dependency; otherwise please report it with `hg doctor --report`',
         }
       }
       if (summary.compiles === 0) {

@@ -22,9 +22,6 @@ export interface AgentServerComponents {
   readonly answer: (name: string, args: unknown) => Promise<unknown>
 }
 
-/** The launcher of a single compile needs neither. */
-const COMPILES = { hasScreen: false, stdinIsFile: false }
-
 export interface AgentServerInit {
   /** The directory that holds the socket. */
   readonly stateDirectory: string
@@ -99,7 +96,7 @@ export class AgentServer {
       const isBuild = message.type === 'build'
       const fresh = isBuild
         ? new SocketLauncher(socket, message.hello, message)
-        : new SocketLauncher(socket, message, COMPILES)
+        : new SocketLauncher(socket, message, { hasScreen: false })
       this.#connections.set(socket, fresh)
       const served = isBuild ? serveBuild(fresh) : serveLauncher(fresh)
       served

@@ -6,8 +6,6 @@ import type { LauncherConnection } from './launcher-connection.ts'
 export interface BuildLauncher extends Pick<LauncherConnection, 'hello' | 'closed' | 'run' | 'print' | 'exit'> {
   /** Whether it has a terminal for the progress line. */
   readonly hasScreen: boolean
-  /** Whether stdin is a file or pipe, which a second run could not read again. */
-  readonly stdinIsFile: boolean
   /** Shows the build's progress. */
   show(text: string): void
 }

@@ -23,7 +23,6 @@ const GONE = new Error('the launcher is gone')
 export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hello: LauncherHello
   readonly hasScreen: boolean
-  readonly stdinIsFile: boolean
   readonly closed: AbortSignal
   readonly #socket: Socket
   readonly #coalesce: () => void
@@ -34,16 +33,11 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   #finished: ((written: boolean) => void) | undefined
   #became = false
 
-  constructor(
-    socket: Socket,
-    hello: LauncherHello,
-    { hasScreen, stdinIsFile }: Pick<BuildLauncher, 'hasScreen' | 'stdinIsFile'>,
-  ) {
+  constructor(socket: Socket, hello: LauncherHello, { hasScreen }: Pick<BuildLauncher, 'hasScreen'>) {
     this.#socket = socket
     this.#coalesce = coalesceWrites(socket)
     this.hello = hello
     this.hasScreen = hasScreen
-    this.stdinIsFile = stdinIsFile
     this.closed = this.#closing.signal
   }
 

@@ -31,7 +31,7 @@ const HELLO: Extract<FromLauncher, { type: 'hello' }> = {
 const FROM_LAUNCHER: readonly FromLauncher[] = [
   HELLO,
   { ...HELLO, stderrIsTerminal: false, announcesPlace: true, args: [], env: [] },
-  { type: 'build', hasScreen: true, stdinIsFile: false, hello: HELLO },
+  { type: 'build', hasScreen: true, hello: HELLO },
   { type: 'query', name: 'peers', json: '{"a":1}' },
   { type: 'exited', run: 7, exitCode: 255, signal: undefined, userMicros: 2 ** 40, systemMicros: 5, maxRssKib: 9 },
   { type: 'exited', run: 7, exitCode: undefined, signal: 11, userMicros: 0, systemMicros: 0, maxRssKib: 0 },

@@ -7,7 +7,6 @@ import { systemClock } from '../../../../src/base/clock.ts'
 import { systemRandom } from '../../../../src/base/random.ts'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
 import { runHgbuild } from '../../../../src/cli/build/run-hgbuild.ts'
-import { SerialBuilds } from '../../../../src/cli/build/serial-builds.ts'
 import { CompilersFolder } from '../../../../src/cli/wrappers/compilers-folder.ts'
 import type { LauncherProgram } from '../../../../src/cli/wrappers/launcher-program.ts'
 import type { BuildSummary } from '../../../../src/status/snapshot.ts'
@@ -44,7 +43,6 @@ async function wordsOf(words: string, { node, stderrIsTerminal = false, env = {}
       ask,
       terminal: { out: assert.fail, err: (text) => said.push(text) },
       compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory: home, launcher }),
-      serialBuilds: new SerialBuilds({ clock: systemClock }, { stateDirectory: home }),
       run: async () => ({ kind: 'exited', code: 0 }),
       compileAtPeers: () => assert.fail('a compiler of this machine does it'),
     },
@@ -60,7 +58,6 @@ async function wordsOf(words: string, { node, stderrIsTerminal = false, env = {}
       links: () => false,
       madeByPeers: undefined,
       stderrIsTerminal,
-      stdinIsFile: false,
       screen: undefined,
     },
   )
