@@ -40,6 +40,22 @@ export function agentOf(stateDirectory: string, clock: Clock): AskAgent {
   }
 }
 
+/**
+ * Keeps a connection open while a build runs, so that the node learns at once if this process is killed. Resolves to a
+ * function that closes it. Never rejects.
+ */
+export async function holdBuild(stateDirectory: string, build: string): Promise<() => void> {
+  const socket = await connectToAgent(agentFolders(stateDirectory)).catch(() => undefined)
+  const frame = (json: string) => encodeFromLauncher({ type: 'query', name: 'build-running', json })
+  // The node may stop, and one up to 0.3.0 answers and disconnects.
+  socket
+    ?.on('error', () => undefined)
+    .resume()
+    .unref()
+    .write(frame(JSON.stringify(build)))
+  return () => void socket?.end(frame(''))
+}
+
 async function query(stateDirectory: string, clock: Clock, name: string, json: string): Promise<string | undefined> {
   let socket: Socket | undefined
   try {

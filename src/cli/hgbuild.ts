@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process'
 import { writeSync } from 'node:fs'
+import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import { systemClock } from '../base/clock.ts'
 import { printableLines } from '../base/printable.ts'
 import { systemRandom } from '../base/random.ts'
 import { MADE_BY_PEERS } from '../compiler/targets.ts'
-import { agentOf } from './agent-client.ts'
+import { agentOf, holdBuild } from './agent-client.ts'
 import { descriptorsToPass, openDescriptors } from './build/descriptors.ts'
 import { compileAtPeers } from './build/peer-compile.ts'
 import { ignoreSignals, inProcessState, takeProcessState } from './build/process-state.ts'
@@ -13,6 +14,7 @@ import type { Screen } from './build/progress-line.ts'
 import { endAs, runCommand } from './build/run-command.ts'
 import { runHgbuild } from './build/run-hgbuild.ts'
 import { currentFolder } from './current-folder.ts'
+import { inForeground } from './nodes/processes.ts'
 import { chooseStateDirectory } from './nodes/state-directory.ts'
 import { packageVersion } from './package-folder.ts'
 import { CompilersFolder } from './wrappers/compilers-folder.ts'
@@ -60,6 +62,16 @@ function outputOf(program: string, option: string): string {
 }
 
 const screen: Screen = {
+  isForeground: inForeground,
+  beforeSuspension: (listener) => {
+    if (process.platform === 'win32' || ignored.includes(constants.signals.SIGTSTP)) return
+    const suspend = () => {
+      listener()
+      process.off('SIGTSTP', suspend).kill(process.pid, 'SIGTSTP') // Returns when this process is resumed.
+      process.on('SIGTSTP', suspend)
+    }
+    process.on('SIGTSTP', suspend)
+  },
   write: (text) => write(2, text),
   size: () => {
     const [columns = 0, rows = 0] = process.stderr.getWindowSize()
@@ -73,6 +85,7 @@ const ending = await runHgbuild(
     clock: systemClock,
     random: systemRandom,
     ask: agentOf(stateDirectory, systemClock),
+    holdBuild: (build) => holdBuild(stateDirectory, build),
     terminal: { out: (text) => write(1, printableLines(text)), err: (text) => write(2, printableLines(text)) },
     compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
     compileAtPeers: (call) => compileAtPeers(systemClock, call),

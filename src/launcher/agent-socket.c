@@ -168,12 +168,10 @@ static char *working_folder(void) {
   return getcwd(NULL, 0);
 }
 
-/* Formats the width of the terminal on stderr as an environment entry in `variable`. NULL without a terminal. */
-static const char *terminal_width(char *variable, size_t size) {
+/* The width of the terminal on stderr as an environment entry. NULL without a terminal. */
+static char *terminal_width(void) {
   struct winsize window;
-  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &window) != 0) return NULL;
-  snprintf(variable, size, "HG_TERMINAL_COLUMNS=%u", (unsigned)window.ws_col);
-  return variable;
+  return ioctl(STDERR_FILENO, TIOCGWINSZ, &window) == 0 ? text("HG_TERMINAL_COLUMNS=%u", (unsigned)window.ws_col) : NULL;
 }
 
 static bool send_call(struct bytes *frame, const struct call *call) {
@@ -190,8 +188,8 @@ static bool send_call(struct bytes *frame, const struct call *call) {
   put_string(frame, call->tool);
   put_string(frame, call->compiler);
   put_list(frame, call->args);
-  char width[48];
-  put_list_and(frame, environ, terminal_width(width, sizeof width));
+  char *added[] = {terminal_width(), text("HG_LAUNCHER_PID=%ld", (long)getpid()), NULL};
+  put_list_and(frame, environ, added[0] == NULL ? added + 1 : added);
   end_frame(frame);
   bool sent = send_frame(frame);
   free(frame->at);

@@ -113,9 +113,17 @@ static void close_pipe(int *fd) {
   *fd = -1;
 }
 
+/* The terminal signals only its foreground group, which these children have left. */
+static void signal_groups(int signal) {
+  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+    if (children[i].pid != 0 && children[i].has_group) kill(-children[i].pid, signal);
+  }
+}
+
 int start_child(const struct run *run) {
   struct child *entry = free_entry();
   if (entry == NULL || child_ended_fd() < 0) return EAGAIN;
+  notify_of_suspension(signal_groups);
   /* A process group lets us kill all its descendants, but a child that uses the terminal must stay in our group. */
   struct child child = {.number = run->number, .has_group = run->out != INHERIT || !isatty(STDIN_FILENO), .pipes = {-1, -1}};
   child.is_last_step = run->out == INHERIT && run->err == INHERIT;

@@ -1,6 +1,5 @@
 #include "known-build.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,18 +23,14 @@
 
 static volatile pid_t build;
 
-/* In the foreground, terminal signals reach the build directly. Mirrors inForeground in src/cli/nodes/processes.ts. */
-static bool in_foreground(void) {
-  int terminal = open("/dev/tty", O_RDONLY | O_NOCTTY | O_CLOEXEC);
-  if (terminal < 0) return false;
-  bool is = tcgetpgrp(terminal) == getpgrp();
-  close(terminal);
-  return is;
-}
-
+/* In the foreground, the terminal's signals reach the build directly. */
 static void forward(int signal) {
   bool from_keyboard = signal == SIGINT || signal == SIGQUIT;
   if (!(from_keyboard && in_foreground())) kill(build, signal);
+}
+
+static void hide_progress(int signal) {
+  if (signal == SIGTSTP) end_progress();
 }
 
 static void no_cleanup(void) {}
@@ -153,6 +148,7 @@ void run_known_build(char **args) {
     flush_prints();
     if (start(&run)) {
       forward_signals(forward);
+      notify_of_suspension(hide_progress);
       supervise_build(&run);
     }
   }

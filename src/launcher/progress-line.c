@@ -6,8 +6,11 @@
 #include <unistd.h>
 
 #include "descriptors.h"
+#include "signals.h"
 #include "text.h"
 
+/* Moves down, scrolling if necessary. Unlike a line feed, it keeps the column, in which a prompt may have ended. */
+#define INDEX "\033D"
 #define SAVE "\0337"
 #define RESTORE "\0338"
 enum { ROWS_MIN = 5 };
@@ -29,14 +32,11 @@ static size_t fitting(const unsigned char *text, size_t count, int columns) {
 
 void show_progress(const unsigned char *shown, size_t count) {
   struct winsize window;
-  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &window) != 0 || window.ws_row < ROWS_MIN) return;
+  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &window) != 0 || window.ws_row < ROWS_MIN || !in_foreground()) return;
   int rows = window.ws_row;
-  /*
-   * The line feed makes room in case the cursor is in the last row. A single write keeps build output from
-   * interleaving.
-   */
+  /* INDEX makes room in case the cursor is in the last row. A single write keeps build output from interleaving. */
   char *begin = text("%s", "");
-  if (terminal_rows != rows) begin = text("\n" SAVE "\033[1;%dr" RESTORE "\033[1A", rows - 1);
+  if (terminal_rows != rows) begin = text(INDEX SAVE "\033[1;%dr" RESTORE "\033[1A", rows - 1);
   terminal_rows = rows;
   int fits = (int)fitting(shown, count, window.ws_col - 1);
   draw(text("%s" SAVE "\033[%d;1H\033[2K%.*s" RESTORE, begin, rows, fits, (const char *)shown));

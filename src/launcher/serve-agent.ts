@@ -107,7 +107,7 @@ function hello({ tool, compiler, args, announcesPlace, env }: CompileCall): From
     tool,
     compiler,
     args,
-    env: Object.entries({ ...env, ...terminalWidth() }).flatMap(([name, value]) =>
+    env: Object.entries({ ...env, ...terminalWidth(), HG_LAUNCHER_PID: process.pid }).flatMap(([name, value]) =>
       value === undefined ? [] : [`${name}=${value}`],
     ),
   }

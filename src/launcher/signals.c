@@ -58,6 +58,40 @@ void forward_signals(void (*to_build)(int)) {
   for (size_t i = 0; i < sizeof USER_SIGNALS / sizeof *USER_SIGNALS; i++) install(USER_SIGNALS[i], &pass);
 }
 
+static void (*on_suspension)(int);
+
+static void on_stop(int signal) {
+  int error = errno;
+  on_suspension(signal);
+  struct sigaction default_action = {.sa_handler = SIG_DFL}, own;
+  sigaction(signal, &default_action, &own);
+  sigset_t only;
+  sigemptyset(&only);
+  sigaddset(&only, signal);
+  raise(signal);
+  sigprocmask(SIG_UNBLOCK, &only, NULL); /* Returns when we are resumed. */
+  sigaction(signal, &own, NULL);
+  on_suspension(SIGCONT);
+  errno = error;
+}
+
+void notify_of_suspension(void (*notify)(int)) {
+  if (on_suspension != NULL) return;
+  on_suspension = notify;
+  sigaddset(&blocked, SIGTSTP);
+  block_signals();
+  struct sigaction stop = {.sa_handler = on_stop, .sa_mask = blocked, .sa_flags = SA_RESTART};
+  install(SIGTSTP, &stop);
+}
+
+bool in_foreground(void) {
+  int terminal = open("/dev/tty", O_RDONLY | O_NOCTTY | O_CLOEXEC);
+  if (terminal < 0) return false;
+  bool is = tcgetpgrp(terminal) == getpgrp();
+  close(terminal);
+  return is;
+}
+
 /* Sleeps at once: neither spinning first nor a shorter time slice makes cache hits faster on a busy machine. */
 int wait_for(struct pollfd *fds, nfds_t count, int timeout_ms) {
   unblock_signals();

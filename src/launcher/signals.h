@@ -14,6 +14,12 @@ void install_signal_handlers(void (*clean_up)(void));
 /* Installs a handler that forwards signals to the build. */
 void forward_signals(void (*to_build)(int signal));
 
+/* Has Ctrl-Z call `notify` with SIGTSTP before it stops the launcher, and with SIGCONT when the launcher is resumed. */
+void notify_of_suspension(void (*notify)(int signal));
+
+/* Whether our process group has the terminal. Mirrors inForeground in src/cli/nodes/processes.ts. */
+bool in_foreground(void);
+
 /* `poll` with signals unblocked. */
 int wait_for(struct pollfd *fds, nfds_t count, int timeout_ms);
 

@@ -28,7 +28,10 @@ export type FromLauncher =
       readonly compiler: string
       /** Arguments after argv[0]. */
       readonly args: readonly string[]
-      /** `NAME=value` pairs, with `HG_TERMINAL_COLUMNS` for the width of the terminal on stderr. */
+      /**
+       * `NAME=value` pairs, with `HG_TERMINAL_COLUMNS` for the width of the terminal on stderr. The last may be
+       * `HG_LAUNCHER_PID`, by which the agent notices that the launcher is suspended.
+       */
       readonly env: readonly string[]
     }
   /** `hgbuild` was invoked for a build. The agent replies with a `run` only if it knows how to start the build. */

@@ -3,10 +3,16 @@ import { cut } from '../terminal/wording.ts'
 /** The terminal on which the progress line is drawn. */
 export interface Screen {
   write(text: string): void
+  /** False while the shell or another job has the terminal. */
+  isForeground(): boolean
+  /** Calls `listener` each time before Ctrl-Z stops this process. */
+  beforeSuspension(listener: () => void): void
   /** The current size. */
   size(): { readonly rows: number; readonly columns: number }
 }
 
+/** Moves down, scrolling if necessary. Unlike a line feed, it keeps the column, in which a prompt may have ended. */
+const INDEX = '\u001bD'
 const SAVE = '\u001b7'
 const RESTORE = '\u001b8'
 
@@ -18,13 +24,14 @@ export class ProgressLine {
 
   constructor(screen: Screen) {
     this.#screen = screen
+    screen.beforeSuspension(() => this.end())
   }
 
   show(text: string): void {
     const { rows, columns } = this.#screen.size()
-    if (rows < ROWS_MIN) return
-    // The line feed makes room if the cursor is in the last row. A single write keeps build output from interleaving.
-    const begin = this.#rows === rows ? '' : `\n${SAVE}\u001b[1;${rows - 1}r${RESTORE}\u001b[1A`
+    if (rows < ROWS_MIN || !this.#screen.isForeground()) return
+    // `INDEX` makes room if the cursor is in the last row. A single write keeps build output from interleaving.
+    const begin = this.#rows === rows ? '' : `${INDEX}${SAVE}\u001b[1;${rows - 1}r${RESTORE}\u001b[1A`
     this.#rows = rows
     this.#screen.write(`${begin}${SAVE}\u001b[${rows};1H\u001b[2K${cut(text, columns - 1)}${RESTORE}`)
   }

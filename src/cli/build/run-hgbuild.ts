@@ -35,6 +35,8 @@ export interface HgbuildComponents {
   readonly clock: Clock
   readonly random: Random
   readonly ask: AskAgent
+  /** Has the node watch for this process's death, until the returned function is called. */
+  readonly holdBuild: (build: string) => Promise<() => void>
   readonly terminal: Pick<Terminal, 'out' | 'err'>
   readonly compilers: CompilersFolder
   /** Runs one compiler invocation for another platform. */
@@ -224,6 +226,7 @@ async function runBuild(
     ? undefined
     : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, remote: env.HG_REMOTE }))
   told?.catch(() => undefined) // The build runs even if the node does not record it.
+  const held = inner ? undefined : components.holdBuild(build)
   const work = async () => {
     const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
     return run({ words, env: routed.env })
@@ -233,9 +236,12 @@ async function runBuild(
   const ended = line === undefined ? work() : withProgress({ ask, clock, line }, build, work)
   if (!inner) remember(ask, init, routed, begunAt)
   const ending = await ended
-  if (inner || ending.kind === 'not-run') return ending // An outer hgbuild prints the summary.
-  const exitCode = ending.kind === 'exited' ? ending.code : null
+  if (inner) return ending // An outer hgbuild prints the summary.
+  const release = await held
+  release?.()
+  const exitCode = ending.kind === 'signalled' ? null : ending.code
   await ask('build-ended', isAnything, { build, exitCode }).catch(() => undefined)
+  if (ending.kind === 'not-run') return ending
   await writeRecords(ask, build, { trace: env.HG_TRACE, compileCommands: env.HG_COMPILE_COMMANDS }, report)
   if (!printsMessages(init, command)) return ending
   const counts = await printSummary(ask, build, clock.now() - begun, report)

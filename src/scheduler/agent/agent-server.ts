@@ -7,6 +7,7 @@ import { LAUNCHER_KEEPALIVE_MS, LAUNCHERS_MAX } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { makePrivateFolder, privateFolder } from '../../base/private-folder.ts'
 import { repeat } from '../../base/repeat.ts'
+import { stoppedProcesses } from '../../base/stopped-processes.ts'
 import { encodeToLauncher, LauncherFrames, type ReceivedFromLauncher } from '../../protocols/launcher-codec.ts'
 import type { BuildLauncher } from './build-launcher.ts'
 import type { LauncherConnection } from './launcher-connection.ts'
@@ -32,6 +33,8 @@ export class AgentServer {
   readonly #components: AgentServerComponents
   readonly #init: AgentServerInit
   readonly #connections = new Map<Socket, SocketLauncher | undefined>()
+  /** The IDs of the builds that `hgbuild` runs in Node.js, by its connection. */
+  readonly #builds = new Map<Socket, unknown>()
   readonly #stopping = new AbortController()
   #server: Promise<Server> | undefined
   #keepAlive: Promise<void> | undefined
@@ -53,7 +56,7 @@ export class AgentServer {
     this.#keepAlive = repeat(
       this.#components.clock,
       { everyMs: LAUNCHER_KEEPALIVE_MS, stopping: this.#stopping.signal },
-      () => this.#keepLaunchersAlive(),
+      () => this.#tendLaunchers(),
     )
   }
 
@@ -82,6 +85,7 @@ export class AgentServer {
     socket.on('close', () => {
       this.#connections.get(socket)?.end()
       this.#connections.delete(socket)
+      this.#endKilledBuild(socket)
     })
   }
 
@@ -102,6 +106,8 @@ export class AgentServer {
       served
         .catch((error: unknown) => this.#components.log.warn('a launcher was not served', { why: messageOf(error) }))
         .finally(() => socket.destroyed || socket.end()) // Ending a closed socket costs an error with its stack.
+    } else if (message.type === 'query' && message.name === 'build-running') {
+      this.#watchBuild(socket, message.json)
     } else if (message.type === 'query') {
       this.#answer(socket, message.name, message.json).catch((error: unknown) => {
         this.#components.log.warn('a query was not answered', { why: messageOf(error), name: message.name })
@@ -112,14 +118,37 @@ export class AgentServer {
     }
   }
 
+  /**
+   * `hgbuild` sends `build-running` with its build's ID and keeps the connection open. It sends the query again, without
+   * an ID, when the build has ended. Neither is answered.
+   */
+  #watchBuild(socket: Socket, json: string): void {
+    if (json === '') this.#builds.delete(socket)
+    else this.#builds.set(socket, JSON.parse(json))
+  }
+
+  /** Reports the end of a build in the place of its `hgbuild`, if that is gone without having done so. */
+  #endKilledBuild(socket: Socket): void {
+    const { answer, log } = this.#components
+    const build = this.#builds.get(socket)
+    if (!this.#builds.delete(socket) || this.#stopping.signal.aborted) return
+    answer('build-ended', { build, exitCode: null }).catch((error: unknown) =>
+      log.warn('the end of a build was not recorded', { why: messageOf(error) }),
+    )
+  }
+
   async #answer(socket: Socket, name: string, json: string): Promise<void> {
     const args: unknown = json === '' ? undefined : JSON.parse(json)
     const answer = await this.#components.answer(name, args)
     socket.end(encodeToLauncher({ type: 'answer', json: JSON.stringify(answer ?? null) }))
   }
 
-  #keepLaunchersAlive(): void {
-    for (const connection of this.#connections.values()) connection?.keepAlive()
+  /** Keeps the launchers waiting, and notes which of them are suspended. */
+  async #tendLaunchers(): Promise<void> {
+    const launchers = [...this.#connections.values()].flatMap((launcher) => launcher ?? [])
+    for (const launcher of launchers) launcher.keepAlive()
+    const stopped = await stoppedProcesses(launchers.flatMap(({ pid }) => pid ?? []))
+    for (const { pid, suspension } of launchers) suspension.set(pid !== undefined && stopped.has(pid))
   }
 }
 

@@ -6,7 +6,7 @@ import { announcedReason } from '../../compiler/calls/local-reason.ts'
 import { TARGET_VARIABLE } from '../../compiler/targets.ts'
 import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
 import type { Executor, Finished } from '../execution/action.ts'
-import { type Call, callOf } from '../execution/call.ts'
+import { type Call, callOf, type LocalLimit } from '../execution/call.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
 import type { LauncherCall } from '../lto/split-link.ts'
@@ -34,19 +34,24 @@ export type AgentComponents = ExecutorComponents &
   }
 
 /** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
-export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
+export async function serveLauncher(
+  components: AgentComponents,
+  launcher: LauncherConnection,
+  localLimit?: LocalLimit,
+): Promise<void> {
   const { clock, quiet, wrappers, splitLinks } = components
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
   const isStandIn = splitLinks?.isStandIn(given) === true
-  const call = { ...(wrappers?.arrived(given) ?? given), launcher }
+  const call = { ...(wrappers?.arrived(given) ?? given), launcher, localLimit }
   const tool = toolFor(components, call)
   try {
     if (isStandIn) return await splitLinks?.serve(call, (part, plan) => runPartOfLink(components, part, plan))
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
     const planned = await tool.plan(call)
     const compiles = planned.kind === 'untouched' ? planned.compiles : undefined
-    const servePart = (part: LauncherConnection) => serveLauncher(components, part)
+    const servePart = (part: LauncherConnection, _at: number, limit: LocalLimit) =>
+      serveLauncher(components, part, limit)
     if (compiles !== undefined && (await serveParts(launcher, compiles, servePart))) return
     const isUnknown = planned.kind === 'untouched' && planned.reason === 'unknown-compiler'
     const followed = isUnknown ? await wrappers?.follow(call, launcher) : undefined
@@ -125,9 +130,10 @@ async function runParts(
   if (parts === undefined) return undefined
   const { launcher, options, times } = call
   const begun = components.clock.now()
-  const runPart = async (part: LauncherConnection, at: number) => {
+  const runPart = async (part: LauncherConnection, at: number, localLimit: LocalLimit) => {
     const own = {
       ...call,
+      localLimit,
       launcher: part,
       hello: part.hello,
       options: { ...options, announces: false },

@@ -10,6 +10,7 @@ import type { Call } from '../execution/call.ts'
 import { refuseFallback } from '../execution/local-executor.ts'
 import { outputsByArgs, type PendingOutputs } from '../execution/pending-outputs.ts'
 import type { LauncherConnection } from './launcher-connection.ts'
+import { slotFor } from './suspension.ts'
 
 export interface FollowedWrappersComponents {
   readonly clock: Pick<Clock, 'now'>
@@ -65,7 +66,7 @@ export class FollowedWrappers {
     const command = depth < DEPTH_MAX ? this.#commandOf(call) : undefined
     if (command === undefined) return undefined
     const begun = clock.now()
-    const slot = await localSlots.acquire(launcher.closed)
+    const slot = await slotFor(launcher, localSlots)
     const writing = pendingOutputs.begin(hello.cwd, outputsByArgs(hello.args))
     const token = random.hex(8)
     let isHandedOver = false

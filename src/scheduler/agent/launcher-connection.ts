@@ -1,6 +1,7 @@
 import type { SeenPlace } from '../../base/seen-places.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
+import type { Suspension } from './suspension.ts'
 
 export type LauncherHello = Extract<FromLauncher, { type: 'hello' }>
 
@@ -31,6 +32,8 @@ export interface LauncherConnection {
   readonly hello: LauncherHello
   /** Aborted when the launcher has exited, was interrupted, or has fallen back to the local compiler by itself. */
   readonly closed: AbortSignal
+  /** Undefined if the launcher cannot be watched. */
+  readonly suspension?: Suspension | undefined
   /** Runs a child of the launcher. Undefined when it could not be started. */
   run(request: ChildRequest): Promise<ChildResult | undefined>
   /** Whether the launcher finds the same files at these paths as the node did. */

@@ -1,5 +1,7 @@
-import { LAUNCHER_CHILDREN_MAX, LAUNCHER_FILES_MAX, PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { LAUNCHER_FILES_MAX, PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import type { SeenPlace } from '../../base/seen-places.ts'
+import { Slots } from '../../base/slots.ts'
+import type { LocalLimit } from '../execution/call.ts'
 import { printed } from '../remote/remote-result.ts'
 import {
   type ChildRequest,
@@ -15,12 +17,10 @@ export interface PartsBounds {
   readonly inAll: number
 }
 
-/**
- * A compile may have two children at once, a compiler and a preprocessor, and writes an object and a dependency file.
- */
-const COMPILES: PartsBounds = { atOnce: LAUNCHER_CHILDREN_MAX / 2, inAll: LAUNCHER_FILES_MAX / 2 }
+/** Enough to keep some peers busy. A compile writes an object and a dependency file. */
+const COMPILES: PartsBounds = { atOnce: 4, inAll: LAUNCHER_FILES_MAX / 2 }
 /** Dependency lists write no files. */
-export const LISTS: PartsBounds = { atOnce: LAUNCHER_CHILDREN_MAX, inAll: Number.POSITIVE_INFINITY }
+export const LISTS: PartsBounds = { atOnce: 8, inAll: Number.POSITIVE_INFINITY }
 
 /**
  * Has `serve` run each of `lines` as a call of its own, side by side. Then ends the launcher as the whole call would
@@ -30,7 +30,7 @@ export const LISTS: PartsBounds = { atOnce: LAUNCHER_CHILDREN_MAX, inAll: Number
 export async function serveParts(
   launcher: LauncherConnection,
   lines: readonly (readonly string[])[],
-  serve: (part: LauncherConnection, at: number) => Promise<unknown>,
+  serve: (part: LauncherConnection, at: number, localLimit: LocalLimit) => Promise<unknown>,
   { atOnce, inAll }: PartsBounds = COMPILES,
   announce: () => void = () => undefined,
 ): Promise<boolean> {
@@ -38,10 +38,13 @@ export async function serveParts(
   const cancelled = new AbortController()
   const signal = AbortSignal.any([launcher.closed, cancelled.signal])
   const giveUp = () => cancelled.abort(new Error('it has to be one call'))
-  const parts = lines.map((args) => new PartLauncher(launcher, args, signal, giveUp))
+  // The driver takes its sources in turn, so `-j` allows the whole call one process. `children` enforces that. `jobs`
+  // keeps the parts from holding local slots while they wait for their turn, and tells placement to prefer peers.
+  const [children, jobs] = [oneAtATime(), oneAtATime()]
+  const parts = lines.map((args) => new PartLauncher({ launcher, children }, args, signal, giveUp))
   const waiting = parts.entries()
   const serveSome = async () => {
-    for (const [at, part] of waiting) if (!signal.aborted) await serve(part, at)
+    for (const [at, part] of waiting) if (!signal.aborted) await serve(part, at, jobs)
   }
   await Promise.all(Array.from({ length: atOnce }, serveSome))
   launcher.closed.throwIfAborted()
@@ -54,6 +57,21 @@ export async function serveParts(
   return launcher.exit(Math.max(...codes))
 }
 
+function oneAtATime(): LocalLimit {
+  const slots = new Slots(1)
+  return {
+    hold: async (work, signal) => {
+      const slot = await slots.acquire(signal)
+      try {
+        return await work()
+      } finally {
+        slot.release()
+      }
+    },
+    room: (idleCores) => Math.min(idleCores, slots.free - slots.waiting),
+  }
+}
+
 type Printed = readonly [stream: 'stdout' | 'stderr', text: string | Uint8Array]
 type Written = readonly [path: string, mode: number, bytes: Uint8Array]
 
@@ -61,15 +79,24 @@ type Written = readonly [path: string, mode: number, bytes: Uint8Array]
 class PartLauncher implements LauncherConnection {
   readonly hello: LauncherHello
   readonly closed: AbortSignal
+  readonly suspension: LauncherConnection['suspension']
   readonly #launcher: LauncherConnection
+  readonly #children: LocalLimit
   readonly #giveUp: () => void
   readonly #printed: Printed[] = []
   readonly #written: Written[] = []
   #exitCode: number | undefined
 
   /** `signal` cancels this part. `giveUp` cancels all parts, so that the call runs as one. */
-  constructor(launcher: LauncherConnection, args: readonly string[], signal: AbortSignal, giveUp: () => void) {
+  constructor(
+    { launcher, children }: { readonly launcher: LauncherConnection; readonly children: LocalLimit },
+    args: readonly string[],
+    signal: AbortSignal,
+    giveUp: () => void,
+  ) {
     this.#launcher = launcher
+    this.#children = children
+    this.suspension = launcher.suspension
     this.#giveUp = giveUp
     this.hello = { ...launcher.hello, args: [...args] }
     this.closed = signal
@@ -93,7 +120,7 @@ class PartLauncher implements LauncherConnection {
 
   async run(request: ChildRequest): Promise<ChildResult | undefined> {
     const signal = request.signal === undefined ? this.closed : AbortSignal.any([this.closed, request.signal])
-    const child = await this.#launcher.run({ ...request, signal })
+    const child = await this.#children.hold(() => this.#launcher.run({ ...request, signal }), signal)
     this.closed.throwIfAborted()
     return child
   }

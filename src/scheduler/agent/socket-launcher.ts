@@ -7,6 +7,7 @@ import { encodeDataHead, encodeToLauncher } from '../../protocols/launcher-codec
 import type { FromLauncher, ToLauncher } from '../../protocols/launcher-messages.ts'
 import type { BuildLauncher } from './build-launcher.ts'
 import type { ChildRequest, ChildResult, LauncherConnection, LauncherHello } from './launcher-connection.ts'
+import { Suspension } from './suspension.ts'
 
 interface RunningChild {
   readonly maxBytes: number
@@ -17,6 +18,7 @@ interface RunningChild {
   readonly settle: (result: ChildResult | undefined) => void
 }
 
+const PID = 'HG_LAUNCHER_PID='
 const GONE = new Error('the launcher is gone')
 
 /** One launcher at the other end of the local socket. */
@@ -24,6 +26,9 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hello: LauncherHello
   readonly hasScreen: boolean
   readonly closed: AbortSignal
+  readonly suspension = new Suspension()
+  /** Undefined for launchers up to 0.3.0, and on Windows. */
+  readonly pid: number | undefined
   readonly #socket: Socket
   readonly #coalesce: () => void
   readonly #closing = new AbortController()
@@ -36,7 +41,9 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   constructor(socket: Socket, hello: LauncherHello, { hasScreen }: Pick<BuildLauncher, 'hasScreen'>) {
     this.#socket = socket
     this.#coalesce = coalesceWrites(socket)
-    this.hello = hello
+    const last = hello.env.at(-1)
+    this.pid = last?.startsWith(PID) ? Number(last.slice(PID.length)) : undefined
+    this.hello = this.pid === undefined ? hello : { ...hello, env: hello.env.slice(0, -1) }
     this.hasScreen = hasScreen
     this.closed = this.#closing.signal
   }

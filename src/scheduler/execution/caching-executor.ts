@@ -5,6 +5,7 @@ import { toStoredForm } from '../../cache/relocated-result.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import { formatName } from '../../compiler/diagnostics/format.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import { releasedOnSuspension } from '../agent/suspension.ts'
 import type { Lease } from '../placing/dispatcher.ts'
 import type { ActionIdentity, Executor, Finished, Job, Outcome, Produced } from './action.ts'
 import { compatibleIdentity, type Hit, lookUp, lookUpCompatible, type Miss } from './cache-lookup.ts'
@@ -81,9 +82,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     const explained = place && components.previousActions.explainMiss(place, identity.description)
     const running = runAndStore(withReplica(job, identity, lease), identity, signal)
     // Whoever waits for the same action finds the result then, or learns that there is none.
-    void running
-      .then((outcome) => (outcome.kind === 'finished' ? outcome.stored : undefined))
-      .then(missed.end, missed.end)
+    const end = releasedOnSuspension(job.call.launcher, missed.end)
+    void running.then((outcome) => (outcome.kind === 'finished' ? outcome.stored : undefined)).then(end, end)
     job.onMiss?.()
     const outcome = await running
     if (explained === undefined || outcome.kind !== 'finished') return outcome

@@ -13,16 +13,16 @@ export interface Call {
   readonly times: JobTimes
   /** Undefined when no build waits for it. Nothing is then written, printed or run locally. */
   readonly launcher: LauncherConnection | undefined
-  /** Set for a code generation job of a link. */
+  /** Set for a part of a call, or a code generation job of a link. */
   readonly localLimit?: LocalLimit | undefined
 }
 
-/** Limits how many jobs of one link run on this machine at once. */
+/** Limits how many jobs of one call run on this machine at once, to what the plain call would run. */
 export interface LocalLimit {
   /** Runs local work within the limit. Take local slots inside `work`: a slot that waits here can deadlock. */
   hold<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T>
   /** How many more jobs may run locally now. */
-  room(): number
+  room(idleCores: number): number
 }
 
 /** What the user asked for beside the command line; `hgbuild` sets it in the environment. */

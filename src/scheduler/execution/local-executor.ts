@@ -4,6 +4,7 @@ import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
 import { announcedReason, LOCAL_REASONS, type LocalReason } from '../../compiler/calls/local-reason.ts'
 import { PLAIN_FORMAT } from '../../compiler/diagnostics/format.ts'
 import { type LauncherConnection, printAll } from '../agent/launcher-connection.ts'
+import { slotFor } from '../agent/suspension.ts'
 import type { Executor, Finished, Job } from './action.ts'
 import type { Call } from './call.ts'
 import type { ExecutorComponents } from './components.ts'
@@ -64,7 +65,7 @@ async function runInSlot(
     return finished
   }
   const begun = clock.now()
-  const slot = await (light ? lightSlots : localSlots).acquire(signal)
+  const slot = await slotFor(launcher, light ? lightSlots : localSlots, signal)
   times.at = 'here'
   times.atSince = clock.wallTime()
   const { compiler, args, cwd } = launcher.hello

@@ -1,6 +1,7 @@
 import { ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import { releasedOnSuspension } from '../agent/suspension.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { Declined, Executor, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
@@ -35,6 +36,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
           await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
           continue
         }
+        const release = releasedOnSuspension(job.call.launcher, () => lease.release())
         try {
           const obstacle = started === undefined ? await remote?.prepare?.(lease.peer) : undefined
           if (obstacle !== undefined) return declined(obstacle)
@@ -48,7 +50,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
           }
           if (outcome.reason !== 'peers-lost' || !policy.retries) return { ...outcome, failures }
         } finally {
-          lease.release()
+          release()
         }
         if (waitsForBusy && failures.get(lease.peer) === 'busy') await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
       }

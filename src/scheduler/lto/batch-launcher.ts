@@ -14,14 +14,20 @@ import type { Lanes } from './lanes.ts'
 export class BatchLauncher implements LauncherConnection {
   readonly hello: LauncherHello
   readonly closed: AbortSignal
+  readonly suspension: LauncherConnection['suspension']
   readonly #lanes: Pick<Lanes, 'run'>
   readonly #printed = { stdout: [] as Uint8Array[], stderr: [] as Uint8Array[] }
   #exitCode: number | undefined
   #writeFailed = false
 
-  constructor(lanes: Pick<Lanes, 'run'>, hello: LauncherHello, cancelled: AbortSignal) {
+  constructor(
+    lanes: Pick<Lanes, 'run'>,
+    { hello, suspension }: Pick<LauncherConnection, 'hello' | 'suspension'>,
+    cancelled: AbortSignal,
+  ) {
     this.#lanes = lanes
     this.hello = hello
+    this.suspension = suspension
     this.closed = cancelled
   }
 

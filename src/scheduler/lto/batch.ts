@@ -133,7 +133,11 @@ export class Batch {
       hold: (work, signal) => this.#lanes.hold(work, signal),
       room: () => (this.#isSmall ? 0 : this.#lanes.room),
     }
-    const launcher = new BatchLauncher(this.#lanes, hello, this.#cancelled.signal)
+    const launcher = new BatchLauncher(
+      this.#lanes,
+      { hello, suspension: standIn.launcher.suspension },
+      this.#cancelled.signal,
+    )
     return { ...standIn, hello, launcher, localLimit, began: momentOf(this.#components.clock), times: {} }
   }
 

@@ -9,6 +9,7 @@ import {
 } from '../../compiler/lto/ltrans-call.ts'
 import { isNameOf } from '../../compiler/toolchain/toolchain-driver.ts'
 import { printAll } from '../agent/launcher-connection.ts'
+import { slotFor } from '../agent/suspension.ts'
 import { Batch, type BatchJob } from './batch.ts'
 import { planPartition } from './partition-plan.ts'
 import type { LauncherCall, LinkComponents, LinkInit, RunJob, SplitLink } from './split-link.ts'
@@ -71,7 +72,7 @@ class GccLink implements SplitLink {
       await launcher.exit(0)
       return
     }
-    const slot = await localSlots.acquire(launcher.closed)
+    const slot = await slotFor(launcher, localSlots)
     await launcher.become([compiler, ...hello.args]).finally(() => slot.release())
   }
 

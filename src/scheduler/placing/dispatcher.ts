@@ -60,8 +60,8 @@ export interface DispatcherComponents {
 export type DispatchJob = Pick<PlacementJob, 'toolchain' | 'costMs' | 'memoryBytes' | 'brief' | 'compatible'> & {
   /** The job waits for a peer however long that takes, and never takes a local core. */
   readonly remoteOnly?: true
-  /** How many local cores it may use, if that is not the number of idle ones. */
-  readonly localRoom?: () => number
+  /** How many local cores it may use, given the number of idle ones. */
+  readonly localRoom?: (idleCores: number) => number
   /** The cost of the jobs that will follow it for certain. Slower machines are worth using until those are done. */
   readonly backlogMs?: () => number
   /** The only peers that may get it. */
@@ -275,7 +275,7 @@ export class Dispatcher {
   #local({ localRoom }: DispatchJob): PlacementLocal {
     const { freeCores, relativeSpeeds } = this.#components
     return {
-      freeCores: (localRoom?.() ?? freeCores()) - this.#promised,
+      freeCores: (localRoom?.(freeCores()) ?? freeCores()) - this.#promised,
       relativeSpeed: relativeSpeeds.local,
       unseenWaitMs: this.#unseenWaitMs(),
     }

@@ -3,6 +3,7 @@ import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../../compiler/compatible/commands.ts'
 import { compatibleText, usesInt128 } from '../../compiler/compatible/compatible-text.ts'
+import { slotFor } from '../agent/suspension.ts'
 import type { DiagnosticsReader } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { watchOutputs } from '../execution/pending-outputs.ts'
@@ -60,7 +61,7 @@ export async function checkSyntax(
 async function runCompiler({ lightSlots }: ToolComponents, call: Call, args: readonly string[], maxBytes: number) {
   const { hello, launcher } = call
   if (launcher === undefined) return undefined
-  const slot = await lightSlots.acquire(launcher.closed)
+  const slot = await slotFor(launcher, lightSlots)
   try {
     return await launcher.run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes })
   } finally {

@@ -4,6 +4,7 @@ import { linkCommand } from '../../compiler/calls/link-command.ts'
 import { whenWrittenInto } from '../../compiler/calls/written-into.ts'
 import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY } from '../../protocols/launcher-messages.ts'
 import { type LauncherConnection, printAll } from '../agent/launcher-connection.ts'
+import { slotFor } from '../agent/suspension.ts'
 import type { Plan, Produced } from '../execution/action.ts'
 import type { ToolComponents } from './tool.ts'
 
@@ -65,7 +66,7 @@ export async function linkObject(
   await launcher.write(path, 0o600, object)
   launcher.commit()
   printAll(launcher, result) // The compiler's diagnostics come before the linker's.
-  const slot = await localSlots.acquire(launcher.closed)
+  const slot = await slotFor(launcher, localSlots)
   const writing = pendingOutputs.begin(launcher.hello.cwd, [invocation.output])
   try {
     const argv = [launcher.hello.compiler, ...linkCommand(invocation, path)]

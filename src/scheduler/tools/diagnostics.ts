@@ -7,6 +7,7 @@ import { isEnglishLocale, localeByName } from '../../compiler/diagnostics/messag
 import { printsAlikeElsewhere } from '../../compiler/diagnostics/plain-locale.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import { slotFor } from '../agent/suspension.ts'
 import type { DiagnosticsReader } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import type { ToolComponents } from './tool.ts'
@@ -80,7 +81,7 @@ function askLocally({ lightSlots }: ToolComponents, { launcher }: Call, answerOn
       : ({ stdout: 'discard', stderr: 'send' } as const)
   return async (args, env) => {
     if (launcher === undefined) return undefined
-    const slot = await lightSlots.acquire(launcher.closed)
+    const slot = await slotFor(launcher, lightSlots)
     try {
       const argv = [launcher.hello.compiler, ...args]
       const child = await launcher.run({ argv, env, ...streams, maxBytes: ANSWER_MAX_BYTES })

@@ -5,6 +5,7 @@ import { isExact, preprocessCommand, textObjection } from '../../compiler/prepro
 import { sdkFolder, sdkIn } from '../../compiler/preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../../compiler/preprocessed/shippable-text.ts'
 import { remoteArguments } from '../../compiler/preprocessed/text-arguments.ts'
+import { slotFor } from '../agent/suspension.ts'
 import type { Call } from '../execution/call.ts'
 import { watchOutputs } from '../execution/pending-outputs.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
@@ -75,7 +76,7 @@ async function runPreprocessor(
     const bytes = read(invocation.source)
     return bytes === undefined ? FAILED : checked(bytes)
   }
-  const slot = await lightSlots.acquire(launcher.closed)
+  const slot = await slotFor(launcher, lightSlots)
   const child = await launcher
     .run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes: INPUT_MAX_BYTES })
     .finally(() => slot.release())

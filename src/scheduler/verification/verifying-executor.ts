@@ -5,6 +5,7 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { LauncherConnection } from '../agent/launcher-connection.ts'
+import { slotFor } from '../agent/suspension.ts'
 import type { Executor, Finished, Job } from '../execution/action.ts'
 import { onlyLocal } from '../execution/fallback-executor.ts'
 import { watchOutputs } from '../execution/pending-outputs.ts'
@@ -101,7 +102,7 @@ async function compileLocally(
   const redirected = comparison.links ? comparison.redirectedTo?.(`${temporaryFolder}/hg-${random.hex(8)}`) : undefined
   for (const path of redirected?.paths ?? []) launcher.temporary(path)
   const { args, paths } = redirected ?? { args: launcher.hello.args, paths: action.localOutputs ?? names }
-  const slot = await localSlots.acquire(launcher.closed)
+  const slot = await slotFor(launcher, localSlots)
   const writing = pendingOutputs.begin(cwd, paths)
   try {
     const freshOutputs = watchOutputs(treeFiles, cwd, paths, clock.wallTime())

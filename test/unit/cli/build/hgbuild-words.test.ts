@@ -41,6 +41,7 @@ async function wordsOf(words: string, { node, stderrIsTerminal = false, env = {}
       clock: systemClock,
       random: systemRandom,
       ask,
+      holdBuild: async () => () => undefined,
       terminal: { out: assert.fail, err: (text) => said.push(text) },
       compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory: home, launcher }),
       run: async () => ({ kind: 'exited', code: 0 }),

@@ -59,7 +59,12 @@ for (const [name, output] of Object.entries(OUTPUTS)) {
 
 test('the progress line shows control characters as escapes', () => {
   let drawn = ''
-  new ProgressLine({ write: (text) => (drawn += text), size: () => ({ rows: 24, columns: 200 }) }).show(HOSTILE)
+  new ProgressLine({
+    isForeground: () => true,
+    beforeSuspension: () => undefined,
+    write: (text) => (drawn += text),
+    size: () => ({ rows: 24, columns: 200 }),
+  }).show(HOSTILE)
   assert.ok(drawn.includes(ESCAPED))
 })
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import type { ChildRequest, ChildResult } from '../../../../src/scheduler/agent/launcher-connection.ts'
 import { agentBench } from './agent-rig.ts'
 import { FakeLauncher } from './fake-launcher.ts'
@@ -33,6 +34,20 @@ test('several sources are compiled apart, and all is said in their order', async
     'run /usr/bin/gcc -Wall -c wrong.c',
   ])
   assert.deepEqual(subjects.toSorted(), ['a.c', 'c.c', 'wrong.c'])
+})
+
+test('the parts of a call run one local compiler at a time, as the driver would', async () => {
+  const launcher = new FakeLauncher(LINE, ['HG_QUIET=1'], compiledHere)
+  const run = launcher.run.bind(launcher)
+  const atOnce: number[] = []
+  let running = 0
+  launcher.run = async (request) => {
+    atOnce.push(++running)
+    await setImmediate()
+    return run(request).finally(() => running--)
+  }
+  await served(launcher)
+  assert.deepEqual(atOnce, [1, 1, 1])
 })
 
 for (const [why, end] of Object.entries({
