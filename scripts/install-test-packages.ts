@@ -1,3 +1,4 @@
+import { installBuildTools } from './build-tools.ts'
 import { installDebianMachines } from './debian-machines.ts'
 import { installObstacle, installPackages, missingPrograms } from './install-packages.ts'
 import { installMacTools } from './mac-tools.ts'
@@ -44,6 +45,7 @@ export function installTestPackages(): boolean {
       console.error(`without ${program}: its tests are skipped`)
   }
   if (!installNewerTools()) console.error('without the newest ccache and sccache: their tests are skipped')
+  if (!installBuildTools()) console.error('without several versions of make and ninja: their tests are skipped')
   if (!installNewestCompilers())
     console.error('without the newest gcc and clang: only those of this machine are tested')
   if (!preparePackages())

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path/posix'
+import { BUILD_TOOLS_FOLDER } from '../../scripts/build-tools.ts'
 import type { Scenario } from './scenario.ts'
 
 /** A scenario as a script, to be run in an empty folder: plainly, and with `GRID='hgbuild --quiet'`. */
@@ -8,6 +9,7 @@ export function asScript({ files, links, steps }: Scenario): string {
     '#!/bin/sh',
     "# In an empty folder: once as it is, once with GRID='hgbuild --quiet'. All must end the same.",
   ]
+  if (steps.some((step) => step.includes('$TOOLS'))) lines.push(`TOOLS='${BUILD_TOOLS_FOLDER}'`)
   if (folders.size > 0) lines.push(`mkdir -p ${[...folders].join(' ')}`)
   for (const [path, text] of files) {
     const ended = text === '' || text.endsWith('\n')

@@ -16,32 +16,28 @@ export function outcomeDifferences(
   plain: readonly BuildOutcome[],
   ours: readonly BuildOutcome[],
 ): readonly Difference[] {
-  // What a make that stops early has built by then depends on its -j; and so does all that comes after it.
-  const stopped = plain.findIndex(({ step, ending }) => ending !== 'exit 0' && isGivenJobs(step) && !/ -k/.test(step))
-  return plain.slice(0, stopped < 0 ? plain.length : stopped + 1).flatMap((expected, at) => {
+  return plain.flatMap((expected, at) => {
     const found = ours[at]
     if (found === undefined) return [{ build: at + 1, what: 'ending', how: 'is missing' }]
-    const differences = at === stopped ? endingDifferences(expected, found) : buildDifferences(expected, found)
-    return differences.map((difference) => ({ build: at + 1, ...difference }))
+    return buildDifferences(expected, found).map((difference) => ({ build: at + 1, ...difference }))
   })
-}
-
-/** A make without `-j` gets one from hgbuild. */
-function isGivenJobs(step: string): boolean {
-  return /\$GRID make\b/.test(step) && !/ -j/.test(step)
 }
 
 type BuildDifference = Omit<Difference, 'build'>
 
 function buildDifferences(plain: BuildOutcome, ours: BuildOutcome): readonly BuildDifference[] {
-  // One that fails with a -j of ours, or with lent job tokens, is run once more as typed, and says what is wrong again.
-  const saysTwice = plain.ending !== 'exit 0' && (isGivenJobs(plain.step) || /\$GRID make\b.* -j[2-9]/.test(plain.step))
-  const lines = (text: string) => (saysTwice ? [...new Set(linesOf(text))] : linesOf(text))
   const streams = (['stdout', 'stderr'] as const).flatMap((stream) => {
-    const unlike = unlikeLines(lines(plain[stream]), lines(ours[stream]))
-    return unlike.length === 0 ? [] : [{ what: stream, how: unlike.slice(0, LINES_SHOWN).join('\n    ') }]
+    const unlike = unlikeLines(linesOf(plain[stream]), linesOf(ours[stream]))
+    if (unlike.length > 0) return [{ what: stream, how: unlike.slice(0, LINES_SHOWN).join('\n    ') }]
+    const isInOrder = isParallel(plain.step) || plain[stream] === ours[stream]
+    return isInOrder ? [] : [{ what: stream, how: 'has its lines in another order' }]
   })
   return [...endingDifferences(plain, ours), ...streams, ...fileDifferences(plain.files, ours.files)]
+}
+
+/** The recipes of a parallel build print their lines in any order. */
+function isParallel(step: string): boolean {
+  return / -j[2-9]|\$GRID ninja /.test(`${step} `)
 }
 
 function endingDifferences(plain: BuildOutcome, ours: BuildOutcome): readonly BuildDifference[] {

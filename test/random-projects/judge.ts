@@ -16,15 +16,20 @@ const GRID_RUNS = 2
 /** What differs between plain runs tells nothing. So many more are made before a difference is believed. */
 const DOUBTS = 2
 
+export interface Verdict {
+  readonly plain: readonly BuildOutcome[]
+  readonly differences: readonly Difference[]
+}
+
 /** What ends otherwise under `hgbuild` and is the same in all plain runs. */
-export async function judge(scenario: Scenario, bench: Bench): Promise<readonly Difference[]> {
+export async function judge(scenario: Scenario, bench: Bench): Promise<Verdict> {
   const { plain, differences } = await firstDifferences(scenario, bench)
   let believed = differences
   for (let doubt = 0; doubt < DOUBTS && believed.length > 0; doubt += 1) {
     const varying = new Set(outcomeDifferences(plain, await runPlainly(scenario, bench)).map(subjectOf))
     believed = believed.filter((difference) => !varying.has(subjectOf(difference)))
   }
-  return believed
+  return { plain, differences: believed }
 }
 
 function subjectOf({ build, what }: Difference): string {
@@ -32,10 +37,7 @@ function subjectOf({ build, what }: Difference): string {
 }
 
 /** What the first run under `hgbuild` that differs from a plain one did otherwise. */
-export async function firstDifferences(
-  scenario: Scenario,
-  bench: Bench,
-): Promise<{ readonly plain: readonly BuildOutcome[]; readonly differences: readonly Difference[] }> {
+export async function firstDifferences(scenario: Scenario, bench: Bench): Promise<Verdict> {
   const { folder, grid, gridEnv: env } = bench
   const plain = await runPlainly(scenario, bench)
   for (let run = 0; run < GRID_RUNS; run += 1) {

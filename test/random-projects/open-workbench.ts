@@ -1,16 +1,32 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { BUILD_TOOLS_FOLDER } from '../../scripts/build-tools.ts'
+import { systemClock } from '../../src/base/clock.ts'
+import { added, counts, fields, number } from '../../src/base/shape.ts'
+import { agentOf } from '../../src/cli/agent-client.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh, type Way } from '../integration/oracle/oracle-mesh.ts'
 import { mustRun } from '../lab/command.ts'
 import type { Bench } from './judge.ts'
 
 export interface OpenWorkbench extends Bench {
   readonly mesh: OracleMesh
+  /** Where the client's compiles have run so far. */
+  work(): Promise<Work>
   /** Lets the nodes forget all that was compiled. */
   forget(): Promise<void>
   close(): Promise<void>
 }
+
+export interface Work {
+  compiles: number
+  remote: number
+  cached: number
+  guesses: number
+  guessesUsed: number
+}
+
+const isStats = fields({ compiles: number, remote: number, cached: number, lookAhead: added(counts) })
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const HG = join(import.meta.dirname, '../../bin/hg')
@@ -21,13 +37,19 @@ export const BUILD_ID = 'random-projects'
 export async function openWorkbench(way: Way): Promise<OpenWorkbench> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-projects-')))
   const mesh = await startOracleMesh(way)
-  const plainEnv = machineEnvironment()
+  const plainEnv = { ...machineEnvironment(), TOOLS: BUILD_TOOLS_FOLDER }
   return {
     mesh,
     folder: join(root, 'work'),
     plainEnv,
     gridEnv: { ...plainEnv, ...mesh.env, HG_MDNS: 'off', HG_BUILD: BUILD_ID },
     grid: `${HGBUILD} --quiet`,
+    async work() {
+      const stats = await agentOf(mesh.homes[0] ?? '', systemClock)('stats', isStats)
+      if (stats === undefined) throw new Error("the client's node has stopped")
+      const { compiles, remote, cached, lookAhead } = stats
+      return { compiles, remote, cached, guesses: lookAhead?.['started'] ?? 0, guessesUsed: lookAhead?.['used'] ?? 0 }
+    },
     async forget() {
       for (const HG_HOME of mesh.homes) await mustRun([HG, 'cache', 'clear'], { env: { ...plainEnv, HG_HOME } })
     },

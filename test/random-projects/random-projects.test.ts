@@ -1,20 +1,26 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { after, before, describe, test } from 'node:test'
+import { hasBuildTools } from '../../scripts/build-tools.ts'
 import type { Way } from '../integration/oracle/oracle-mesh.ts'
 import { asScript } from './as-script.ts'
 import { drawScenario } from './draw-scenario.ts'
 import { FOUND_SCENARIOS } from './found-scenarios.ts'
 import { judge } from './judge.ts'
 import { BUILD_ID, type OpenWorkbench, openWorkbench } from './open-workbench.ts'
+import { drawRecipeScenario } from './recipes/draw-recipe-scenario.ts'
 import type { Scenario } from './scenario.ts'
 
 /** Short ones that are unlike each other; `npm run test:projects` tries others. */
-const SEEDS: Readonly<Partial<Record<Way, readonly number[]>>> = { alone: [22, 27, 3], trees: [12, 14, 25] }
+const SEEDS = {
+  alone: { calls: [22, 27], recipes: [0] },
+  trees: { calls: [12, 14], recipes: [6, 10, 11, 13] },
+} as const
 
 const TOOLS = ['gcc', 'g++', 'clang', 'clang++', 'make', 'ninja', 'python3']
 const missing = TOOLS.filter((tool) => spawnSync(tool, ['--version']).status !== 0)
 const skip = missing.length > 0 && `${missing.join(', ')} not installed`
+const withVersions = { skip: !hasBuildTools() && 'make and ninja from conda-forge are not installed' }
 
 for (const [way, seeds] of Object.entries(SEEDS)) {
   describe(`projects end under hgbuild as they do without, ${way}:`, { skip }, () => {
@@ -24,10 +30,12 @@ for (const [way, seeds] of Object.entries(SEEDS)) {
     })
     after(() => bench?.close())
     const endsAlike = async (scenario: Scenario) =>
-      assert.deepEqual(await judge(scenario, bench), [], `to see it, run this:\n${asScript(scenario)}`)
+      assert.deepEqual((await judge(scenario, bench)).differences, [], `to see it, run this:\n${asScript(scenario)}`)
 
     for (const [what, scenario] of Object.entries(FOUND_SCENARIOS)) test(what, () => endsAlike(scenario))
-    for (const seed of seeds) test(`seed ${seed}`, () => endsAlike(drawScenario(seed)))
+    for (const seed of seeds.calls) test(`calls, seed ${seed}`, () => endsAlike(drawScenario(seed)))
+    for (const seed of seeds.recipes)
+      test(`recipes, seed ${seed}`, withVersions, () => endsAlike(drawRecipeScenario(seed, way as Way)))
     test('and the nodes had a part in it', async () => {
       const jobs = await bench.mesh.jobsOf(BUILD_ID)
       assert.ok(jobs.some(({ cache }) => cache !== null))

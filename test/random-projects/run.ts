@@ -1,95 +1,114 @@
+import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import type { JobStatus } from '../../src/status/job-listing.ts'
+import { installBuildTools } from '../../scripts/build-tools.ts'
 import type { Way } from '../integration/oracle/oracle-mesh.ts'
 import { asScript } from './as-script.ts'
 import type { Difference } from './compare-outcomes.ts'
 import { drawScenario } from './draw-scenario.ts'
 import { firstDifferences, judge } from './judge.ts'
-import { BUILD_ID, type OpenWorkbench, openWorkbench } from './open-workbench.ts'
+import { type OpenWorkbench, openWorkbench, type Work } from './open-workbench.ts'
+import { drawRecipeScenario } from './recipes/draw-recipe-scenario.ts'
 import { isBuild, type Scenario } from './scenario.ts'
 import { shrink } from './shrink.ts'
 
-const HELP = `Usage: npm run test:projects -- [--minutes N] [--seed N] [--once]
+const HELP = `Usage: npm run test:projects -- [--seeds N] [--seed FIRST] [--kind recipes|calls] [--shrink]
 
-Builds random small projects plainly and under hgbuild, alone and with a peer, and tells what ended otherwise: the seed, and
-the smallest steps that show it. \`--seed\` is the first one, \`--once\` tries no other.
+Builds random small projects with and without hgbuild, and prints the differences.
+
+  --seeds   how many projects to build (default: 100)
+  --seed    the first seed (default: 0)
+  --kind    only projects with failing recipes and side effects, or only those with unusual compiler calls
+  --shrink  reduces each project that differs to a short script, which takes minutes
 `
 
-/** Nodes are started anew after so many scenarios, so that what goes wrong can be found again. */
-const SCENARIOS_PER_BENCH = 20
-/** What a minute more does not make smaller is small enough. */
+const KINDS: Readonly<Record<string, (seed: number, way: Way) => Scenario>> = {
+  recipes: drawRecipeScenario,
+  calls: drawScenario,
+}
+/** Projects with unusual calls take several times as long, so only one seed in so many draws one. */
+const SEEDS_PER_CALLS_PROJECT = 10
+/** Each block of seeds has new nodes, so that a difference that depends on earlier builds can be reproduced. */
+const SEEDS_PER_BLOCK = 25
+/** The blocks take these in turn. Preprocessed mode (`text`) changes debug information, which projects with unusual calls have. */
+const WAYS: readonly Way[] = ['trees', 'text', 'trees', 'alone', 'trees']
 const SHRINK_MAX_MS = 480_000
-const WAYS: readonly Way[] = ['alone', 'trees']
 const DIFFERENCES_SHOWN = 12
 
-interface Totals {
-  scenarios: number
+interface Totals extends Work {
+  projects: number
   builds: number
-  faults: number
-  readonly places: Map<string, number>
+  failedBuilds: number
+  readonly differing: number[]
 }
 
-/** Scenarios that are run one after the other. */
-interface Batch {
-  /** The seed of the first. */
-  readonly first: number
-  readonly count: number
-  isOver(): boolean
+interface RunOptions {
+  readonly kind: string | undefined
+  readonly shrinks: boolean
   isInterrupted(): boolean
 }
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
-      minutes: { type: 'string', default: '10' },
-      seed: { type: 'string', default: String(Date.now() % 1_000_000) },
-      once: { type: 'boolean', default: false },
+      seeds: { type: 'string', default: '100' },
+      seed: { type: 'string', default: '0' },
+      kind: { type: 'string' },
+      shrink: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
-  const [minutes, first] = [Number(values.minutes), Number(values.seed)]
-  if (values.help || !(minutes > 0) || !Number.isInteger(first)) {
+  const { kind, shrink: shrinks, help } = values
+  if (help || !/^[1-9]\d*$/.test(values.seeds) || !/^\d+$/.test(values.seed) || (kind && !Object.hasOwn(KINDS, kind))) {
     console.error(HELP)
-    return values.help ? 0 : 2
+    return help ? 0 : 2
   }
-  const until = performance.now() + minutes * 60_000
+  if (kind !== 'calls' && !installBuildTools()) {
+    console.error('error: make and ninja cannot be installed from conda-forge\n  hint: install micromamba')
+    return 1
+  }
   let interrupted = false
-  const isInterrupted = () => interrupted
-  const isOver = () => interrupted || performance.now() > until
   // The nodes are to be ended, too.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       interrupted = true
     })
   }
-  const totals: Totals = { scenarios: 0, builds: 0, faults: 0, places: new Map() }
-  for (let seed = first; !isOver(); seed += SCENARIOS_PER_BENCH) {
-    const count = values.once ? 1 : SCENARIOS_PER_BENCH
-    for (const way of WAYS) await tryScenarios(way, { first: seed, count, isOver, isInterrupted }, totals)
-    console.log(inWords(totals))
-    if (values.once) break
+  const seeds = Array.from({ length: Number(values.seeds) }, (_, at) => Number(values.seed) + at)
+  const blocks = [...Map.groupBy(seeds, (seed) => Math.floor(seed / SEEDS_PER_BLOCK))]
+  const work = { compiles: 0, remote: 0, cached: 0, guesses: 0, guessesUsed: 0 }
+  const totals: Totals = { ...work, projects: 0, builds: 0, failedBuilds: 0, differing: [] }
+  const options = { kind, shrinks, isInterrupted: () => interrupted }
+  const runBlocks = async () => {
+    for (let block = blocks.shift(); block !== undefined && !interrupted; block = blocks.shift()) {
+      const way = WAYS[block[0] % WAYS.length] ?? 'trees'
+      await runBlock(way === 'text' && kind === 'calls' ? 'trees' : way, block[1], options, totals)
+      console.log(inWords(totals))
+    }
   }
-  return totals.faults > 0 ? 1 : 0
+  await Promise.all(Array.from({ length: availableParallelism() }, runBlocks))
+  return totals.differing.length > 0 || interrupted ? 1 : 0
 }
 
-/** Runs `count` scenarios with the same nodes. */
-async function tryScenarios(way: Way, { first, count, isOver, isInterrupted }: Batch, totals: Totals): Promise<void> {
+/** Runs the seeds one after the other, with the same nodes. */
+async function runBlock(way: Way, seeds: readonly number[], options: RunOptions, totals: Totals): Promise<void> {
   const bench = await openWorkbench(way)
   try {
-    for (let seed = first; seed < first + count && !isOver(); seed += 1) {
-      const scenario = drawScenario(seed)
-      const differences = await judge(scenario, bench)
-      totals.scenarios += 1
-      totals.builds += scenario.steps.filter(isBuild).length
+    for (const seed of seeds) {
+      if (options.isInterrupted()) break
+      const drawsCalls = way !== 'text' && (seed + 1) % SEEDS_PER_CALLS_PROJECT === 0
+      const kind = options.kind ?? (drawsCalls ? 'calls' : 'recipes')
+      const scenario = (KINDS[kind] ?? drawScenario)(seed, way)
+      const { plain, differences } = await judge(scenario, bench)
+      totals.projects += 1
+      totals.builds += plain.length
+      totals.failedBuilds += plain.filter(({ ending }) => ending !== 'exit 0').length
       if (differences.length === 0) continue
-      totals.faults += 1
-      console.log(`\n=== seed ${seed}, ${way}: under hgbuild it ends otherwise\n${listed(differences)}`)
-      await tellSmallest(scenario, differences, bench, isInterrupted)
+      totals.differing.push(seed)
+      const steps = scenario.steps.map((step) => `  $ ${step}`).join('\n')
+      console.log(`\n=== seed ${seed} (${kind}, ${way}) differs under hgbuild\n${steps}\n${listed(differences)}`)
+      if (options.shrinks) await tellSmallest(scenario, differences, bench, options.isInterrupted)
     }
-    for (const job of await bench.mesh.jobsOf(BUILD_ID)) {
-      const place = placeOf(job)
-      totals.places.set(place, (totals.places.get(place) ?? 0) + 1)
-    }
+    for (const [name, count] of Object.entries(await bench.work())) totals[name as keyof Work] += count
   } finally {
     await bench.close()
   }
@@ -118,7 +137,9 @@ async function tellSmallest(
   const until = performance.now() + SHRINK_MAX_MS
   const smallest = await shrink(needed, fails, () => isInterrupted() || performance.now() > until)
   await bench.forget()
-  console.log(`The smallest that shows it:\n${listed(await judge(smallest, bench))}\n\n${asScript(smallest)}`)
+  console.log(
+    `The smallest that shows it:\n${listed((await judge(smallest, bench)).differences)}\n\n${asScript(smallest)}`,
+  )
 }
 
 /** Without the steps behind a build, from 1. */
@@ -135,14 +156,14 @@ function listed(differences: readonly Difference[]): string {
   return [...lines, ...(more > 0 ? [`  and ${more} more`] : [])].join('\n')
 }
 
-function placeOf({ cache, peer, reason }: JobStatus): string {
-  if (cache !== null) return 'from the cache'
-  return peer === null ? `here: ${reason}` : 'by a peer'
-}
-
-function inWords({ scenarios, builds, faults, places }: Totals): string {
-  const calls = [...places].sort(([, a], [, b]) => b - a).map(([place, count]) => `${count} ${place}`)
-  return `${scenarios} scenarios of ${builds} builds, ${faults} ended otherwise. Of the last calls: ${calls.join(', ')}`
+function inWords({ projects, builds, failedBuilds, differing, ...work }: Totals): string {
+  const seeds = differing.length === 0 ? '' : ` (seeds ${differing.toSorted((a, b) => a - b).join(', ')})`
+  return [
+    `${projects} projects, ${differing.length} differ${seeds}.`,
+    `${failedBuilds} of their ${builds} builds fail without hgbuild too.`,
+    `${work.compiles} compiles: ${work.remote} on peers, ${work.cached} cache hits,`,
+    `${work.guessesUsed} took over one of ${work.guesses} guesses.`,
+  ].join(' ')
 }
 
 process.exitCode = await main()

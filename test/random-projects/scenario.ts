@@ -1,6 +1,6 @@
 /**
  * A project and what is done to it, one shell line after the other. Plainly `$GRID` stands for nothing, else for `hgbuild`: a
- * line that has it is a build, after which all is compared.
+ * line that has it is a build, after which all is compared. `$TOOLS` is the directory with the versions of make and ninja.
  */
 export interface Scenario {
   /** What is in the folder at first, by path. What begins with `#!` may be run. */
