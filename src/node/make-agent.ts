@@ -27,6 +27,7 @@ import { FollowedWrappers } from '../scheduler/agent/followed-wrappers.ts'
 import type { JobLog } from '../scheduler/agent/job-log.ts'
 import { createExecutor } from '../scheduler/execution/executors.ts'
 import { LookupThrottle } from '../scheduler/execution/lookup-throttle.ts'
+import { PeerFailures } from '../scheduler/execution/peer-failures.ts'
 import { PendingOutputs } from '../scheduler/execution/pending-outputs.ts'
 import { SplitLinks } from '../scheduler/lto/split-links.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
@@ -150,6 +151,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
     ...qualificationAnswers(qualifications),
+    ['peer-failures', () => client.peerFailures.all()],
   ])
   const answer = async (name: string, args: unknown) => handlers.get(name)?.(args)
   const server = new AgentServer(
@@ -219,6 +221,7 @@ function clientComponents(
     memory: new JobMemory(),
     relativeSpeeds,
     reputation: peers,
+    peerFailures: new PeerFailures({ log, treeFiles: files }),
     nameOf: (peer: PeerId) => (peer === mesh.self ? 'local' : (peers.get(peer)?.announcement.name ?? peer)),
     producerOf: (id: PeerId) => ({
       id,

@@ -19,6 +19,7 @@ import { checkCompatible } from './compatible-check.ts'
 import type { Check, CheckContext, Diagnosis, Finding } from './diagnosis.ts'
 import { checkDirectory } from './directory-check.ts'
 import { checkNetwork } from './network-check.ts'
+import { checkPeerFailures } from './peer-failures-check.ts'
 import { checkPeers } from './peers-check.ts'
 import { checkQuarantine } from './quarantine-check.ts'
 import { checkSandbox } from './sandbox-check.ts'
@@ -41,6 +42,7 @@ export const CHECKS: readonly Check[] = [
   { name: 'network', run: checkNetwork },
   { name: 'peers', run: checkPeers },
   { name: 'toolchains', run: checkShipping },
+  { name: 'remote compiles', run: checkPeerFailures },
   { name: 'compatible', run: checkCompatible },
   { name: 'quarantine', run: checkQuarantine },
 ]

@@ -9,6 +9,9 @@ const PATTERNS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/[0-9a-f]{32,}/gi, REMOVED], // A mesh key, or most of one.
   [/(?<=:\/\/)[^/\s@]+@/g, `${REMOVED}@`], // A login in a URL.
   [/(?<![\w-])(-D ?\w+=)\S.*/g, `$1${REMOVED}`], // A macro's value, which may contain spaces.
+  // A compiler's error may repeat source code. A quoted name or path says what is missing, and stays.
+  [/(?<=\berror: (?:#error|static.assert\w* failed)).+/g, ` ${REMOVED}`],
+  [/(?<=\berror: .*)(?<!\w)(?:'(?![\w./+=-]*')[^']*'?|‘(?![\w./+=-]*’)[^’]*’?)/g, REMOVED],
 ]
 
 /** Returns a function that removes secrets from a text, and shortens the user's home directories to `~`. */

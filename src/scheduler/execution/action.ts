@@ -209,6 +209,8 @@ export interface Declined {
   readonly failures?: ReadonlyMap<PeerId, string>
   /** What a peer answered, if that was not good enough. */
   readonly answer?: RemoteResult
+  /** The name of the peer that gave this answer. */
+  readonly from?: string
   /** The compatible compiler that gave this answer, if any. */
   readonly compatible?: AnnouncedToolchain | undefined
 }

@@ -22,6 +22,6 @@ const NO_CHECKS: ResultChecks = { sampling: (remote) => remote, verifying: (inne
 export function createExecutor(components: ExecutorComponents, checks = NO_CHECKS): Executor {
   const local = localExecutor(components)
   const remote = retryingExecutor(components, hedgingExecutor(components, peerExecutor(components), local))
-  const cached = cachingExecutor(components, fallbackExecutor(checks.sampling(remote), local))
+  const cached = cachingExecutor(components, fallbackExecutor(checks.sampling(remote), local, components.peerFailures))
   return privacyExecutor(components, checks.verifying(cached, local))
 }

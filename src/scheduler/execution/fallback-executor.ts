@@ -2,9 +2,14 @@ import { printable } from '../../base/printable.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { JobPlace } from '../agent/job-log.ts'
 import type { Declined, Executor, Finished, Job, Outcome, Produced } from './action.ts'
+import type { PeerFailures } from './peer-failures.ts'
 
 /** Delivers a peer's result, and runs the job locally if there is none that can be used. Only this file decides to fall back. */
-export function fallbackExecutor(remote: Executor, local: Executor): Executor {
+export function fallbackExecutor(
+  remote: Executor,
+  local: Executor,
+  peerFailures?: Pick<PeerFailures, 'retrying'>,
+): Executor {
   return {
     async execute(job, signal) {
       if (job.policy.where === 'local') return local.execute(job, signal)
@@ -18,7 +23,12 @@ export function fallbackExecutor(remote: Executor, local: Executor): Executor {
         outcome = await deliver(job, { ...produced, result }, place)
       }
       if (outcome.kind === 'finished' || job.policy.where === 'remote') return outcome
-      return local.execute({ ...onlyLocal(job, outcome.reason), onResult: mayStore ? job.onResult : undefined }, signal)
+      const { reason, answer, from, compatible } = outcome
+      const compile = () =>
+        local.execute({ ...onlyLocal(job, reason), onResult: mayStore ? job.onResult : undefined }, signal)
+      // Another build of a compiler may reject what the local one accepts.
+      if (reason !== 'remote-failed' || compatible || !answer || from === undefined) return compile()
+      return peerFailures?.retrying(job, from, answer, compile) ?? compile()
     },
   }
 }

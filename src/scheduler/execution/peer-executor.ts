@@ -37,9 +37,9 @@ export function peerExecutor(components: ExecutorComponents): Executor {
 
       const accepted = await remote.accept(answer, action, peer)
       const { compatible } = action
-      if (typeof accepted === 'string')
-        return { kind: 'declined', reason: accepted, answer, ...(compatible && { compatible }) }
       const name = nameOf(peer)
+      if (typeof accepted === 'string')
+        return { kind: 'declined', reason: accepted, answer, from: name, ...(compatible && { compatible }) }
       const { usage, cached, kept } = answer
       const producer = cached ? answer.producer : components.producerOf(peer)
       const place = cached

@@ -57,3 +57,14 @@ test('broken settings do not prevent a bug report, and a key in the wrong place 
 test('home directories are shortened, unless they are the root', () => {
   assert.equal(redactor({}, ['/', '/Users/me'])('/Users/me/src and /usr/bin'), '~/src and /usr/bin')
 })
+
+test('a compiler’s error keeps the names that it quotes, but no source code', () => {
+  const redact = redactor({}, [])
+  const missing = 'gcc: fatal error: cannot execute ‘cc1plus’: execvp: No such file'
+  assert.equal(redact(missing), missing)
+  assert.equal(
+    redact("a.c:1:1: error: 'f' needs 'int f(struct key *)' here"),
+    "a.c:1:1: error: 'f' needs [removed] here",
+  )
+  assert.equal(redact('a.c:1:2: error: #error our plan'), 'a.c:1:2: error: #error [removed]')
+})

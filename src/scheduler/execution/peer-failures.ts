@@ -1,0 +1,87 @@
+import { stripVTControlCharacters } from 'node:util'
+import type { Logger } from '../../base/log.ts'
+import { printable } from '../../base/printable.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import type { RemoteResult } from '../remote/remote-result.ts'
+import type { Job } from './action.ts'
+
+export interface PeerFailuresComponents {
+  readonly log: Logger
+  readonly treeFiles: Pick<SyncFiles, 'stat'>
+}
+
+/** Compiles that failed on one peer with one compiler, and the latest of them. */
+export interface PeerFailure {
+  readonly peer: string
+  readonly compiler: string
+  readonly count: number
+  readonly source: string
+  /** The peer's first error, in one printable line. */
+  readonly message: string
+}
+
+/** One fault usually hits every compile of a toolchain on a peer, so few pairs tell the whole story. */
+export const PEER_FAILURES_MAX = 8
+/** Enough for a path and an error message. */
+const MESSAGE_MAX_LENGTH = 300
+/** How much of a peer's diagnostics is searched for the first error. */
+const SEARCHED_MAX_BYTES = 64 * 1024
+
+/** Remembers the compiles that failed on a peer and then succeeded locally. The build hides each of these bugs. */
+export class PeerFailures {
+  readonly #components: PeerFailuresComponents
+  readonly #failures = new Map<string, PeerFailure>()
+
+  constructor(components: PeerFailuresComponents) {
+    this.#components = components
+  }
+
+  /** The latest last. */
+  all(): readonly PeerFailure[] {
+    return [...this.#failures.values()]
+  }
+
+  /**
+   * Runs the local compile of a job that has failed on `peer`. The launcher becomes the compiler, so its exit code is
+   * unknown; but only a compiler that succeeds leaves a new output.
+   */
+  async retrying<T>(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<T>): Promise<T> {
+    const before = this.#outputState(job)
+    const outcome = await compile()
+    const after = this.#outputState(job)
+    if (after !== undefined && after !== before) this.#note(job, peer, answer)
+    return outcome
+  }
+
+  #outputState({ action, call: { hello } }: Job): string | undefined {
+    const named = hello.args.findLast((_, at) => hello.args[at - 1] === '-o')
+    const output = action.localOutputs?.[0] ?? named ?? action.command.outputs[0]
+    const stat = output === undefined ? undefined : this.#components.treeFiles.stat(inFolder(hello.cwd, output))
+    return typeof stat === 'object' && stat.size > 0 ? `${stat.ino} ${stat.ctimeMs}` : undefined
+  }
+
+  #note({ action, call: { hello } }: Job, peer: string, answer: RemoteResult): void {
+    const { compiler } = hello
+    const key = `${peer}\0${compiler}`
+    const count = (this.#failures.get(key)?.count ?? 0) + 1
+    const message = firstError(answer)
+    this.#failures.delete(key)
+    this.#failures.set(key, { peer, compiler, count, source: action.size.source, message })
+    const [oldest = ''] = this.#failures.keys()
+    if (this.#failures.size > PEER_FAILURES_MAX) this.#failures.delete(oldest)
+    if (count === 1)
+      this.#components.log.warn('a compile failed on a peer but succeeded locally', { peer, compiler, why: message })
+  }
+}
+
+/** The first error of a failed compile, without colours and without the source lines that follow it. */
+export function firstError({ exitCode, signal, stderr }: Pick<RemoteResult, 'exitCode' | 'signal' | 'stderr'>): string {
+  const text = stripVTControlCharacters(Buffer.from(stderr.subarray(0, SEARCHED_MAX_BYTES)).toString())
+  const lines = text.split(/\r?\n/).filter((line) => /^\S/.test(line))
+  const line = lines.find((each) => /(?:^|: )(?:fatal |internal compiler )?error: /i.test(each)) ?? lines[0]
+  const silent =
+    exitCode === undefined ? `ended by signal ${signal}` : `exit code ${exitCode}, no output and no message`
+  const message = printable(line ?? silent)
+  return message.length > MESSAGE_MAX_LENGTH ? `${message.slice(0, MESSAGE_MAX_LENGTH).toWellFormed()}…` : message
+}

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { runCommand } from '../lab/command.ts'
+import { eventually } from '../lab/eventually.ts'
+import { machineEnvironment, startOracleMesh } from './oracle/oracle-mesh.ts'
+
+const BIN = join(import.meta.dirname, '../../bin')
+const WITHIN_MS = 20_000
+
+test('hg doctor shows a compile that fails only on a peer, and none that fails everywhere', async (t) => {
+  const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-peer-failures-')))
+  // A worker that gets preprocessed source lacks the files that the assembler reads, if their directive is hidden.
+  const mesh = await startOracleMesh('text')
+  t.after(() => mesh.stop().then(() => rmSync(cwd, { recursive: true })))
+  writeFileSync(join(cwd, 'data'), 'x')
+  writeFileSync(join(cwd, 'hidden.c'), '__asm__("\\056\\151nc\\142in \\"data\\"");\n')
+  writeFileSync(join(cwd, 'wrong.c'), 'int wrong = missing;\n')
+  const run = (program: string, ...args: readonly string[]) =>
+    runCommand([join(BIN, program), ...args], { cwd, env: { ...machineEnvironment(), ...mesh.env, HG_MDNS: 'off' } })
+  const failsOnPeer = (source: string, exitCode: number) =>
+    eventually(`${source} fails on the worker`, WITHIN_MS, async () => {
+      const ended = await run('hgbuild', '-v', '--no-cache', 'gcc', '-c', source, '-o', 'a.o')
+      assert.match(ended.stderr, /^\[local remote-failed\]/)
+      return ended.exitCode === exitCode
+    })
+
+  await failsOnPeer('hidden.c', 0)
+  await failsOnPeer('wrong.c', 1)
+  const shown =
+    /^ *warn remote compiles: 1 compile with \S+ failed on worker but succeeded locally, most recently \S+hidden\.c; worker said: .*Error: file not found: data$/m
+  assert.match((await run('hg', 'doctor')).stdout, shown)
+  assert.match((await run('hg', 'doctor', '--report')).stdout, shown)
+})
