@@ -1,11 +1,27 @@
+import { isToolchainListing } from '../../status/toolchain-listing.ts'
 import { shippingHints, toolchainGapsOf } from '../shipping-hints.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 
-/** Reports the peers that could run this machine's compilers but do not have them. */
+/** Reports the peers that lack this machine's compilers, and the compilers of peers that this machine cannot use. */
 export async function checkShipping({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
-  return shippingHints(await toolchainGapsOf(ask)).map(({ state, problem, hint }) => ({
-    verdict: state === 'fetching' || state === 'not-offered' ? 'ok' : 'warn',
-    found: problem,
-    todo: hint,
-  }))
+  const gaps = shippingHints(await toolchainGapsOf(ask)).map(
+    ({ state, problem, hint }): Diagnosis => ({
+      verdict: state === 'fetching' || state === 'not-offered' ? 'ok' : 'warn',
+      found: problem,
+      todo: hint,
+    }),
+  )
+  const listing = await ask('toolchains', isToolchainListing).catch(() => undefined) // Older nodes lack this query.
+  const unusable = (listing?.shipped ?? []).flatMap(({ driver, from, failure }): readonly Diagnosis[] =>
+    failure === null
+      ? []
+      : [
+          {
+            verdict: 'warn',
+            found: `${driver} from ${from} cannot be used: ${failure}`,
+            todo: `until that changes, this machine does not compile with it for ${from}`,
+          },
+        ],
+  )
+  return [...gaps, ...unusable]
 }

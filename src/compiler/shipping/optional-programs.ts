@@ -1,5 +1,7 @@
+import { parseCommandLine } from '../calls/command-line.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
+import { isCxxDriver } from '../toolchain/compiler-names.ts'
 import type { Toolchain } from '../toolchain/toolchain.ts'
 import type { ToolchainFile, ToolchainManifest } from './manifest.ts'
 
@@ -10,17 +12,23 @@ export function programsFor(invocation: CompileInvocation): readonly string[] {
   return [compiler ?? [], ltoCompilerFor(invocation) ?? []].flat()
 }
 
+/** Whether a worker's copy has the compiler for a command line. That for C++ arrives only after a client has needed it. */
+export function hasCompilerFor({ family, driver, omitted }: ToolchainManifest, args: readonly string[]): boolean {
+  const cxx = FAMILIES[family].shipping.compilers?.cxx
+  if (cxx === undefined || !omitted?.includes(cxx)) return true
+  return !parseCommandLine(family, args, isCxxDriver(driver)).sources.some(({ language }) => language?.includes('++'))
+}
+
 /** The separate program that generates code when this compile's object is linked, if there is one. */
 export function ltoCompilerFor({ family, args }: CompileInvocation): string | undefined {
   const usesLto = args.some((arg) => arg === '-flto' || arg.startsWith('-flto='))
   return usesLto ? FAMILIES[family].shipping.ltoCompiler : undefined
 }
 
-/** The programs that a worker can do without. The compiler of the driver's own language runs the probe. */
-export function optionalPrograms({ family, cxx }: Pick<Toolchain, 'family' | 'cxx'>): readonly string[] {
+/** The programs that a worker can do without. The probe is C, so even g++ needs the compiler for that. */
+export function optionalPrograms({ family }: Pick<Toolchain, 'family'>): readonly string[] {
   const { compilers, ltoCompiler } = FAMILIES[family].shipping
-  const other = cxx === undefined ? undefined : cxx ? compilers?.c : compilers?.cxx
-  return [other ?? [], ltoCompiler ?? []].flat()
+  return [compilers?.cxx ?? [], ltoCompiler ?? []].flat()
 }
 
 /** The part of a client's manifest that a worker keeps: all but the optional programs that nobody needs. */

@@ -1,7 +1,8 @@
 import { constants } from 'node:fs'
-import { appendFile, chmod, copyFile, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
+import { appendFile, chmod, copyFile, readdir, readFile, rename, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
+import { HybridgridError } from '../../base/errors.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { replaceFile } from '../../base/replace-file.ts'
 import { count, fields, text } from '../../base/shape.ts'
@@ -31,6 +32,16 @@ const PARTIAL = '.part'
 /** The compile may run as another user, and nobody may change the file. */
 const FILE_MODE = 0o555
 
+/** Left free on the disk, so that the node and everything else on the machine can still write. */
+export const DISK_RESERVE_BYTES = 256 * 2 ** 20
+
+/** The disk cannot take a toolchain's file. Neither another source nor a resumed transfer would help. */
+export class DiskFullError extends HybridgridError<{ readonly code: 'TOOLCHAIN_DISK_FULL' }> {
+  constructor() {
+    super({ code: 'TOOLCHAIN_DISK_FULL' }, 'there is no room for it on the disk')
+  }
+}
+
 const isStored = fields<StoredToolchain>({ manifest: isManifest, from: text, fromName: text, usedAt: count })
 const hasFormat = fields({ format: count })
 
@@ -39,12 +50,14 @@ const hasFormat = fields({ format: count })
  * toolchains share them. No path or link from a peer is ever created here.
  */
 export class ToolchainStore {
+  readonly #stateDirectory: string
   readonly #folder: string
   readonly #files: string
   /** Records of a later version. While there are any, no file is deleted, since they may need it. */
   newerRecords: readonly string[] = []
 
   constructor(stateDirectory: string) {
+    this.#stateDirectory = stateDirectory
     this.#folder = join(stateDirectory, 'shipped-toolchains')
     this.#files = join(this.#folder, 'files')
   }
@@ -100,8 +113,18 @@ export class ToolchainStore {
     return this.has(file) ? file.bytes : Number(stampFile(this.pathOf(file) + PARTIAL)?.size ?? 0)
   }
 
-  append(file: ToolchainFile, bytes: Uint8Array): Promise<void> {
-    return appendFile(this.pathOf(file) + PARTIAL, bytes, { mode: 0o600 })
+  /** How much more may be written to the disk. Negative if less than the reserve is free. */
+  async spareBytes(): Promise<number> {
+    const { bavail, bsize, blocks } = await statfs(this.#stateDirectory)
+    return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize - DISK_RESERVE_BYTES // Some file systems report no size.
+  }
+
+  /** Rejects with `DiskFullError` rather than use the reserve: others may have filled the disk since the transfer began. */
+  async append(file: ToolchainFile, bytes: Uint8Array): Promise<void> {
+    if (bytes.length > 0 && bytes.length > (await this.spareBytes())) throw new DiskFullError()
+    await appendFile(this.pathOf(file) + PARTIAL, bytes, { mode: 0o600 }).catch((error: NodeJS.ErrnoException) => {
+      throw error.code === 'ENOSPC' || error.code === 'EDQUOT' ? new DiskFullError() : error
+    })
   }
 
   /** Accepts what has arrived of a file if it matches the digest, and otherwise discards it. */
@@ -113,12 +136,12 @@ export class ToolchainStore {
   /** Takes a file from this machine's own disk, if the one at `path` is the same. */
   async adopt(file: ToolchainFile, path: string): Promise<boolean> {
     const found = await stat(path).catch(() => undefined)
-    if (!found?.isFile() || found.size !== file.bytes) return false
+    if (!found?.isFile() || found.size !== file.bytes || file.bytes > (await this.spareBytes())) return false
     const copy = `${this.pathOf(file)}.copy`
     await rm(copy, { force: true })
     return copyFile(path, copy, constants.COPYFILE_FICLONE).then(
       () => this.#accept(file, copy),
-      () => false, // Unreadable: a peer has it, too.
+      () => rm(copy, { force: true }).then(() => false), // Unreadable: a peer has it, too.
     )
   }
 

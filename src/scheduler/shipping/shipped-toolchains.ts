@@ -2,6 +2,7 @@ import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
+import { repeat } from '../../base/repeat.ts'
 import {
   referenceKey,
   type ToolchainFile,
@@ -10,14 +11,19 @@ import {
   type UsedToolchain,
 } from '../../compiler/shipping/manifest.ts'
 import { omitsAny, programsIn, withPrograms } from '../../compiler/shipping/optional-programs.ts'
-import type { StoredToolchain, ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
+import {
+  DISK_RESERVE_BYTES,
+  DiskFullError,
+  type StoredToolchain,
+  type ToolchainStore,
+} from '../../compiler/shipping/toolchain-store.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { FileRequest } from '../../protocols/toolchain-transfer.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
 import { ShippedToolchain, type ShippedToolchainComponents } from './shipped-toolchain.ts'
-import { combinedBytes, receivedPercent } from './stored-sizes.ts'
+import { combinedBytes, receivedPercent, storedBytes } from './stored-sizes.ts'
 import type { ToolchainFetcher } from './toolchain-fetcher.ts'
 
 export interface ShippedToolchainsComponents extends ShippedToolchainComponents {
@@ -42,7 +48,7 @@ interface Wanted {
   readonly toolchain: UsedToolchain
 }
 
-/** A toolchain that a client uses, and of which not even the manifest could be stored. */
+/** A toolchain that a client uses, and of which nothing, or not all that it needs, is stored. */
 export interface RefusedToolchain {
   readonly toolchain: ToolchainReference
   /** The client's name. */
@@ -64,6 +70,8 @@ const RETRY_MIN_MS = 1_000
 const RETRY_MAX_MS = 600_000
 /** A toolchain that was found installed is looked at again after this long. */
 const INSTALLED_MS = 10_000
+/** A transfer that has failed is kept this long for its client to come back, so that it can resume. */
+const ABANDONED_MS = 3_600_000
 /** The time of a toolchain's last use is saved at most this often. */
 const USE_SAVED_MS = 60_000
 
@@ -75,6 +83,7 @@ export class ShippedToolchains {
   readonly #stopping = new AbortController()
   #subscriptions: readonly (() => void)[] = []
   #removingDistrusted: Promise<void> | undefined
+  #tidying: Promise<void> | undefined
   #loaded: Promise<void> | undefined
   #fetchingAll: Promise<void> | undefined
   /** The toolchain that is being fetched; `null` while its manifest is. */
@@ -95,15 +104,18 @@ export class ShippedToolchains {
   }
 
   async start(): Promise<void> {
-    const { peers, distrusted } = this.#components
+    const { clock, peers, distrusted } = this.#components
     await this.load()
-    await this.#removeDistrusted()
+    await this.#removeUnwanted()
+    this.#tidying = repeat(clock, { everyMs: RETRY_MAX_MS, stopping: this.#stopping.signal }, () =>
+      this.#removeUnwanted(),
+    )
     await this.#makeRoom(undefined, () => true)
     const look = (peer: PeerId) => this.#look([peers.get(peer) ?? []].flat())
     this.#subscriptions = [
       peers.subscribe({ joined: look, changed: look }),
       distrusted.subscribe(() => {
-        this.#removingDistrusted = this.#removeDistrusted()
+        this.#removingDistrusted = this.#removeUnwanted()
       }),
     ]
     this.#look(peers.alive())
@@ -112,7 +124,12 @@ export class ShippedToolchains {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the node is stopping'))
     for (const unsubscribe of this.#subscriptions) unsubscribe()
-    await Promise.all([this.#fetchingAll, this.#removingDistrusted, ...this.all().map((each) => each.stop())])
+    await Promise.all([
+      this.#fetchingAll,
+      this.#removingDistrusted,
+      this.#tidying,
+      ...this.all().map((each) => each.stop()),
+    ])
   }
 
   all(): readonly ShippedToolchain[] {
@@ -141,7 +158,9 @@ export class ShippedToolchains {
   refused(): readonly RefusedToolchain[] {
     return this.#inUse().flatMap((wanted) => {
       const { client, toolchain } = wanted
-      const why = this.#all.has(referenceKey(toolchain)) ? undefined : this.#retries.get(keyOf(wanted))?.why
+      // One that is stored shows its own failure, unless it works and only a further program was refused.
+      const kept = this.#all.get(referenceKey(toolchain))
+      const why = kept?.isUsable === false || this.#has(toolchain) ? undefined : this.#retries.get(keyOf(wanted))?.why
       return why === undefined ? [] : { toolchain, from: client.announcement.name, why }
     })
   }
@@ -177,11 +196,13 @@ export class ShippedToolchains {
     await store.sweep(() => this.all().map(({ manifest }) => manifest))
   }
 
-  /** Also deletes files that no toolchain needs, as after a crash. */
-  async #removeDistrusted(): Promise<void> {
-    const { distrusted, log } = this.#components
-    await this.remove(this.all().filter(({ stored }) => distrusted.has(stored.from))).catch((error: unknown) =>
-      log.warn('shipped toolchains could not be deleted', { why: messageOf(error) }),
+  /** Removes what distrusted peers sent, abandoned transfers, and files that no toolchain needs, as after a crash. */
+  async #removeUnwanted(): Promise<void> {
+    const { clock, distrusted, log } = this.#components
+    const isAbandoned = (each: ShippedToolchain) =>
+      !each.isUsable && !this.isFetching(each) && clock.wallTime() - each.stored.usedAt > ABANDONED_MS
+    await this.remove(this.all().filter((each) => distrusted.has(each.stored.from) || isAbandoned(each))).catch(
+      (error: unknown) => log.warn('shipped toolchains could not be deleted', { why: messageOf(error) }),
     )
   }
 
@@ -263,9 +284,9 @@ export class ShippedToolchains {
     const whole = await fetcher.manifest(client.id, reference, signal)
     const earlier = this.#all.get(referenceKey(reference))
     const manifest = withPrograms(whole, [...reference.programs, ...(earlier ? programsIn(earlier.manifest) : [])])
-    await earlier?.stop()
     const inUse = new Set(this.#inUse().map(({ toolchain }) => referenceKey(toolchain)))
     await this.#makeRoom(manifest, (each) => !inUse.has(referenceKey(each.manifest)))
+    await earlier?.stop()
     // Whatever was stopped or removed during these waits did not include this toolchain.
     signal.throwIfAborted()
     if (distrusted.has(client.id)) return
@@ -279,6 +300,9 @@ export class ShippedToolchains {
       await sweep()
       await fetcher.files(manifest, client.id, toolchain.stopping)
       if ((await toolchain.start()) === undefined) throw new Error(toolchain.failure)
+    } catch (error) {
+      if (error instanceof DiskFullError) await this.remove([toolchain])
+      throw error
     } finally {
       // It was removed while its record or a file was being written.
       if (!this.all().includes(toolchain)) await store.forget(manifest).then(sweep)
@@ -286,9 +310,14 @@ export class ShippedToolchains {
     log.info('a peer’s compiler has arrived', { peer: name, version: manifest.version, compiler: manifest.driver })
   }
 
-  /** Removes the least recently used toolchains until the rest, with `added`, fit. Throws if that is not possible. */
+  /** Removes the least recently used toolchains until the rest, with `added`, fit the limit and the disk. Throws if that is not possible. */
   async #makeRoom(added: ToolchainManifest | undefined, mayRemove: (each: ShippedToolchain) => boolean): Promise<void> {
-    const { maxBytes } = this.#components
+    const { store, maxBytes } = this.#components
+    const stored = storedBytes(
+      store,
+      this.all().map(({ manifest }) => manifest),
+    )
+    const diskBytes = added === undefined ? maxBytes : Math.max(0, await store.spareBytes()) + stored
     const others = this.all().filter(({ manifest }) => !added || referenceKey(manifest) !== referenceKey(added))
     const removable = others.filter(mayRemove).sort((one, other) => one.stored.usedAt - other.stored.usedAt)
     for (let count = 0; count <= removable.length; count += 1) {
@@ -297,11 +326,15 @@ export class ShippedToolchains {
         ...others.filter((each) => !removed.includes(each)).map(({ manifest }) => manifest),
         added ?? [],
       ].flat()
-      if (combinedBytes(kept) <= maxBytes && kept.length <= KEPT_MAX)
+      if (combinedBytes(kept) <= Math.min(maxBytes, diskBytes) && kept.length <= KEPT_MAX)
         return count === 0 ? undefined : this.remove(removed)
     }
     const mebibytes = Math.ceil(combinedBytes(added ? [added] : []) / 2 ** 20)
-    throw new Error(`there is no room for its ${mebibytes} MiB; raise --toolchain-size`)
+    const remedy =
+      diskBytes < maxBytes
+        ? ` on the disk, where ${DISK_RESERVE_BYTES / 2 ** 20} MiB must stay free`
+        : '; raise --toolchain-size'
+    throw new Error(`there is no room for its ${mebibytes} MiB${remedy}`)
   }
 }
 

@@ -6,9 +6,16 @@ export function combinedBytes(manifests: readonly ToolchainManifest[]): number {
   return totalBytes(distinctFiles({ files: manifests.flatMap(({ files }) => files) }))
 }
 
+/** The disk space that toolchains take at present. */
+export function storedBytes(
+  store: Pick<ToolchainStore, 'receivedBytes'>,
+  manifests: readonly ToolchainManifest[],
+): number {
+  const files = distinctFiles({ files: manifests.flatMap(({ files }) => files) })
+  return files.reduce((total, file) => total + store.receivedBytes(file), 0)
+}
+
 /** How much of a toolchain has arrived, rounded down. */
 export function receivedPercent(store: Pick<ToolchainStore, 'receivedBytes'>, manifest: ToolchainManifest): number {
-  const files = distinctFiles(manifest)
-  const received = files.reduce((total, file) => total + store.receivedBytes(file), 0)
-  return Math.min(100, Math.floor((100 * received) / Math.max(1, totalBytes(files))))
+  return Math.min(100, Math.floor((100 * storedBytes(store, [manifest])) / Math.max(1, combinedBytes([manifest]))))
 }

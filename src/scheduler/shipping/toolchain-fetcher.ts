@@ -10,7 +10,7 @@ import {
   type ToolchainManifest,
   type ToolchainReference,
 } from '../../compiler/shipping/manifest.ts'
-import type { ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
+import { DiskFullError, type ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { decompress, packedMaxBytes } from '../../protocols/compression.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
@@ -80,6 +80,7 @@ export class ToolchainFetcher {
         why = 'it arrived damaged'
       } catch (error) {
         signal.throwIfAborted()
+        if (error instanceof DiskFullError) throw error
         why = messageOf(error)
       }
     }

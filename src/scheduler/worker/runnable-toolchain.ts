@@ -1,7 +1,7 @@
 import { FAMILIES } from '../../compiler/families/families.ts'
 import type { LtoCompilers } from '../../compiler/lto/lto-compilers.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
-import { ltoCompilerIn } from '../../compiler/shipping/optional-programs.ts'
+import { hasCompilerFor, ltoCompilerIn } from '../../compiler/shipping/optional-programs.ts'
 import { isBackendCall } from '../../compiler/thin-lto/backend-args.ts'
 import { anyGccMarkerFiles, gccMarkerFile } from '../../compiler/toolchain/gcc-installation.ts'
 import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
@@ -54,7 +54,10 @@ export async function findRunnable(
   const { shipped, toolchains } = components
   const { toolchain: id, input, sdk } = request
   // An SDK is a directory of this machine, which a shipped toolchain cannot see.
-  const copies = shipped !== undefined && sdk === undefined ? shipped.withId(id) : []
+  const copies =
+    shipped !== undefined && sdk === undefined
+      ? shipped.withId(id).filter(({ manifest }) => hasCompilerFor(manifest, request.args))
+      : []
   const driver = input.kind === 'tree' ? (input.driver ?? input.compiler) : undefined
   const copy = copies.find(({ manifest }) => driver === undefined || manifest.driver === driver)
   // The id of a shipped toolchain is only its sender's word, and preprocessed source does not depend on the path.

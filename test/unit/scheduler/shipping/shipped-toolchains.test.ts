@@ -199,3 +199,40 @@ test('a blocked worker is sent nothing', async (t) => {
   await rig.until('it is refused', () => worker.refused().length > 0)
   assert.deepEqual(rig.storedFiles('pi'), [])
 })
+
+test('a compiler that would not leave the disk its reserve is refused before a byte is fetched', async (t) => {
+  const rig = new ShippingRig(t)
+  const manifest = rig.client('desk', FILES)
+  rig.diskBytes = LARGE.length - 1
+  const worker = await rig.worker('pi')
+  await rig.until('it is refused', () => worker.refused().length > 0)
+  assert.match(worker.refused()[0]?.why ?? '', /no room for its 4 MiB on the disk/)
+  assert.deepEqual([rig.requests, rig.storedFiles('pi')], [[], []])
+  rig.diskBytes = 2 * LARGE.length
+  await rig.arrival(worker, manifest)
+})
+
+test('a transfer stops when something else fills the disk, and leaves nothing', async (t) => {
+  const rig = new ShippingRig(t)
+  rig.client('desk', FILES)
+  rig.fault = async (chunk, { index }) => {
+    if (index === 2) rig.diskBytes = 0
+    return chunk
+  }
+  const worker = await rig.worker('pi')
+  await rig.until('it is refused', () => /no room/.test(worker.refused()[0]?.why ?? ''))
+  assert.deepEqual([largeRequests(rig).length, rig.storedFiles('pi')], [1, []])
+})
+
+test('what has arrived of a failed transfer is removed if its client stays away', async (t) => {
+  const rig = new ShippingRig(t)
+  rig.client('desk', FILES)
+  rig.fault = async (chunk) => (largeRequests(rig).length > 0 ? Promise.reject(new Error('the cable is cut')) : chunk)
+  const worker = await rig.worker('pi')
+  await rig.until('the transfer fails', () => worker.all()[0]?.failure !== undefined)
+  rig.leave('desk')
+  await worker.stop()
+  assert.notDeepEqual(rig.storedFiles('pi'), [])
+  for (let minutes = 0; minutes <= 60; minutes += 10) rig.skipTime()
+  assert.deepEqual([(await rig.worker('pi')).all(), rig.storedFiles('pi')], [[], []])
+})

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
@@ -46,6 +46,8 @@ export class ShippingRig {
   readonly ran: string[] = []
   /** The optional programs that all clients need. */
   programs: readonly string[] = []
+  /** What each worker's files may take of its disk. */
+  diskBytes = Number.POSITIVE_INFINITY
   fault: Fault = async (chunk) => chunk
   readonly #nodes = new Map<string, () => Partial<Announcement>>()
   readonly #handlers = new Map<string, (session: MeshSession) => Promise<void>>()
@@ -92,6 +94,8 @@ export class ShippingRig {
     const { maxBytes = 2 ** 30, object = PROBE_OBJECT, isInstalled = false } = init
     const clock = this.#clock
     const store = new ToolchainStore(join(this.folder, name))
+    const sizeOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.size ?? 0
+    store.spareBytes = async () => this.storedFiles(name).reduce((left, path) => left - sizeOf(path), this.diskBytes)
     const others = () => this.#peers().filter(({ id }) => id !== name)
     const mesh: Pick<Mesh, 'open'> = { open: async (peer) => this.#open(name, peer) }
     const trusted = { schedulable: () => others().filter(({ id }) => !this.#distrusted.has(id)) }
