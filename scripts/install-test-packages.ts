@@ -33,7 +33,8 @@ const MORE_COMPILERS: Readonly<Record<string, string>> = {
   'ld64.lld-19': 'lld-19',
   mold: 'mold',
   'aarch64-linux-gnu-gcc': 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross',
-  'arm-none-eabi-gcc': 'gcc-arm-none-eabi libnewlib-dev',
+  'arm-none-eabi-gcc': 'gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi',
+  'avr-gcc': 'gcc-avr',
 }
 
 /** Installs what is missing where that can be done; says on stderr what the tests will do without. Returns false when apt failed. */

@@ -174,6 +174,18 @@ static char *terminal_width(void) {
   return ioctl(STDERR_FILENO, TIOCGWINSZ, &window) == 0 ? text("HG_TERMINAL_COLUMNS=%u", (unsigned)window.ws_col) : NULL;
 }
 
+/* Whether MAKEFLAGS names descriptors that a compiler would not inherit, as in a recipe that make finds not recursive. */
+static bool is_jobserver_closed(void) {
+  const char *option = NULL;
+  for (const char *at = getenv("MAKEFLAGS"); at != NULL && (at = strstr(at, "--jobserver-")) != NULL; at++) option = at;
+  const char *value = option == NULL ? NULL : strchr(option, '=');
+  if (value == NULL) return false;
+  char *end;
+  int reading = (int)strtol(value + 1, &end, 10);
+  if (*end != ',') return false;
+  return fcntl(reading, F_GETFD) != 0 || fcntl((int)strtol(end + 1, NULL, 10), F_GETFD) != 0;
+}
+
 static bool send_call(struct bytes *frame, const struct call *call) {
   char *cwd = working_folder();
   if (cwd == NULL) return false; /* The directory was removed; the compiler will report that. */
@@ -181,7 +193,8 @@ static bool send_call(struct bytes *frame, const struct call *call) {
   mode_t mask = umask(022);
   umask(mask);
   put_u32(frame, LAUNCHER_PROTOCOL_VERSION);
-  put_u8(frame, (uint8_t)((isatty(STDERR_FILENO) ? STDERR_IS_TERMINAL : 0) | (call->announces_place ? ANNOUNCES_PLACE : 0)));
+  int flags = (isatty(STDERR_FILENO) ? STDERR_IS_TERMINAL : 0) | (call->announces_place ? ANNOUNCES_PLACE : 0);
+  put_u8(frame, (uint8_t)(flags | (is_jobserver_closed() ? JOBSERVER_IS_CLOSED : 0)));
   put_u32(frame, mask);
   put_string(frame, view);
   put_string(frame, cwd);

@@ -22,7 +22,7 @@ enum {
   COMPARE = 0x4d,
   SHOW = 0x4e
 };
-enum { STDERR_IS_TERMINAL = 1, ANNOUNCES_PLACE = 2 };
+enum { STDERR_IS_TERMINAL = 1, ANNOUNCES_PLACE = 2, JOBSERVER_IS_CLOSED = 4 };
 enum { HAS_SCREEN = 1 };
 enum operation { FAILED_RUN = 1, FAILED_WRITE = 2, FAILED_COMMIT = 3 };
 #define NO_RUN UINT32_MAX

@@ -55,7 +55,11 @@ export function encodeFromLauncher(message: FromLauncher): Uint8Array {
 function helloFields(hello: Hello): readonly Buffer[] {
   return [
     u32(hello.version),
-    u8((hello.stderrIsTerminal ? STDERR_IS_TERMINAL : 0) | (hello.announcesPlace ? ANNOUNCES_PLACE : 0)),
+    u8(
+      (hello.stderrIsTerminal ? STDERR_IS_TERMINAL : 0) |
+        (hello.announcesPlace ? ANNOUNCES_PLACE : 0) |
+        (hello.jobserverIsClosed ? JOBSERVER_IS_CLOSED : 0),
+    ),
     u32(hello.umask),
     string(hello.fileView),
     string(hello.cwd),
@@ -153,6 +157,7 @@ const TO = {
 
 const STDERR_IS_TERMINAL = 1
 const ANNOUNCES_PLACE = 2
+const JOBSERVER_IS_CLOSED = 4
 /** Launchers up to 0.3.0 may also set the next bit, which is ignored. */
 const HAS_SCREEN = 1
 /** The run ID in a `failed` message that is not about a `run`. */
@@ -208,6 +213,7 @@ function decodeHello(fields: FieldReader): Hello {
     version,
     stderrIsTerminal: (flags & STDERR_IS_TERMINAL) !== 0,
     announcesPlace: (flags & ANNOUNCES_PLACE) !== 0,
+    ...((flags & JOBSERVER_IS_CLOSED) !== 0 && { jobserverIsClosed: true }),
     umask: fields.u32(),
     fileView: fields.string(),
     cwd: fields.string(),

@@ -18,6 +18,8 @@ export type FromLauncher =
       readonly stderrIsTerminal: boolean
       /** Invoked as `hgbuild cc …`, which reports on stderr where the compile ran. */
       readonly announcesPlace: boolean
+      /** MAKEFLAGS names a jobserver whose descriptors are not open. Only the native launcher can tell. */
+      readonly jobserverIsClosed?: boolean
       readonly umask: number
       /** The launcher's file system view; see `fileView`. */
       readonly fileView: string

@@ -269,6 +269,38 @@ describe('a link through the node', skipWithout('gcc'), () => {
     assert.equal(await link(cwd, command, AT_TERMINAL), 'hit')
   })
 
+  test('follows its specs files, and a script that is found on the library path', async () => {
+    const cwd = program()
+    const script = (value: number) => `SECTIONS { .own : { LONG(${value}) } } INSERT AFTER .text;\n`
+    writeFileSync(join(cwd, 'lib/own.ld'), script(1))
+    writeFileSync(join(cwd, 'own.specs'), '%include <more.specs>\n')
+    writeFileSync(join(cwd, 'more.specs'), '*link:\n+ --defsym=mark=1\n\n')
+    const command = `${LTO} -specs=own.specs main.o n.o -Lfirst -Llib -Wl,-T,own.ld -o app`
+    assert.deepEqual([await link(cwd, command), await link(cwd, command)], ['first-time', 'hit'])
+    shell(cwd, 'sed -i s/mark=1/mark=2/ more.specs')
+    assert.match((await link(cwd, command)) ?? '', /^input-changed: .*more\.specs/)
+    writeFileSync(join(cwd, 'first/own.ld'), script(2))
+    assert.match((await link(cwd, command)) ?? '', /^input-changed: .*first\/own\.ld/)
+  })
+
+  test('repeats gcc’s warning about a jobserver whose descriptors are closed', async () => {
+    const cwd = project({ 'main.c': MAIN, 'n.c': returning('n', 1) }, 'gcc -flto -c main.c n.c')
+    const command = 'gcc -flto -flto-partition=1to1 main.o n.o -o app'
+    const closed = 'MAKEFLAGS="-j2 --jobserver-auth=7,8" %'
+    const open = `mkfifo tokens; exec 7<>tokens 8>tokens; rm tokens; printf + >&8; ${closed}`
+    assert.deepEqual([await link(cwd, command, open), await link(cwd, command, open)], ['first-time', 'hit'])
+    assert.notEqual(await link(cwd, command, closed), 'hit')
+  })
+
+  test('is not taken from the cache under `mold -run`, but its compiles are', skipWithout('mold'), async () => {
+    const cwd = program()
+    const command = `${LTO} main.o n.o -o app`
+    await link(cwd, command)
+    assert.equal(await link(cwd, command, 'mold -run %'), null)
+    const compile = () => run(cwd, `mold -run ${HGBUILD} -v gcc -c n.c`, mesh.env).stderr
+    await eventually('the compile is a hit', NOTED_MAX_MS, () => compile().startsWith('[cache'))
+  })
+
   test('is not cached if it fails or writes further files', async () => {
     const cwd = program()
     for (const command of [`${LTO} main.o n.o m.o -o app`, `${LTO} -fstack-usage main.o n.o -o app`]) {

@@ -322,7 +322,10 @@ const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
     const parts = value.split(',')
     if (noteDependencyArgs(reader.dependencies, family, parts)) return
     if (parts.every((part) => /^-[DU]./.test(part))) reader.options.push({ words, stage: 'macro' })
-    else reader.refuse('unknown-option')
+    else if (parts.every((part) => tunesCode(family, part))) {
+      reader.options.push({ words, stage: 'both' })
+      reader.need('host-specific') // Preprocessed source is compiled without it.
+    } else reader.refuse('unknown-option')
   },
   'assembler-words': (reader, _family, _name, value, words) => {
     // `-Xassembler` passes its value whole, so a comma in it would be part of a listing's name.
@@ -338,3 +341,18 @@ const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
     reader.need('profile')
   },
 }
+
+/** Whether an argument of `-Wp,` only tunes the compile. gcc passes it to the compiler proper, ahead of all other options. */
+function tunesCode(family: CompilerFamily, arg: string): boolean {
+  const { options, implicitOptions } = FAMILIES[family].driver
+  const meaning = /^-f[\w-]+(?:=[\w-]+)?$/.test(arg) ? matchOption(options, [arg], 0)?.meaning : undefined
+  const isPlain =
+    meaning !== undefined &&
+    'stage' in meaning &&
+    !(meaning.trait || meaning.writes || meaning.names || meaning.needsTree)
+  return implicitOptions === 'specs-files' && isPlain && !LOOKED_FOR.test(arg)
+}
+
+/** Options that other code looks for on the command line, and would miss inside `-Wp,`. */
+const LOOKED_FOR =
+  /^-f(?:no-)?(?:lto|record|verbose|diagnostics|message|caret|show|profile|openmp|random|sanitize|pch|preprocessed|directives|working)/

@@ -50,7 +50,9 @@ export function moduleEffects(options: ModuleOptions, call: Call): ModuleEffects
 }
 
 const IMPORT = '-fmodule-file='
-const CLANG_NAMES = [IMPORT, '-fmodule-output', '-fmodule-output=', '--precompile']
+/** These write a smaller interface to the place that `-fmodule-output` names. */
+const REDUCED = ['-fmodules-reduced-bmi', '-fexperimental-modules-reduced-bmi']
+const CLANG_NAMES = [IMPORT, '-fmodule-output', '-fmodule-output=', '--precompile', ...REDUCED]
 
 /** gcc imports and exports only the modules that its map file lists. */
 function mappedInterfaces({ values }: ModuleOptions, { mode }: Call): ModuleEffects | undefined {
@@ -77,6 +79,7 @@ function namedInterfaces({ values, isInterface }: ModuleOptions, { mode, output 
   const isMain = values.has('--precompile')
   const named = values.get('-fmodule-output=')?.slice(0, 1) ?? []
   if (mode !== 'object' || imports.length < given.length) return undefined
+  if (isMain && REDUCED.some((name) => values.has(name))) return undefined // It would write a second interface.
   // Only an interface writes one, and the options must agree on where.
   const places = new Set([...named, ...(isMain ? [output ?? ''] : [])])
   if (places.size + Number(isBeside) !== Number(isInterface) || ![...places].every(isClangInterface)) return undefined

@@ -47,7 +47,8 @@ const REFUSED_VARIABLES = [
  * neither are allowed.
  */
 const PRELOADS = ['LD_PRELOAD', 'LD_AUDIT', 'DYLD_INSERT_LIBRARIES'] as const
-const HARMLESS_PRELOAD = /^lib(?:fakeroot|eatmydata|gtk3-nocsd|stdbuf|jemalloc|tcmalloc|mimalloc)[\w.+-]*$/
+const HARMLESS_PRELOAD =
+  /^(?:lib(?:fakeroot|eatmydata|gtk3-nocsd|stdbuf|jemalloc|tcmalloc|mimalloc)|mold-wrapper)[\w.+-]*$/
 
 function preloadsAnything(env: ReadonlyMap<string, string>): boolean {
   const libraries = PRELOADS.flatMap((name) => (env.get(name) ?? '').split(/[\s:]+/)).filter((path) => path !== '')
@@ -60,6 +61,13 @@ export function isRefusedEnvironment(env: ReadonlyMap<string, string>): boolean 
   // Compilers copy PWD into debug info verbatim, including `.` and `..`, if it names their working directory.
   return hasDotParts(env.get('PWD') ?? '') || isTooLongToShip(env)
 }
+
+/** Whether a link starts another linker than its driver names. `mold -run` preloads a library that starts this one. */
+export function replacesLinker(env: ReadonlyMap<string, string>): boolean {
+  return env.has(LINKER_VARIABLE)
+}
+
+export const LINKER_VARIABLE = 'MOLD_PATH'
 
 /** Whether gcc would read a `specs` file from a directory of `LIBRARY_PATH`. It does so even when it does not link. */
 export function hasSpecsInLibraryPath({ family, env, cwd, toolchain }: CompilerCall, files: FileReader): boolean {

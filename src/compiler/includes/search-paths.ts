@@ -43,6 +43,8 @@ export interface SearchPathQuery {
   readonly toolchain: ToolchainId
   /** The compiler as it was invoked; clang derives the spelling of its directories from this. */
   readonly driver: string
+  /** Changes with the specs files that the options select, which can add directories. */
+  readonly specsState?: string | undefined
   readonly language: Language
   readonly options: readonly Pick<ClassifiedOption, 'words'>[]
   readonly cwd: string
@@ -178,6 +180,7 @@ export class SearchPaths {
       queryVariables(env),
       where,
       Boolean(env.get('CPATH')),
+      ...(query.specsState === undefined ? [] : [query.specsState]),
     ])
     const cached = this.#defaults.get(key)
     if (cached !== undefined && this.#isValid(cached, epoch)) return cached
@@ -290,10 +293,22 @@ function implicitInputsOf(
 const NO_ANSWER: DefaultsQuery['answer'] = Promise.resolve(undefined)
 
 /** Serializes everything in a query that affects the result, apart from the state of the directories. */
-function queryKey({ toolchain, driver, language, options, cwd, env }: SearchPathQuery): string {
+function queryKey({ toolchain, driver, specsState, language, options, cwd, env }: SearchPathQuery): string {
   const { bracket, system } = environmentFolders(env, language)
   const words = options.flatMap((option) => option.words)
-  return [toolchain, driver, language, cwd, ...words, '', ...queryVariables(env), ...bracket, '', ...system].join('\0')
+  return [
+    toolchain,
+    driver,
+    specsState,
+    language,
+    cwd,
+    ...words,
+    '',
+    ...queryVariables(env),
+    ...bracket,
+    '',
+    ...system,
+  ].join('\0')
 }
 
 function queryVariables(env: ReadonlyMap<string, string>): readonly string[] {

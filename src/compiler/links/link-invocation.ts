@@ -5,6 +5,7 @@ import type { CompilerCall } from '../calls/invocation.ts'
 import type { FileReader } from '../calls/local-files.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from '../calls/refused-environment.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
+import { withoutSpecs } from '../calls/specs-options.ts'
 
 /** A call that links objects and libraries, and compiles no source. */
 export interface LinkInvocation {
@@ -35,7 +36,8 @@ export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation
     const forLinker = /^-Wl,@[^,]+$/.test(arg) ? expand([arg.slice('-Wl,'.length)]) : undefined
     return typeof forLinker === 'object' ? forLinker.flatMap((word) => ['-Xlinker', word]) : [arg]
   })
-  const words = parseCommandLine(family, args, false)
+  // The driver reports which specs files it read, and what they made of the linker's command.
+  const words = parseCommandLine(family, withoutSpecs(args).rest, false)
   const { mode, asks, sources, readsStdin, linkerInputs: inputs, output = 'a.out' } = words
   if (mode !== 'link' || asks || readsStdin || sources.length > 0) return undefined
   if ([output, ...inputs].some((name) => isConfigureTest(name, cwd))) return undefined

@@ -59,9 +59,9 @@ export class LinkWalk {
   /** Returns false if some input cannot be found. */
   run(): boolean {
     const { question, answer, cwd, readsNeeded } = this.#init
-    const { call, linker, absentFolders } = answer
-    for (const folder of absentFolders) this.#lookAt(folder)
-    const programs = [linker, call.program, ...call.plugins]
+    const { call, linker, absentFolders, specs } = answer
+    for (const path of [...absentFolders, ...specs.absent]) this.#lookAt(path)
+    const programs = [linker, call.program, ...call.plugins, ...specs.stamps.map(({ path }) => path)]
     return (
       programs.every((path) => this.#take(absolutePath(cwd, path)) !== undefined) &&
       [...call.inputs, ...question.libraries].every((input) => this.#input(input)) &&
@@ -77,9 +77,11 @@ export class LinkWalk {
     if (input.kind === 'library') return this.#library(input.name, input.form)
     const path = absolutePath(this.#init.cwd, input.path)
     if (input.kind === 'data') return this.#take(path) !== undefined
-    return input.kind === 'script'
-      ? this.#script(path, input.form)
-      : this.#comesFirst(path) && this.#open(path, input.form)
+    if (input.kind === 'file') return this.#comesFirst(path) && this.#open(path, input.form)
+    // A `-T` script that is not in the working directory is searched on the library path.
+    const places = this.#lookAt(path) === 'absent' ? this.#placesOf(input.path, path) : [path]
+    const existing = places.filter((place) => this.#lookAt(place) !== 'absent')
+    return existing.length > 0 && existing.every((place) => this.#script(place, input.form))
   }
 
   /** The driver takes its own files from the first directory that has them, so the earlier ones must still lack them. */

@@ -7,6 +7,7 @@ import { joinedPath, tidyPath } from '../includes/header-name.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 import { loadedLibraries } from '../toolchain/loaded-libraries.ts'
 import { driverFolders, pathFolders } from '../toolchain/program-folders.ts'
+import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { findInPath } from '../toolchain/toolchain-driver.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { type LinkerCall, parseLinkerCall } from './linker-call.ts'
@@ -27,6 +28,8 @@ export interface LinkerAnswer {
   readonly linkerFolders: readonly string[]
   /** Where further code that the link may run is or would be: the linker's libraries and gcc's programs for LTO. */
   readonly programs: readonly string[]
+  /** The specs files that the driver read or looked for, and their state at that time. */
+  readonly specs: SpecsState
 }
 
 /** What a linker says about itself. */
@@ -85,7 +88,8 @@ export class LinkerAnswers {
   #isValid({ answer, at }: CachedQuery, epoch: number): boolean {
     if (answer === 'awaited') return true
     if (answer === undefined) return this.#clock.now() - at < SEARCH_PATH_RETRY_MS
-    return [...answer.absentFolders, ...answer.absentLinkers].every((path) => this.#isAbsent(path, epoch))
+    const absent = [...answer.absentFolders, ...answer.absentLinkers]
+    return absent.every((path) => this.#isAbsent(path, epoch)) && areSpecsUnchanged(answer.specs)
   }
 
   #isAbsent(path: string, epoch: number): boolean {
@@ -95,6 +99,7 @@ export class LinkerAnswers {
   async #ask(query: LinkQuery, { args, env }: LinkerQuestion): Promise<LinkerAnswer | undefined> {
     const { compiler, cwd, epoch, invocation } = query
     const ask = (extraArg: string) => this.#processes.ask([compiler, ...args, extraArg], { cwd, env })
+    const begun = this.#clock.wallTime()
     const [linking, places] = await Promise.all([ask('-###'), ask('-print-search-dirs')])
     const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr, invocation.source) : undefined
     if (linking === undefined || call === undefined) return undefined
@@ -130,6 +135,7 @@ export class LinkerAnswers {
       absentFolders,
       absentLinkers,
       programs,
+      specs: specsState(reportedSpecs(linking.stderr, searched, cwd), begun),
     }
   }
 

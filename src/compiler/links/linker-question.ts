@@ -1,3 +1,4 @@
+import { LINKER_VARIABLE } from '../calls/refused-environment.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 import type { LinkerInput } from './linker-call.ts'
 
@@ -54,10 +55,10 @@ export function linkEnvironment(env: ReadonlyMap<string, string>): string {
 }
 
 /** These run other programs, read or write further files, or print measurements. */
-const UNSUPPORTED = /^(?:--?specs|-B|-wrapper|-fplugin|-###|-fno-use-linker-plugin|-flto-(?:incremental|report))/
+const UNSUPPORTED = /^(?:-B|-wrapper|-fplugin|-###|-fno-use-linker-plugin|-flto-(?:incremental|report))/
 
 /** The key of a configure test covers neither the compiler that LTO runs nor what that reads. */
-const UNSUPPORTED_IN_TESTS = /^(?:-flto|-fwhole-program|-fuse-linker-plugin|-fuse-ld|--ld-path|-ffat-lto)/
+const UNSUPPORTED_IN_TESTS = /^(?:--?specs|-flto|-fwhole-program|-fuse-linker-plugin|-fuse-ld|--ld-path|-ffat-lto)/
 
 /** Unsupported variables that linkers read. Those of the compiler driver are rejected elsewhere. */
 const UNSUPPORTED_VARIABLES = [
@@ -73,6 +74,7 @@ const UNSUPPORTED_VARIABLES = [
   'LLD_VERSION',
   'MOLD_DEBUG',
   'MOLD_REPRO',
+  LINKER_VARIABLE,
 ] as const
 
 /** Excludes `-static-libgcc`, which applies only to that library. */

@@ -127,13 +127,14 @@ const CLANG_ROWS: readonly OptionRow[] = [
   },
   { value: 'next', names: '-emit-pch', means: { local: 'precompiled-header' } },
   { value: 'none', names: '-fmodule-output --precompile', means: { role: 'modules' } },
+  { value: 'none', names: '-fmodules-reduced-bmi -fexperimental-modules-reduced-bmi', means: { role: 'modules' } },
   { value: 'glued', names: '-fmodule-output= -fmodule-file=', means: { role: 'modules' } },
   { value: 'next', names: '-fmodules-user-build-path', means: { local: 'modules' } },
   { value: 'glued', names: '-fbuiltin-module-map -fbuild-session -fno_modules-', means: { local: 'modules' } },
   { value: 'none', names: '-fsystem-module -module-file-info', means: { local: 'modules' } },
   {
     value: 'none',
-    names: '-fexperimental-modules-reduced-bmi -fforce-check-cxx20-modules-input-files',
+    names: '-fforce-check-cxx20-modules-input-files',
     means: { local: 'modules' },
   },
   {

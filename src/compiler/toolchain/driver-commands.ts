@@ -41,16 +41,23 @@ export function areEquivalentCommands(one: readonly ArgsByKind[], other: readonl
   return a === b
 }
 
-/** The options that `more` adds to `less`; undefined unless they form one contiguous insertion per kind. */
-export function addedOptions(less: ArgsByKind, more: ArgsByKind): readonly string[] | undefined {
-  const added: string[] = []
+export interface AddedOption {
+  readonly words: readonly string[]
+  /** The nearest earlier argument of its kind that both commands have. */
+  readonly after: string | undefined
+}
+
+/** The options that `more` adds to `less`; undefined if it also drops or reorders some. */
+export function addedOptions(less: ArgsByKind, more: ArgsByKind): readonly AddedOption[] | undefined {
+  const added: AddedOption[] = []
   for (const [kind, args] of more) {
     const before = less.get(kind) ?? []
-    const count = args.length - before.length
-    const at = args.findIndex((arg, index) => arg !== before[index])
-    if (count === 0 && at === -1) continue
-    if (count <= 0 || args.slice(at + count).join('\n') !== before.slice(at).join('\n')) return undefined
-    for (const arg of args.slice(at, at + count)) added.push(...(kind === '' ? [arg] : [kind, arg]))
+    let matched = 0
+    for (const arg of args) {
+      if (arg === before[matched]) matched += 1
+      else added.push({ words: kind === '' ? [arg] : [kind, arg], after: before[matched - 1] })
+    }
+    if (matched < before.length) return undefined
   }
   return added
 }

@@ -1,10 +1,12 @@
 import { isAbsolute } from 'node:path'
 import { isAppleTarget, targetOf } from '../calls/call-target.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type ConfigCall, ConfigOptions, type ConfigOptionsComponents } from './config-options.ts'
 import { ProgramPrefixes } from './program-prefixes.ts'
+import { SelectedSpecs } from './selected-specs.ts'
 import { SpecsFiles } from './specs-files.ts'
 import type { Toolchain } from './toolchain.ts'
 
@@ -17,12 +19,14 @@ export class ImplicitOptions {
   readonly #files: ConfigOptionsComponents['files']
   readonly #prefixes: ProgramPrefixes
   readonly #specs: SpecsFiles
+  readonly #selectedSpecs: SelectedSpecs
   readonly #config: ConfigOptions
 
   constructor(components: ConfigOptionsComponents) {
     this.#files = components.files
     this.#prefixes = new ProgramPrefixes(components)
     this.#specs = new SpecsFiles(components)
+    this.#selectedSpecs = new SelectedSpecs(components)
     this.#config = new ConfigOptions(components)
   }
 
@@ -30,6 +34,11 @@ export class ImplicitOptions {
   plain(call: ImplicitOptionsCall): readonly string[] | Promise<readonly string[]> {
     const args = this.#prefixes.dropped(call)
     return args instanceof Promise ? args.then((rest) => this.#plain({ ...call, args: rest })) : this.#plain(call)
+  }
+
+  /** The compile with the files that its options make the driver read. Undefined if these are not all known. */
+  withInputs(call: ImplicitOptionsCall, invocation: CompileInvocation): Promise<CompileInvocation | undefined> {
+    return this.#selectedSpecs.addedTo(call, invocation)
   }
 
   #plain(call: ImplicitOptionsCall): readonly string[] | Promise<readonly string[]> {

@@ -1,22 +1,22 @@
-import { readFileSync } from 'node:fs'
-import { isAbsolute, resolve } from 'node:path'
+import { isAbsolute } from 'node:path'
 import { AgingMap } from '../../base/aging-map.ts'
-import type { Clock } from '../../base/clock.ts'
 import { NATIVE_TUNINGS_MAX, SEARCH_PATH_RETRY_MS } from '../../base/limits.ts'
-import type { CompilerCall } from '../calls/invocation.ts'
 import type { FileReader } from '../calls/local-files.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
+import { recordsCommandLine } from '../calls/recorded-options.ts'
+import { isSpecsOption, withoutSpecs } from '../calls/specs-options.ts'
 import { FAMILIES } from '../families/families.ts'
-import { type ArgsByKind, addedOptions, areEquivalentCommands, argsByKind, driverCommands } from './driver-commands.ts'
-import type { Toolchain } from './toolchain.ts'
-import { areUnchanged, type FileStamp, stampFile } from './toolchain-files.ts'
-import type { ToolchainProcesses } from './toolchain-process.ts'
-
-export interface SpecsCall extends CompilerCall {
-  readonly toolchain: Pick<Toolchain, 'id' | 'cxx'>
-  /** The path by which the compiler was invoked. */
-  readonly compiler: string
-}
+import { type AddedOption, addedOptions, areEquivalentCommands, argsByKind, driverCommands } from './driver-commands.ts'
+import {
+  askDriver,
+  DRY_RUN_SOURCE,
+  type DryRun,
+  dryRun,
+  dryRunArgs,
+  isCurrent,
+  type SpecsCall,
+  type SpecsQueryComponents,
+} from './specs-queries.ts'
 
 /** The options that replace the specs files, to go before or after all other arguments. */
 interface Replacement {
@@ -26,13 +26,11 @@ interface Replacement {
 
 interface CacheEntry {
   readonly at: number
-  readonly files: readonly FileStamp[]
+  readonly run: DryRun | undefined
   readonly plain: Replacement | undefined
 }
 
-export interface SpecsFilesComponents {
-  readonly clock: Pick<Clock, 'now'>
-  readonly processes: ToolchainProcesses
+export interface SpecsFilesComponents extends SpecsQueryComponents {
   readonly files: FileReader
 }
 
@@ -52,7 +50,7 @@ export class SpecsFiles {
   /** The arguments with specs files replaced; unchanged if there are none, or if no ordinary options are equivalent. */
   plain(call: SpecsCall): readonly string[] | Promise<readonly string[]> {
     const readsSpecs = FAMILIES[call.family].driver.implicitOptions === 'specs-files'
-    return readsSpecs && call.args.some((arg) => SPECS.test(arg)) ? this.#plain(call) : call.args
+    return readsSpecs && call.args.some(isSpecsOption) ? this.#plain(call) : call.args
   }
 
   async #plain(call: SpecsCall): Promise<readonly string[]> {
@@ -62,10 +60,12 @@ export class SpecsFiles {
     if (invocation.kind === 'local' || invocation.mode === 'link') return call.args
     const { language, options } = invocation
     const optionArgs = options.flatMap((option) => option.words)
-    const key = [call.toolchain.id, call.compiler, call.cwd, language, ...names, '', ...optionArgs].join('\0')
+    const { toolchain, compiler, cwd, env } = call
+    const key = [toolchain.id, compiler, cwd, env.get('LIBRARY_PATH'), language, ...names, '', ...optionArgs].join('\0')
     let cached = await this.#cache.get(key)
     const { clock } = this.#components
-    if (cached === undefined || clock.now() - cached.at > SEARCH_PATH_RETRY_MS || !areUnchanged(cached.files)) {
+    const isDue = ({ at, plain }: CacheEntry) => plain === undefined && clock.now() - at > SEARCH_PATH_RETRY_MS
+    if (cached === undefined || isDue(cached) || !isCurrent(cached.run)) {
       const asked = this.#ask(call, names, language, optionArgs)
       this.#cache.set(key, asked)
       cached = await asked
@@ -74,69 +74,54 @@ export class SpecsFiles {
   }
 
   async #ask(
-    { compiler, cwd }: SpecsCall,
+    call: SpecsCall,
     names: readonly string[],
     language: string,
-    optionArgs: readonly string[],
+    options: readonly string[],
   ): Promise<CacheEntry> {
     const at = this.#components.clock.now()
-    const query = async (...question: readonly string[]) => {
-      const env = { LC_ALL: 'C', PATH: QUESTION_PATH }
-      const answer = await this.#components.processes.ask([compiler, ...question], { cwd, env })
+    const query = async (...args: readonly string[]) => {
+      const answer = await askDriver(this.#components, call, args)
       return answer?.exitCode === 0 ? answer : undefined
     }
-    const found = await Promise.all(names.map(async (name) => (await query(`-print-file-name=${name}`))?.stdout.trim()))
-    const files = found.flatMap((file) => (file === undefined ? [] : (stampFile(resolve(cwd, file)) ?? [])))
-    const nothing = { at, files, plain: undefined }
-    if (files.length < names.length || files.some(includesOthers)) return nothing
-    const sysroot = (await query('-print-sysroot'))?.stdout.trim() ?? ''
-    const commands = async (...more: readonly string[]): Promise<readonly ArgsByKind[] | undefined> => {
-      const dryRun = await query(...more, '-###', '-c', '-x', language, '/dev/null', '-o', '/dev/null')
-      return dryRun && driverCommands(dryRun.stderr).map((command) => argsByKind(command.map(rooted(sysroot))))
-    }
-    const [wanted, without] = await Promise.all([
-      commands(...names.map((name) => `-specs=${name}`), ...optionArgs),
-      commands(...optionArgs),
+    const [run, without, root] = await Promise.all([
+      dryRun(this.#components, call, language, [...names.map((name) => `-specs=${name}`), ...options]),
+      query(...options, ...dryRunArgs(language)),
+      query('-print-sysroot'),
     ])
-    const [compile, plainly] = [wanted?.[0], without?.[0]]
+    const nothing = { at, run, plain: undefined }
+    if (run?.answer.exitCode !== 0 || without === undefined) return nothing
+    const commands = (printed: string) =>
+      driverCommands(printed).map((command) => argsByKind(command.map(rooted(root?.stdout.trim() ?? ''))))
+    // An option means the same before and after the name of the source, unless the whole command is recorded.
+    const isRecorded = recordsCommandLine(options) || options.includes('-fverbose-asm')
+    const comparable = (printed: string) =>
+      commands(isRecorded ? printed : printed.replaceAll(` ${DRY_RUN_SOURCE} `, ' '))
+    const [[compile], [plainly]] = [commands(run.answer.stderr), commands(without.stderr)]
     const added = compile && plainly && addedOptions(plainly, compile)
-    if (wanted === undefined || added === undefined) return nothing
-    for (const plain of [
-      { front: added, back: [] },
-      { front: [], back: added },
-    ]) {
-      const actual = await commands(...plain.front, ...optionArgs, ...plain.back)
-      if (actual !== undefined && actual.length > 0 && areEquivalentCommands(actual, wanted))
-        return { at, files, plain }
+    for (const plain of added === undefined ? [] : replacements(added)) {
+      const actual = await query(...plain.front, ...options, ...plain.back, ...dryRunArgs(language))
+      if (actual && areEquivalentCommands(comparable(actual.stderr), comparable(run.answer.stderr)))
+        return { at, run, plain }
     }
     return nothing
   }
 }
 
-const SPECS = /^--?specs(?:=|$)/
-const QUESTION_PATH = '/usr/local/bin:/usr/bin:/bin'
-
-function withoutSpecs(args: readonly string[]): {
-  readonly names: readonly string[]
-  readonly rest: readonly string[]
-} {
-  const names: string[] = []
-  const rest: string[] = []
-  for (let at = 0; at < args.length; at += 1) {
-    const arg = args[at] ?? ''
-    if (!SPECS.test(arg)) rest.push(arg)
-    else if (arg.includes('=')) names.push(arg.slice(arg.indexOf('=') + 1))
-    else {
-      at += 1
-      names.push(args[at] ?? '')
-    }
-  }
-  return { names, rest }
-}
-
-/** Whether a specs file includes other files, whose changes we would not notice. */
-function includesOthers({ path }: FileStamp): boolean {
-  return /^%include/m.test(readFileSync(path, 'latin1'))
+/** The ways to give these options that are worth trying. Their order counts, since debug information records it. */
+function replacements(added: readonly AddedOption[]): readonly Replacement[] {
+  const all = added.flatMap(({ words }) => words)
+  const first = added.filter(({ after }) => after === undefined).flatMap(({ words }) => words)
+  // The spec `cc1` puts options right after the source, where only those of `-Wp,` get, too.
+  const later = added.flatMap(({ words, after }) => {
+    if (after === undefined) return []
+    return after === DRY_RUN_SOURCE && words[0]?.startsWith('-f') ? `-Wp,${words[0]}` : words
+  })
+  return [
+    { front: all, back: [] },
+    { front: [], back: all },
+    { front: first, back: later },
+  ]
 }
 
 /** Expands a leading `=`, as in `=/include`, to the compiler's sysroot. */

@@ -148,9 +148,8 @@ export class FileDigests {
 
   /** The digest of a file that was just stamped. Rejects if the file cannot be read. */
   of(stamp: FileStamp): Promise<Sha256Hex> {
-    const times = { mtimeMs: toMs(stamp.mtimeNs), ctimeMs: toMs(stamp.ctimeNs) }
     // A file that was modified a moment ago can change again without getting a new stamp.
-    if (!isSettled(times, this.#clock.wallTime())) return sha256OfFile(stamp.path)
+    if (!isSettled(stampTimes(stamp), this.#clock.wallTime())) return sha256OfFile(stamp.path)
     const key = FIELDS.map((field) => stamp[field]).join(' ')
     const cached = this.#byStamp.get(key)
     if (cached !== undefined) return cached
@@ -161,6 +160,11 @@ export class FileDigests {
     if (this.#byStamp.size > DIGESTS_MAX && !oldest.done) this.#byStamp.delete(oldest.value)
     return digest
   }
+}
+
+/** A stamp's times in milliseconds. */
+export function stampTimes({ mtimeNs, ctimeNs }: FileStamp): { readonly mtimeMs: number; readonly ctimeMs: number } {
+  return { mtimeMs: toMs(mtimeNs), ctimeMs: toMs(ctimeNs) }
 }
 
 function toMs(ns: string): number {

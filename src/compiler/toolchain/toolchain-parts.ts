@@ -6,6 +6,7 @@ import { joinedPath, tidyPath } from '../includes/header-name.ts'
 import { readConfiguration, reportedConfigFiles, reportedConfigFolders } from './clang-configuration.ts'
 import { type ConfigFolder, listConfigFolder } from './config-folders.ts'
 import { driverFolders } from './program-folders.ts'
+import { reportedSpecs } from './reported-specs.ts'
 import { findInPath, isBinary } from './toolchain-driver.ts'
 import { stampFile } from './toolchain-files.ts'
 import type { Answer, ToolchainProcesses } from './toolchain-process.ts'
@@ -66,9 +67,6 @@ export async function findParts(
     if (!isBinary(file)) return undefined
     files.set(name, file)
   }
-  for (const [, name, file] of text.matchAll(/^(Reading specs from) (.+)$/gm)) {
-    if (name !== undefined && file !== undefined && stampFile(file)) files.set(name, file)
-  }
   if (FAMILIES[family].identity.isSelfContained) {
     const { configFiles, ...configuration } = findConfiguration(report)
     for (const [name, file] of configFiles) if (stampFile(file)) files.set(name, file)
@@ -76,6 +74,9 @@ export async function findParts(
     return { files, fromPath: [], passed: xcodeChoice(driver), ...configuration }
   }
   const searched = (await ask('-print-search-dirs')).stdout
+  const specs = reportedSpecs(text, searched, components.temporaryFolder)
+  for (const [index, file] of specs.read.entries())
+    if (stampFile(file)) files.set(`Reading specs from${index === 0 ? '' : `:${index}`}`, file)
   const programPlaces = [...driverFolders(searched, 'programs'), ...pathFolders]
   // In its own directories gcc prefers an assembler that is named for its target.
   const prefixed = driverFolders(searched, 'programs').map((folder) => joinedPath(folder, `${report.target}-as`))
@@ -83,6 +84,7 @@ export async function findParts(
     ...programs.flatMap((program) => placesBefore(program, programPlaces)),
     ...prefixed,
     ...specsPlaces(searched),
+    ...specs.passed,
   ]
   return { files, fromPath: programs.filter(({ own }) => !own), passed, configFolders: [], configurable: false }
 }

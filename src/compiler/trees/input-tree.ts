@@ -8,6 +8,7 @@ import type { Sha256Hex } from '../../base/digest.ts'
 // - clang's default configuration files are all part of the toolchain's identity. The options of those that a call reads
 //   join its command line, after `--no-default-config`.
 // - gcc's `-specs=` files are replaced by the options that they add, or the call stays local.
+// - The specs files that other options select, such as `-mmcu=`, are files of the tree. The driver names them (`-###`).
 // - `SDKROOT` becomes `-isysroot` for clang with an Apple target, and is ignored for other targets.
 // - Sanitizers' default ignore lists, `SDKSettings.json` and `multilib.yaml` are files of the tree.
 // - The driver is asked for its search path again when a directory that it probes changes.

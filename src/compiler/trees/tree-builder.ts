@@ -164,6 +164,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       family,
       toolchain: id,
       driver: compiler,
+      specsState: invocation.specs?.state,
       language,
       options,
       cwd,
@@ -233,7 +234,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   #find(
-    { family, mode, source, language, extraInputs, modules, args }: CompileInvocation,
+    { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
     { compiler, cwd, outputs }: TreeContext,
     { answer: { searchPath, options, looked, implicitInputs }, precompiled, linked, told }: Asked,
     epoch: number,
@@ -264,7 +265,12 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       told,
       epoch,
     })
-    const closure = this.#withExtraInputs(included, cwd, [...extraInputs, ...implicitInputs], epoch)
+    const closure = this.#withExtraInputs(
+      included,
+      cwd,
+      [...extraInputs, ...implicitInputs, ...(specs?.paths ?? [])],
+      epoch,
+    )
     if (closure.unresolved !== undefined) return { built: unfit(closure.unresolved), orphan: closure.orphan }
     // Outside C++, `import` and `module` are ordinary names. `@import` needs `-fmodules`, which stays local.
     if (closure.usesModules && LANGUAGES[language].cxx && modules === undefined) return { built: unfit('modules') }

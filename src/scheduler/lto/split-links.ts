@@ -2,7 +2,11 @@ import { existsSync } from 'node:fs'
 import type { Slot } from '../../base/slots.ts'
 import { parseCommandLine } from '../../compiler/calls/command-line.ts'
 import { isConfigureTest } from '../../compiler/calls/configure-test.ts'
-import { hasSpecsInLibraryPath, isRefusedEnvironment } from '../../compiler/calls/refused-environment.ts'
+import {
+  hasSpecsInLibraryPath,
+  isRefusedEnvironment,
+  replacesLinker,
+} from '../../compiler/calls/refused-environment.ts'
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import type { Family } from '../../compiler/families/family.ts'
@@ -74,7 +78,8 @@ export class SplitLinks implements LocalLinks {
     if (typeof args === 'string' || !usesLto(args) || args.some((arg) => SHOWS_STEPS.test(arg))) return undefined
     // `env` would take a path with `=` for a variable.
     if (compiler.includes('=') || !existsSync(ENV_PROGRAM) || !existsSync(this.#standIn)) return undefined
-    if (isRefusedEnvironment(env) || privacy.ofJob({ call: { ...call, hello: { ...hello, args } } })) return undefined
+    if (isRefusedEnvironment(env) || replacesLinker(env)) return undefined
+    if (privacy.ofJob({ call: { ...call, hello: { ...hello, args } } })) return undefined
     const toolchain = await toolchains.byDriver(compiler, { cwd, env })
     if (toolchain === undefined || toolchains.runsOtherPrograms({ compiler, args, cwd, env })) return undefined
     const { family } = toolchain

@@ -1,7 +1,8 @@
 import { messageOf } from '../../base/errors.ts'
-import type { Invocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
+import type { CompileInvocation, Invocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { parseInvocation } from '../../compiler/calls/parse-invocation.ts'
+import type { ImplicitOptionsCall } from '../../compiler/toolchain/implicit-options.ts'
 import type { Call } from '../execution/call.ts'
 import { planCompile } from './compile-plan.ts'
 import { concreteArgs, runsOtherPrograms, untouched } from './compiler-call.ts'
@@ -35,7 +36,12 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
   if (compiled !== undefined && runsOtherPrograms(components, call, compiled))
     return untouched(call, withOtherPrograms(parsed))
 
-  const invocation = isElsewhere ? seenFromElsewhere(parsed, hello.args) : parsed
+  const complete = await withDriverInputs(
+    components,
+    { ...hello, family: toolchain.family, toolchain, args, env },
+    parsed,
+  )
+  const invocation = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
   if (invocation.kind === 'compile') return planCompile(components, call, invocation, toolchain)
   const { localOnly, lists, separate, reason, light } = invocation
   const link = reason === 'not-a-compile' && !light ? await planLink(components, call, toolchain) : undefined
@@ -50,6 +56,25 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
     { ...invocation, localOnly },
     toolchain,
   )
+}
+
+/** Adds the files that the driver reads because of the options. If these are unknown, the call is local and uncached. */
+async function withDriverInputs(
+  { implicitOptions }: ToolComponents,
+  call: ImplicitOptionsCall,
+  invocation: Invocation,
+): Promise<Invocation> {
+  const complete = (compile: CompileInvocation) => implicitOptions.withInputs(call, compile)
+  if (invocation.kind === 'compile') return (await complete(invocation)) ?? local('host-specific')
+  const { localOnly: whole, lists: parts, ...uncached } = invocation
+  const localOnly = whole && (await complete(whole))
+  const lists: CompileInvocation[] = []
+  for (const part of parts ?? []) {
+    const list = await complete(part)
+    if (list === undefined) return uncached
+    lists.push(list)
+  }
+  return { ...uncached, ...(localOnly && { localOnly }), ...(parts && { lists }) }
 }
 
 /** A call whose PATH leads to another assembler or linker than the toolchain's may do anything. */

@@ -28,10 +28,14 @@ export async function linkOf(
 export async function linkAction(
   { toolchains }: ToolComponents,
   inputs: LinkInputs,
-  { hello: { compiler, cwd }, env }: Call,
+  call: Call,
   toolchain: Toolchain,
   link: LinkInvocation,
 ): Promise<LinkAction | undefined> {
+  const {
+    hello: { compiler, cwd },
+    env,
+  } = call
   const { args } = link
   // With LTO, gcc runs the assembler.
   if (!link.isUnderstood || toolchains.runsOtherPrograms({ compiler, args, cwd, env })) return undefined
@@ -44,7 +48,7 @@ export async function linkAction(
     cwd,
     args,
     // PATH counts through the programs that it leads to.
-    env: [linkEnvironment(new Map([...env, ['PATH', '']])), ...variables(env, RECORDED), ...jobserverOf(link, env)],
+    env: [linkEnvironment(new Map([...env, ['PATH', '']])), ...variables(env, RECORDED), ...jobserverOf(link, call)],
     tree: { files: found.files, links: [], folders: [] },
     date: undefined,
     usesTimestamp: false,
@@ -72,7 +76,8 @@ function variables(env: ReadonlyMap<string, string>, names: readonly string[]): 
 }
 
 /** Unless it is told how many jobs to run, gcc warns if it finds LTO objects and no jobserver. */
-function jobserverOf({ args }: LinkInvocation, env: ReadonlyMap<string, string>): readonly string[] {
+function jobserverOf({ args }: LinkInvocation, { hello, env }: Call): readonly string[] {
   const isTold = /^-flto=(?!jobserver)/.test(args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) ?? '')
-  return isTold ? [] : (/--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? [])
+  const [named] = /--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? []
+  return isTold || named === undefined ? [] : [named, hello.jobserverIsClosed ? 'closed' : 'open']
 }

@@ -102,7 +102,7 @@ export interface ToolComponents
   readonly toolchainsInUse?: Pick<ToolchainsInUse, 'note'> | undefined
   readonly compatible?: CompatibleComponents | undefined
   readonly nativeTuning: Pick<NativeTuning, 'concrete'>
-  readonly implicitOptions: Pick<ImplicitOptions, 'plain'>
+  readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>

@@ -117,6 +117,7 @@ export const CALL_ROWS = oracleTable(`
   specs                                  | gcc | -specs=absent.specs -c main.c | host-specific
   specs of the link                      | gcc | -specs=link.specs -g -O2 -c main.c | tree | | before: printf '*link:\\n+ -lm\\n\\n' >link.specs
   specs with headers of their own        | gcc | -g --specs=small.specs -O2 -c main.c | tree | | before: printf '*cpp_unique_options:\\n+ -isystem sys -DSMALL\\n\\n' >small.specs
+  specs that come before all options     | gcc | -specs=first.specs -g -fPIC -O2 -c main.c | tree | host-specific | before: printf '*cc1:\\n+ -fno-inline\\n\\n' >first.specs
   specs that have a say in the compile   | gcc | -specs=slow.specs -O2 -c main.c | tree | | before: printf '*cc1_options:\\n+ -fno-inline\\n\\n' >slow.specs
   a wrapper                              | gcc | -wrapper env -c main.c | host-specific
   programs elsewhere                     | gcc clang | -B. -c main.c | host-specific

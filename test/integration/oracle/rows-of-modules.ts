@@ -47,6 +47,7 @@ export const MODULE_ROWS = oracleTable(`
   a header unit in place of a header | g++ | ${MAP} -c m.cc | modules | | before: ${source('m', '#include "pre.h"')}; ${map()}; mkdir ,
   a mapper that is a program | g++ | ${GCC} -fmodule-mapper=¦false -c plain.cpp | modules | | varying
   an interface          | clang++>18 | ${CLANG} -MD ${AS_A} | tree | modules | before: ${WITH_HEADER}
+  a reduced interface   | clang++>18 | ${CLANG} -fexperimental-modules-reduced-bmi ${AS_A} | tree | modules | before: ${WITH_HEADER}
   an interface by its suffix | clang++>18 | ${CLANG} -fmodule-output -c a.cppm -o out/a.o | tree | modules | before: ${A}; mv a.cc a.cppm
   an interface without an object | clang++>18 | ${CLANG} -x c++-module --precompile a.cc -o out/a.pcm | tree | modules | before: ${WITH_HEADER}
   an interface that imports | clang++>18 | ${CLANG} -MD ${AS_B} | tree | modules | before: ${PCM_A}; ${B}

@@ -20,6 +20,7 @@ import { InputAudit } from './unaccounted-files.ts'
 const MORE_ROWS = oracleTable(`
   for a Cortex-M           | arm-none-eabi-gcc | -mcpu=cortex-m4 -mthumb -mfloat-abi=hard -mfpu=fpv4-sp-d16 -c main.c | tree
   with a smaller C library | arm-none-eabi-gcc | -mcpu=cortex-m0 --specs=nano.specs -c main.c | tree
+  for one device           | avr-gcc | -mmcu=atmega328p -c bare.c | tree
   for a bare machine       | clang | --target=armv7m-none-eabi -c bare.c | tree
   for another bare machine | clang | --target=riscv32-unknown-elf -march=rv32imac -c bare.c | tree
   for the web              | clang | --target=wasm32-wasi -c bare.c | tree
@@ -53,6 +54,7 @@ const COMPILERS: Readonly<Record<string, readonly string[]>> = {
   'clang++-19': ['clang++'],
   'aarch64-linux-gnu-gcc': ['gcc'],
   'arm-none-eabi-gcc': ['gcc', 'arm-none-eabi-gcc'],
+  'avr-gcc': ['avr-gcc'],
 }
 
 const CACHED_LOCALLY: ReadonlySet<string> = new Set(['configure-test', 'preprocess-only', 'precompiled-header'])

@@ -46,7 +46,8 @@ export class InputAudit {
     const tuned = await this.#nativeTuning.concrete({ ...call, args: given })
     const args = await this.#implicitOptions.plain({ ...call, args: tuned })
     const parsed = parseInvocation({ ...call, args }, localFiles)
-    const invocation = parsed.kind === 'compile' ? parsed : parsed.localOnly
+    const compile = parsed.kind === 'compile' ? parsed : parsed.localOnly
+    const invocation = compile && (await this.#implicitOptions.withInputs({ ...call, args }, compile))
     if (invocation === undefined || this.#toolchains.runsOtherPrograms({ ...call, args })) return undefined
     const isWhole = parsed.kind === 'local'
     const action = isWhole ? localOnlyArguments(invocation) : treeArguments(invocation)

@@ -32,18 +32,24 @@ const processes: ToolchainProcesses = {
     asked += 1
     const answer = (stdout: string, stderr = '') => ({ exitCode: 0, stdout: `${stdout}\n`, stderr })
     if (words[0] === '-print-sysroot') return answer(ROOT)
-    const wanted = /^-print-file-name=(.*)/.exec(words[0] ?? '')?.[1]
-    if (wanted !== undefined) return answer(wanted in ADDS ? join(folder, wanted) : wanted)
-    const specs = words.flatMap((word) => ADDS[/^-specs=(.*)/.exec(word)?.[1] ?? ''] ?? [])
+    if (words.includes('-print-search-dirs')) return answer(`libraries: =${folder}/`)
+    const names = words.flatMap((word) => /^-specs=(.*)/.exec(word)?.[1] ?? [])
+    if (names.some((name) => !(name in ADDS))) return { ...answer(''), exitCode: 1 }
+    const specs = names.flatMap((name) => ADDS[name] ?? [])
+    const read = names.map((name) => `Reading specs from ${join(folder, name)}\n`).join('')
     const options = words.slice(0, words.indexOf('-###')).filter((word) => !word.startsWith('-specs='))
     const compile = ['/lib/cc1', '-quiet', ...specs.map(({ first = '' }) => first), ...options]
     compile.push('-mthumb', ...specs.map(({ amid = '' }) => amid), '-mlittle-endian', '-o', `"/tmp/cc${asked}.s"`)
-    return answer('', `Target: arm\n ${compile.join(' ')}\n as -o /dev/null /tmp/cc${asked}.s\n`)
+    return answer('', `${read}Target: arm\n ${compile.join(' ')}\n as -o /dev/null /tmp/cc${asked}.s\n`)
   },
 }
 
 function driver() {
-  const specs = new SpecsFiles({ clock: { now: () => 0 }, processes, files: FILES })
+  const specs = new SpecsFiles({
+    clock: { now: () => 0, wallTime: () => Number.MAX_SAFE_INTEGER },
+    processes,
+    files: FILES,
+  })
   return async (...args: readonly string[]) => {
     const call = { family: 'gcc', toolchain: { id: ID }, compiler: '/bin/gcc', tool: 'gcc', cwd: '/ws' } as const
     return (await specs.plain({ ...call, args, env: new Map() })).join(' ')
@@ -70,8 +76,6 @@ test('a specs file without equivalent options is left unchanged', async () => {
     '--specs',
   ])
     assert.equal(await plain(...line.split(' ')), line)
-  writeFileSync(join(folder, 'nosys.specs'), '%include <more.specs>\n')
-  assert.equal(await plain('--specs=nosys.specs', '-c', 'a.c'), '--specs=nosys.specs -c a.c')
 })
 
 test('a driver is asked once for the same options, and again when the file has changed', async () => {

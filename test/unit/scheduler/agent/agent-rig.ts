@@ -121,7 +121,7 @@ export function agentBench({
     fileView,
     toolchains: { byDriver: async () => GCC, runsOtherPrograms: () => false, placesOf: () => ['f 1 2 /usr/bin/gcc'] },
     nativeTuning: { concrete: ({ args }) => args },
-    implicitOptions: { plain: ({ args }) => args },
+    implicitOptions: { plain: ({ args }) => args, withInputs: async (_call, invocation) => invocation },
     localSlots,
     lightSlots,
     jobs,
