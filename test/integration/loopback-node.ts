@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
@@ -22,18 +22,27 @@ export interface LoopbackNode {
   readonly status: NodeStatus
 }
 
+export interface LoopbackNodeInit {
+  readonly others?: readonly LoopbackNode[]
+  readonly flags?: readonly string[]
+  /** A command that starts the node, such as `unshare`. */
+  readonly prefix?: readonly string[]
+  readonly meshKey?: string
+}
+
 /** Starts one with its state in `folder`, as a peer of `others`. Returns once it serves. */
 export async function startLoopbackNode(
   folder: string,
   name: string,
-  { others = [], flags = [] }: { readonly others?: readonly LoopbackNode[]; readonly flags?: readonly string[] } = {},
+  { others = [], flags = [], prefix = [], meshKey }: LoopbackNodeInit = {},
 ): Promise<LoopbackNode> {
   const home = join(folder, name)
   mkdirSync(home)
   bringKnownCompilers(home)
+  if (meshKey !== undefined) writeFileSync(join(home, 'mesh.key'), meshKey, { mode: 0o600 })
   const env = { ...machineEnvironment(), HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0', HG_MDNS: 'off' }
   const peers = others.flatMap(({ status }) => ['--peer', `127.0.0.1:${status.port}`])
-  const argv = [HG, 'node', 'start', '--name', name, ...peers, ...flags]
+  const argv = [...prefix, HG, 'node', 'start', '--name', name, ...peers, ...flags]
   const running = startCommand(argv, { env, log: join(folder, `${name}.log`), timeoutMs: RUN_MAX_MS })
   const ask = agentOf(home, systemClock)
   const status = await eventually(`${name} serves`, START_MAX_MS, () => ask('status', isNodeStatus))

@@ -13,3 +13,23 @@ exec "$@"`
 export function withoutCompilers(command: readonly string[]): readonly string[] {
   return ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', HIDE, 'sh', ...command]
 }
+
+/** Puts a copy with one more byte in the place of each driver that is named in $1, and of its duplicates. */
+const ALTER = `
+set -e
+mount -t tmpfs copies /mnt
+for file in $(for name in $1; do
+  driver=$(realpath "$(command -v "$name")")
+  find "$(dirname "$driver")" -type f -size "$(stat -c %s "$driver")c"
+done | sort -u); do
+  copy=/mnt/$(basename "$file")
+  cp "$file" "$copy" && echo >> "$copy" && mount --bind "$copy" "$file"
+done
+umount /mnt
+shift
+exec "$@"`
+
+/** A command as it runs if these compilers were other builds of the same version, with other toolchain ids. Needs root. */
+export function withOtherBuilds(drivers: readonly string[], command: readonly string[]): readonly string[] {
+  return ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', ALTER, 'sh', drivers.join(' '), ...command]
+}

@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, suite, test } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
+import { sha256 } from '../../../src/base/digest.ts'
+import { agentOf } from '../../../src/cli/agent-client.ts'
+import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
+import { isPeerFailureList } from '../../../src/status/peer-failure-listing.ts'
+import { mustRun } from '../../lab/command.ts'
+import { eventually } from '../../lab/eventually.ts'
+import { labMissing, programsMissing } from '../../lab/support.ts'
+import { withOtherBuilds, withoutCompilers } from '../../lab/without-compilers.ts'
+import { type LoopbackNode, type LoopbackNodeInit, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
+import { COMPILERS, commandsOf, HEADERS, type Language, SOURCES, WORKLOADS } from './workloads.ts'
+
+// The fallback to the local compiler hides a way of helping that has stopped working. So this runs every cell of the
+// table in docs/compiler-support.md, in C and in C++, and checks where the work was done as well as its result.
+
+const ROOT = join(import.meta.dirname, '../../..')
+const WITHIN_MS = 10_000
+const RETRY_MS = 500
+/** More than there are cores, because a worker subtracts the load of other tests. */
+const SLOTS = ['--slots', '16']
+const DRIVERS = Object.values(COMPILERS).flatMap(Object.values)
+const skip =
+  labMissing() || programsMissing(...DRIVERS) || (!existsSync('/usr/lib/picolibc/arm-none-eabi') && 'needs picolibc')
+
+/** The worker of each column, and the options of its builds. */
+const WAYS: Readonly<Record<string, { readonly worker: LoopbackNodeInit; readonly options: readonly string[] }>> = {
+  Installed: { worker: {}, options: ['--no-cache'] },
+  Shipped: { worker: { prefix: withoutCompilers([]) }, options: ['--no-cache'] },
+  Equivalent: {
+    worker: {
+      prefix: withOtherBuilds(DRIVERS, ['env', `NODE_OPTIONS=--import=${import.meta.dirname}/other-platform.js`]),
+    },
+    options: ['--no-cache'],
+  },
+  Compatible: {
+    worker: { prefix: withOtherBuilds(DRIVERS, []), flags: ['--toolchain-size', '0'] },
+    options: ['--no-cache', '--compatible'],
+  },
+  Cache: { worker: {}, options: [] },
+}
+
+interface Cell {
+  readonly way: string
+  readonly compiler: string
+  readonly work: string
+  readonly language: Language
+  /** `yes`, or the reason code of a local compile. */
+  readonly expected: string
+}
+
+function documentedCells(): readonly Cell[] {
+  const page = readFileSync(join(ROOT, 'docs/compiler-support.md'), 'utf8')
+  const [table = ''] = /^\|Compiler\|Work\|.*\n(?:\|.*\n)+/m.exec(page) ?? []
+  const [[, , ...ways] = [], , ...rows] = table
+    .trim()
+    .split('\n')
+    .map((line) => line.split('|').slice(1, -1))
+  return rows.flatMap(([compiler = '', work = '', ...texts]) =>
+    ways.flatMap((way, at) =>
+      (WORKLOADS[work]?.languages ?? assert.fail(`no workload is called ${work}`)).map((language) => {
+        const expected = (texts[at] ?? '').replaceAll('`', '')
+        return { way, compiler, work, language, expected }
+      }),
+    ),
+  )
+}
+
+const CELLS = documentedCells()
+
+test('the documented table crosses every way of helping with every compiler and kind of work', () => {
+  const documented = new Set(CELLS.map(({ way, compiler, work }) => `${way} ${compiler} ${work}`))
+  for (const way of Object.keys(WAYS))
+    for (const compiler of Object.keys(COMPILERS))
+      for (const work of Object.keys(WORKLOADS).filter((name) => name !== 'specs files' || compiler === 'cross gcc'))
+        assert.ok(documented.has(`${way} ${compiler} ${work}`), `${way} ${compiler} ${work}`)
+})
+
+suite('the ways of helping', { skip }, () => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-ways-')))
+  const cwd = join(folder, 'project')
+  const meshKey = randomBytes(32).toString('hex')
+  const plainOutputs = new Map<string, readonly string[]>()
+  let inputs: readonly string[] = []
+  let client: LoopbackNode
+  let builds = 0
+
+  const askOf = ({ env }: LoopbackNode) => agentOf(env['HG_HOME'] ?? '', systemClock)
+  const start = (name: string, init: LoopbackNodeInit) => startLoopbackNode(folder, name, { ...init, meshKey })
+
+  before(async () => {
+    mkdirSync(cwd)
+    for (const [name, text] of Object.entries(HEADERS)) writeFileSync(join(cwd, name), text)
+    for (const [name, text] of Object.entries(SOURCES))
+      for (const suffix of ['.c', '.cc']) writeFileSync(join(cwd, name + suffix), text)
+    inputs = readdirSync(cwd)
+    client = await start('client', { flags: ['--slots', '0'] })
+  })
+  after(async () => {
+    await stopLoopbackNodes(client ? [client] : [])
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  /** Builds a cell from scratch, through `node` if there is one. Resolves to the digests of its outputs, and its jobs. */
+  async function build({ way, compiler, work, language }: Cell, round: number, node?: LoopbackNode) {
+    const workload = WORKLOADS[work] ?? assert.fail(work)
+    const commands = commandsOf(compiler, workload, language, round)
+    const prefix = node ? [join(ROOT, 'bin/hgbuild'), '--quiet', ...(WAYS[way]?.options ?? [])] : []
+    const HG_BUILD = `cell-${++builds}`
+    for (const name of readdirSync(cwd)) if (!inputs.includes(name)) rmSync(join(cwd, name), { recursive: true })
+    // Without a fixed time, gcc writes the present one into a module's interface.
+    const env = { ...(node ?? client).env, HG_BUILD, SOURCE_DATE_EPOCH: '1' }
+    for (const command of commands) await mustRun([...prefix, ...command.split(' ')], { cwd, env })
+    const outputs = workload.outputs.map((name) => sha256(readFileSync(join(cwd, name))))
+    if (node === undefined) return { outputs, jobs: [], hasCompatibleInputs: false }
+    const all = await eventually('the calls are recorded', WITHIN_MS, async () => {
+      const jobs = (await askOf(node)('jobs', isJobList, { last: 20 }))?.filter((job) => job.build === HG_BUILD) ?? []
+      return jobs.filter(({ subject }) => !subject.includes('partition')).length >= commands.length && jobs
+    })
+    const jobs = all.filter(({ subject }) => workload.subjects.test(subject))
+    // A link stays local itself, and only its partitions are distributed.
+    const compiles = jobs.filter(({ compile }) => compile)
+    return {
+      outputs,
+      jobs: compiles.length > 0 ? compiles : jobs,
+      hasCompatibleInputs: all.some((job) => job.compatible),
+    }
+  }
+
+  /** A compatible compiler's object need not have the same bytes, but it has to work. */
+  async function resultOfProgram({ compiler, language }: Cell): Promise<string> {
+    const link = [COMPILERS[compiler]?.[language] ?? '', '-flto', language === 'c' ? 'main.c' : 'main.cc', 'a.o']
+    await mustRun(link, { cwd, env: client.env })
+    return mustRun([join(cwd, 'a.out')])
+  }
+
+  /** Builds a cell until its work is done in the documented place. Every attempt must give the outputs of a plain build. */
+  async function check(cell: Cell, second: LoopbackNode | undefined): Promise<void> {
+    const { way, compiler, work, language, expected } = cell
+    const isHelped = (job: JobStatus) =>
+      second
+        ? job.cache !== null && job.producer !== second.status.name
+        : job.peer === way && !job.compatible === (way !== 'Compatible')
+    const outputs: [actual: readonly string[], plain: readonly string[]][] = []
+    const attempt = async () => {
+      const round = second ? builds : 0
+      const key = [compiler, work, language, round].join()
+      const plain = plainOutputs.get(key) ?? (await build(cell, round)).outputs
+      plainOutputs.set(key, plain)
+      if (second) await build(cell, round, client)
+      const built = await build(cell, round, second ?? client)
+      if (built.jobs.some((job) => job.compatible)) outputs.push([[await resultOfProgram(cell)], ['9']])
+      else if (!built.hasCompatibleInputs) outputs.push([built.outputs, plain])
+      const places = new Set(built.jobs.map((job) => (isHelped(job) ? 'yes' : (job.reason ?? JSON.stringify(job)))))
+      assert.deepEqual([...places], [expected])
+      return true
+    }
+    await eventually(`the place is ${expected}`, WITHIN_MS, attempt, RETRY_MS)
+    for (const [actual, plain] of outputs) assert.deepEqual(actual, plain)
+  }
+
+  for (const [way, { worker }] of Object.entries(WAYS)) {
+    suite(way, () => {
+      const nodes: LoopbackNode[] = []
+      before(async () => {
+        nodes.push(await start(way, { ...worker, others: [client], flags: [...SLOTS, ...(worker.flags ?? [])] }))
+        if (way === 'Cache') nodes.push(await start('second', { others: [client, ...nodes], flags: ['--slots', '0'] }))
+      })
+      after(() => stopLoopbackNodes(nodes))
+
+      // Until the worker is ready, every compile is local. So the cells in which it helps come first.
+      const cells = CELLS.filter((cell) => cell.way === way)
+      for (const cell of cells.toSorted((a, b) => Number(b.expected === 'yes') - Number(a.expected === 'yes')))
+        test(`${cell.compiler}, ${cell.language}, ${cell.work}: ${cell.expected}`, () => check(cell, nodes[1]))
+
+      test('no compile failed on the worker', async () => {
+        assert.deepEqual(await askOf(client)('peer-failures', isPeerFailureList), [])
+      })
+    })
+  }
+})
