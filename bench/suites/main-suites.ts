@@ -78,7 +78,7 @@ export const fourCoresSuite: MainSuite = {
 
 /** `make` without `-j`, where only looking ahead can keep more than one machine busy. */
 export const SERIAL_SUITES: readonly MainSuite[] = [
-  serialSuite('serial-cpython', cpython, 'CPython 3.11'),
+  serialSuite('serial-cpython', cpython, 'CPython 3.13'),
   serialSuite('serial-tmux', tmux, 'tmux 3.5a'),
   serialSuite('serial-cmake', yamlCpp, "yaml-cpp 0.7 with CMake's Makefiles"),
 ]

@@ -48,13 +48,13 @@ export const tmux: ShippedProject = {
   prove: printsVersion('tmux', '-V', 'tmux 3.5'),
 }
 
-/** Builds its interpreter with make, and then its extension modules with that interpreter. */
+/** Generates headers with an interpreter that it builds first, and gives each extension module options of its own. */
 export const cpython: ShippedProject = {
-  ...fromDebian('python3.11', '3.11'),
+  ...fromDebian('python3.13', '3.13', 'trixie'),
   packages: { 'pkg-config': 'pkg-config' },
   configure: ['./configure'],
-  compiles: 270,
-  programs: ['python', 'build/lib.*/*.so'],
+  compiles: 330,
+  programs: ['python', 'Modules/*.so'],
   prove: async (host, tree) => {
     const result = await host.run([join(tree, 'python'), '-c', 'import _decimal, _json'])
     assert.equal(result.exitCode, 0, describeResult(result))

@@ -6,6 +6,7 @@ import { CHORES, type Chore } from '../cache/store/cache-maintenance.ts'
 import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import type { JobLog } from '../scheduler/agent/job-log.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
+import type { Speculator } from '../scheduler/speculation/speculator.ts'
 import type { AheadStatus } from '../status/ahead-status.ts'
 import { progressOf } from '../status/build-progress.ts'
 import { cacheStatus } from '../status/cache-listing.ts'
@@ -38,6 +39,7 @@ export interface AnswersComponents {
   readonly toolchains: { unidentified(): UnidentifiedList }
   /** Undefined if ahead-of-time compilation is off. */
   readonly ahead: AheadPart | undefined
+  readonly speculator?: Pick<Speculator, 'buildBegins' | 'buildEnded' | 'totals'> | undefined
   readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
   /** Undefined with a mesh key. */
   readonly trust?: NetworkTrust | undefined
@@ -67,6 +69,7 @@ export function answers({
   neighbours,
   trust,
   ahead,
+  speculator,
   clock,
   now,
   nameOf,
@@ -88,7 +91,7 @@ export function answers({
     ['unreached-peers', () => neighbours.unreached()],
     ['look-for-peers', () => neighbours.look()],
     ...networkAnswers(trust),
-    ['stats', () => stats(jobs.totals, ahead?.ahead.totals)],
+    ['stats', () => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals)],
     ['stats-since', (args) => history.stats(text(args, 'day'))],
     ['jobs', (args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))],
     ['last-compile', (args) => history.lastOf(text(args, 'source') ?? '') ?? null],
@@ -103,6 +106,7 @@ export function answers({
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
         if (id !== '') history.beginBuild({ id, command, cwd })
         ahead?.builds.begins(id)
+        if (id !== '' && cwd !== '') speculator?.buildBegins(id, { words: texts(args, 'words'), cwd })
         if (cwd !== '') ahead?.ahead.buildBegins(cwd)
         ahead?.ahead.keptLocal(texts(args, 'keptLocal'))
         attention.pay() // Refreshes the peers' load before the first compile.
@@ -114,6 +118,7 @@ export function answers({
       (args) => {
         history.endBuild(text(args, 'build') ?? '', wholeNumber(args, 'exitCode') ?? null)
         ahead?.builds.ended(text(args, 'build') ?? '')
+        speculator?.buildEnded(text(args, 'build') ?? '')
         return {}
       },
     ],

@@ -39,14 +39,15 @@ import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
 import { Privacy } from '../scheduler/privacy/privacy.ts'
 import { createRemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import type { ToolchainsInUse } from '../scheduler/shipping/toolchains-in-use.ts'
-import { Speculator } from '../scheduler/speculation/speculator.ts'
+import type { Speculator } from '../scheduler/speculation/speculator.ts'
 import { CompatibleLedger } from '../scheduler/tools/compatible-ledger.ts'
 import { LinkCosts } from '../scheduler/tools/link-costs.ts'
+import { createRunInNode } from '../scheduler/tools/run-in-node.ts'
 import { TreePacker } from '../scheduler/tools/tree-packer.ts'
 import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
 import type { History } from '../status/history/history.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import { type AheadPart, type AheadParts, startAhead, withOwnWorker } from './make-ahead.ts'
+import { type AheadPart, type AheadParts, startAhead, startSpeculator, withOwnWorker } from './make-ahead.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
 import { qualificationAnswers, startQualification } from './make-qualification.ts'
@@ -81,7 +82,10 @@ export interface AgentParts {
   readonly countedAhead: AheadParts['counted']
   readonly builds: BuildStarter
   /** Handlers for the requests of `hg`, by request name. */
-  readonly answers: (ahead: AheadPart | undefined) => ReadonlyMap<string, (args: unknown) => unknown>
+  readonly answers: (
+    ahead: AheadPart | undefined,
+    speculator: Speculator | undefined,
+  ) => ReadonlyMap<string, (args: unknown) => unknown>
 }
 
 export interface StartedAgent {
@@ -135,8 +139,8 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     own: parts.own,
     counted: parts.countedAhead,
   })
-  const speculator = ahead && new Speculator(components, executor)
-  if (speculator) stops.add(() => speculator.stop())
+  const { attention, cores } = parts
+  const speculator = startSpeculator(basics, { ...components, executor, attention, cores }, ahead)
   const { followLibrary: library = '' } = parts
   // LD_PRELOAD splits at spaces and colons, and expands `$`.
   const canFollow = process.platform === 'linux' && existsSync(library) && !/[\s:$]/.test(library)
@@ -147,7 +151,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
   }
   const handlers = new Map([
-    ...answers(ahead),
+    ...answers(ahead, speculator),
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
     ...qualificationAnswers(qualifications),
@@ -229,6 +233,7 @@ function clientComponents(
         id === mesh.self ? settings.name : (peers.get(id)?.announcement.name ?? shared.provenance.names.get(id) ?? id),
     }),
     temporaryFolder: temporaryFolder(stateDirectory),
+    runInNode: createRunInNode({ clock }),
     treeFiles: files,
     pendingOutputs: new PendingOutputs({ files }),
     cache: shared.compiles,

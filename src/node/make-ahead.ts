@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
@@ -14,7 +14,9 @@ import { ProjectFolders } from '../scheduler/ahead/project-folders.ts'
 import { Watches } from '../scheduler/ahead/watches.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
 import type { JobMemory } from '../scheduler/placing/job-costs.ts'
+import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
 import { createRemoteCompile, type RemoteCompile } from '../scheduler/remote/remote-compile.ts'
+import { Speculator, type SpeculatorComponents } from '../scheduler/speculation/speculator.ts'
 import type { Worker } from '../scheduler/worker/worker.ts'
 import { onBattery } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
@@ -40,6 +42,7 @@ export interface AheadParts {
 export interface AheadPart {
   readonly ahead: Ahead
   readonly builds: BuildsUnderWay
+  readonly memory: Pick<BuildMemory, 'named' | 'below'>
   readonly news: AheadNews
   readonly watches: Pick<Watches, 'size' | 'refused'>
 }
@@ -107,7 +110,35 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     await Promise.all([ahead.stop(), looking])
     await memory.stop()
   })
-  return { ahead, builds, news, watches }
+  return { ahead, builds, memory, news, watches }
+}
+
+/** Starts looking ahead of running builds, which works on every system. Undefined if the feature is off. */
+export function startSpeculator(
+  { settings, stops }: NodeBasics,
+  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds'>,
+  ahead: AheadPart | undefined,
+): Speculator | undefined {
+  if (settings.ahead === 'off') return undefined
+  const { treeFiles, privacy } = components
+  const earlierBuilds = ahead && {
+    named: (output: string) => ahead.memory.named(output),
+    below: (folder: string) => ahead.memory.below(folder),
+    projectOf: (folder: string) => privacy.projectOf(folder),
+  }
+  const { stat, read } = treeFiles
+  const buildFiles = { stat, read, names: namesIn, realPath: systemMarkerFiles.realPath }
+  const speculator = new Speculator({ ...components, buildFiles, earlierBuilds })
+  stops.add(() => speculator.stop())
+  return speculator
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder)
+  } catch {
+    return [] // Then nothing in it is guessed.
+  }
 }
 
 /** Returns whether the recipes are gone. */

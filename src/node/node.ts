@@ -304,10 +304,11 @@ async function startParts(
     // Compiles for peers are not subtracted: local builds take priority.
     freeCores: () => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used,
     builds,
-    answers: (ahead) =>
+    answers: (ahead, speculator) =>
       answers({
         builds,
         ahead,
+        speculator,
         facts,
         mesh: seen,
         jobs,

@@ -64,6 +64,7 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
   const cache = field(fields, 'cache', added(isCacheMode))
   const root = field(fields, 'root', added(isAbsolutePath))
   const ahead = field(fields, 'ahead', added(flag))
+  const queues = field(fields, 'queues', added(flag))
   const lto1 = field(fields, 'lto1', added(isSha256))
   return {
     toolchain: field(fields, 'toolchain', isToolchainId),
@@ -76,6 +77,7 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
     ...(fields.has('speech') && { format: decodeFormat(asFields(fields.get('speech'), 'speech')) }),
     ...(root && { root }),
     ...(ahead && { ahead }),
+    ...(queues && { queues }),
     ...(lto1 && { lto1 }),
     ...(fields.has('sdk') && { sdk: decodeSdk(asFields(fields.get('sdk'), 'sdk')) }),
   }

@@ -29,6 +29,8 @@ export interface CompileRequest {
    * No build is waiting for it yet: it can be preempted, and is refused if no slot is free. Older workers ignore it.
    */
   readonly ahead?: boolean | undefined
+  /** With `ahead`: it may wait a moment for an idle slot. Workers before 0.4.0 ignore it. */
+  readonly queues?: boolean | undefined
   /** The client's project root (`cwd` or an ancestor), if the action key is independent of it. */
   readonly root?: string | undefined
   /**

@@ -2,6 +2,7 @@ import { added, counts, fields, flag, list, nullable, number, type Shaped, text 
 import type { MissReason } from '../cache/miss-reason.ts'
 import type { JobRecord, JobTotals } from '../scheduler/agent/job-log.ts'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
+import type { GuessTotals } from '../scheduler/speculation/guesses.ts'
 
 /** The most jobs in one reply; `hg jobs --last` may ask for fewer. */
 export const JOBS_LISTED_MAX = 10_000
@@ -55,6 +56,8 @@ export const isStats = fields({
   byReason: counts,
   /** Ahead-of-time totals: compiles, results used by builds, and wasted CPU milliseconds. */
   ahead: added(counts),
+  /** Guesses at the compiles of running builds: started, used, and the CPU milliseconds of the used and the unused. */
+  lookAhead: added(counts),
 })
 export type Stats = Shaped<typeof isStats>
 
@@ -105,6 +108,7 @@ export function jobStatus({
 export function stats(
   { calls, compiles, remote, cached, links, linksCached, byMiss, byCache, byPeer, byReason }: JobTotals,
   ahead?: AheadTotals,
+  guesses?: GuessTotals,
 ): Stats {
   return {
     calls,
@@ -117,5 +121,6 @@ export function stats(
     byPeer: Object.fromEntries(byPeer),
     byReason: Object.fromEntries(byReason),
     ahead: { ...ahead },
+    ...(guesses && { lookAhead: { ...guesses } }),
   }
 }

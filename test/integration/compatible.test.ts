@@ -9,6 +9,7 @@ import { agentOf } from '../../src/cli/agent-client.ts'
 import { isJobList, type JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, mustRun, type Running, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { PAUSE, pausedBuild } from './ahead/paused-build.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
@@ -65,6 +66,19 @@ suite('a worker that has only a newer clang', { skip }, () => {
     worker?.kill('SIGTERM')
     await Promise.all([worker?.ended, stopLoopbackNodes(client ? [client] : [])])
     rmSync(cwd, { recursive: true, force: true })
+  })
+
+  test('gets the guesses of a serial build', async () => {
+    const folder = join(cwd, 'serial')
+    mkdirSync(folder)
+    for (const name of ['one', 'two', 'three']) writeFileSync(join(folder, `${name}.c`), `int ${name};\n`)
+    writeFileSync(join(folder, 'Makefile'), `CFLAGS = -MMD\nall: one.o pause two.o three.o\npause: ; ${PAUSE}\n`)
+    const make = ['make', 'CC=clang']
+    const init = { cwd: folder, env: client.env }
+    const ours = await pausedBuild([join(BIN, 'hgbuild'), ...REMOTELY.split(' '), ...make], { ...init, guesses: 2 })
+    const { files } = (await pausedBuild(make, init)).ending
+    assert.deepEqual([ours.used, ours.ending.files.get('two.d')], [2, files.get('two.d')], ours.ending.stderr)
+    assert.match(ours.ending.stderr, /3 objects from compatible compilers/)
   })
 
   test("compiles with the client's macros, and prints no warning that only expansion causes", async () => {

@@ -12,13 +12,14 @@ interface BuildCommand {
 export interface BuildBeginning {
   readonly build: string
   readonly command: string
+  readonly words: readonly string[]
   readonly cwd: string
   /** With `--no-remote`, the directories that it may work in. The node must know them even if nothing is compiled. */
   readonly keptLocal?: readonly string[]
 }
 
 export function buildBeginning(build: string, { words, cwd, remote }: BuildCommand): BuildBeginning {
-  const beginning = { build, command: words.join(' '), cwd }
+  const beginning = { build, command: words.join(' '), words, cwd }
   if (remote !== 'off') return beginning
   // Any argument may be a directory, as in `cmake --build DIR` and `make --directory=DIR`.
   const args = words.slice(1).map((word) => resolve(cwd, word.replace(/^-[^=]*=/, '')))

@@ -32,10 +32,10 @@ export const statsCommand: Command = {
   },
 }
 
-export function statsTable(
-  { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason, ahead = {} }: Stats,
-  paint: Paint = PLAIN,
-): string {
+export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
+  const { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason } = stats
+  const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
+  const { started = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
   const missed = Object.values(byMiss).reduce((sum, count) => sum + count, 0)
   const total = (text: string, count: string | number): readonly Cell[] => [
     { text, paint: paint.strong },
@@ -55,17 +55,17 @@ export function statsTable(
     ...parts(byPeer),
     total('local', calls - remote - cached),
     ...parts(byReason, briefReason),
-    ...aheadRows(ahead, total),
+    ...(early + vainMs === 0 ? [] : [total('compiled ahead', early), ...usageRows(used, vainMs)]),
+    ...(started === 0 ? [] : [total('guessed during builds', started), ...usageRows(guessed, unusedMs)]),
   ])
 }
 
-/** The rows about compiling ahead; none if nothing was compiled ahead. */
-function aheadRows(
-  { compiles = 0, used = 0, vainMs = 0 }: NonNullable<Stats['ahead']>,
-  total: (text: string, count: number) => readonly Cell[],
-): readonly (readonly Cell[])[] {
-  if (compiles === 0 && vainMs === 0) return []
-  return [total('compiled ahead', compiles), ['  used by builds', String(used)], ['  CPU time wasted', elapsed(vainMs)]]
+/** What became of compiles that no build had asked for. */
+function usageRows(used: number, wastedMs: number): readonly (readonly Cell[])[] {
+  return [
+    ['  used by builds', String(used)],
+    ['  CPU time wasted', elapsed(wastedMs)],
+  ]
 }
 
 /** `59 (98 %)`. Rounds down, so that 100 % means no misses at all. */

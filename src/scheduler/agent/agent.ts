@@ -157,11 +157,12 @@ function record(
   { place, miss, exitCode, lookup }: Finished,
 ): void {
   const { subject, isCompile, isPrivate } = planned
-  const { at: _, atSince: _since, hadHeadStart, ...measured } = times
-  const phases = { ...measured, totalMs: clock.now() - began.now }
+  const { at: _, atSince: _since, guess, ...measured } = times
+  const callMs = clock.now() - began.now
+  const phases = guess === undefined ? { ...measured, totalMs: callMs } : { ...guess.phases, callMs }
   const startedAt = began.wallTime
   const costMs =
-    place.at === 'cache' || hadHeadStart
+    place.at === 'cache'
       ? costs.estimate({ source: inFolder(hello.cwd, subject), bytes: 0 })
       : (phases.compileMs ?? phases.remoteMs ?? phases.localMs ?? 0)
 
@@ -177,7 +178,7 @@ function record(
   const compile = isCompile === 'if-cached' ? place.at === 'cache' : isCompile
   const job = {
     build: options.build,
-    startedAt,
+    startedAt: guess?.startedAt ?? startedAt,
     subject,
     compile,
     place,

@@ -29,6 +29,8 @@ export interface JobPhases {
   readonly compileMs?: number
   readonly localMs?: number
   readonly totalMs: number
+  /** Set if it was compiled before the build asked for it: how long the build waited. The rest describes that compile. */
+  readonly callMs?: number
 }
 
 /** The phases of a job as they are measured, and where it is now. */
@@ -36,8 +38,8 @@ export type JobTimes = { -readonly [Phase in keyof Omit<JobPhases, 'totalMs'>]: 
   at?: PeerId | 'here'
   /** Since when, in milliseconds since 1970. */
   atSince?: number
-  /** Whether a peer began on it before the call, so that the phases hold only the rest. */
-  hadHeadStart?: boolean
+  /** Set if its result is that of a guess, which a peer began before the call. */
+  guess?: Pick<JobRecord, 'startedAt' | 'phases'> | undefined
 }
 
 /** A compiler call that is being served. */
@@ -195,7 +197,7 @@ function newTotals(): JobTotals {
 
 function count(totals: JobTotals, { place, miss, compile, link, ahead, phases }: JobRecord): void {
   totals.calls += 1
-  totals.waitedMs[place.at] += phases.totalMs
+  totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
   if (compile) totals.compiles += 1
   if (link) totals.links += 1

@@ -23,6 +23,7 @@ import { isSystemHeader } from '../../compiler/includes/system-headers.ts'
 import { isBelowAny } from '../../compiler/sandbox/shown-paths.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { EndedCompile } from '../agent/build-observer.ts'
+import type { EarlierCompile } from '../speculation/earlier-compiles.ts'
 import type { Affected, RecalledHello, Recipe } from './recipe.ts'
 
 export interface BuildMemoryComponents {
@@ -158,6 +159,27 @@ export class BuildMemory {
       hello,
       reads: (path) => files.includes(this.#files.get(path) ?? 0),
     }
+  }
+
+  /** The latest compiles whose output has this base name, the latest first. */
+  named(output: string): readonly EarlierCompile[] {
+    this.write()
+    return this.#earlier('substr(place, -length(?1)) = ?1 ORDER BY built_at DESC LIMIT 8', `/${output}`)
+  }
+
+  /** The compiles that ran in or below a directory, the earliest first. */
+  below(folder: string): readonly EarlierCompile[] {
+    return this.#earlier("substr(cwd || '/', 1, length(?1)) = ?1 ORDER BY built_at", `${folder}/`)
+  }
+
+  #earlier(condition: string, value: string): readonly EarlierCompile[] {
+    const columns = "cwd, source, CAST(words AS BLOB) AS words, facts ->> 'tool' AS tool"
+    const query = `SELECT ${columns} FROM recipes JOIN callers ON caller = callers.id WHERE json_valid(facts) AND ${condition}`
+    return this.#statements.all(query, value).map(({ cwd, source, tool, words }) => ({
+      cwd: String(cwd),
+      source: String(source),
+      words: [String(tool), ...nulSeparated(words)],
+    }))
   }
 
   /**

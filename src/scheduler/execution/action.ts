@@ -52,7 +52,7 @@ export interface ActionIdentity {
 export interface Policy {
   /** `remote`: it cannot run locally, and waits for a peer. */
   readonly where: 'local' | 'any' | 'remote'
-  /** `speculative`: a build will probably ask for it. `idle`: nobody waits, and workers preempt it. */
+  /** `speculative`: a running build will probably ask for it. `idle`: a later one may. Workers preempt both. */
   readonly priority: 'build' | 'speculative' | 'idle'
   /** The reason to report if it runs locally. Without one, the reason is whatever kept it from peers. */
   readonly localReason?: LocalReason | undefined
@@ -185,6 +185,8 @@ export interface Produced {
   readonly format: DiagnosticsFormat | undefined
   /** Whether the compiler read verified copies or the user's files; undefined if the result must not be stored. */
   readonly readFrom: 'copies' | 'files' | undefined
+  /** Whether the guess that made it sees to storing it. */
+  readonly isStored?: boolean | undefined
   /** A replica of the key that has stored it already. */
   readonly replica?: PeerId | undefined
   /** The compatible compiler that made it, if any. */

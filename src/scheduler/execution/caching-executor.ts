@@ -22,13 +22,16 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     if (!job.call.options.cache) return runWithoutLookup(job, signal)
     if (identity === undefined) return runDuringLookup(job, signal)
     let lease: Lease | undefined
+    const skips = (replica: PeerId) => {
+      lease = leaseAtReplica(components, job, identity, replica)
+      return lease !== undefined
+    }
     try {
-      const exact = await lookUp(components, job, identity, signal, (replica) => {
-        lease = leaseAtReplica(components, job, identity, replica)
-        return lease !== undefined
-      })
+      // The guess that started the job has looked it up, and would now be found instead.
+      const exact = job.started ? MISSED_BY_GUESS : await lookUp(components, job, identity, signal, skips)
       if (exact.kind === 'other-directory') return await execute(boundToDirectory(job, identity), signal)
-      const found = exact.kind === 'miss' && job.compatible ? await orCompatible(job, identity, exact, signal) : exact
+      const mayBeCompatible = exact.kind === 'miss' && job.compatible !== undefined && job.started === undefined
+      const found = mayBeCompatible ? await orCompatible(job, identity, exact, signal) : exact
       const outcome = await (found.kind === 'hit'
         ? onHit(job, identity, found, signal)
         : onMiss(job, identity, found, lease, signal))
@@ -153,7 +156,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     const onResult = async (produced: Produced) => {
       const ended = momentOf(components.clock)
       const identity = await identifying
-      const save = identity && produced.readFrom && saverOf(components, job, identity, produced)
+      const save =
+        identity && produced.readFrom && !produced.isStored ? saverOf(components, job, identity, produced) : undefined
       if (save === undefined) return produced.result
       const isValid = () => caching.isValid(produced, ended)
       const checksFirst = policy.isProbe || policy.checksFirst || produced.readFrom === 'copies'
@@ -173,6 +177,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
 
   return { execute }
 }
+
+const MISSED_BY_GUESS: Miss = { kind: 'miss', end: () => undefined }
 
 type Save = (result: Produced['result'], when: 'now' | 'later') => Promise<void>
 

@@ -13,6 +13,8 @@ export interface Call {
   readonly times: JobTimes
   /** Undefined when no build waits for it. Nothing is then written, printed or run locally. */
   readonly launcher: LauncherConnection | undefined
+  /** Set for a guess at a build's next call, for which the node itself may run the preprocessor. */
+  readonly guessCancelled?: AbortSignal | undefined
   /** Set for a part of a call, or a code generation job of a link. */
   readonly localLimit?: LocalLimit | undefined
 }

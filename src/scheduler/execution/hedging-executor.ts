@@ -26,8 +26,7 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
       const unsuitable = new Set<PeerId>()
 
       const onPeer = (attempted: Job, lease: Lease, started?: Attempt): Runner<Outcome> => {
-        const waitingSince = clock.now()
-        const since = started?.since ?? waitingSince
+        const since = started?.since ?? clock.now()
         running.set(lease.peer, since)
         call.times.at = lease.peer
         call.times.atSince = clock.wallTime()
@@ -36,8 +35,7 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
             const answering = started ? untilAborted(started.outcome, own) : peer.execute({ ...attempted, lease }, own)
             if (lease === first) job.onAttempt?.({ lease, since, outcome: answering })
             const outcome = await answering
-            if (outcome.kind === 'answered')
-              recordTimes(job, lease, outcome, clock.now() - waitingSince, waitingSince - since)
+            if (outcome.kind === 'answered') recordTimes(job, lease, outcome, clock.now() - since)
             if (outcome.kind !== 'declined' || outcome.reason !== 'peers-lost') return outcome
             for (const [failed, why] of outcome.failures ?? []) failures.set(failed, why)
             return undefined
@@ -98,15 +96,9 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
 }
 
 /** Splits the time that a call waited for a peer into phases. The peer's own figures count only as far as they fit into it. */
-function recordTimes(
-  { call: { times } }: Job,
-  lease: Lease,
-  { answer }: Answered,
-  remoteMs: number,
-  headStartMs: number,
-): void {
+function recordTimes({ call: { times } }: Job, lease: Lease, { answer }: Answered, remoteMs: number): void {
   times.remoteMs = remoteMs
-  times.queueMs = Math.min(Math.max(0, answer.queuedMs - headStartMs), remoteMs)
+  times.queueMs = Math.min(answer.queuedMs, remoteMs)
   times.compileMs = Math.min(answer.usage.wallMs, remoteMs - times.queueMs)
   times.sandboxMs = Math.min(answer.sandboxMs ?? 0, remoteMs - times.queueMs - times.compileMs)
   if (!answer.cached) lease.waited?.(times.queueMs)

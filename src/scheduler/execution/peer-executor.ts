@@ -20,7 +20,7 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       const inputs = action?.inputs
       if (action === undefined || inputs === undefined) return lost(peer, 'tree-refused')
 
-      const command = policy.priority === 'idle' ? { ...action.command, ahead: true } : action.command
+      const command = { ...action.command, ...PRIORITY_FIELDS[policy.priority] }
       const send = (until: AbortSignal) => compileOn(peer, command, inputs, until, action.outputs)
       const since = clock.now()
       let answer: RemoteResult
@@ -62,6 +62,8 @@ export function peerExecutor(components: ExecutorComponents): Executor {
   }
 }
 
+const PRIORITY_FIELDS = { build: {}, speculative: { ahead: true, queues: true }, idle: { ahead: true } } as const
+
 /** Decides whether an error counts against the peer, and whether another peer could do better. */
 function afterError(
   components: ExecutorComponents,
@@ -84,7 +86,7 @@ function afterError(
     return { ...lost(peer, 'too-large'), reason: 'input-too-large' } // Every peer has the same limits.
   }
   if (refusal === 'busy') {
-    if (policy.priority !== 'idle') reputation.busy(peer)
+    if (policy.priority === 'build') reputation.busy(peer)
   } else if (refusal === 'tree-refused' && inputs.kind === 'tree') {
     treePacker.refusedBy(peer, { id: action.command.toolchain })
   } else if (refusal === undefined || inputs.kind !== 'project') {

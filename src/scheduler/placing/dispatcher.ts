@@ -1,11 +1,10 @@
 import type { Clock } from '../../base/clock.ts'
-import { PEER_QUIET_MS } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
 import type { JobCosts } from './job-costs.ts'
+import { PeerLoads } from './peer-loads.ts'
 import {
   capacity,
   expectedMs,
@@ -68,13 +67,6 @@ export type DispatchJob = Pick<PlacementJob, 'toolchain' | 'costMs' | 'memoryByt
   readonly only?: ReadonlySet<PeerId> | undefined
 }
 
-/** A job that is at a peer. */
-interface Held {
-  readonly costMs: number
-  readonly memoryBytes: number
-  readonly since: number
-}
-
 interface WaitingJob extends Omit<PlacementJob, 'beforeMs'>, DispatchJob {
   readonly since: number
   readonly settle: (lease: Assignment) => void
@@ -86,9 +78,6 @@ const LOOK_AROUND_MS = 250
 const UNSEEN_WAIT_SHARE = 0.1
 /** Older waiting times say nothing about current contention. */
 const UNSEEN_WAIT_FRESH_MS = 5_000
-const NONE: ReadonlySet<Held> = new Set()
-/** A job is always expected to need at least this share of its elapsed time again. */
-const UNSURE_SHARE = 0.25
 /** A job that is placed locally has taken its slot after this long. Until then, that core counts as busy. */
 const PROMISE_MS = 50
 
@@ -98,14 +87,9 @@ const NEWS_PER_PEER_MS = 0.1
 /** Queues the jobs that no peer has room for, and places each as soon as there is room. */
 export class Dispatcher {
   readonly #components: DispatcherComponents
-  readonly #inFlight = new Map<PeerId, Set<Held>>()
-  /** Our compiles ahead at each peer. */
-  readonly #ahead = new Map<PeerId, Set<Held>>()
-  /** When our jobs ended at each peer. Announcements from before then still count those jobs. */
-  readonly #ended = new Map<PeerId, readonly number[]>()
+  readonly #loads: PeerLoads
   readonly #waiters = new Set<WaitingJob>()
-  /** Cached by the announced list, which stays the same object until it changes. */
-  readonly #toolchainIds = new WeakMap<readonly AnnouncedToolchain[], ReadonlySet<ToolchainId>>()
+  readonly #listeners = new Set<() => void>()
   #promised = 0
   #unseenWait = { ms: 0, at: Number.NEGATIVE_INFINITY }
   #looking = false
@@ -117,6 +101,7 @@ export class Dispatcher {
 
   constructor(components: DispatcherComponents) {
     this.#components = components
+    this.#loads = new PeerLoads(components)
     const onAnnouncement = () => this.#onAnnouncement()
     components.peers.subscribe({ joined: onAnnouncement, changed: onAnnouncement, left: onAnnouncement })
   }
@@ -169,14 +154,20 @@ export class Dispatcher {
 
   /** Counts a compile ahead as load on a peer, since a build lets it go on. Returns a function that ends this. */
   countAhead(peer: PeerId, { costMs, memoryBytes }: Omit<DispatchJob, 'toolchain'>): () => void {
-    const held = { costMs, memoryBytes, since: this.#components.clock.now() }
-    const own = this.#ahead.get(peer) ?? new Set()
-    this.#ahead.set(peer, own.add(held))
+    const held = this.#loads.hold(peer, { costMs, memoryBytes }, 'ahead')
     return () => {
-      own.delete(held)
-      if (own.size === 0 && this.#ahead.get(peer) === own) this.#ahead.delete(peer)
-      this.#serve()
+      if (held.release()) this.#serve()
     }
+  }
+
+  /** The peers that guesses may go to: none while a real job waits for one. */
+  sparePeers(): readonly PlacementPeer[] {
+    return this.#waiters.size > 0 ? [] : this.#candidates()
+  }
+
+  /** Calls `listener` whenever a peer may have gained room that no job waits for. */
+  subscribe(listener: () => void): void {
+    this.#listeners.add(listener)
   }
 
   /** Call this when a local slot is released. */
@@ -186,10 +177,10 @@ export class Dispatcher {
 
   /** Handles an announcement. Placement compares all waiting jobs with all peers, so large meshes batch them. */
   #onAnnouncement(): void {
-    if (this.#waiters.size === 0 || this.#batching) return
+    if (this.#batching) return
     const { clock } = this.#components
     const restMs = this.#servedAt + this.#servedAmong * NEWS_PER_PEER_MS - clock.now()
-    if (restMs < 1) this.#serve()
+    if (restMs < 1 || this.#waiters.size === 0) this.#serve()
     else void this.#serveIn(restMs)
   }
 
@@ -201,7 +192,11 @@ export class Dispatcher {
   }
 
   #serve(): void {
-    if (this.#waiters.size === 0) return
+    if (this.#waiters.size > 0) this.#placeWaiters()
+    if (this.#waiters.size === 0) for (const listener of this.#listeners) listener()
+  }
+
+  #placeWaiters(): void {
     let candidates = this.#candidates()
     this.#servedAt = this.#components.clock.now()
     this.#servedAmong = candidates.length
@@ -287,94 +282,24 @@ export class Dispatcher {
   }
 
   #candidates(): readonly PlacementPeer[] {
-    return this.#components.peers.schedulable().map((peer) => this.#candidate(peer))
+    return this.#components.peers.schedulable().map((peer) => this.#loads.of(peer))
   }
 
   /** The same candidates, with fresh figures for a peer that has just got a job. */
   #withNewsOf(peer: PeerId, candidates: readonly PlacementPeer[]): readonly PlacementPeer[] {
     const known = this.#components.peers.schedulable().find(({ id }) => id === peer)
-    return known ? candidates.map((each) => (each.id === peer ? this.#candidate(known) : each)) : this.#candidates()
-  }
-
-  #candidate({ id, announcement, silentMs, failures }: KnownPeer): PlacementPeer {
-    const { relativeSpeeds, costs, latencyMs } = this.#components
-    const { toolchains, slots, queued, loadByOthers, freeMemoryBytes } = announcement
-    // Most jobs are placed just after another has ended, which the peer's last announcement still counts.
-    const running = Math.max(0, announcement.running - this.#endedWithin(id, silentMs).length)
-    const inFlight = this.#inFlight.get(id)?.size ?? 0
-    const foreign = Math.max(0, running + queued - inFlight)
-    const ahead = this.#ahead.get(id)?.size ?? 0
-    return {
-      id,
-      toolchains: this.#idsOf(toolchains),
-      slots,
-      running: running + ahead,
-      queued,
-      loadByOthers,
-      lent: Math.max(0, (announcement.ahead ?? 0) - ahead),
-      inFlight: inFlight + ahead,
-      aheadMs: this.#aheadMs(id) + foreign * costs.typicalMs,
-      speed: relativeSpeeds.asLocal(id, 1),
-      relativeSpeed: relativeSpeeds.of(id),
-      roomBytes: freeMemoryBytes - this.#wantedBytes(id, silentMs),
-      latencyMs: latencyMs(id),
-      silentMs,
-      failures,
-    }
-  }
-
-  #idsOf(toolchains: readonly AnnouncedToolchain[]): ReadonlySet<ToolchainId> {
-    const known = this.#toolchainIds.get(toolchains)
-    if (known !== undefined) return known
-    const ids = new Set(toolchains.map(({ id }) => id))
-    this.#toolchainIds.set(toolchains, ids)
-    return ids
-  }
-
-  /** The CPU time that our jobs at a peer still need. */
-  #aheadMs(peer: PeerId): number {
-    const now = this.#components.clock.now()
-    const relativeSpeed = this.#components.relativeSpeeds.of(peer)
-    const left = ({ costMs, since }: Held) => {
-      const doneMs = (now - since) * relativeSpeed
-      return Math.max(costMs - doneMs, doneMs * UNSURE_SHARE)
-    }
-    return this.#sumOfHeld(peer, left)
-  }
-
-  /** How much more memory our jobs at a peer will take than they had at its last announcement. */
-  #wantedBytes(peer: PeerId, silentMs: number): number {
-    const announcedAt = this.#components.clock.now() - silentMs
-    const relativeSpeed = this.#components.relativeSpeeds.of(peer)
-    const wanted = ({ costMs, memoryBytes, since }: Held) => {
-      const doneShare = Math.min(1, (Math.max(0, announcedAt - since) * relativeSpeed) / Math.max(1, costMs))
-      return (1 - doneShare) * memoryBytes
-    }
-    return this.#sumOfHeld(peer, wanted)
-  }
-
-  /** This runs for hundreds of peers per waiting job, so it allocates nothing. */
-  #sumOfHeld(peer: PeerId, figure: (held: Held) => number): number {
-    let total = 0
-    for (const held of this.#inFlight.get(peer) ?? NONE) total += figure(held)
-    for (const held of this.#ahead.get(peer) ?? NONE) total += figure(held)
-    return total
+    return known ? candidates.map((each) => (each.id === peer ? this.#loads.of(known) : each)) : this.#candidates()
   }
 
   #lease(peer: PeerId, { costMs, memoryBytes }: DispatchJob): Lease {
     const found = this.#candidates().find(({ id }) => id === peer)
     const takesMs = found === undefined ? costMs : expectedMs(found, costMs)
-    const held = { costMs, memoryBytes, since: this.#components.clock.now() }
-    const own = this.#inFlight.get(peer) ?? new Set()
-    this.#inFlight.set(peer, own.add(held))
+    const held = this.#loads.hold(peer, { costMs, memoryBytes }, 'build')
     const release = () => {
-      if (!own.delete(held)) return
-      if (own.size === 0 && this.#inFlight.get(peer) === own) this.#inFlight.delete(peer)
-      this.#ended.set(peer, [...this.#endedWithin(peer, PEER_QUIET_MS), this.#components.clock.now()])
-      this.#serve()
+      if (held.release()) this.#serve()
     }
     const atOnce = found === undefined ? 1 : capacity(found)
-    const waits = () => [...own].indexOf(held) >= atOnce
+    const waits = () => held.position() >= atOnce
     const lookedFree = found !== undefined && hasFreeSlot(found)
     const waited = (ms: number) => {
       if (!lookedFree) return
@@ -382,11 +307,6 @@ export class Dispatcher {
       this.#unseenWait = { ms: before + UNSEEN_WAIT_SHARE * (ms - before), at: this.#components.clock.now() }
     }
     return { to: 'peer', peer, expectedMs: takesMs, waits, waited, release }
-  }
-
-  #endedWithin(peer: PeerId, ms: number): readonly number[] {
-    const since = this.#components.clock.now() - ms
-    return this.#ended.get(peer)?.filter((at) => at > since) ?? []
   }
 }
 

@@ -119,7 +119,9 @@ export function place(
   const isBrief = job.brief === true && freeCores >= 1 && relativeSpeed > WHOLE_CORE
   if (isBrief || candidates.length === 0) return { to: 'local', reason: 'peers-busy' }
   const turnMs = beforeMs / candidates.reduce((cores, peer) => cores + capacity(peer) * peer.relativeSpeed, 0)
-  const hasRoom = (peer: PlacementPeer) => hasFreeSlot(peer) && fits(peer, job)
+  // Another client's guess gives way to this job, but is not thrown away while a local core is idle.
+  const hasRoom = (peer: PlacementPeer) =>
+    load(peer) + (freeCores >= 1 ? peer.lent : 0) < capacity(peer) && fits(peer, job)
   const sendMs = (peer: PlacementPeer) => (peer.toolchains.has(toolchain) ? 0 : (compatible?.clientMs ?? 0))
   const endMs = (peer: PlacementPeer) =>
     sendMs(peer) + costMs / peer.relativeSpeed + (hasRoom(peer) ? 0 : waitMs(peer) + turnMs)
@@ -158,10 +160,30 @@ export function placeIdle(
   return local.freeCores >= 1 ? { to: 'here' } : undefined
 }
 
+/** The room that a peer has for a guess: an idle slot, or a place behind one that will be idle soon. */
+export function spareRoom(peer: PlacementPeer): 'free' | 'queued' | undefined {
+  if (peer.silentMs >= PEER_QUIET_MS || peer.failures >= FAILURES_AVOIDED || capacity(peer) === 0) return undefined
+  if (load(peer) + peer.lent < capacity(peer)) return 'free'
+  // Behind other clients' guesses, one of ours may always wait, or we would never get a turn.
+  const isSoon = peer.inFlight === 0 || waitMs(peer) <= SOON_MS
+  return isSoon && peer.queued === 0 && load(peer) < capacity(peer) + AHEAD && peer.inFlight + peer.lent > 0
+    ? 'queued'
+    : undefined
+}
+
+/** Whether a peer with room may get this guess. */
+export function takesGuess(
+  peer: PlacementPeer,
+  job: Omit<PlacementJob, 'beforeMs' | 'tried'>,
+  localSpeed: number,
+): boolean {
+  return fits(peer, job) && suits(peer, job, { relativeSpeed: localSpeed })
+}
+
 /** Whether a peer has the job's toolchain, or a compatible one that is worth using. */
 function suits(
   { toolchains, relativeSpeed }: PlacementPeer,
-  { toolchain, compatible, costMs }: Omit<PlacementJob, 'beforeMs'>,
+  { toolchain, compatible, costMs }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'costMs'>,
   local: Pick<PlacementLocal, 'relativeSpeed'>,
 ): boolean {
   if (toolchains.has(toolchain)) return true

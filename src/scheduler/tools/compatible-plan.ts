@@ -13,6 +13,7 @@ import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
 import { checkSyntax, type ExpandedSource, expandSource } from './compatible-source.ts'
+import { canRunCompiler } from './local-preprocessor.ts'
 import { hasOtherView } from './other-view.ts'
 import type { Planned, ToolComponents } from './tool.ts'
 
@@ -26,11 +27,11 @@ export async function withCompatible(
   plan: CompilePlan,
 ): Promise<Planned> {
   const { compatible, privacy } = components
-  const { options, launcher, hello, env } = call
+  const { options, hello, env } = call
   const { invocation, action } = plan
   if (compatible === undefined || !(options.compatible ?? compatible.byDefault)) return plan
-  // Only a launcher can preprocess, and `--verify` asks for the local compiler's bytes.
-  if (launcher === undefined || options.verify || hasOtherView(components, call)) return plan
+  // `--verify` asks for the local compiler's bytes.
+  if (!canRunCompiler(call) || options.verify || hasOtherView(components, call)) return plan
   if (isStoredByCcache(env)) return plan
   const needs = compileNeeds(invocation)
   if (needs === undefined || privacy.ofJob({ call, action }) !== undefined) return plan

@@ -1,14 +1,13 @@
-import { INPUT_MAX_BYTES, PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../../compiler/compatible/commands.ts'
 import { compatibleText, usesInt128 } from '../../compiler/compatible/compatible-text.ts'
-import { slotFor } from '../agent/suspension.ts'
 import type { DiagnosticsReader } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
-import { watchOutputs } from '../execution/pending-outputs.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
 import { type Shipment, textShipment } from '../remote/shipment.ts'
+import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { ToolComponents } from './tool.ts'
 
 /** A source as the client's compiler has expanded it. */
@@ -22,24 +21,22 @@ export interface ExpandedSource {
   readonly cpuMs: number
 }
 
-/** Has the launcher expand a source for compatible compilers. `others` are the call's outputs apart from the object. */
+/** Expands a source locally for compatible compilers. `others` are the call's outputs apart from the object. */
 export async function expandSource(
   components: ToolComponents,
   call: Call,
   invocation: CompileInvocation,
   others: readonly string[],
 ): Promise<ExpandedSource | LocalReason> {
-  const { treeFiles, pendingOutputs, privacy } = components
+  const { privacy } = components
   const { cwd } = call.hello
-  const writing = pendingOutputs.begin(cwd, others)
-  const freshOutputs = watchOutputs(treeFiles, cwd, others, call.began.wallTime)
-  const child = await runCompiler(components, call, preprocessArgs(invocation), INPUT_MAX_BYTES).finally(writing.end)
+  const run = await runPreprocessor(components, call, { invocation, argsFor: preprocessArgs, others })
+  const { child, others: written } = run ?? {}
   if (child?.overflowed) return 'input-too-large'
   if (child?.exitCode !== 0) return 'preprocess-failed'
   if (privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(child.stdout)])) return 'local-only'
   const text = compatibleText(child.stdout)
   if (text.kind === 'local') return text.reason
-  const written = writing.shared ? undefined : freshOutputs()
   const shipment = await textShipment(textPath(invocation), text.bytes)
   return { shipment, written, warned: child.stderr.length > 0, usesInt128: usesInt128(text.bytes), cpuMs: child.cpuMs }
 }
@@ -56,15 +53,4 @@ export async function checkSyntax(
   if (child?.exitCode !== 0 || child.overflowed || (format === undefined && child.stderr.length > 0)) return undefined
   // An option that a syntax check does not use may well be used by the compile.
   return Buffer.from(child.stderr).includes('argument unused during compilation') ? undefined : child
-}
-
-async function runCompiler({ lightSlots }: ToolComponents, call: Call, args: readonly string[], maxBytes: number) {
-  const { hello, launcher } = call
-  if (launcher === undefined) return undefined
-  const slot = await slotFor(launcher, lightSlots)
-  try {
-    return await launcher.run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes })
-  } finally {
-    slot.release()
-  }
 }

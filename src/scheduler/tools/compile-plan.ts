@@ -122,8 +122,10 @@ function remotePlan(components: ToolComponents, call: Call, job: TreeJob, tree: 
       if (printed(answer) && isTree && importsModules(inputs.tree)) return 'remote-printed'
       if (lacksOptionalOutput(expected, outputs)) return 'extra-output'
       if (isTree) return { result: { outputs, stdout, stderr }, readFrom: 'copies' }
-      const complete = typeof text === 'object' ? text.outputsWith?.(object) : undefined
-      return { result: { outputs: complete ?? outputs, stdout, stderr }, readFrom: complete && 'files' }
+      const { outputsWith, unwritten = [] } = typeof text === 'object' ? text : {}
+      const complete = outputsWith?.(object)
+      const delivered = complete ?? new Map([...outputs, ...unwritten])
+      return { result: { outputs: delivered, stdout, stderr }, readFrom: complete && 'files' }
     },
   }
 }

@@ -5,21 +5,20 @@ import { isExact, preprocessCommand, textObjection } from '../../compiler/prepro
 import { sdkFolder, sdkIn } from '../../compiler/preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../../compiler/preprocessed/shippable-text.ts'
 import { remoteArguments } from '../../compiler/preprocessed/text-arguments.ts'
-import { slotFor } from '../agent/suspension.ts'
 import type { Call } from '../execution/call.ts'
-import { watchOutputs } from '../execution/pending-outputs.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
 import { type Packed, textShipment } from '../remote/shipment.ts'
+import { canRunCompiler, type PreprocessorRun, runPreprocessor } from './local-preprocessor.ts'
 import type { ToolComponents } from './tool.ts'
 import type { TreeJob } from './tree-packer.ts'
 
 /** A compile in preprocessed mode. */
-export interface Preprocessed extends Packed {
+export interface Preprocessed extends Packed, Pick<PreprocessorRun, 'unwritten'> {
   /** All outputs of the call: a peer's object, and the dependency file that preprocessing wrote. Undefined if they may not be stored. */
   readonly outputsWith?: ((object: Uint8Array) => ReadonlyMap<string, Uint8Array>) | undefined
 }
 
-/** Has the launcher preprocess a source, for peers that take no input tree. `outputs` are those that the cache knows the call by. */
+/** Preprocesses a source locally, for peers that take no input tree. `outputs` are those that the cache knows the call by. */
 export async function preprocess(
   components: ToolComponents,
   call: Call,
@@ -27,7 +26,7 @@ export async function preprocess(
   outputs: readonly string[] = [],
   platform: NodeJS.Platform = process.platform,
 ): Promise<Preprocessed | LocalReason> {
-  const { files, treeFiles, pendingOutputs } = components
+  const { files } = components
   const { invocation, toolchain, shippedEnv } = job
   const { cwd } = call.hello
   const objection = invocation.needsTree ?? textObjection(invocation, toolchain.version, platform)
@@ -37,11 +36,10 @@ export async function preprocess(
   if (folder !== undefined && sdk === undefined) return 'host-specific'
 
   const [main, ...others] = isExact(invocation) ? outputs : []
-  const writing = pendingOutputs.begin(cwd, others)
-  const freshOutputs = watchOutputs(treeFiles, cwd, others, call.began.wallTime)
-  const text = await runPreprocessor(components, call, job).finally(writing.end)
+  const run = await preprocessed(components, call, job, others)
+  if (typeof run === 'string') return run
+  const { text, others: written, unwritten } = run
   if (text.kind === 'local') return text.reason
-  const written = writing.shared ? undefined : freshOutputs()
 
   const remote = remoteArguments(invocation)
   return {
@@ -54,35 +52,34 @@ export async function preprocess(
       ...(sdk && { sdk }),
     },
     shipment: await textShipment(remote.inputPath, text.bytes),
+    unwritten,
     outputsWith: main !== undefined && written ? (object) => new Map([[main, object], ...written]) : undefined,
   }
 }
 
-async function runPreprocessor(
-  { lightSlots, files, privacy }: ToolComponents,
+async function preprocessed(
+  components: ToolComponents,
   call: Call,
   { invocation, toolchain: { version } }: TreeJob,
-): Promise<ShippableText> {
-  const { hello, launcher } = call
-  if (launcher === undefined) return FAILED
-  const read = (name: string) => files.read(inFolder(hello.cwd, name), INPUT_MAX_BYTES)
+  others: readonly string[],
+): Promise<(Omit<PreprocessorRun, 'child'> & { readonly text: ShippableText }) | LocalReason> {
+  const { files, privacy } = components
+  const { cwd } = call.hello
+  if (!canRunCompiler(call)) return 'preprocess-failed'
+  const read = (name: string) => files.read(inFolder(cwd, name), INPUT_MAX_BYTES)
   // Without an input tree, this is the first time that the included files are known.
   const checked = (bytes: Uint8Array): ShippableText =>
-    privacy.marksFiles(hello.cwd, [invocation.source, ...preprocessedFiles(bytes)])
+    privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(bytes)])
       ? { kind: 'local', reason: 'local-only' }
       : shippableText(invocation, bytes, { version, read })
-  const args = preprocessCommand(invocation)
-  if (args === undefined) {
+  if (preprocessCommand(invocation) === undefined) {
     const bytes = read(invocation.source)
-    return bytes === undefined ? FAILED : checked(bytes)
+    const written = others.length === 0 ? new Map() : undefined
+    return bytes === undefined ? 'preprocess-failed' : { text: checked(bytes), others: written, unwritten: new Map() }
   }
-  const slot = await slotFor(launcher, lightSlots)
-  const child = await launcher
-    .run({ argv: [hello.compiler, ...args], stdout: 'send', stderr: 'send', maxBytes: INPUT_MAX_BYTES })
-    .finally(() => slot.release())
-  if (child === undefined) return FAILED
-  if (child.overflowed) return { kind: 'local', reason: 'input-too-large' }
-  return child.exitCode === 0 && child.stderr.length === 0 ? checked(child.stdout) : FAILED
+  const argsFor = (given: typeof invocation) => preprocessCommand(given) ?? []
+  const run = await runPreprocessor(components, call, { invocation, argsFor, others })
+  if (run?.child.overflowed) return 'input-too-large'
+  if (run?.child.exitCode !== 0 || run.child.stderr.length > 0) return 'preprocess-failed'
+  return { ...run, text: checked(run.child.stdout) }
 }
-
-const FAILED = { kind: 'local', reason: 'preprocess-failed' } as const

@@ -23,6 +23,7 @@ import type { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
 import type { LinkCosts } from './link-costs.ts'
 import type { QualifiedCompilers } from './qualified-compilers.ts'
+import type { RunInNode } from './run-in-node.ts'
 import type { TreePacker } from './tree-packer.ts'
 
 /** Understands the calls of one kind of program. Its other half, which validates actions on a worker, is a `WorkerTool`. */
@@ -95,6 +96,7 @@ export interface ToolComponents
   /** The node's view of the file system. A launcher in a container or a sandbox has another. */
   readonly fileView: string
   readonly temporaryFolder: string
+  readonly runInNode: RunInNode
 
   readonly toolchains: Pick<ToolchainRegistry, 'byDriver' | 'runsOtherPrograms' | 'placesOf'>
   readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>

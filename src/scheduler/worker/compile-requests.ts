@@ -58,6 +58,7 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
   ): WorkRequest => ({
     unaskedBytes: sentBytes,
     preemptible: request.ahead,
+    queues: request.queues,
     async validate() {
       const runnable = await toolchainFor(lookup, request, NO_TREE)
       if (typeof runnable === 'string') return runnable
@@ -85,6 +86,7 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
     return {
       unaskedBytes: 0,
       preemptible: request.ahead,
+      queues: request.queues,
       cache: components.cache.job(session.peer, request, received),
       async validate() {
         const runnable = await toolchainFor(lookup, request, received)

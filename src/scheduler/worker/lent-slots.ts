@@ -1,3 +1,6 @@
+import { GUESS_WAIT_MAX_MS } from '../../base/ahead-limits.ts'
+import type { Clock } from '../../base/clock.ts'
+import { pause } from '../../base/repeat.ts'
 import type { Slot, Slots } from '../../base/slots.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { refused } from './worker-tool.ts'
@@ -9,7 +12,7 @@ export interface LentSlot extends Slot {
 }
 
 export interface LentSlotsComponents {
-  readonly slots: Pick<Slots, 'acquire' | 'free' | 'used' | 'waiting'>
+  readonly slots: Pick<Slots, 'acquire' | 'free' | 'used' | 'waiting' | 'subscribe'>
   /** The slots of this machine's own builds, which need cores too. */
   readonly own: Pick<Slots, 'used' | 'subscribe'>
 }
@@ -29,6 +32,8 @@ export class LentSlots {
   readonly #lent = new Map<AbortController, PeerId>()
   /** Slots that were taken back and are not empty yet. */
   #leaving = 0
+  /** The guesses that are admitted and have no slot yet. */
+  #queued = 0
 
   constructor(components: LentSlotsComponents, init: LentSlotsInit) {
     this.#components = components
@@ -86,6 +91,34 @@ export class LentSlots {
       forget()
       throw error
     }
+  }
+
+  /**
+   * Admits a guess that may wait for an idle slot, so that a worker does not rest between two of them. Undefined if
+   * too many wait.
+   */
+  queue(clock: Clock, client: PeerId): { acquire(signal: AbortSignal): Promise<LentSlot>; leave(): void } | undefined {
+    if (this.#queued >= this.idle + this.#init.cores) return undefined
+    this.#queued += 1
+    const leave = once(() => {
+      this.#queued -= 1
+    })
+    const acquire = async (signal: AbortSignal) => {
+      const until = clock.now() + GUESS_WAIT_MAX_MS
+      while (this.idle === 0 && clock.now() < until && !signal.aborted) await this.#change(clock, until, signal)
+      leave()
+      signal.throwIfAborted()
+      return this.lend(client, signal)
+    }
+    return { acquire, leave }
+  }
+
+  async #change(clock: Clock, until: number, signal: AbortSignal): Promise<void> {
+    const { slots, own } = this.#components
+    const changed = new AbortController()
+    const ends = [slots, own].map((each) => each.subscribe(() => changed.abort(null)))
+    await pause(clock, until - clock.now(), AbortSignal.any([signal, changed.signal]))
+    for (const unsubscribe of ends) unsubscribe()
   }
 
   get #idleCores(): number {

@@ -16,6 +16,8 @@ export interface WorkRequest {
   readonly unaskedBytes: number
   /** Whether nobody waits for it, so that it gives its slot up to any other request. */
   readonly preemptible?: boolean | undefined
+  /** Whether a preemptible request may wait a moment for an idle slot. */
+  readonly queues?: boolean | undefined
   /** Set if this node is a replica of the action's key. */
   readonly cache?: WorkerCacheJob | undefined
   /** Resolves to a refusal, or to the function that receives the inputs. */

@@ -29,7 +29,7 @@ export interface WorkerComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly mesh: Pick<Mesh, 'handle'>
-  readonly slots: Pick<LentSlots, 'acquire' | 'free' | 'idle' | 'lend' | 'makeRoom'>
+  readonly slots: Pick<LentSlots, 'acquire' | 'free' | 'idle' | 'lend' | 'queue' | 'makeRoom'>
   readonly clients: Pick<RecentClients, 'began' | 'ended'>
   /** Memory for the inputs of jobs that wait or run. */
   readonly inputs: ByteBudget
@@ -160,14 +160,15 @@ export class Worker {
     }
   }
 
-  #admit(peer: PeerId, { unaskedBytes, preemptible }: WorkRequest): Admitted | WorkerRefusal {
-    const { inputs, slots } = this.#components
+  #admit(peer: PeerId, { unaskedBytes, preemptible, queues }: WorkRequest): Admitted | WorkerRefusal {
+    const { clock, inputs, slots } = this.#components
     if (this.#stopping.signal.aborted) return 'stopping'
     const giveBack = inputs.take(unaskedBytes)
     if (giveBack === undefined) return 'busy'
-    // What nobody waits for is not queued: it gets an idle slot or none.
+    // What nobody waits for gets an idle slot or none.
     const lent = { acquire: (signal: AbortSignal) => slots.lend(peer, signal), leave: () => undefined }
-    const admission = preemptible ? (slots.idle > 0 ? lent : undefined) : this.#queue.admit(peer)
+    const idleSlot = () => (queues ? slots.queue(clock, peer) : slots.idle > 0 ? lent : undefined)
+    const admission = preemptible ? idleSlot() : this.#queue.admit(peer)
     if (admission !== undefined) return { ...admission, giveBack }
     giveBack()
     return 'busy'

@@ -126,6 +126,7 @@ export function agentBench({
     lightSlots,
     jobs,
     temporaryFolder: '/tmp',
+    runInNode: async () => undefined,
     dispatcher: {
       look: () => (peers[0] === undefined ? { to: 'local', reason: 'no-peers' } : { to: 'peer', peer: peers[0] }),
       reserve: (_job, peer) => {

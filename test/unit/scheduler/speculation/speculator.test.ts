@@ -1,179 +1,270 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { type AgentComponents, serveLauncher } from '../../../../src/scheduler/agent/agent.ts'
 import { createExecutor } from '../../../../src/scheduler/execution/executors.ts'
+import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
+import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
+import type { EarlierBuilds } from '../../../../src/scheduler/speculation/earlier-compiles.ts'
 import { Speculator } from '../../../../src/scheduler/speculation/speculator.ts'
 import type { PackedTree, TreeJob } from '../../../../src/scheduler/tools/tree-packer.ts'
 import { SimClock } from '../../../sim/clock.ts'
-import { agentBench, BOX, compiled, PI } from '../agent/agent-rig.ts'
+import { SimRandom } from '../../../sim/random.ts'
+import { agentBench, BOX, compiled, PI, refusal } from '../agent/agent-rig.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
+import { announcementOf } from '../peers/announcements.ts'
+import { GCC } from '../worker/worker-rig.ts'
+import { FOLDER, POSIX, projectFiles } from './project-files.ts'
 
-const FOLDER = '/home/ada/project'
-const LONG_MS = 1_000
-const SHORT_MS = 100
+const COMPILE_MS = 100
+const STEMS = [...'abcdefgh']
+const MAKEFILE = `all: ${STEMS.map((stem) => `${stem}.o`).join(' ')}\n%.o: %.c ; gcc $(CFLAGS) -c $<\n`
 
-/** Short sources and `long.c`; `fate` is what becomes of the first compile of that. An object tells which request made it. */
-function project({ slots = 4, fate = 'compiled' as 'compiled' | 'lost' | 'error' | 'hangs' } = {}) {
+type Fate = 'compiled' | 'lost' | 'preempted' | 'error' | 'hangs'
+
+/**
+ * A project of eight sources that all read `common.h`, and two peers of two slots. `fate` is what becomes of the first
+ * guess of each `doomed` source. An object tells which kind of request made it.
+ */
+function project({
+  contents = { Makefile: MAKEFILE } as Record<string, string>,
+  command = ['make'],
+  fate = 'compiled' as Fate,
+  doomed = 'h',
+  earlierBuilds = undefined as EarlierBuilds | undefined,
+  announced = {},
+} = {}) {
   const clock = new SimClock()
-  const sent: string[] = []
+  const guessed: string[] = []
   const cancelled: string[] = []
-  const compileOn: AgentComponents['compileOn'] = async (_peer, { outputs: [output = ''] }, _shipment, signal) => {
-    const own = output === 'long.o' && !sent.includes(output) ? fate : 'compiled'
-    const number = sent.push(output)
-    const ms = output === 'long.o' ? LONG_MS : SHORT_MS
-    const usage = { wallMs: ms, userMs: ms, systemMs: 0, maxRssBytes: 0 }
-    await clock.sleep(own === 'hangs' ? 600_000 : ms, signal).catch((error) => {
-      cancelled.push(output)
-      throw error
-    })
+  const peak = { now: 0, most: 0 }
+  const compileOn: AgentComponents['compileOn'] = async (_peer, request, shipment, signal) => {
+    const [output = ''] = request.outputs
+    const own = doomed.includes(output.charAt(0)) && request.ahead && !guessed.includes(output) ? fate : 'compiled'
+    if (request.ahead) guessed.push(output)
+    peak.most = Math.max(peak.most, ++peak.now)
+    await clock
+      .sleep(own === 'hangs' ? 600_000 : COMPILE_MS, signal)
+      .catch((error) => {
+        cancelled.push(output)
+        throw error
+      })
+      .finally(() => peak.now--)
     if (own === 'lost') throw new Error('the connection broke')
+    if (own === 'preempted') throw refusal('busy')
+    const lacksHeader = shipment.kind === 'tree' && shipment.tree.files.length < 2
     return compiled({
-      usage,
-      exitCode: own === 'error' ? 1 : 0,
-      outputs: new Map([[output, Buffer.from(`#${number}`)]]),
+      usage: { wallMs: COMPILE_MS, userMs: COMPILE_MS, systemMs: 0, maxRssBytes: 0 },
+      exitCode: own === 'error' || lacksHeader ? 1 : 0,
+      outputs: new Map([[output, Buffer.from(request.ahead ? 'guessed' : 'asked')]]),
     })
   }
   const { components, treeFiles: files, ended } = agentBench({ clock, compileOn, peers: [PI, BOX] })
-  for (const stem of 'abcd') files.write(`${FOLDER}/${stem}.c`, stem)
-  files.write(`${FOLDER}/long.c`, ' '.repeat(100_000))
-  const quiet = new QuietTimes({ clock })
-  const pack = async (job: TreeJob) => treeOf(job, files.read(`${FOLDER}/${job.invocation.source}`, 1e6))
-  const dispatcher = { ...components.dispatcher, slotsFor: () => slots }
-  const agent = { ...components, quiet, dispatcher, treeFiles: files, treePacker: { ...components.treePacker, pack } }
-  const speculation = new Speculator(agent, createExecutor(agent))
-  /** Serves a launcher to its end; what it was told first. */
-  const compile = async (stem: string, { build = '1', options = [] as string[], env = [] as string[] } = {}) => {
-    const launcher = new FakeLauncher([...options, '-c', `${stem}.c`], [`HG_BUILD=${build}`, 'HG_QUIET=1', ...env])
+  const sources = Object.fromEntries([...STEMS, 'unused'].map((stem) => [`${stem}.c`, 'common.h']))
+  const buildFiles = projectFiles({ ...sources, 'common.h': '', ...contents }, files)
+  const toolchains = [{ id: GCC.id, version: 'gcc 12', target: 'x86_64' }]
+  const announcement = announcementOf({ slots: 2, running: 0, loadByOthers: 0, toolchains, ...announced })
+  const peers = () => [PI, BOX].map((id) => ({ id, announcement, connected: true, silentMs: 0, failures: 0 }))
+  const relativeSpeeds = new RelativeSpeeds({ clock })
+  const dispatcher = new Dispatcher({
+    ...{ clock, relativeSpeeds, costs: components.costs, random: new SimRandom(1) },
+    peers: { alive: peers, schedulable: peers, subscribe: () => () => undefined },
+    freeCores: () => 0,
+    latencyMs: () => undefined,
+  })
+  /** A source's text is the name of the header that it includes. */
+  const pack = async ({ invocation, toolchain }: TreeJob): Promise<PackedTree> => {
+    const read = (name: string) => files.read(`${FOLDER}/${name}`, 1e6)
+    const inputs = [invocation.source, `${Buffer.from(read(invocation.source) ?? [])}`].flatMap((name) => {
+      const bytes = read(name)
+      return bytes ? { path: `${FOLDER}/${name}`, digest: sha256(bytes), bytes: bytes.length, mtimeSeconds: 2e9 } : []
+    })
+    const tree = { files: inputs, links: [], folders: [], absent: [] }
+    return {
+      request: { toolchain: toolchain.id, args: invocation.args, cwd: FOLDER, env: [], outputs: [invocation.output] },
+      shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents: () => new Uint8Array() },
+      clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
+      changes: () => [],
+      places: () => [],
+      distributable: true,
+    }
+  }
+  const treePacker = { ...components.treePacker, pack }
+  const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker }
+  const speculator = new Speculator({
+    ...{ ...agent, buildFiles, earlierBuilds, cores: 1 },
+    executor: createExecutor(agent),
+    attention: { during: (work) => work() },
+  })
+  speculator.buildBegins('1', { words: command, cwd: FOLDER })
+
+  /** Serves a launcher to its end, and returns who made its object. */
+  const compile = async (stem: string, { options = [] as string[], env = [] as string[], exitCode = 0 } = {}) => {
+    const variables = ['HG_BUILD=1', 'HG_QUIET=1', ...env]
+    const launcher = new FakeLauncher([...options, '-c', `${stem}.c`], variables, () => ({ exitCode }))
     const before = ended.length
-    void serveLauncher({ ...agent, executor: speculation }, launcher)
+    void serveLauncher({ ...agent, executor: speculator }, launcher)
     assert.ok(await clock.runUntil(() => ended.length > before, 60_000))
-    return launcher.verbs[0]
+    return launcher.verbs[0]?.replace(/^write \S+ /, '')
   }
-  const begin = async (call?: Parameters<typeof compile>[1]) => {
-    for (const stem of 'ab') await compile(stem, call)
+  /** The first compiles of the build, and then a step that takes a second. */
+  const begin = async (stems = 'a', call?: Parameters<typeof compile>[1]) => {
+    for (const stem of stems) await compile(stem, call)
+    await clock.run(1_000)
   }
-  const longs = () => sent.filter((output) => output === 'long.o').length
-  return { clock, files, quiet, speculation, sent, cancelled, ended, compile, begin, longs }
+  const stemsGuessed = () => [...new Set(guessed.map((output) => output.replace('.o', '')))].sort().join('')
+  return { clock, files, speculator, guessed, stemsGuessed, cancelled, ended, peak, compile, begin }
 }
 
-function treeOf({ invocation, toolchain }: TreeJob, bytes: Uint8Array = new Uint8Array()): PackedTree {
-  const file = { path: `${FOLDER}/${invocation.source}`, digest: sha256(bytes), bytes: bytes.length, mtimeSeconds: 0 }
-  const tree = { files: [file], links: [], folders: [], absent: [] }
-  return {
-    request: { toolchain: toolchain.id, args: invocation.args, cwd: FOLDER, env: [], outputs: [invocation.output] },
-    shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents: () => bytes },
-    clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-    changes: () => [],
-    places: () => [],
-    distributable: true,
-  }
-}
-
-suite('a long source that a build comes to late', () => {
-  test('goes to a peer with the second call, and its launcher takes that compile over', async () => {
-    const { begin, compile, sent, ended } = project()
-    await begin()
-    assert.deepEqual(sent, ['a.o', 'b.o', 'long.o'])
-    assert.equal(await compile('long'), 'write long.o #3')
-    assert.deepEqual([sent.length, ended.at(-1)?.place.at], [3, 'peer'])
+suite('a serial build', POSIX, () => {
+  test('fills the mesh with what its makefile lists, and takes those compiles over', async () => {
+    const { compile, stemsGuessed, peak, speculator, ended } = project()
+    const makers = []
+    for (const stem of STEMS) makers.push(await compile(stem))
+    assert.deepEqual(makers, ['asked', 'asked', ...Array(6).fill('guessed')])
+    assert.deepEqual([stemsGuessed(), peak.most >= 4], ['cdefgh', true])
+    assert.deepEqual(speculator.totals, { started: 6, used: 6, usedMs: 6 * COMPILE_MS, unusedMs: 0 })
+    assert.ok(ended.every(({ place, phases }) => place.at === 'peer' && phases.compileMs === COMPILE_MS))
   })
 
-  test('is held ready for as long as the build goes on', async () => {
-    const { begin, compile, clock, quiet } = project()
-    await begin()
-    quiet.enter()
-    await clock.run(60_000)
-    assert.equal(await compile('long'), 'write long.o #3')
+  test('is looked ahead with --no-cache, too', async () => {
+    const { begin, compile } = project()
+    await begin('a', { env: ['HG_CACHE=off'] })
+    assert.equal(await compile('h', { env: ['HG_CACHE=off'] }), 'guessed')
   })
 
-  test('is compiled anew when it has changed meanwhile', async () => {
-    const { begin, compile, files, cancelled } = project()
-    await begin()
-    files.write(`${FOLDER}/long.c`, '\n'.repeat(100_000))
-    assert.deepEqual([await compile('long'), cancelled], ['write long.o #4', ['long.o']])
+  test('is looked ahead from the makefile of a make that a script started, as far as one list goes', async () => {
+    const Makefile = 'all: one two\none: a.o b.o c.o\ntwo: d.o e.o\n%.o: %.c ; gcc -c $<'
+    const { begin, stemsGuessed } = project({ contents: { Makefile }, command: ['./build.sh'] })
+    await begin('a', { env: ['MAKELEVEL=1'] })
+    assert.equal(stemsGuessed(), 'bc')
   })
 
-  test('is compiled anew with options of its own, and not guessed wrong again', async () => {
-    const { begin, compile, cancelled, longs } = project()
+  test('is looked ahead from a compilation database', async () => {
+    const entries = [...'adf'].map((stem) => ({ directory: FOLDER, command: `gcc -c ${stem}.c` }))
+    const { begin, stemsGuessed } = project({ contents: { 'compile_commands.json': JSON.stringify(entries) } })
     await begin()
-    assert.deepEqual([await compile('long', { options: ['-Os'] }), cancelled], ['write long.o #4', ['long.o']])
-    await begin({ build: '2' })
-    assert.equal(longs(), 2)
+    assert.equal(stemsGuessed(), 'df')
   })
 
-  for (const fate of ['lost', 'hangs'] as const) {
-    test(`goes to another peer when the first ${fate === 'lost' ? 'is lost' : fate}`, async () => {
-      const { begin, compile, cancelled } = project({ fate })
+  test('is looked ahead from the recipes of another worktree', async () => {
+    const recipes = [...'ace'].map((stem) => ({
+      cwd: '/other',
+      source: `/other/${stem}.c`,
+      words: ['gcc', '-I/other/include', '-c', `${stem}.c`],
+    }))
+    const earlierBuilds = { named: () => recipes.slice(0, 1), below: () => recipes, projectOf: () => '/other' }
+    const { begin, compile, stemsGuessed } = project({ contents: {}, earlierBuilds })
+    const options = [`-I${FOLDER}/include`]
+    await begin('a', { options })
+    assert.deepEqual([stemsGuessed(), await compile('e', { options })], ['ce', 'guessed'])
+  })
+
+  test('that nothing lists is looked ahead from its directory, after two calls', async () => {
+    const { begin, stemsGuessed } = project({ contents: {} })
+    await begin('a')
+    assert.equal(stemsGuessed(), '')
+    await begin('b')
+    assert.match(stemsGuessed(), /^[c-h]{4,}/)
+  })
+
+  test('learns the options that its makefile does not show', async () => {
+    const { begin, compile } = project({ contents: { Makefile: `CFLAGS = $(shell pkg-config x)\n${MAKEFILE}` } })
+    await begin('a', { options: ['-I/x', '-DX'] })
+    assert.equal(await compile('h', { options: ['-I/x', '-DX'] }), 'guessed')
+  })
+
+  test('after an edit has only those objects guessed that are out of date', async () => {
+    const { begin, files, stemsGuessed } = project({
+      contents: { 'g.c': 'other.h', 'other.h': '', Makefile: MAKEFILE },
+    })
+    for (const stem of STEMS.slice(0, -1)) files.write(`${FOLDER}/${stem}.o`, '')
+    files.settle()
+    files.write(`${FOLDER}/common.h`, 'edited')
+    await begin()
+    assert.equal(stemsGuessed(), 'bcdef')
+  })
+})
+
+suite('a guess', POSIX, () => {
+  test('is not used once a header has changed, and the others are made again', async () => {
+    const { begin, compile, files, clock } = project()
+    await begin()
+    files.write(`${FOLDER}/common.h`, 'generated anew')
+    assert.equal(await compile('b'), 'asked')
+    await clock.run(1_000)
+    assert.equal(await compile('h'), 'guessed')
+  })
+
+  test('is not used for other options, and counts as wasted', async () => {
+    const { begin, compile, speculator } = project()
+    await begin()
+    assert.deepEqual([await compile('h', { options: ['-Os'] }), speculator.totals.used], ['asked', 0])
+    assert.ok(speculator.totals.unusedMs >= COMPILE_MS)
+  })
+
+  test('that failed for a header is tried again when the build has generated it', async () => {
+    const { begin, compile, files, clock, guessed } = project({ contents: { 'h.c': 'made.h', Makefile: MAKEFILE } })
+    await begin()
+    await clock.run(10_000)
+    assert.equal(guessed.filter((output) => output === 'h.o').length, 1)
+    files.write(`${FOLDER}/made.h`, '')
+    await clock.run(3_000)
+    assert.equal(await compile('h'), 'guessed')
+  })
+
+  for (const fate of ['lost', 'preempted'] as const) {
+    test(`that was ${fate} is made again`, async () => {
+      const { begin, compile } = project({ fate })
       await begin()
-      assert.deepEqual([await compile('long'), cancelled], ['write long.o #4', fate === 'lost' ? [] : ['long.o']])
+      assert.equal(await compile('h'), 'guessed')
     })
   }
 
-  test('is left to the compiler here when the peer found an error', async () => {
+  test('that hangs is hedged once the build waits for it', async () => {
+    const { begin, compile, cancelled } = project({ fate: 'hangs' })
+    await begin()
+    assert.deepEqual([await compile('h'), cancelled], ['asked', ['h.o']])
+  })
+
+  test('gives way to a compile of another build', async () => {
+    const { compile, clock, cancelled, speculator } = project({ fate: 'hangs', doomed: 'cdefgh' })
+    await compile('a')
+    await clock.run(30_000)
+    speculator.buildBegins('2', { words: ['true'], cwd: FOLDER })
+    assert.equal(await compile('unused', { env: ['HG_BUILD=2'] }), 'asked')
+    assert.ok(cancelled.length > 0 && cancelled.length < 6, `${cancelled} were cancelled`)
+  })
+
+  test('that found an error leaves the source to the local compiler', async () => {
     const { begin, compile, ended } = project({ fate: 'error' })
     await begin()
-    await compile('long')
+    await compile('h')
     assert.deepEqual(ended.at(-1)?.place, { at: 'local', reason: 'remote-failed' })
   })
 
-  test('is called off when the build ends without it, and guessed again only once a build has wanted it', async () => {
-    const { begin, compile, clock, cancelled, longs } = project({ fate: 'hangs' })
-    await begin()
-    await clock.run(2_000)
-    await begin({ build: '2' })
-    assert.deepEqual([cancelled, longs()], [['long.o'], 1])
-    await compile('long', { build: '2' })
-    await begin({ build: '3' })
-    assert.equal(longs(), 3)
-  })
-
-  test('waits while other guesses have half of the slots', async () => {
-    const { begin, files, clock, quiet, sent } = project({ slots: 2 })
-    files.write(`${FOLDER}/second.c`, ' '.repeat(90_000))
-    quiet.enter()
-    await begin()
-    assert.deepEqual(sent.slice(2), ['long.o'])
-    await clock.run(LONG_MS)
-    assert.deepEqual(sent.slice(2), ['long.o', 'second.o'])
-  })
-
-  test('goes on while the same source is compiled to another object', async () => {
-    const { begin, compile } = project()
-    await begin()
-    await compile('long', { options: ['-fPIC', '-o', 'shared.o'] })
-    assert.equal(await compile('long'), 'write long.o #3')
-  })
-
-  test('is not sent once its own call has kept it here', async () => {
-    const { begin, compile, longs } = project()
-    await compile('long', { env: ['HG_REMOTE=off'] })
-    await begin()
-    assert.equal(longs(), 0)
-  })
-
-  test('is called off when the node stops', async () => {
-    const { begin, speculation, clock, cancelled } = project()
-    await begin()
-    await speculation.stop()
-    await clock.run(1)
-    assert.deepEqual(cancelled, ['long.o'])
-  })
-
-  for (const object of ['long.o', 'b.o']) {
-    test(`is left alone where ${object} is there from an earlier build`, async () => {
-      const { begin, files, longs } = project()
-      files.write(`${FOLDER}/${object}`, '')
+  for (const end of ['the build ends', 'the node stops', 'a call is private'] as const) {
+    test(`is cancelled when ${end}`, async () => {
+      const { begin, compile, speculator, clock, cancelled } = project({ fate: 'hangs' })
       await begin()
-      assert.equal(longs(), 0)
+      if (end === 'the build ends') speculator.buildEnded('1')
+      else if (end === 'the node stops') void speculator.stop()
+      else await compile('b', { env: ['HG_REMOTE=off'] })
+      await clock.run(1)
+      assert.deepEqual(cancelled, ['h.o'])
     })
   }
 
-  test('is left alone with --no-remote, and where peers have only one slot', async () => {
-    const [home, small] = [project(), project({ slots: 1 })]
-    await home.begin({ env: ['HG_REMOTE=off'] })
-    await small.begin()
-    assert.deepEqual([home.sent, small.sent], [[], ['a.o', 'b.o']])
+  test('is never made of a marked directory, with --no-remote, or on a worker that cannot preempt it', async () => {
+    const secret = { 'h.c': 'secret/h.h', 'secret/h.h': '', 'secret/.hybridgrid-local-only': '', Makefile: MAKEFILE }
+    const [marked, local, old] = [
+      project({ contents: secret }),
+      project(),
+      project({ announced: { ahead: undefined } }),
+    ]
+    await marked.begin()
+    await local.begin('a', { env: ['HG_REMOTE=off'] })
+    await old.begin()
+    assert.deepEqual([marked.stemsGuessed(), local.guessed, old.guessed], ['bcdefg', [], []])
   })
 })

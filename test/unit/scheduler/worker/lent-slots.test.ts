@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { GUESS_WAIT_MAX_MS } from '../../../../src/base/ahead-limits.ts'
 import { Slots } from '../../../../src/base/slots.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { LentSlots } from '../../../../src/scheduler/worker/lent-slots.ts'
-import { settle } from '../../../sim/clock.ts'
+import { SimClock, settle } from '../../../sim/clock.ts'
 import { compiled, REQUEST, shipmentOf, workerBench } from './worker-rig.ts'
 
 const { signal } = new AbortController()
@@ -77,4 +78,24 @@ test('a worker ends what nobody waits for as soon as somebody waits, and tells w
   assert.equal(asked.exitCode, 0)
   await unasked
   await worker.stop()
+})
+
+test('a guess waits for an idle slot behind any real job, but not for long and not in any number', async () => {
+  const clock = new SimClock()
+  const { lent } = lending(1)
+  const running = await lent.lend(PI, signal)
+  const got: string[] = []
+  const waiting = lent.queue(clock, PI)?.acquire(signal)
+  void waiting?.then(() => got.push('guess'))
+  assert.equal(lent.queue(clock, DESK), undefined)
+  const real = lent.acquire(signal)
+  running.release()
+  await clock.run(100)
+  assert.deepEqual(got, [])
+  ;(await real).release()
+  await clock.run(1)
+  assert.deepEqual(got, ['guess'])
+  const refused = assert.rejects(async () => lent.queue(clock, DESK)?.acquire(signal), /busy/)
+  await clock.run(GUESS_WAIT_MAX_MS)
+  await refused
 })

@@ -1,0 +1,140 @@
+import type { Clock } from '../../base/clock.ts'
+import { PEER_QUIET_MS } from '../../base/limits.ts'
+import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { KnownPeer } from '../peers/peer-table.ts'
+import type { JobCosts } from './job-costs.ts'
+import type { PlacementPeer } from './placement.ts'
+import type { RelativeSpeeds } from './relative-speeds.ts'
+
+export interface PeerLoadsComponents {
+  readonly clock: Clock
+  readonly relativeSpeeds: Pick<RelativeSpeeds, 'of' | 'asLocal'>
+  readonly costs: Pick<JobCosts, 'typicalMs'>
+  readonly latencyMs: (peer: PeerId) => number | undefined
+}
+
+/** One of our jobs, as long as it counts as load on a peer. */
+export interface HeldJob {
+  /** How many earlier jobs of its kind we have there. */
+  position(): number
+  /** Returns false if it was released before. */
+  release(): boolean
+}
+
+/** A job that is at a peer. */
+interface Held {
+  readonly costMs: number
+  readonly memoryBytes: number
+  readonly since: number
+}
+
+const NONE: ReadonlySet<Held> = new Set()
+/** A job is always expected to need at least this share of its elapsed time again. */
+const UNSURE_SHARE = 0.25
+
+/** Estimates the present load of peers, from their announcements and the jobs that this node has sent them since. */
+export class PeerLoads {
+  readonly #components: PeerLoadsComponents
+  readonly #inFlight = new Map<PeerId, Set<Held>>()
+  /** Our compiles ahead at each peer. */
+  readonly #ahead = new Map<PeerId, Set<Held>>()
+  /** When our jobs ended at each peer. Announcements from before then still count those jobs. */
+  readonly #ended = new Map<PeerId, readonly number[]>()
+  readonly #aheadEnded = new Map<PeerId, readonly number[]>()
+  /** Cached by the announced list, which stays the same object until it changes. */
+  readonly #toolchainIds = new WeakMap<readonly AnnouncedToolchain[], ReadonlySet<ToolchainId>>()
+
+  constructor(components: PeerLoadsComponents) {
+    this.#components = components
+  }
+
+  /** Counts a job as load on a peer. Its announcements count those of builds, but not those compiled ahead. */
+  hold(peer: PeerId, job: Omit<Held, 'since'>, kind: 'build' | 'ahead'): HeldJob {
+    const { clock } = this.#components
+    const jobs = kind === 'build' ? this.#inFlight : this.#ahead
+    const held = { ...job, since: clock.now() }
+    const own = jobs.get(peer) ?? new Set()
+    jobs.set(peer, own.add(held))
+    const release = () => {
+      if (!own.delete(held)) return false
+      if (own.size === 0 && jobs.get(peer) === own) jobs.delete(peer)
+      const ended = kind === 'build' ? this.#ended : this.#aheadEnded
+      ended.set(peer, [...this.#endedWithin(ended, peer, PEER_QUIET_MS), clock.now()])
+      return true
+    }
+    return { position: () => [...own].indexOf(held), release }
+  }
+
+  /** What placement needs to know of a peer. */
+  of({ id, announcement, silentMs, failures }: KnownPeer): PlacementPeer {
+    const { relativeSpeeds, costs, latencyMs } = this.#components
+    const { toolchains, slots, queued, loadByOthers, freeMemoryBytes } = announcement
+    // Most jobs are placed just after another has ended, which the peer's last announcement still counts.
+    const running = Math.max(0, announcement.running - this.#endedWithin(this.#ended, id, silentMs).length)
+    const inFlight = this.#inFlight.get(id)?.size ?? 0
+    const foreign = Math.max(0, running + queued - inFlight)
+    const ahead = this.#ahead.get(id)?.size ?? 0
+    return {
+      id,
+      toolchains: this.#idsOf(toolchains),
+      slots,
+      running: running + ahead,
+      queued,
+      loadByOthers,
+      lent: Math.max(0, (announcement.ahead ?? 0) - ahead - this.#endedWithin(this.#aheadEnded, id, silentMs).length),
+      inFlight: inFlight + ahead,
+      aheadMs: this.#aheadMs(id) + foreign * costs.typicalMs,
+      speed: relativeSpeeds.asLocal(id, 1),
+      relativeSpeed: relativeSpeeds.of(id),
+      roomBytes: freeMemoryBytes - this.#wantedBytes(id, silentMs),
+      latencyMs: latencyMs(id),
+      silentMs,
+      failures,
+    }
+  }
+
+  #idsOf(toolchains: readonly AnnouncedToolchain[]): ReadonlySet<ToolchainId> {
+    const known = this.#toolchainIds.get(toolchains)
+    if (known !== undefined) return known
+    const ids = new Set(toolchains.map(({ id }) => id))
+    this.#toolchainIds.set(toolchains, ids)
+    return ids
+  }
+
+  /** The CPU time that our jobs at a peer still need. */
+  #aheadMs(peer: PeerId): number {
+    const now = this.#components.clock.now()
+    const relativeSpeed = this.#components.relativeSpeeds.of(peer)
+    const left = ({ costMs, since }: Held) => {
+      const doneMs = (now - since) * relativeSpeed
+      return Math.max(costMs - doneMs, doneMs * UNSURE_SHARE)
+    }
+    return this.#sumOfHeld(peer, left)
+  }
+
+  /** How much more memory our jobs at a peer will take than they had at its last announcement. */
+  #wantedBytes(peer: PeerId, silentMs: number): number {
+    const announcedAt = this.#components.clock.now() - silentMs
+    const relativeSpeed = this.#components.relativeSpeeds.of(peer)
+    const wanted = ({ costMs, memoryBytes, since }: Held) => {
+      const doneShare = Math.min(1, (Math.max(0, announcedAt - since) * relativeSpeed) / Math.max(1, costMs))
+      return (1 - doneShare) * memoryBytes
+    }
+    return this.#sumOfHeld(peer, wanted)
+  }
+
+  /** This runs for hundreds of peers per waiting job, so it allocates nothing. */
+  #sumOfHeld(peer: PeerId, figure: (held: Held) => number): number {
+    let total = 0
+    for (const held of this.#inFlight.get(peer) ?? NONE) total += figure(held)
+    for (const held of this.#ahead.get(peer) ?? NONE) total += figure(held)
+    return total
+  }
+
+  #endedWithin(ended: ReadonlyMap<PeerId, readonly number[]>, peer: PeerId, ms: number): readonly number[] {
+    const since = this.#components.clock.now() - ms
+    return ended.get(peer)?.filter((at) => at > since) ?? []
+  }
+}

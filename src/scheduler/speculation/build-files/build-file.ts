@@ -1,0 +1,102 @@
+import { BUILD_FILE_BYTES_MAX, BUILD_FILE_STEP_WORK_MAX, BUILD_FILE_WORK_MAX } from '../../../base/ahead-limits.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+
+/** A compile that a build file describes. Nothing depends on it being right, except how well idle slots are used. */
+export interface ListedCompile {
+  /** Absolute and normalized. */
+  readonly cwd: string
+  /** Source and output as the command names them. */
+  readonly source: string
+  readonly output: string
+  /** The command with its program. A word that only running something would reveal is `UNKNOWN`. */
+  readonly words: readonly string[]
+  /** Compiles of one origin, such as one makefile, differ from the real calls in the same way. */
+  readonly origin: object
+  /** Whether the options may be wrong, because a conditional of its makefile could not be decided. */
+  readonly isUncertain?: boolean
+  /** The nearest target that needs several compiles, such as a program or a library. */
+  group?: string
+}
+
+/** Stands for text that only running a command would reveal. No argument or file name can contain it. */
+export const UNKNOWN = '\0'
+
+/** Work that yields often, so that the node can serve launchers in between. */
+export type Steps<T> = Generator<void, T>
+
+export interface BuildFileAccess extends Pick<SyncFiles, 'stat' | 'read'> {
+  /** The names in a directory; none if it cannot be read. */
+  names(folder: string): readonly string[]
+  /** The path without symlinks, or as given if it cannot be resolved. */
+  realPath(path: string): string
+}
+
+/** Ends the reading of build files that exceed a limit, or that no guess may be based on. */
+export class UnreadableBuildFile extends Error {
+  readonly why: 'too-large' | 'mentions-privacy'
+
+  constructor(why: UnreadableBuildFile['why']) {
+    super(`the build files are not used: ${why}`)
+    this.why = why
+  }
+}
+
+/** A build file that keeps some of its compiles on this machine does so in ways that cannot all be recognized. */
+const PRIVACY_SETTING = /HG_REMOTE|--no-remote/
+
+/** Reads the files of one build description, and bounds the work that they can cause. */
+export class BuildFileReader {
+  readonly files: BuildFileAccess
+  #bytesLeft = BUILD_FILE_BYTES_MAX
+  #workLeft = BUILD_FILE_WORK_MAX
+  /** What will be left when the step under way has used up its share. */
+  #floor = 0
+
+  constructor(files: BuildFileAccess) {
+    this.files = files
+  }
+
+  /** Undefined if there is no such regular file. */
+  text(path: string): string | undefined {
+    const found = this.files.stat(path)
+    if (typeof found !== 'object' || found.kind !== 'file') return undefined
+    this.#bytesLeft -= found.size
+    if (this.#bytesLeft < 0) throw new UnreadableBuildFile('too-large')
+    const bytes = this.files.read(path, found.size)
+    const text = bytes && new TextDecoder().decode(bytes).replaceAll('\r\n', '\n')
+    if (text !== undefined && PRIVACY_SETTING.test(text)) throw new UnreadableBuildFile('mentions-privacy')
+    return text
+  }
+
+  exists(path: string): boolean {
+    this.spend(STAT_WORK)
+    return !path.includes(UNKNOWN) && typeof this.files.stat(path) === 'object'
+  }
+
+  /** Accounts for work, in characters of expanded text. */
+  spend(work: number): void {
+    this.#workLeft -= work
+    if (this.#workLeft < this.#floor) throw new UnreadableBuildFile('too-large')
+  }
+
+  /** Runs work that cannot yield, under a limit of its own. */
+  atOnce<T>(work: () => T): T {
+    const outer = this.#floor
+    this.#floor = Math.max(outer, this.#workLeft - BUILD_FILE_STEP_WORK_MAX)
+    try {
+      return work()
+    } finally {
+      this.#floor = outer
+    }
+  }
+}
+
+/** Looking at a file takes about as long as expanding this many characters. */
+const STAT_WORK = 500
+
+/** Puts compiles that have no group yet into the group of `target`, if there are several. Returns those still without. */
+export function grouped(compiles: readonly ListedCompile[], target: string): readonly ListedCompile[] {
+  if (new Set(compiles.map(({ source }) => source)).size < 2) return compiles
+  for (const compile of compiles) compile.group = target
+  return []
+}

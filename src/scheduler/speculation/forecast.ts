@@ -1,0 +1,149 @@
+import { resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { AgingMap } from '../../base/aging-map.ts'
+import { LISTED_COMPILES_MAX, PREDICTIONS_MAX } from '../../base/ahead-limits.ts'
+import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
+import type { ListedCompile, Steps } from './build-files/build-file.ts'
+import { type BuildCommand, type Listing, Listings, type ListingsComponents, type SeenCall } from './listings.ts'
+import { type CommandLine, predictedCall } from './predicted-call.ts'
+
+/** A call that a build will probably make. */
+export interface Prediction<Call> extends CommandLine {
+  /** The call that it is derived from. */
+  readonly like: Call
+  readonly cwd: string
+  /** Its output, as `pathOf` names it. */
+  readonly id: string
+  /** Its position in the build. */
+  readonly order: number
+  readonly basis: Listing['basis']
+}
+
+interface Entry {
+  readonly listed: ListedCompile
+  readonly order: number
+  readonly basis: Listing['basis']
+}
+
+/** A listed compile with the calls that it led to. libtool makes two. */
+interface Example<Call> {
+  readonly listed: ListedCompile
+  readonly calls: Call[]
+}
+
+/** More kinds of rules than most builds use at a time. Each holds its calls with their input trees. */
+const EXAMPLES_MAX = 32
+/** More compiles than libtool has under way at once. */
+const RECENT_MAX = 64
+
+/** Predicts the calls of one build, from the compiles that are listed for it and from the calls that it has made. */
+export class Forecast<Call extends SeenCall> {
+  readonly #components: ListingsComponents
+  readonly #listings: Listings
+  readonly #entries: Entry[] = []
+  readonly #bySource = new Map<string, Entry[]>()
+  /** The latest first. */
+  #examples: readonly Example<Call>[] = []
+  readonly #recent = new AgingMap<Entry, Example<Call>>(RECENT_MAX)
+  readonly #realFolders = new Map<string, string>()
+  #isBegun = false
+  /** The order of the compile that the build asked for last. */
+  position = 0
+
+  constructor(components: ListingsComponents, command: BuildCommand) {
+    this.#components = components
+    this.#listings = new Listings(components, command)
+  }
+
+  /** One name for a file, however the directory is spelled. */
+  pathOf(cwd: string, name: string): string {
+    const real = this.#realFolders.get(cwd) ?? this.#components.buildFiles.realPath(cwd)
+    this.#realFolders.set(cwd, real)
+    return resolve(real, name)
+  }
+
+  /** Learns from a call of the build. Returns whether the predictions may have changed. */
+  *learn(call: Call): Steps<boolean> {
+    const known = this.#entries.length
+    if (!this.#isBegun) this.#add(yield* this.#listings.ofCommand(call))
+    this.#isBegun = true
+    const source = this.pathOf(call.cwd, call.source)
+    const isIt = (listed: ListedCompile) =>
+      stemOf(listed.output) === stemOf(call.output) && this.pathOf(listed.cwd, listed.source) === source
+    const find = () => {
+      const matching = this.#bySource.get(source)?.filter(({ listed }) => isIt(listed)) ?? []
+      const output = this.pathOf(call.cwd, call.output)
+      return matching.find(({ listed }) => this.pathOf(listed.cwd, listed.output) === output) ?? matching[0]
+    }
+    if (find() === undefined) this.#add(yield* this.#listings.around(call, isIt))
+    const entry = find()
+    if (entry === undefined) {
+      this.#bySource.set(source, this.#bySource.get(source) ?? [])
+      return this.#entries.length > known
+    }
+    this.position = entry.order
+    const predicted = this.#predict(entry)
+    const earlier = this.#recent.get(entry)?.calls.filter(({ output }) => output !== call.output) ?? []
+    const example = { listed: entry.listed, calls: [...earlier, call] }
+    this.#recent.set(entry, example)
+    const isPredicted = example.calls.every(({ words }, at) => isDeepStrictEqual(words, predicted[at]?.words))
+    if (!isPredicted) this.#examples = [example, ...this.#examples].slice(0, EXAMPLES_MAX)
+    return !isPredicted || this.#entries.length > known
+  }
+
+  /** The next calls that `keep` accepts, from the build's position onwards. Then come those that it has passed over. */
+  *predictions<T>(keep: (prediction: Prediction<Call>) => T | undefined): Steps<readonly T[]> {
+    const kept: T[] = []
+    for (const entry of [...this.#entries.slice(this.position), ...this.#entries.slice(0, this.position)]) {
+      if (kept.length >= PREDICTIONS_MAX) break
+      kept.push(...this.#predict(entry).flatMap((prediction) => keep(prediction) ?? []))
+      yield
+    }
+    return kept
+  }
+
+  #add(listing: Listing | undefined): void {
+    if (listing === undefined) return
+    const { compiles, basis } = listing
+    for (const listed of compiles.slice(0, LISTED_COMPILES_MAX - this.#entries.length)) {
+      const source = this.pathOf(listed.cwd, listed.source)
+      const others = this.#bySource.get(source)
+      const isKnown = others?.some((other) => other.listed.output === listed.output && other.listed.cwd === listed.cwd)
+      // A source that the build compiles in some other way is not built by its neighbours' rule as well.
+      if (isKnown || (basis === 'folder' && others !== undefined)) continue
+      const entry = { listed, order: this.#entries.length, basis }
+      this.#entries.push(entry)
+      this.#bySource.set(source, [...(others ?? []), entry])
+    }
+  }
+
+  /** Uses the example whose listed command is most like the entry's, among those that give a prediction at all. */
+  #predict({ listed, order, basis }: Entry): readonly Prediction<Call>[] {
+    const words = new Set(listed.words)
+    const distance = ({ listed: other }: Example<Call>) =>
+      listed.words.length + other.words.length - 2 * other.words.filter((word) => words.has(word)).length
+    const usable = this.#examples.filter(({ listed: other }) => mayPredict(other, listed))
+    const distances = new Map(usable.map((example) => [example, distance(example)]))
+    const isOwn = (example: Example<Call>) => Number(example.listed.origin === listed.origin)
+    usable.sort((a, b) => isOwn(b) - isOwn(a) || (distances.get(a) ?? 0) - (distances.get(b) ?? 0))
+    for (const example of usable) {
+      const predictions = example.calls.flatMap((like) => {
+        const call = predictedCall({ listed: example.listed, call: like }, listed)
+        // The build may spell a directory with symlinks, and compilers record that spelling.
+        const cwd = listed.cwd === example.listed.cwd ? like.cwd : listed.cwd
+        return call === undefined ? [] : { ...call, like, cwd, id: this.pathOf(cwd, call.output), order, basis }
+      })
+      if (predictions.length > 0) return predictions
+    }
+    return []
+  }
+}
+
+/** What is wrong about one makefile's commands says nothing about another's. */
+function mayPredict(example: ListedCompile, listed: ListedCompile): boolean {
+  return example.origin === listed.origin || !(example.isUncertain || listed.isUncertain)
+}
+
+function stemOf(path: string): string {
+  return withSuffix(baseName(path), '')
+}

@@ -1,0 +1,163 @@
+import { isDeepStrictEqual } from 'node:util'
+import { messageOf } from '../../base/errors.ts'
+import { momentOf } from '../../cache/cacheable.ts'
+import type { JobTimes } from '../agent/job-log.ts'
+import type { LauncherHello } from '../agent/launcher-connection.ts'
+import type { Answered, Attempt, Executor, Job, Outcome } from '../execution/action.ts'
+import { type Call, callOf } from '../execution/call.ts'
+import type { Lease } from '../placing/dispatcher.ts'
+import { compilerTool } from '../tools/compiler-tool.ts'
+import type { Planned, ToolComponents } from '../tools/tool.ts'
+
+export type GuessComponents = ToolComponents & { readonly executor: Executor }
+
+/** A call that no launcher has made yet, with its plan. */
+export type GuessedJob = Planned & { readonly call: Call }
+
+/**
+ * `ready`: a peer has compiled it. `cached`: there was no need. `failed`: it has no usable result, as when a header is
+ * missing. `busy` and `lost`: the peer did not take it or did not answer, and another may.
+ */
+export type GuessEnd = 'ready' | 'cached' | 'failed' | 'busy' | 'lost'
+
+const NOT_WANTED = new Error('no build waits for it')
+/** Makes the job that took a guess over start afresh, without blaming the peer. */
+const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }
+
+/** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
+export async function planGuess(
+  components: ToolComponents,
+  hello: LauncherHello,
+  cancelled: AbortSignal,
+): Promise<GuessedJob | undefined> {
+  const call = { ...callOf(hello, momentOf(components.clock)), guessCancelled: cancelled }
+  try {
+    const planned = await compilerTool(components).plan(call)
+    const isUsable = planned.kind === 'action' && planned.policy.where === 'any' && planned.action.identity
+    return isUsable && planned.invocation !== undefined ? { ...planned, call } : undefined
+  } catch (error) {
+    components.log.debug('a guess could not be planned', { args: hello.args, why: messageOf(error) })
+    return undefined
+  }
+}
+
+/** One compile that runs on a peer before its build asks for it. It writes nothing but the cache. */
+export class Guess {
+  readonly #components: GuessComponents
+  readonly #cancelled = new AbortController()
+  readonly hello: LauncherHello
+  /** Resolves when it has been planned. */
+  readonly planned: Promise<GuessedJob | undefined>
+  readonly #attempt = Promise.withResolvers<Attempt | undefined>()
+  #lease: Lease | undefined
+  #sentAt: number | undefined
+  #endedAt: number | undefined
+  #answered: Answered | undefined
+  /** The CPU time that the peer reported. */
+  #cpuMs: number | undefined
+
+  constructor(components: GuessComponents, hello: LauncherHello) {
+    this.#components = components
+    this.hello = hello
+    this.planned = planGuess(components, hello, this.#cancelled.signal)
+  }
+
+  /** The time that a peer has spent on it. */
+  get spentMs(): number {
+    const now = this.#endedAt ?? this.#components.clock.now()
+    return this.#cpuMs ?? now - (this.#sentAt ?? now)
+  }
+
+  /** The size of the outputs that it holds. */
+  get bytes(): number {
+    return [...(this.#answered?.produced.result.outputs.values() ?? [])].reduce((sum, { length }) => sum + length, 0)
+  }
+
+  /** Runs the planned job on a lease, through the same executor as a build's. Never rejects. */
+  async run(job: GuessedJob, lease: Lease): Promise<GuessEnd> {
+    const { clock, log, executor } = this.#components
+    const { cache } = job.call.options
+    this.#lease = lease
+    // The rules for --no-cache and --recache are for the job that takes it over.
+    const policy = { where: 'remote', priority: 'speculative', cache: cache ? job.policy.cache : undefined } as const
+    let validity: Promise<boolean> | undefined
+    const { caching } = job
+    const isValid: NonNullable<typeof caching>['isValid'] = (produced, ended) =>
+      (validity ??= caching?.isValid(produced, ended) ?? Promise.resolve(false))
+    let checked: Promise<Outcome> | undefined
+    const check = async (outcome: Outcome): Promise<Outcome> => {
+      this.#endedAt = clock.now()
+      const { usage, cached } = outcome.kind === 'finished' ? {} : (outcome.answer ?? {})
+      this.#cpuMs = usage === undefined || cached ? 0 : usage.userMs + usage.systemMs
+      if (outcome.kind !== 'answered') return isBusy(outcome) ? TRY_AGAIN : outcome
+      // A preprocessor read the user's files, which must have been those of the key all the while.
+      const { produced } = outcome
+      const readFiles = produced.readFrom !== 'copies'
+      if (readFiles && !(await isValid({ ...produced, readFrom: 'files' }, momentOf(clock)))) return TRY_AGAIN
+      this.#answered = { ...outcome, produced: { ...produced, isStored: policy.cache !== undefined } }
+      return this.#answered
+    }
+    const onAttempt = (attempt: Attempt) => {
+      this.#sentAt = attempt.since
+      checked = attempt.outcome.then(check).catch(() => TRY_AGAIN) // It was cancelled.
+      this.#attempt.resolve({ ...attempt, outcome: checked })
+    }
+    try {
+      const guessed = { ...job, caching: { isValid }, policy, lease, onAttempt }
+      const outcome = await executor.execute(guessed, this.#cancelled.signal)
+      if (outcome.kind !== 'declined')
+        return checked === undefined ? 'cached' : (await checked) === TRY_AGAIN ? 'lost' : 'ready'
+      return isBusy(outcome) ? 'busy' : outcome.reason === 'peers-lost' ? 'lost' : 'failed'
+    } catch (error) {
+      log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
+      return 'lost'
+    } finally {
+      lease.release()
+      this.#attempt.resolve(undefined)
+    }
+  }
+
+  /** Whether a job has exactly the same action, and would judge a peer's answer in the same way. */
+  async isFor({ action, call }: Job): Promise<boolean> {
+    const own = await this.planned
+    const facts = ({ options, hello }: Call) => [{ ...options, announces: false }, hello.stderrIsTerminal]
+    return (
+      own !== undefined &&
+      own.action.identity?.key === action.identity?.key &&
+      isDeepStrictEqual([own.action.command, facts(own.call)], [action.command, facts(call)])
+    )
+  }
+
+  /** Its request to a peer, once that has been made. Releasing the lease cancels the compile. */
+  async attempt(): Promise<Attempt | undefined> {
+    const attempt = await this.#attempt.promise
+    return attempt && { ...attempt, lease: { ...attempt.lease, release: () => this.cancel() } }
+  }
+
+  get isRunning(): boolean {
+    return this.#sentAt !== undefined && !this.hasEnded
+  }
+
+  get hasEnded(): boolean {
+    return this.#endedAt !== undefined
+  }
+
+  /** When and how it ran, if the outcome of a job is its result. */
+  async timesFor(outcome: Outcome): Promise<JobTimes['guess']> {
+    const { began, times } = (await this.planned)?.call ?? {}
+    if (outcome.kind !== 'finished' || outcome.place !== this.#answered?.place || began === undefined) return undefined
+    const { at: _at, atSince: _since, guess: _guess, ...phases } = times ?? {}
+    return { startedAt: began.wallTime, phases: { ...phases, totalMs: (this.#endedAt ?? began.now) - began.now } }
+  }
+
+  /** Safe to repeat. */
+  cancel(): void {
+    this.#cancelled.abort(NOT_WANTED)
+    this.#lease?.release()
+    this.#attempt.resolve(undefined)
+  }
+}
+
+function isBusy(outcome: Outcome): boolean {
+  return outcome.kind === 'declined' && [...(outcome.failures?.values() ?? [])].includes('busy')
+}

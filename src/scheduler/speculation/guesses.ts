@@ -1,0 +1,139 @@
+import { isDeepStrictEqual } from 'node:util'
+import { GUESSES_MAX, GUESSES_MAX_BYTES } from '../../base/ahead-limits.ts'
+import type { Clock } from '../../base/clock.ts'
+import type { Guess } from './guess.ts'
+import type { Listing } from './listings.ts'
+
+/** What became of guesses. Times are those that peers spent. */
+export interface GuessTotals {
+  started: number
+  used: number
+  usedMs: number
+  unusedMs: number
+}
+
+export interface GuessesComponents {
+  readonly clock: Clock
+  readonly totals: GuessTotals
+}
+
+interface Held {
+  readonly guess: Guess
+  /** How much of the build's allowance it takes. */
+  weight: number
+  bytes: number
+  /** When to look whether its inputs have changed, and the pause after that, if it is to be repeated. */
+  check?: { readonly at: number; readonly pauseMs?: number } | undefined
+}
+
+/** The less certain a guess is, the fewer of its kind may be waiting for the build. */
+const WEIGHTS: Readonly<Record<Listing['basis'], number>> = { goals: 1, known: 2, folder: 4 }
+/** The allowance for each slot of the mesh, and for each compile that the build has needed. */
+const PER_SLOT = 4
+const PER_COMPILE = 4
+/** The pauses between checks of a guess that came to nothing. Each check scans its includes. */
+const CHECK_FIRST_MS = 100
+const CHECK_MAX_MS = 2_000
+
+/** The guesses that one build has not asked for yet, by output, and how many more it may have. */
+export class Guesses {
+  readonly #components: GuessesComponents
+  readonly #held = new Map<string, Held>()
+  /** The weight of the held guesses, and of those that were wrong. */
+  #weight = 0
+  #bytes = 0
+
+  constructor(components: GuessesComponents) {
+    this.#components = components
+  }
+
+  has(id: string): boolean {
+    return this.#held.has(id)
+  }
+
+  /** A build earns guesses by needing compiles, so that wrong ones cost only a part of what it costs itself. */
+  mayAdd(basis: Listing['basis'], { slots, compiles }: { readonly slots: number; readonly compiles: number }): boolean {
+    const hasRoom = this.#held.size < GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES
+    return hasRoom && this.#weight + WEIGHTS[basis] <= PER_SLOT * slots + PER_COMPILE * compiles
+  }
+
+  add(id: string, guess: Guess, basis: Listing['basis']): void {
+    this.#held.set(id, { guess, weight: WEIGHTS[basis], bytes: 0 })
+    this.#weight += WEIGHTS[basis]
+  }
+
+  /** Records that a guess holds a result. */
+  ready(id: string, guess: Guess): void {
+    const held = this.#held.get(id)
+    if (held?.guess !== guess) return
+    held.bytes = guess.bytes
+    this.#bytes += held.bytes
+  }
+
+  /** Records that a guess came to nothing, which may change when the build generates a file. */
+  failed(id: string, guess: Guess): void {
+    const held = this.#held.get(id)
+    if (held?.guess === guess)
+      held.check = { at: this.#components.clock.now() + CHECK_FIRST_MS, pauseMs: CHECK_FIRST_MS }
+  }
+
+  /** Has all results checked once, because the build has changed a file that one of them read. */
+  doubtAll(): void {
+    for (const held of this.#held.values()) if (held.guess.hasEnded) held.check ??= { at: this.#components.clock.now() }
+  }
+
+  /** The guess whose check is most overdue. */
+  nextToCheck(): readonly [id: string, guess: Guess] | undefined {
+    const now = this.#components.clock.now()
+    const due = [...this.#held].filter(([, { check }]) => check !== undefined && check.at <= now)
+    const [first] = due.sort(([, a], [, b]) => (a.check?.at ?? 0) - (b.check?.at ?? 0))
+    if (first === undefined) return undefined
+    const [id, held] = first
+    const pauseMs = held.check?.pauseMs && Math.min(CHECK_MAX_MS, 2 * held.check.pauseMs)
+    held.check = pauseMs ? { at: now + pauseMs, pauseMs } : undefined
+    return [id, held.guess]
+  }
+
+  /** The guesses that peers are working on. The latest comes first, because it has cost the least. */
+  running(): readonly (readonly [id: string, guess: Guess])[] {
+    return [...this.#held].flatMap(([id, { guess }]) => (guess.isRunning ? [[id, guess] as const] : [])).reverse()
+  }
+
+  /** Removes a guess and returns it. */
+  take(id: string): Guess | undefined {
+    const held = this.#held.get(id)
+    if (held === undefined) return undefined
+    this.#held.delete(id)
+    this.#weight -= held.weight
+    this.#bytes -= held.bytes
+    return held.guess
+  }
+
+  /** Removes and cancels a guess, unless another has its place by now. */
+  drop(id: string, guess: Guess): void {
+    if (this.#held.get(id)?.guess !== guess) return
+    this.take(id)
+    this.discard(guess)
+  }
+
+  /** Cancels a guess that has been taken and is of no use. */
+  discard(guess: Guess): void {
+    this.#components.totals.unusedMs += Math.round(guess.spentMs)
+    guess.cancel()
+  }
+
+  /** The build compiled an output with other options than its guess had. That lowers its allowance for good. */
+  wasWrong(): void {
+    this.#weight += PER_COMPILE
+  }
+
+  /** Drops the guess for an output if it has other arguments than these. */
+  expect(id: string, args: readonly string[]): void {
+    const guess = this.#held.get(id)?.guess
+    if (guess !== undefined && !isDeepStrictEqual(guess.hello.args, args)) this.drop(id, guess)
+  }
+
+  dropAll(): void {
+    for (const [id, { guess }] of this.#held) this.drop(id, guess)
+  }
+}

@@ -1,0 +1,158 @@
+import { dirname, resolve } from 'node:path'
+import { GUESSED_FOLDER_MAX } from '../../base/ahead-limits.ts'
+import { programName } from '../../base/program-name.ts'
+import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
+import { withAncestors } from '../privacy/marker.ts'
+import { type BuildFileAccess, BuildFileReader, type ListedCompile, type Steps } from './build-files/build-file.ts'
+import { databaseCompiles } from './build-files/database-compiles.ts'
+import { isMake, MakeCompiles, makeRunOf } from './build-files/make-compiles.ts'
+import type { MakeRun } from './build-files/makefile.ts'
+import { NinjaCompiles } from './build-files/ninja-compiles.ts'
+import { type EarlierBuilds, earlierCompiles } from './earlier-compiles.ts'
+import { type CommandLine, renaming } from './predicted-call.ts'
+
+/** The command that the user gave `hgbuild`. */
+export interface BuildCommand {
+  readonly words: readonly string[]
+  readonly cwd: string
+}
+
+/** A call that a build has made. */
+export interface SeenCall extends CommandLine {
+  readonly cwd: string
+  readonly env: ReadonlyMap<string, string>
+}
+
+export interface Listing {
+  readonly compiles: readonly ListedCompile[]
+  /**
+   * `goals`: the build's goals need them. `known`: they belong to the project, but this build may leave them out.
+   * `folder`: they only lie beside a source of the build.
+   */
+  readonly basis: 'goals' | 'known' | 'folder'
+}
+
+export interface ListingsComponents {
+  readonly buildFiles: BuildFileAccess
+  /** Undefined where no recipes are stored. */
+  readonly earlierBuilds?: EarlierBuilds | undefined
+}
+
+/** A compilation database is looked for in this many directories, from the call's upwards. */
+const DATABASE_LEVELS = 4
+/** A single call may be the whole build, but two in one directory come from a rule. */
+const CALLS_OF_A_RULE = 2
+
+/** Finds out which other compiles a build will probably ask for, without running anything. */
+export class Listings {
+  readonly #components: ListingsComponents
+  readonly #command: BuildCommand
+  readonly #reader: BuildFileReader
+  /** What has been read, by kind and directory. */
+  readonly #read = new Map<string, readonly ListedCompile[]>()
+  readonly #unconfigured: MakeRun[] = []
+  /** The calls that nothing lists, by their directories. */
+  readonly #unlisted = new Map<string, number>()
+
+  constructor(components: ListingsComponents, command: BuildCommand) {
+    this.#components = components
+    this.#command = command
+    this.#reader = new BuildFileReader(components.buildFiles)
+  }
+
+  /** All that the user's own command needs, if that is make, ninja or a program that starts them. */
+  *ofCommand({ env }: SeenCall): Steps<Listing> {
+    const { words, cwd } = this.#command
+    const [program = '', ...args] = words
+    const at = args.findIndex((arg) => arg === '-C' || arg === '--build')
+    const folder = resolve(cwd, at < 0 ? '' : (args[at + 1] ?? ''))
+    const others = args.filter((_, index) => at < 0 || index !== at + 1)
+    const outer = { cwd, overrides: [], env: new Map([...env, ['MAKELEVEL', '0']]) }
+    let run = isMake(program) ? makeRunOf(args, outer) : undefined
+    if (run === undefined && STARTS_BUILD_TOOL.test(programName(program))) {
+      const ninja = new NinjaCompiles(this.#reader, folder)
+      yield* ninja.read('build.ninja')
+      yield* ninja.add(others)
+      if (ninja.compiles.length > 0) return { compiles: ninja.compiles, basis: 'goals' }
+      const [, targets = ''] = / (?:--target|-t)((?: [^-]\S*)+)/.exec(words.join(' ')) ?? []
+      if (args[0] === '--build') run = makeRunOf(targets.split(' ').slice(1), { ...outer, cwd: folder })
+    }
+    return { compiles: yield* this.#ofMakes(run === undefined ? [] : [run]), basis: 'goals' }
+  }
+
+  /** The compiles that belong with a call which has not been listed so far, from the most reliable source that has it. */
+  *around(call: SeenCall, isIt: (compile: ListedCompile) => boolean): Steps<Listing | undefined> {
+    const { cwd, env } = call
+    const configured = this.#unconfigured.filter((run) => run.cwd === resolve(cwd))
+    if (configured.length > 0) {
+      const compiles = yield* this.#once(`configured ${cwd}`, () => this.#ofMakes(configured))
+      if (compiles.some(isIt)) return { compiles, basis: 'goals' }
+    }
+    // The goals are not known, so only the program or library that needs the call's output is certain.
+    const ofMake = env.has('MAKELEVEL') ? yield* this.#once(`make ${cwd}`, () => this.#allOfMake(call)) : []
+    for (const all of [ofMake, yield* this.#once(`ninja ${cwd}`, () => this.#allOfNinja(cwd))]) {
+      const own = all.find(isIt)
+      const belongs = (other: ListedCompile) => other === own || (other.group ?? other) === own?.group
+      if (own !== undefined) return { compiles: all.filter(belongs), basis: 'goals' }
+    }
+    for (const folder of [...[...withAncestors([cwd])].slice(0, DATABASE_LEVELS), this.#command.cwd]) {
+      const compiles = yield* this.#once(`database ${folder}`, () => databaseCompiles(this.#reader, folder))
+      if (compiles.some(isIt)) return { compiles, basis: 'known' }
+    }
+    const { earlierBuilds } = this.#components
+    const id = `recipes ${cwd} ${dirname(call.source)}`
+    const compiles = earlierBuilds ? yield* this.#once(id, () => earlierCompiles(earlierBuilds, call)) : []
+    return compiles.some(isIt) ? { compiles, basis: 'known' } : this.#beside(call)
+  }
+
+  *#once(id: string, read: () => Steps<readonly ListedCompile[]>): Steps<readonly ListedCompile[]> {
+    const compiles = this.#read.get(id) ?? (yield* read())
+    this.#read.set(id, compiles)
+    return compiles
+  }
+
+  *#ofMakes(runs: readonly MakeRun[]): Steps<readonly ListedCompile[]> {
+    const make = new MakeCompiles(this.#reader)
+    for (const run of runs) yield* make.add(run)
+    this.#unconfigured.push(...make.unconfigured)
+    return make.compiles
+  }
+
+  *#allOfMake({ cwd, env }: SeenCall): Steps<readonly ListedCompile[]> {
+    // make passes its `NAME=value` arguments on after `--`, with a backslash before each blank.
+    const [, variables = ''] = /(?:^| )-- (.*)$/s.exec(env.get('MAKEFLAGS') ?? '') ?? []
+    const overrides = (variables.match(/(?:\\.|\S)+/gs) ?? []).map((word) => word.replace(/\\(.)/gs, '$1'))
+    const run = { cwd: resolve(cwd), files: [], goals: [], overrides, env }
+    const make = new MakeCompiles(this.#reader)
+    yield* make.add(run)
+    yield* make.addOthers(run)
+    return make.compiles
+  }
+
+  *#allOfNinja(cwd: string): Steps<readonly ListedCompile[]> {
+    const ninja = new NinjaCompiles(this.#reader, resolve(cwd))
+    yield* ninja.read('build.ninja')
+    yield* ninja.add([])
+    yield* ninja.addOthers()
+    return ninja.compiles
+  }
+
+  /** The other sources in the directory of a call's source, as if one pattern rule made them all. */
+  #beside(call: SeenCall): Listing | undefined {
+    const { cwd, source } = call
+    const folder = source.slice(0, source.length - baseName(source).length)
+    const suffix = source.slice(withSuffix(source, '').length)
+    const outputOf = (other: string) => renaming(call, { source: other })(call.output)
+    const id = JSON.stringify([cwd, folder, suffix, outputOf(`${folder}%${suffix}`)])
+    const calls = (this.#unlisted.get(id) ?? 0) + 1
+    this.#unlisted.set(id, calls)
+    const names = calls === CALLS_OF_A_RULE ? this.#components.buildFiles.names(dirname(resolve(cwd, source))) : []
+    if (names.length === 0 || names.length > GUESSED_FOLDER_MAX) return undefined
+    const sources = names.filter((name) => name.endsWith(suffix)).map((name) => folder + name)
+    const common = { cwd: resolve(cwd), words: [], origin: names, isUncertain: true }
+    const compiles = sources.toSorted().map((each) => ({ ...common, source: each, output: outputOf(each) }))
+    return { compiles, basis: 'folder' }
+  }
+}
+
+const STARTS_BUILD_TOOL = /^(?:ninja|samu|cmake|meson)/

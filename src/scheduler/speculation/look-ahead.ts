@@ -1,0 +1,316 @@
+import { PREDICTIONS_MAX } from '../../base/ahead-limits.ts'
+import { messageOf } from '../../base/errors.ts'
+import { pause } from '../../base/repeat.ts'
+import type { RunningTasks } from '../../base/running-tasks.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
+import type { LauncherHello } from '../agent/launcher-connection.ts'
+import type { Job } from '../execution/action.ts'
+import type { ExecutorComponents } from '../execution/components.ts'
+import { placementOf } from '../execution/retrying-executor.ts'
+import type { Attention } from '../peers/attention.ts'
+import type { DispatchJob } from '../placing/dispatcher.ts'
+import { takesGuess } from '../placing/placement.ts'
+import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
+import type { Steps } from './build-files/build-file.ts'
+import { Forecast, type Prediction } from './forecast.ts'
+import { Guess, type GuessComponents, type GuessEnd, type GuessedJob, planGuess } from './guess.ts'
+import { Guesses, type GuessTotals } from './guesses.ts'
+import type { BuildCommand, ListingsComponents, SeenCall } from './listings.ts'
+import { nextGuess } from './next-guess.ts'
+import { Outdated } from './outdated.ts'
+import type { SpareSlot, SpareSlots } from './spare-slots.ts'
+
+export type LookAheadComponents = GuessComponents &
+  ExecutorComponents &
+  ListingsComponents & {
+    readonly relativeSpeeds: RelativeSpeeds
+    readonly spareSlots: SpareSlots
+    readonly attention: Pick<Attention, 'during'>
+    readonly tasks: RunningTasks
+    readonly totals: GuessTotals
+    /** This machine's cores. */
+    readonly cores: number
+  }
+
+type Seen = SeenCall & { readonly job: Job }
+
+interface Candidate extends Prediction<Seen> {
+  readonly costMs: number
+  /** Whether the build only needs it if one of its headers has changed. */
+  readonly isMaybe: boolean
+  tries: number
+}
+
+/** Build files are read for this long at a time. */
+const SLICE_MS = 4
+/** How often to check a guess for changed inputs, and to look for room without an announcement. */
+const TICK_MS = 100
+/** A build that has called no compiler for this long was killed, or is doing something else. */
+const SILENT_MS = 300_000
+/** After this many failures in a row, the others probably lack the same generated header. */
+const FAILURES_MAX = 3
+/** Attempts at one guess, if peers have no room for it or preempt it. */
+const TRIES_MAX = 3
+/** How many predictions may be scanned in vain: at first, and for each compile that the build needs. */
+const VAIN_SCANS = { first: 64, perCompile: 16 }
+
+/** Keeps the peers busy with the compiles that one build will probably ask for. */
+export class LookAhead {
+  readonly #components: LookAheadComponents
+  readonly #forecast: Forecast<Seen>
+  readonly #outdated: Outdated
+  readonly guesses: Guesses
+  readonly #stopping = new AbortController()
+  /** The outputs that the build has asked for. */
+  readonly #asked = new Set<string>()
+  readonly #unlearned: Seen[] = []
+  /** By output. */
+  #candidates = new Map<string, Candidate>()
+  /** All that were last predicted, including those that have been guessed. */
+  #predicted = new Map<string, Candidate>()
+  #mustPredict = false
+  #hasMore = false
+  readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0 }
+  #calledAt = 0
+  #checkedAt = 0
+  #hasFailed = false
+  #awake = new AbortController()
+  #loop: Promise<void> | undefined
+
+  constructor(components: LookAheadComponents, command: BuildCommand) {
+    this.#components = components
+    this.#forecast = new Forecast(components, command)
+    this.#outdated = new Outdated({ files: components.treeFiles })
+    this.guesses = new Guesses(components)
+  }
+
+  /** Records the beginning of a call, and returns the guess for its output. `ended` must follow. */
+  begins({ call }: Job, invocation: CompileInvocation): Guess | undefined {
+    const id = this.#forecast.pathOf(call.hello.cwd, invocation.output)
+    // A build that makes an output again, as with profile-guided optimization, will make the others again, too.
+    if (this.#asked.has(id) && this.#candidates.size === 0) {
+      this.#asked.clear()
+      this.#mustPredict = true
+    }
+    this.#asked.add(id)
+    this.#candidates.delete(id)
+    this.#calledAt = this.#components.clock.now()
+    this.#hasFailed = false
+    this.#counts.running += 1
+    this.#counts.mostRunning = Math.max(this.#counts.mostRunning, this.#counts.running)
+    return this.guesses.take(id)
+  }
+
+  /** The build has to compile this, so it will probably have to compile others. */
+  missed(job: Job, { source, output }: CompileInvocation): void {
+    if (this.#stopping.signal.aborted) return
+    const { hello, env } = job.call
+    const { cwd, tool, args } = hello
+    const files = { source: inFolder(cwd, source), output: inFolder(cwd, output) }
+    const isNewReason = this.#outdated.note(files, job.action.identity?.description.tree.files ?? [])
+    this.#mustPredict ||= isNewReason
+    this.#counts.compiles += 1
+    this.#counts.failures = Math.min(this.#counts.failures, FAILURES_MAX - 1)
+    if (this.#unlearned.push({ job, cwd, env, source, output, words: [tool, ...args] }) > UNLEARNED_MAX)
+      this.#unlearned.shift()
+    // One edited source is usually the whole build.
+    if (isNewReason || this.#counts.compiles > 1) this.#loop ??= this.#components.tasks.track(this.#run())
+    this.wake()
+  }
+
+  /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
+  ended(exitCode: number | undefined): void {
+    this.#counts.running -= 1
+    if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
+  }
+
+  /** Cancels guesses for as long as that is needed. They are made again later. */
+  giveWay(isNeeded: () => boolean): void {
+    for (const [id, guess] of this.guesses.running()) if (isNeeded()) this.#redo(id, guess)
+  }
+
+  /** A peer may have room now. */
+  wake(): void {
+    this.#awake.abort(WOKEN)
+  }
+
+  /** Cancels all guesses that no launcher has taken over. Safe to repeat. */
+  stop(): void {
+    this.#stopping.abort(WOKEN)
+    this.guesses.dropAll()
+    this.wake()
+  }
+
+  async #run(): Promise<void> {
+    const { clock, log } = this.#components
+    try {
+      while (!this.#stopping.signal.aborted && clock.now() - this.#calledAt < SILENT_MS) {
+        this.#awake = new AbortController()
+        const isBusy = !this.#hasFailed && (await this.#step())
+        await (isBusy ? clock.sleep(0) : pause(clock, TICK_MS, this.#awake.signal)) // Launchers come first.
+      }
+      this.guesses.dropAll()
+      this.#loop = undefined
+    } catch (error) {
+      if (!this.#stopping.signal.aborted) log.info('a build is not looked ahead', { why: messageOf(error) })
+      this.stop()
+    }
+  }
+
+  /** Does the next useful thing. Resolves to false if there is none. */
+  async #step(): Promise<boolean> {
+    const { spare, slots } = this.#components.spareSlots.find()
+    const latest = this.#unlearned.at(-1)
+    // Build files are only read for a peer that could use them.
+    const isWanted = ({ peer }: SpareSlot) => latest && takesGuess(peer, this.#placementOf(latest, Infinity), 1)
+    if (this.#predicted.size > 0 ? spare.length > 0 : spare.some(isWanted)) {
+      for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
+        if (await this.#inSlices(this.#forecast.learn(seen))) this.#mustPredict = true
+      if (this.#mustPredict || (this.#hasMore && this.#candidates.size < PREDICTIONS_MAX / 2)) {
+        await this.#predict()
+        return true
+      }
+    }
+    const { failures, vainScans, compiles } = this.#counts
+    const mayGuess = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
+    for (const slot of mayGuess ? spare : []) {
+      const candidate = this.#choose(slot, slots)
+      if (candidate === undefined) continue
+      await this.#start(candidate, slot)
+      return true
+    }
+    return this.#checkOne()
+  }
+
+  async #predict(): Promise<void> {
+    const { treeFiles, costs } = this.#components
+    this.#mustPredict = false
+    const candidateFor = (prediction: Prediction<Seen>): Candidate | undefined => {
+      const { id, cwd, like } = prediction
+      const source = inFolder(cwd, prediction.source)
+      const due = this.#asked.has(id) ? 'no' : this.#outdated.isDue({ source, output: id })
+      if (due === 'no') return undefined
+      this.guesses.expect(id, prediction.words.slice(1))
+      const { size, identity } = like.job.action
+      const headerBytes = size.bytes - (identity?.description.tree.files[0]?.bytes ?? 0)
+      const file = treeFiles.stat(source)
+      const costMs = costs.estimate({ source, bytes: (typeof file === 'object' ? file.size : 0) + headerBytes })
+      return { ...prediction, costMs, isMaybe: due === 'maybe', tries: 0 }
+    }
+    const all = await this.#inSlices(this.#forecast.predictions(candidateFor))
+    this.#predicted = new Map(all.toReversed().map((candidate) => [candidate.id, candidate]))
+    const isOpen = ({ id }: Candidate) => !this.#asked.has(id) && !this.guesses.has(id)
+    const open = all.filter((candidate) => this.#predicted.get(candidate.id) === candidate && isOpen(candidate))
+    this.#candidates = new Map(open.map((candidate) => [candidate.id, candidate]))
+    this.#hasMore = all.length >= PREDICTIONS_MAX && open.length >= PREDICTIONS_MAX / 2
+  }
+
+  #choose({ peer }: SpareSlot, slots: number): Candidate | undefined {
+    const { relativeSpeeds, cores } = this.#components
+    const { compiles, mostRunning } = this.#counts
+    const placements = new Map<Seen, DispatchJob>()
+    const accepts = ({ like, costMs, basis }: Candidate) => {
+      const placement = placements.get(like) ?? this.#placementOf(like, costMs)
+      placements.set(like, placement)
+      const isAllowed = this.guesses.mayAdd(basis, { slots, compiles })
+      return isAllowed && takesGuess(peer, { ...placement, costMs }, relativeSpeeds.local)
+    }
+    return nextGuess([...this.#candidates.values()], {
+      position: this.#forecast.position,
+      localJobs: Math.min(mostRunning, cores),
+      slots,
+      speed: peer.relativeSpeed / relativeSpeeds.local,
+      accepts,
+    })
+  }
+
+  #placementOf({ job }: Seen, costMs: number): DispatchJob {
+    return { ...placementOf(this.#components, job), costMs }
+  }
+
+  /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
+  async #start(candidate: Candidate, slot: SpareSlot): Promise<void> {
+    const { spareSlots, attention, tasks, totals } = this.#components
+    const { id, like, costMs, basis, isMaybe } = candidate
+    this.#candidates.delete(id)
+    const lease = spareSlots.lease(slot, this.#placementOf(like, costMs))
+    const guess = new Guess(this.#components, helloOf(candidate))
+    this.guesses.add(id, guess, basis)
+    const job = await guess.planned
+    const isUpToDate = isMaybe && !this.#outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])
+    if (job === undefined || isUpToDate || this.#stopping.signal.aborted) {
+      lease.release()
+      guess.cancel()
+      this.#counts.vainScans += 1
+      if (isUpToDate) this.#asked.add(id)
+      return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
+    }
+    totals.started += 1
+    const running = attention.during(() => guess.run(job, lease))
+    void tasks.track(running.then((end) => this.#onEnd(candidate, guess, slot, end)))
+  }
+
+  #onEnd(candidate: Candidate, guess: Guess, slot: SpareSlot, end: GuessEnd): void {
+    const { id } = candidate
+    if (end === 'busy') this.#components.spareSlots.refused(slot)
+    if (end === 'ready' || end === 'cached') {
+      this.#counts.failures = 0
+      this.guesses.ready(id, guess)
+    } else if (end === 'failed') {
+      this.#counts.failures += 1
+      this.guesses.failed(id, guess)
+    } else {
+      candidate.tries += 1
+      this.#redo(id, guess)
+    }
+    this.wake()
+  }
+
+  /** Makes a guess's output a candidate again. */
+  #redo(id: string, guess: Guess): void {
+    this.guesses.drop(id, guess)
+    const candidate = this.#predicted.get(id)
+    const isOpen = !this.#asked.has(id) && !this.guesses.has(id)
+    if (candidate !== undefined && isOpen && candidate.tries < TRIES_MAX) this.#candidates.set(id, candidate)
+  }
+
+  /** Redoes a guess whose inputs have changed, as they do when the build generates a header. Resolves to whether it did. */
+  async #checkOne(): Promise<boolean> {
+    const now = this.#components.clock.now()
+    const [id, guess] = (now - this.#checkedAt >= TICK_MS && this.guesses.nextToCheck()) || []
+    if (id === undefined || guess === undefined) return false
+    const keyOf = (job: GuessedJob | undefined) => job?.action.identity?.key
+    const present = await planGuess(this.#components, guess.hello, this.#stopping.signal)
+    if (keyOf(present) === keyOf(await guess.planned)) {
+      this.#checkedAt = now
+      return false
+    }
+    this.#counts.failures = 0
+    this.#redo(id, guess)
+    return true
+  }
+
+  async #inSlices<T>(steps: Steps<T>): Promise<T> {
+    const { clock } = this.#components
+    for (let since = clock.now(); ; ) {
+      const step = steps.next()
+      if (step.done) return step.value
+      if (clock.now() - since < SLICE_MS) continue
+      await clock.sleep(0, this.#stopping.signal)
+      since = clock.now()
+    }
+  }
+}
+
+/** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
+const UNLEARNED_MAX = 64
+const WOKEN = new Error('there is something else to do')
+
+/** What the launcher of a predicted call will say. */
+function helloOf({ like, cwd, words }: Prediction<Seen>): LauncherHello {
+  const { hello } = like.job.call
+  const isElsewhere = cwd !== hello.cwd
+  const env = isElsewhere ? [...hello.env.filter((variable) => !variable.startsWith('PWD=')), `PWD=${cwd}`] : hello.env
+  return { ...hello, cwd, env, args: words.slice(1) }
+}

@@ -1,0 +1,103 @@
+import { isDeepStrictEqual } from 'node:util'
+import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
+import { type ListedCompile, UNKNOWN } from './build-files/build-file.ts'
+
+/** A compiler's command line, with the two files that it is about. */
+export type CommandLine = Pick<ListedCompile, 'words' | 'source' | 'output'>
+
+/** Longer command lines are compared only at their ends. */
+const COMPARISONS_MAX = 250_000
+
+/**
+ * Predicts the call that a listed compile will lead to, from the call that another one led to. A build file rarely has
+ * the very command: libtool adds options, and shells compute names. So this is a three-way merge, which applies the
+ * differences between the two listed commands to the real one. Undefined if they conflict.
+ */
+export function predictedCall(
+  example: { readonly listed: CommandLine; readonly call: CommandLine },
+  listed: CommandLine,
+): CommandLine | undefined {
+  const rename = renaming(example.listed, listed)
+  const [tool = '', ...args] = example.call.words
+  // The build file may name the compiler in another way than the launcher reports it.
+  const program = example.listed.words.find((word) => baseName(word) === baseName(tool)) ?? tool
+  const real = [program, ...args.map(rename)]
+  const [first, ...rest] = merged(example.listed.words.map(rename), real, listed.words) ?? []
+  if (first !== program || rest.includes(UNKNOWN)) return undefined
+  return { words: [tool, ...rest], source: rename(example.call.source), output: rename(example.call.output) }
+}
+
+/** Turns a word that is named after one compile's source or output into the word for another compile. */
+export function renaming(
+  from: Omit<CommandLine, 'words'>,
+  to: Pick<CommandLine, 'source'> & Partial<CommandLine>,
+): (word: string) => string {
+  const pairs = [...(to.output === undefined ? [] : [[from.output, to.output]]), [from.source, to.source]]
+  const names = pairs.map(([old = '', fresh = '']) => [nameOf(old), nameOf(fresh)] as const)
+  return (word) => {
+    if (word === from.source) return to.source
+    if (word === from.output && to.output !== undefined) return to.output
+    for (const [old, fresh] of names) {
+      // `app.dir/x.c.o` and `.deps/libapp_la-x.Tpo` are named after `x`; `linux.h` and `x.dir/y.o` are not.
+      const at = word.lastIndexOf(`${old.stem}.`)
+      if (at <= word.lastIndexOf('/') || /[a-z\d]/i.test(word.charAt(at - 1))) continue
+      return movedTo(word.slice(0, at), old.folder, fresh.folder) + fresh.stem + word.slice(at + old.stem.length)
+    }
+    return word
+  }
+}
+
+function nameOf(path: string): { readonly folder: string; readonly stem: string } {
+  const name = baseName(path)
+  return { folder: path.slice(0, path.length - name.length), stem: withSuffix(name, '') }
+}
+
+/** Replaces a directory in the beginning of a path, which may follow an option such as `-Wp,-MD,`. */
+function movedTo(head: string, old: string, fresh: string): string {
+  const at = old === '' ? (/^-(?:.*[,=]|M[FTQ]|o)/.exec(head)?.[0].length ?? 0) : head.lastIndexOf(old)
+  return at < 0 ? head : head.slice(0, at) + fresh + head.slice(at + old.length)
+}
+
+/** `base` with the changes of both `ours` and `theirs`. Undefined if both changed the same place in different ways. */
+function merged(base: readonly string[], ours: readonly string[], theirs: readonly string[]): string[] | undefined {
+  if (isDeepStrictEqual(base, theirs)) return [...ours]
+  const [inOurs, inTheirs] = [alignment(base, ours), alignment(base, theirs)]
+  const result: string[] = []
+  let from = { base: 0, ours: 0, theirs: 0 }
+  for (let at = 0; at <= base.length; at += 1) {
+    const [our, their] = at === base.length ? [ours.length, theirs.length] : [inOurs.get(at), inTheirs.get(at)]
+    if (our === undefined || their === undefined) continue
+    const parts = { ours: ours.slice(from.ours, our), theirs: theirs.slice(from.theirs, their) }
+    const changed = [parts.ours, parts.theirs].filter((part) => !isDeepStrictEqual(part, base.slice(from.base, at)))
+    if (changed.length === 2 && !isDeepStrictEqual(parts.ours, parts.theirs)) return undefined
+    result.push(...(changed[0] ?? parts.ours), ...base.slice(at, at + 1))
+    from = { base: at + 1, ours: our + 1, theirs: their + 1 }
+  }
+  return result
+}
+
+/** A longest common subsequence, as a map from indexes of `a` to those of `b`. */
+function alignment(a: readonly string[], b: readonly string[]): ReadonlyMap<number, number> {
+  const pairs = new Map<number, number>()
+  let [start, endA, endB] = [0, a.length, b.length]
+  for (; start < endA && start < endB && a[start] === b[start]; start += 1) pairs.set(start, start)
+  while (endA > start && endB > start && a[endA - 1] === b[endB - 1]) pairs.set(--endA, --endB)
+  const [rows, columns] = [endA - start, endB - start]
+  if (rows * columns > COMPARISONS_MAX) return pairs
+  const lengths = new Uint16Array((rows + 1) * (columns + 1))
+  const length = (row: number, column: number) => lengths[row * (columns + 1) + column] ?? 0
+  const isSame = (row: number, column: number) => a[start + row] === b[start + column]
+  for (let row = rows - 1; row >= 0; row -= 1) {
+    for (let column = columns - 1; column >= 0; column -= 1) {
+      lengths[row * (columns + 1) + column] = isSame(row, column)
+        ? length(row + 1, column + 1) + 1
+        : Math.max(length(row + 1, column), length(row, column + 1))
+    }
+  }
+  for (let [row, column] = [0, 0]; row < rows && column < columns; ) {
+    if (isSame(row, column)) pairs.set(start + row++, start + column++)
+    else if (length(row + 1, column) >= length(row, column + 1)) row += 1
+    else column += 1
+  }
+  return pairs
+}

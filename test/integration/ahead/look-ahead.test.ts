@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { after, before, suite, type TestContext, test } from 'node:test'
+import { mustRun } from '../../lab/command.ts'
+import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
+import { PAUSE, pausedBuild } from './paused-build.ts'
+
+const HGBUILD = [join(import.meta.dirname, '../../../bin/hgbuild'), '--quiet']
+
+const SOURCES = {
+  'first.c': 'int first;',
+  'plain.c': 'int plain;',
+  'warned.c': 'static int unused;',
+  'tuned.c': '#ifdef TUNED\nint tuned;\n#endif',
+  'stale.c': '#include "value.h"\nint value = VALUE;',
+  'foreign.c': '#error no part of this build',
+  'broken.c': 'int broken = typo;',
+  'first.cc': 'int first_in_cxx;',
+  'lib/deep.cc': 'template <class T> T twice(T x) { return x + x; }\nint deep = twice(2);',
+}
+
+const MAKEFILE = `CFLAGS = -g -Wall -MMD
+CXXFLAGS = -O2 -MMD
+all: old first.o cxx.o pause plain.o warned.o tuned.o stale.o $(LAST)
+\t$(MAKE) -C lib CXXFLAGS='$(CXXFLAGS)'
+tuned.o: CFLAGS += -DTUNED
+cxx.o: first.cc ; $(CXX) $(CXXFLAGS) -c -o $@ $<
+old: ; echo '#define VALUE 1' >value.h
+pause: ; ${PAUSE}; echo '#define VALUE 2' >value.h
+`
+
+function projectOf(context: TestContext, files: Readonly<Record<string, string>>): string {
+  const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-look-ahead-')))
+  context.after(() => rmSync(cwd, { recursive: true }))
+  for (const [name, text] of Object.entries({ ...SOURCES, ...files })) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true })
+    // No other test's results may be in the cache.
+    writeFileSync(join(cwd, name), /\.cc?$/.test(name) ? `${text} \n// ${context.name}\n` : text)
+  }
+  return cwd
+}
+
+for (const way of ['trees', 'text'] as const) {
+  suite(`a serial build whose worker takes ${way}`, () => {
+    let mesh: OracleMesh
+    let env: Readonly<Record<string, string>>
+    before(async () => {
+      mesh = await startOracleMesh(way)
+      env = { ...machineEnvironment(), ...mesh.env, HG_MDNS: 'off' }
+    })
+    after(() => mesh.stop())
+
+    /** Builds with and without hgbuild, compares all, and returns the latter. */
+    const compared = async (cwd: string, words: readonly string[], guesses: number) => {
+      const plain = await pausedBuild(words, { cwd, env })
+      const ours = await pausedBuild([...HGBUILD, ...words], { cwd, env, guesses })
+      assert.deepEqual(ours.ending, plain.ending)
+      return ours
+    }
+
+    test('is looked ahead from its makefiles, and no guess writes into the project or outlives a header', async (t) => {
+      const cwd = projectOf(t, { Makefile: MAKEFILE, 'lib/Makefile': 'all: deep.o' })
+      const { ending, early, used } = await compared(cwd, ['make'], 5)
+      assert.equal(ending.exitCode, 0, ending.stderr)
+      assert.deepEqual(
+        early.filter((name) => !/^(?:first|cxx)\./.test(name)),
+        [],
+      )
+      // In preprocessed mode, warnings come from the local compiler.
+      assert.ok(used >= (way === 'trees' ? 4 : 3), `${used} guesses were used`)
+      assert.deepEqual((await pausedBuild([...HGBUILD, 'make'], { cwd, env })).ending, ending, 'from the cache')
+    })
+
+    test('fails as it does without hgbuild if a guessed source has an error', async (t) => {
+      const cwd = projectOf(t, { Makefile: MAKEFILE, 'lib/Makefile': 'all: deep.o' })
+      const { ending } = await compared(cwd, ['make', 'CC=gcc', 'LAST=broken.o'], 6)
+      assert.deepEqual([ending.exitCode, ending.stderr.match(/error: /g)?.length], [2, 1])
+    })
+
+    if (way === 'text') return
+    for (const generator of ['Unix Makefiles', 'Ninja']) {
+      test(`is looked ahead from CMake's files for ${generator}`, async (t) => {
+        const lists = `cmake_minimum_required(VERSION 3.13)
+project(p CXX)
+add_library(one OBJECT first.cc)
+add_custom_target(pause COMMAND sh pause.sh WORKING_DIRECTORY \${CMAKE_SOURCE_DIR})
+add_dependencies(pause one)
+add_subdirectory(lib)`
+        const inner = `add_library(two OBJECT deep.cc other.cc)
+target_compile_definitions(two PRIVATE TEXT="a b")
+add_dependencies(two pause)
+add_library(extra OBJECT EXCLUDE_FROM_ALL other.cc)`
+        const files = { 'CMakeLists.txt': lists, 'lib/CMakeLists.txt': inner, 'pause.sh': PAUSE }
+        const cwd = projectOf(t, { ...files, 'lib/other.cc': 'auto text = TEXT;' })
+        await mustRun(['cmake', '-B', 'out', '-G', generator], { cwd, env })
+        const words = ['cmake', '--build', 'out', '-j1']
+        const ours = await pausedBuild([...HGBUILD, ...words], { cwd, env, guesses: 2 })
+        const plain = await pausedBuild(words, { cwd, env })
+        assert.deepEqual([ours.ending.files, ours.used], [plain.ending.files, 2])
+      })
+    }
+
+    test('of a script is looked ahead from the recipes of another worktree', async (t) => {
+      const script = `gcc -c first.c; ${PAUSE}; gcc -DTUNED -c tuned.c; gcc -O1 -c plain.c`
+      await pausedBuild([...HGBUILD, 'sh', '-c', script], { cwd: projectOf(t, {}), env })
+      const edited = Object.fromEntries(['first', 'tuned', 'plain'].map((name) => [`${name}.c`, `int new_${name};`]))
+      assert.equal((await compared(projectOf(t, edited), ['sh', '-c', script], 2)).used, 2)
+    })
+  })
+}

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { nextGuess } from '../../../../src/scheduler/speculation/next-guess.ts'
+
+function chosen(costs: readonly number[], changes = {}) {
+  const all = costs.map((costMs, order) => ({ order, costMs }))
+  return nextGuess(all, { position: 0, localJobs: 1, slots: 2, speed: 1, accepts: () => true, ...changes })?.order
+}
+
+const EVEN = Array.from({ length: 40 }, () => 100)
+
+test('the next compiles are left to the build, and more of them if it runs several at once', () => {
+  assert.deepEqual([chosen(EVEN), chosen(EVEN, { localJobs: 4 }), chosen(EVEN, { position: 10 })], [2, 8, 12])
+})
+
+test('a long compile starts first, wherever it is', () => {
+  assert.equal(chosen([...EVEN, 1_000]), 40)
+})
+
+test('a slow peer works far ahead, and gets neither a long compile nor the last ones', () => {
+  const slow = { speed: 0.25 }
+  assert.deepEqual([chosen([...EVEN, 1_000], slow), chosen([100, 100], slow), chosen([100, 100])], [24, undefined, 1])
+})
