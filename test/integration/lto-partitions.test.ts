@@ -87,11 +87,11 @@ describe("gcc's LTO partitions", () => {
       tries.push(places)
     }
     assert.ok(tries.flat().includes('worker'))
-    for (const form of ['-flto', '-flto=2']) {
+    for (const form of [['-flto'], ['-flto=2'], []]) {
       // Results are stored after they were delivered.
-      let { places } = await link([form])
+      let { places } = await link(form)
       for (let left = 3; left > 0 && places.some((place) => place !== 'cache'); left -= 1)
-        ({ places } = await link([form]))
+        ({ places } = await link(form))
       assert.deepEqual(places, ['cache', 'cache', 'cache'])
     }
     assert.equal((await link(['-flto=jobserver'], { own: ['--verify'] })).places.length, 3)

@@ -29,6 +29,11 @@ export function readLtoObject(bytes: Uint8Array): LtoObject | undefined {
   return { digest: digestOf(sections), readsFiles, sources: [...sources] }
 }
 
+/** Whether gcc has compiled this object with `-flto`. */
+export function hasBytecode(object: Uint8Array): boolean {
+  return elfSections(object)?.some(({ name }) => name.startsWith(PREFIX)) ?? false
+}
+
 /** Whether a section is gcc's bytecode, and cannot be read or has inline assembly that may read files. */
 export function mayReadFiles({ name, bytes }: ElfSection): boolean {
   if (!name.startsWith(PREFIX)) return false

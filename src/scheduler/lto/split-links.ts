@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import type { Slot } from '../../base/slots.ts'
 import { parseCommandLine } from '../../compiler/calls/command-line.ts'
 import { isConfigureTest } from '../../compiler/calls/configure-test.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
 import {
   hasSpecsInLibraryPath,
   isRefusedEnvironment,
@@ -10,6 +11,7 @@ import {
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import type { Family } from '../../compiler/families/family.ts'
+import { hasBytecode } from '../../compiler/lto/lto-object.ts'
 import type { Call } from '../execution/call.ts'
 import type { LocalLink, LocalLinks } from '../execution/local-links.ts'
 import { hasOtherView } from '../tools/other-view.ts'
@@ -75,7 +77,8 @@ export class SplitLinks implements LocalLinks {
     const { compiler, cwd, tool } = hello
     if (hello.args.includes('-c') || this.isStandIn(call) || hasOtherView(components, call)) return undefined
     const args = expandResponseFiles(hello.args, cwd, files)
-    if (typeof args === 'string' || !usesLto(args) || args.some((arg) => SHOWS_STEPS.test(arg))) return undefined
+    if (typeof args === 'string' || !usesLto(args, cwd, files) || args.some((arg) => SHOWS_STEPS.test(arg)))
+      return undefined
     // `env` would take a path with `=` for a variable.
     if (compiler.includes('=') || !existsSync(ENV_PROGRAM) || !existsSync(this.#standIn)) return undefined
     if (isRefusedEnvironment(env) || replacesLinker(env)) return undefined
@@ -97,6 +100,14 @@ export class SplitLinks implements LocalLinks {
   }
 }
 
-function usesLto(args: readonly string[]): boolean {
-  return args.findLast((arg) => /^-f(?:no-lto$|lto(?:=|$))/.test(arg))?.startsWith('-flto') === true
+/** gcc also optimizes LTO objects if the link has no `-flto`. Projects compile their objects alike, so the first one tells. */
+function usesLto(args: readonly string[], cwd: string, files: LinkComponents['files']): boolean {
+  const option = args.findLast((arg) => /^-f(?:no-lto$|lto(?:=|$))/.test(arg))
+  if (option !== undefined) return option.startsWith('-flto')
+  const object = args.find((arg, at) => /^[^-].*\.o$/.test(arg) && args[at - 1] !== '-o')
+  const bytes = object === undefined ? undefined : files.read(inFolder(cwd, object), SAMPLE_MAX_BYTES)
+  return bytes !== undefined && hasBytecode(bytes)
 }
+
+/** Every link reads this much at most, which takes about a millisecond. */
+const SAMPLE_MAX_BYTES = 2 * 1024 * 1024
