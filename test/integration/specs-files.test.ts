@@ -17,7 +17,8 @@ import { dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
-import { programsMissing } from '../lab/support.ts'
+import { labMissing, programsMissing } from '../lab/support.ts'
+import { startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 // The specs files that gcc's driver reads because of an option, such as avr-gcc's for `-mmcu=`.
@@ -115,6 +116,35 @@ suite('specs files', { skip: programsMissing('avr-gcc'), concurrency: 4 }, () =>
       await cachedAfterEdit()
     })
   }
+
+  test('that differ on a worker keep the compile local', { skip: labMissing() }, async (t) => {
+    const { at, write } = newProject()
+    const installed = `/usr/lib/gcc/avr/${VERSION}/${DEVICE_SPECS}`
+    write('other.specs', readFileSync(installed, 'utf8') + adding('-DREV=2'))
+    const prefix = [
+      'unshare',
+      '--mount',
+      'sh',
+      '-c',
+      'mount --bind "$0" "$1" && shift && exec "$@"',
+      at('other.specs'),
+      installed,
+    ]
+    const client = await startLoopbackNode(root, 'client', { flags: ['--slots', '0'] })
+    const worker = await startLoopbackNode(root, 'worker', { others: [client], flags: ['--slots', '16'], prefix })
+    t.after(() => stopLoopbackNodes([client, worker]))
+    const placeOf = async (device: string) => {
+      const command = [HGBUILD, '-v', '--no-cache', 'avr-gcc', `-mmcu=${device}`, '-c', 'a.c']
+      return (await runCommand(command, { cwd: at('.'), env: client.env })).stderr
+    }
+    await eventually(
+      'the worker compiles for another device',
+      WITHIN_MS,
+      async () => /^\[remote/.test(await placeOf('atmega8')),
+      RETRY_MS,
+    )
+    assert.match(await placeOf('atmega328p'), /^\[local extra-input\]/)
+  })
 
   test('that force a header on every compile keep it local', async () => {
     const { at, write, run } = newProject()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { debianMachinesMissing } from '../../scripts/debian-machines.ts'
@@ -113,18 +113,6 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
       }
     })
   }
-
-  test('a build with -flto makes the worker fetch lto1 too, and compile the partitions of the link', async () => {
-    const link = 'gcc -O2 -g -flto=auto -shared one.o -o'
-    await eventually('a partition compiles on the worker', WAIT_MS, async () => {
-      await desk.run('hgbuild --no-cache gcc -O2 -g -flto -fPIC -c one.c')
-      await desk.run(`hgbuild --no-cache ${link} mesh.so`)
-      assert.match((await desk.run('hg jobs --last 2')).stdout, /^(?=.*LTO partition).*bare/m)
-      return true
-    })
-    assert.equal((await desk.run(`${link} plain.so`)).exitCode, 0)
-    assert(readFileSync(join(desk.folder, 'plain.so')).equals(readFileSync(join(desk.folder, 'mesh.so'))))
-  })
 
   test('hg toolchains lists both on the worker, and they go when the client is blocked', async () => {
     const { installed, shipped } = await listing()

@@ -58,7 +58,8 @@ export async function equivalenceArgsFor(
   return behaviour === description.behaviour ? words : undefined
 }
 
-const TARGET = /^[\w.]+(?:-[\w.]+){1,4}$/
+/** A target may be a single word, such as `avr`. */
+const TARGET = /^[\w.]+(?:-[\w.]+){0,4}$/
 
 /** The line of an identity that gives the compiler's version, including the package revision. */
 export function versionLine(identity: string): string | undefined {

@@ -23,14 +23,14 @@ import { eventually } from '../../lab/eventually.ts'
 import { labMissing, programsMissing } from '../../lab/support.ts'
 import { withOtherBuilds, withoutCompilers } from '../../lab/without-compilers.ts'
 import { type LoopbackNode, type LoopbackNodeInit, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
-import { COMPILERS, commandsOf, HEADERS, type Language, SOURCES, WORKLOADS } from './workloads.ts'
+import { COMPILERS, commandsOf, GENERAL_COMPILERS, HEADERS, type Language, SOURCES, WORKLOADS } from './workloads.ts'
 
 // The fallback to the local compiler hides a way of helping that has stopped working. So this runs every cell of the
 // table in docs/compiler-support.md, in C and in C++, and checks where the work was done as well as its result.
 
 const ROOT = join(import.meta.dirname, '../../..')
 const WITHIN_MS = 10_000
-const RETRY_MS = 500
+const RETRY_MS = 1_000
 /** More than there are cores, because a worker subtracts the load of other tests. */
 const SLOTS = ['--slots', '16']
 const DRIVERS = Object.values(COMPILERS).flatMap(Object.values)
@@ -85,8 +85,8 @@ const CELLS = documentedCells()
 test('the documented table crosses every way of helping with every compiler and kind of work', () => {
   const documented = new Set(CELLS.map(({ way, compiler, work }) => `${way} ${compiler} ${work}`))
   for (const way of Object.keys(WAYS))
-    for (const compiler of Object.keys(COMPILERS))
-      for (const work of Object.keys(WORKLOADS).filter((name) => name !== 'specs files' || compiler === 'cross gcc'))
+    for (const [work, { only }] of Object.entries(WORKLOADS))
+      for (const compiler of only === undefined ? GENERAL_COMPILERS : [only])
         assert.ok(documented.has(`${way} ${compiler} ${work}`), `${way} ${compiler} ${work}`)
 })
 

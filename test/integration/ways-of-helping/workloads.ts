@@ -2,12 +2,17 @@
 export const COMPILERS: Readonly<Record<string, { readonly c: string; readonly 'c++': string }>> = {
   gcc: { c: 'gcc', 'c++': 'g++' },
   'cross gcc': { c: 'arm-none-eabi-gcc', 'c++': 'arm-none-eabi-g++' },
+  'avr-gcc': { c: 'avr-gcc', 'c++': 'avr-g++' },
   clang: { c: 'clang-19', 'c++': 'clang++-19' },
 }
+
+export const GENERAL_COMPILERS = ['gcc', 'cross gcc', 'clang']
 
 export type Language = 'c' | 'c++'
 
 export interface Workload {
+  /** The one compiler that it is for. Without it, it is for all in `GENERAL_COMPILERS`. */
+  readonly only?: string
   readonly languages: readonly Language[]
   /** The arguments of each call. `.x` stands for the language's suffix. */
   readonly calls: (isClang: boolean) => readonly string[]
@@ -49,7 +54,15 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
     outputs: ['m.o', 'imports.o'],
     subjects: /^(?:m|imports)\./,
   },
+  '`-mmcu=`': {
+    only: 'avr-gcc',
+    languages: ['c'],
+    calls: () => ['-mmcu=atmega328p -c a.x'],
+    outputs: ['a.o'],
+    subjects: /^a\./,
+  },
   'specs files': {
+    only: 'cross gcc',
     languages: BOTH,
     calls: () => ['-mcpu=cortex-m4 -mthumb -specs=picolibc.specs -g -c tls.x'],
     outputs: ['tls.o'],
