@@ -12,6 +12,10 @@ import { type SourceTableInit, sourceTable } from './source-table.ts'
 
 const HIT_CONTENDERS = [plain, ccache, hybridgrid]
 const MISS_CONTENDERS = [plain, distcc, icecc, hybridgrid]
+const PREFIXES = new Map([
+  [ccache, 'ccache'],
+  [hybridgrid, 'hgbuild'],
+])
 const IN_FLIGHT = 8
 /** Programs for each core that want all of it. */
 const BUSY_TIMES = 2
@@ -55,6 +59,11 @@ export const singleFile: Suite = {
       const hits = { kind: 'hit', contenders: HIT_CONTENDERS, runs: hit, warmup } as const
       yield await table(hello, { ...hits, title: 'hello.c: local hit' })
       const caches = { ...hits, contenders: HIT_CONTENDERS.filter((each) => each !== plain) }
+      yield await table(hello, {
+        ...caches,
+        title: 'hello.c: local hit, typed as `hgbuild gcc` and `ccache gcc`',
+        prefixes: PREFIXES,
+      })
       const busy = busyMachine(BUSY_TIMES * cpus().length)
       try {
         yield await table(hello, { ...caches, title: 'hello.c: local hit, busy machine' })

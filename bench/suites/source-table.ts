@@ -18,6 +18,8 @@ export interface SourceTableInit {
   readonly warmup: number
   /** Compiles at once in each run, again and again, each to an object of its own; what one of them took is told. One if left out. */
   readonly inFlight?: number
+  /** The program that each contender's user types before the compiler. Without this, the compile is timed as part of a build. */
+  readonly prefixes?: ReadonlyMap<Contender, string>
 }
 
 /** Compiles for each place in flight within one run: the start of what starts them is little beside. */
@@ -28,7 +30,7 @@ export async function sourceTable(
   deployments: Deployments,
   field: Field,
   source: SingleSource,
-  { title, contenders, kind, runs, warmup, inFlight = 1 }: SourceTableInit,
+  { title, contenders, kind, runs, warmup, inFlight = 1, prefixes }: SourceTableInit,
   options: SuiteOptions,
 ): Promise<Table> {
   const timed = async (deployed: Deployed, contender: Contender): Promise<Run | string> => {
@@ -40,12 +42,21 @@ export async function sourceTable(
     return timeRuns(field, deployed, source, { ...times, expected })
   }
   const measure = (contender: Contender) => async () => {
-    const run = await deployments.with(contender, (deployed) => timed(deployed, contender))
+    const run = await deployments.with(contender, (deployed) =>
+      timed(typedWith(prefixes?.get(contender), deployed, field), contender),
+    )
     return typeof run === 'string' ? run : { ms: run }
   }
   const entrants = contenders.map((contender) => ({ name: contender.name, measure: measure(contender) }))
   const { ms } = await inRounds(options.rounds, ['ms'], entrants)
   return { title, unit: 'ms', rows: ms, notes: [], at: null }
+}
+
+/** The contender as a prefix of one compile, without its compiler wrappers in PATH. */
+function typedWith(prefix: string | undefined, deployed: Deployed, { client }: Field): Deployed {
+  if (prefix === undefined) return deployed
+  const env = { ...deployed.inside([]).env, PATH: client.env['PATH'] ?? '' }
+  return { ...deployed, inside: (argv) => ({ argv, env }), cc: [prefix, 'gcc'] }
 }
 
 interface Runs {
