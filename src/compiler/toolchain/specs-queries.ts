@@ -35,10 +35,11 @@ const VARIABLES: ReadonlySet<string> = new Set(['LIBRARY_PATH', 'PATH', 'SYSTEMR
 
 /** The arguments that print the commands of a compile without running them. */
 export function dryRunArgs(language: string): readonly string[] {
-  return ['-###', '-c', '-x', language, DRY_RUN_SOURCE, '-o', '/dev/null']
+  return ['-###', '-c', '-x', language, DRY_RUN_SOURCE, '-o', 'dry-run.o']
 }
 
-export const DRY_RUN_SOURCE = '/dev/null'
+/** The driver does not read it. Windows has no `/dev/null`. */
+export const DRY_RUN_SOURCE = '-'
 
 /** Asks the driver what it does with these options. Undefined if it does not answer. */
 export async function dryRun(
