@@ -19,6 +19,7 @@ const PHASES = [
   ['sandboxMs', '… preparing the sandbox'],
   ['compileMs', '… compiling'],
   ['localMs', 'Local'],
+  ['callMs', 'The build waited'],
 ] as const
 
 export function CompileView({ node, id }: { readonly node: string; readonly id: string }) {

@@ -2,7 +2,7 @@ import { added, counts, fields, flag, list, nullable, number, type Shaped, text 
 import type { MissReason } from '../cache/miss-reason.ts'
 import type { JobRecord, JobTotals } from '../scheduler/agent/job-log.ts'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
-import type { GuessTotals } from '../scheduler/speculation/guesses.ts'
+import type { GuessTotals } from '../scheduler/speculation/guess.ts'
 
 /** The most jobs in one reply; `hg jobs --last` may ask for fewer. */
 export const JOBS_LISTED_MAX = 10_000

@@ -53,6 +53,9 @@ export function whyText(job: JobStatus, now: number, paint: Paint = PLAIN): stri
   const lines = [
     `${file} was ${made} on ${printable(peer ?? 'this machine')} (${when}).`,
     ...(peer === null ? [] : [`${paint.strong('Why remotely:')} ${REMOTE_EXPLANATION}.`]),
+    ...(phases['callMs'] === undefined
+      ? []
+      : [`  It began before the build asked for it, which then waited ${elapsed(phases['callMs'])}.`]),
     ...(local === undefined ? [] : [`${paint.strong('Why locally:')} ${local.why}.`, `  ${local.remedy}`]),
     ...(missed === undefined
       ? []

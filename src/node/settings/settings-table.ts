@@ -193,7 +193,7 @@ export const SETTINGS = {
     key: 'ahead',
     kind: oneOf('peers', 'all', 'off'),
     fallback: () => 'peers' as const,
-    help: 'where to compile saved files and slow files ahead of the build: peers, all (also locally) or off (default: peers)',
+    help: 'where to compile what a build will ask for: peers, all (saved files also locally) or off (default: peers)',
   }),
   sampling: setting({
     flag: 'sampling',

@@ -103,7 +103,7 @@ export function place(
   const { toolchain, compatible, costMs, beforeMs, tried } = job
   const responsive = peers.filter(({ silentMs }) => silentMs < PEER_QUIET_MS)
   if (responsive.length === 0) return { to: 'local', reason: tried.size > 0 ? 'peers-lost' : 'no-peers' }
-  const able = responsive.filter(({ toolchains }) => toolchains.has(toolchain) || hasCompatible(toolchains, compatible))
+  const able = responsive.filter((peer) => hasCompiler(peer, job))
   if (able.length === 0) return { to: 'local', reason: tried.size > 0 ? 'peers-lost' : 'no-toolchain' }
   const untried = able.filter(({ id }) => !tried.has(id))
   if (untried.length === 0) return { to: 'local', reason: 'peers-lost' }
@@ -158,6 +158,14 @@ export function placeIdle(
   )
   if (idle.length > 0) return { to: 'peer', peer: best(identicalFirst(asFast(idle), job), random).id }
   return local.freeCores >= 1 ? { to: 'here' } : undefined
+}
+
+/** Whether a peer has the job's toolchain or a compatible one. */
+export function hasCompiler(
+  { toolchains }: PlacementPeer,
+  { toolchain, compatible }: Pick<PlacementJob, 'toolchain' | 'compatible'>,
+): boolean {
+  return toolchains.has(toolchain) || hasCompatible(toolchains, compatible)
 }
 
 /** The room that a peer has for a guess: an idle slot, or a place behind one that will be idle soon. */

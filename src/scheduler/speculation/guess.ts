@@ -9,7 +9,15 @@ import type { Lease } from '../placing/dispatcher.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
 import type { Planned, ToolComponents } from '../tools/tool.ts'
 
-export type GuessComponents = ToolComponents & { readonly executor: Executor }
+/** What became of the guesses that were sent to peers. Times are those that the peers spent. */
+export interface GuessTotals {
+  started: number
+  used: number
+  usedMs: number
+  unusedMs: number
+}
+
+export type GuessComponents = ToolComponents & { readonly executor: Executor; readonly totals: GuessTotals }
 
 /** A call that no launcher has made yet, with its plan. */
 export type GuessedJob = Planned & { readonly call: Call }
@@ -75,7 +83,7 @@ export class Guess {
 
   /** Runs the planned job on a lease, through the same executor as a build's. Never rejects. */
   async run(job: GuessedJob, lease: Lease): Promise<GuessEnd> {
-    const { clock, log, executor } = this.#components
+    const { clock, log, executor, totals } = this.#components
     const { cache } = job.call.options
     this.#lease = lease
     // The rules for --no-cache and --recache are for the job that takes it over.
@@ -98,6 +106,7 @@ export class Guess {
       return this.#answered
     }
     const onAttempt = (attempt: Attempt) => {
+      totals.started += 1
       this.#sentAt = attempt.since
       checked = attempt.outcome.then(check).catch(() => TRY_AGAIN) // It was cancelled.
       this.#attempt.resolve({ ...attempt, outcome: checked })

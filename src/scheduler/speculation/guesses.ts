@@ -1,19 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
 import { GUESSES_MAX, GUESSES_MAX_BYTES } from '../../base/ahead-limits.ts'
 import type { Clock } from '../../base/clock.ts'
-import type { Guess } from './guess.ts'
+import type { Logger } from '../../base/log.ts'
+import type { Guess, GuessTotals } from './guess.ts'
 import type { Listing } from './listings.ts'
-
-/** What became of guesses. Times are those that peers spent. */
-export interface GuessTotals {
-  started: number
-  used: number
-  usedMs: number
-  unusedMs: number
-}
 
 export interface GuessesComponents {
   readonly clock: Clock
+  readonly log: Logger
   readonly totals: GuessTotals
 }
 
@@ -118,7 +112,10 @@ export class Guesses {
 
   /** Cancels a guess that has been taken and is of no use. */
   discard(guess: Guess): void {
-    this.#components.totals.unusedMs += Math.round(guess.spentMs)
+    const { log, totals } = this.#components
+    const spentMs = Math.round(guess.spentMs)
+    if (spentMs > 0) log.debug('a guess was not used', { spentMs, args: guess.hello.args.join(' ') })
+    totals.unusedMs += spentMs
     guess.cancel()
   }
 

@@ -10,12 +10,12 @@ import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
-import { takesGuess } from '../placing/placement.ts'
+import { hasCompiler, takesGuess } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { Steps } from './build-files/build-file.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type GuessedJob, planGuess } from './guess.ts'
-import { Guesses, type GuessTotals } from './guesses.ts'
+import { Guesses } from './guesses.ts'
 import type { BuildCommand, ListingsComponents, SeenCall } from './listings.ts'
 import { nextGuess } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
@@ -28,7 +28,6 @@ export type LookAheadComponents = GuessComponents &
     readonly spareSlots: SpareSlots
     readonly attention: Pick<Attention, 'during'>
     readonly tasks: RunningTasks
-    readonly totals: GuessTotals
     /** This machine's cores. */
     readonly cores: number
   }
@@ -52,7 +51,7 @@ const SILENT_MS = 300_000
 const FAILURES_MAX = 3
 /** Attempts at one guess, if peers have no room for it or preempt it. */
 const TRIES_MAX = 3
-/** How many predictions may be scanned in vain: at first, and for each compile that the build needs. */
+/** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
 const VAIN_SCANS = { first: 64, perCompile: 16 }
 
 /** Keeps the peers busy with the compiles that one build will probably ask for. */
@@ -69,9 +68,12 @@ export class LookAhead {
   #candidates = new Map<string, Candidate>()
   /** All that were last predicted, including those that have been guessed. */
   #predicted = new Map<string, Candidate>()
+  /** The calls that they are derived from. */
+  #examples: ReadonlySet<Seen> = new Set()
   #mustPredict = false
   #hasMore = false
   readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0 }
+  /** When a call last began or ended. */
   #calledAt = 0
   #checkedAt = 0
   #hasFailed = false
@@ -122,6 +124,7 @@ export class LookAhead {
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
   ended(exitCode: number | undefined): void {
     this.#counts.running -= 1
+    this.#calledAt = this.#components.clock.now()
     if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
   }
 
@@ -160,11 +163,12 @@ export class LookAhead {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const { spare, slots } = this.#components.spareSlots.find()
-    const latest = this.#unlearned.at(-1)
+    const { spare: all, slots } = this.#components.spareSlots.find()
+    const examples = new Set([...this.#examples, ...this.#unlearned.slice(-1)])
+    const placements = new Map([...examples].map((seen) => [seen, placementOf(this.#components, seen.job)]))
+    const spare = all.filter(({ peer }) => [...placements.values()].some((job) => hasCompiler(peer, job)))
     // Build files are only read for a peer that could use them.
-    const isWanted = ({ peer }: SpareSlot) => latest && takesGuess(peer, this.#placementOf(latest, Infinity), 1)
-    if (this.#predicted.size > 0 ? spare.length > 0 : spare.some(isWanted)) {
+    if (spare.length > 0) {
       for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
         if (await this.#inSlices(this.#forecast.learn(seen))) this.#mustPredict = true
       if (this.#mustPredict || (this.#hasMore && this.#candidates.size < PREDICTIONS_MAX / 2)) {
@@ -173,9 +177,9 @@ export class LookAhead {
       }
     }
     const { failures, vainScans, compiles } = this.#counts
-    const mayGuess = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
-    for (const slot of mayGuess ? spare : []) {
-      const candidate = this.#choose(slot, slots)
+    const isHopeful = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
+    for (const slot of isHopeful && this.guesses.mayAdd('goals', { slots, compiles }) ? spare : []) {
+      const candidate = this.#choose(slot, slots, placements)
       if (candidate === undefined) continue
       await this.#start(candidate, slot)
       return true
@@ -200,24 +204,24 @@ export class LookAhead {
     }
     const all = await this.#inSlices(this.#forecast.predictions(candidateFor))
     this.#predicted = new Map(all.toReversed().map((candidate) => [candidate.id, candidate]))
+    this.#examples = new Set(all.map(({ like }) => like))
     const isOpen = ({ id }: Candidate) => !this.#asked.has(id) && !this.guesses.has(id)
     const open = all.filter((candidate) => this.#predicted.get(candidate.id) === candidate && isOpen(candidate))
     this.#candidates = new Map(open.map((candidate) => [candidate.id, candidate]))
     this.#hasMore = all.length >= PREDICTIONS_MAX && open.length >= PREDICTIONS_MAX / 2
   }
 
-  #choose({ peer }: SpareSlot, slots: number): Candidate | undefined {
-    const { relativeSpeeds, cores } = this.#components
-    const { compiles, mostRunning } = this.#counts
-    const placements = new Map<Seen, DispatchJob>()
+  #choose({ peer }: SpareSlot, slots: number, placements: ReadonlyMap<Seen, DispatchJob>): Candidate | undefined {
+    const { clock, relativeSpeeds, cores } = this.#components
+    const { compiles, running, mostRunning } = this.#counts
     const accepts = ({ like, costMs, basis }: Candidate) => {
-      const placement = placements.get(like) ?? this.#placementOf(like, costMs)
-      placements.set(like, placement)
-      const isAllowed = this.guesses.mayAdd(basis, { slots, compiles })
+      const placement = placements.get(like)
+      const isAllowed = placement !== undefined && this.guesses.mayAdd(basis, { slots, compiles })
       return isAllowed && takesGuess(peer, { ...placement, costMs }, relativeSpeeds.local)
     }
     return nextGuess([...this.#candidates.values()], {
       position: this.#forecast.position,
+      idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
       localJobs: Math.min(mostRunning, cores),
       slots,
       speed: peer.relativeSpeed / relativeSpeeds.local,
@@ -225,16 +229,12 @@ export class LookAhead {
     })
   }
 
-  #placementOf({ job }: Seen, costMs: number): DispatchJob {
-    return { ...placementOf(this.#components, job), costMs }
-  }
-
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
   async #start(candidate: Candidate, slot: SpareSlot): Promise<void> {
-    const { spareSlots, attention, tasks, totals } = this.#components
+    const { spareSlots, attention, tasks } = this.#components
     const { id, like, costMs, basis, isMaybe } = candidate
     this.#candidates.delete(id)
-    const lease = spareSlots.lease(slot, this.#placementOf(like, costMs))
+    const lease = spareSlots.lease(slot, { ...placementOf(this.#components, like.job), costMs })
     const guess = new Guess(this.#components, helloOf(candidate))
     this.guesses.add(id, guess, basis)
     const job = await guess.planned
@@ -246,7 +246,6 @@ export class LookAhead {
       if (isUpToDate) this.#asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
-    totals.started += 1
     const running = attention.during(() => guess.run(job, lease))
     void tasks.track(running.then((end) => this.#onEnd(candidate, guess, slot, end)))
   }
@@ -254,6 +253,7 @@ export class LookAhead {
   #onEnd(candidate: Candidate, guess: Guess, slot: SpareSlot, end: GuessEnd): void {
     const { id } = candidate
     if (end === 'busy') this.#components.spareSlots.refused(slot)
+    if (end === 'cached') this.#counts.vainScans += 1
     if (end === 'ready' || end === 'cached') {
       this.#counts.failures = 0
       this.guesses.ready(id, guess)

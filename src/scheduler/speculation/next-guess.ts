@@ -8,6 +8,8 @@ export interface Candidate {
 export interface NextGuessInit<T> {
   /** The order of the compile that the build asked for last. */
   readonly position: number
+  /** For how long it has been doing something else. That is expected to go on for as long again. */
+  readonly idleMs: number
   /** How many compiles the build runs on this machine at once. */
   readonly localJobs: number
   /** How many compiles all peers together run at once. */
@@ -33,7 +35,7 @@ const AS_FAST = 0.7
  * build, so that this machine compiles as well instead of waiting for peers.
  */
 export function nextGuess<T extends Candidate>(all: readonly T[], init: NextGuessInit<T>): T | undefined {
-  const { position, localJobs, slots, speed, accepts } = init
+  const { position, idleMs, localJobs, slots, speed, accepts } = init
   const inOrder = [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
   const totalMs = all.reduce((sum, { costMs }) => sum + costMs, 0)
   const longMs = Math.max((LONG_TIMES_MEAN * totalMs) / all.length, (LONG_SHARE * totalMs) / slots)
@@ -43,7 +45,7 @@ export function nextGuess<T extends Candidate>(all: readonly T[], init: NextGues
     const { costMs } = candidate
     if (accepts(candidate)) {
       // Other peers take most of what comes before, so a slow peer cannot count on all of that time.
-      const isInTime = beforeMs / (speed < AS_FAST ? localJobs + slots : localJobs) >= (LEAD * costMs) / speed
+      const isInTime = idleMs + beforeMs / (speed < AS_FAST ? localJobs + slots : localJobs) >= (LEAD * costMs) / speed
       if (isInTime) inTime ??= candidate
       if (speed >= AS_FAST) last = candidate
       if (speed >= AS_FAST && costMs >= longMs && costMs > (longest?.costMs ?? 0)) longest = candidate

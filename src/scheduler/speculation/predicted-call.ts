@@ -58,7 +58,10 @@ function movedTo(head: string, old: string, fresh: string): string {
   return at < 0 ? head : head.slice(0, at) + fresh + head.slice(at + old.length)
 }
 
-/** `base` with the changes of both `ours` and `theirs`. Undefined if both changed the same place in different ways. */
+/**
+ * `base` with the changes of both `ours` and `theirs`. Undefined if both changed the same place, even in the same way:
+ * what libtool did to one command says nothing about a command without libtool.
+ */
 function merged(base: readonly string[], ours: readonly string[], theirs: readonly string[]): string[] | undefined {
   if (isDeepStrictEqual(base, theirs)) return [...ours]
   const [inOurs, inTheirs] = [alignment(base, ours), alignment(base, theirs)]
@@ -69,7 +72,7 @@ function merged(base: readonly string[], ours: readonly string[], theirs: readon
     if (our === undefined || their === undefined) continue
     const parts = { ours: ours.slice(from.ours, our), theirs: theirs.slice(from.theirs, their) }
     const changed = [parts.ours, parts.theirs].filter((part) => !isDeepStrictEqual(part, base.slice(from.base, at)))
-    if (changed.length === 2 && !isDeepStrictEqual(parts.ours, parts.theirs)) return undefined
+    if (changed.length === 2) return undefined
     result.push(...(changed[0] ?? parts.ours), ...base.slice(at, at + 1))
     from = { base: at + 1, ours: our + 1, theirs: their + 1 }
   }

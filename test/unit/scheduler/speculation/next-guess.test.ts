@@ -4,7 +4,8 @@ import { nextGuess } from '../../../../src/scheduler/speculation/next-guess.ts'
 
 function chosen(costs: readonly number[], changes = {}) {
   const all = costs.map((costMs, order) => ({ order, costMs }))
-  return nextGuess(all, { position: 0, localJobs: 1, slots: 2, speed: 1, accepts: () => true, ...changes })?.order
+  return nextGuess(all, { position: 0, idleMs: 0, localJobs: 1, slots: 2, speed: 1, accepts: () => true, ...changes })
+    ?.order
 }
 
 const EVEN = Array.from({ length: 40 }, () => 100)
@@ -20,4 +21,8 @@ test('a long compile starts first, wherever it is', () => {
 test('a slow peer works far ahead, and gets neither a long compile nor the last ones', () => {
   const slow = { speed: 0.25 }
   assert.deepEqual([chosen([...EVEN, 1_000], slow), chosen([100, 100], slow), chosen([100, 100])], [24, undefined, 1])
+})
+
+test('a slow peer gets the next compile while the build is busy with something else', () => {
+  assert.equal(chosen([100, 100], { speed: 0.25, idleMs: 1_000 }), 0)
 })

@@ -47,6 +47,7 @@ const CASES: readonly (readonly [what: string, listed: string, call: string, oth
   ],
   ['another compiler is not predicted', 'a.c a.o: cc -c a.c', 'a.c a.o: cc -c a.c', 'b.cc b.o: c++ -c b.cc'],
   ['nor is an unknown option', 'a.c a.o: cc -c a.c', 'a.c a.o: cc -c a.c', 'b.c b.o: cc ? -c b.c'],
+  ['nor a command without libtool', 'a.c a.lo: libtool cc -c a.c', 'a.c a.o: cc -c a.c -fPIC', 'b.c b.o: cc -c b.c'],
   ['nor a conflict', 'a.c a.o: cc -O1 -c a.c', 'a.c a.o: cc -O2 -c a.c', 'b.c b.o: cc -O3 -c b.c'],
 ]
 
