@@ -30,8 +30,6 @@ const isStats = fields({ compiles: number, remote: number, cached: number, lookA
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const HG = join(import.meta.dirname, '../../bin/hg')
-/** By which the agent's notes are found. */
-export const BUILD_ID = 'random-projects'
 
 /** Starts nodes with empty caches, and makes a folder for scenarios. */
 export async function openWorkbench(way: Way): Promise<OpenWorkbench> {
@@ -42,7 +40,7 @@ export async function openWorkbench(way: Way): Promise<OpenWorkbench> {
     mesh,
     folder: join(root, 'work'),
     plainEnv,
-    gridEnv: { ...plainEnv, ...mesh.env, HG_MDNS: 'off', HG_BUILD: BUILD_ID },
+    gridEnv: { ...plainEnv, ...mesh.env, HG_MDNS: 'off' },
     grid: `${HGBUILD} --quiet`,
     async work() {
       const stats = await agentOf(mesh.homes[0] ?? '', systemClock)('stats', isStats)

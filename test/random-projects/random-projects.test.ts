@@ -7,7 +7,7 @@ import { asScript } from './as-script.ts'
 import { drawScenario } from './draw-scenario.ts'
 import { FOUND_SCENARIOS } from './found-scenarios.ts'
 import { judge } from './judge.ts'
-import { BUILD_ID, type OpenWorkbench, openWorkbench } from './open-workbench.ts'
+import { type OpenWorkbench, openWorkbench } from './open-workbench.ts'
 import { drawRecipeScenario } from './recipes/draw-recipe-scenario.ts'
 import type { Scenario } from './scenario.ts'
 
@@ -37,12 +37,8 @@ for (const [way, seeds] of Object.entries(SEEDS)) {
     for (const seed of seeds.recipes)
       test(`recipes, seed ${seed}`, withVersions, () => endsAlike(drawRecipeScenario(seed, way as Way)))
     test('and the nodes had a part in it', async () => {
-      const jobs = await bench.mesh.jobsOf(BUILD_ID)
-      assert.ok(jobs.some(({ cache }) => cache !== null))
-      assert.equal(
-        way === 'trees',
-        jobs.some(({ peer }) => peer !== null),
-      )
+      const { cached, remote, guesses } = await bench.work()
+      assert.deepEqual([cached > 0, remote > 0, guesses > 0], [true, way === 'trees', way === 'trees'])
     })
   })
 }
