@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import type { Clock } from './clock.ts'
-import { messageOf } from './errors.ts'
+import { errnoOf, messageOf } from './errors.ts'
 import type { Logger } from './log.ts'
 import { pause } from './repeat.ts'
 import { replaceFile } from './replace-file.ts'
 
 /** A file that is read and replaced as a whole. Simulations keep it in memory. */
 export interface StateFile {
-  /** Undefined if it is missing or unreadable. */
+  /** Undefined if it is missing, and empty if it is unreadable. */
   read(): Uint8Array | undefined
   write(bytes: Uint8Array): Promise<void>
 }
@@ -17,8 +17,8 @@ export function systemStateFile(path: string): StateFile {
     read: () => {
       try {
         return readFileSync(path)
-      } catch {
-        return undefined
+      } catch (error) {
+        return errnoOf(error) === 'ENOENT' ? undefined : new Uint8Array()
       }
     },
     write: (bytes) => replaceFile(path, bytes),

@@ -29,8 +29,7 @@ void clean_up(void) {
 
 void compile_locally(enum fallback_reason why) {
   clean_up();
-  const char *fallback = getenv("HG_FALLBACK");
-  if (fallback != NULL && strcmp(fallback, "off") == 0)
+  if (is_off(getenv("HG_FALLBACK")))
     fatal(EXIT_NO_FALLBACK, FALLBACK_MESSAGES[why].hint, "%s", FALLBACK_MESSAGES[why].error);
   if (call->announces_place && getenv("HG_QUIET") == NULL) {
     dprintf(STDERR_FILENO, "[local %s] %s\n", FALLBACK_MESSAGES[why].place, FALLBACK_MESSAGES[why].error);

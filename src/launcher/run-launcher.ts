@@ -7,6 +7,7 @@ import { systemClock } from '../base/clock.ts'
 import { errnoOf } from '../base/errors.ts'
 import { printable } from '../base/printable.ts'
 import { stateFolder } from '../base/state-folder.ts'
+import { isOff } from '../base/switches.ts'
 import { databaseHome } from '../base/user-home.ts'
 import { endOf } from './child-processes.ts'
 import { type CompilerFinder, findCompiler, GUARD_VARIABLE } from './find-compiler.ts'
@@ -109,7 +110,7 @@ async function end(ending: Ending, call: CompileCall, env: NodeJS.ProcessEnv): P
   if ('becomes' in ending) return execProgram(ending.becomes, env)
   if ('alone' in ending) {
     const { error, hint } = FALLBACK_MESSAGES[ending.alone]
-    if (env['HG_FALLBACK'] === 'off') return fatal(EXIT.noFallback, error, hint)
+    if (isOff(env['HG_FALLBACK'])) return fatal(EXIT.noFallback, error, hint)
     if (call.announcesPlace && env['HG_QUIET'] === undefined)
       printAll(2, Buffer.from(`[local ${ending.alone}] ${error}\n`))
     await takeLocalSlot(systemClock, call.args, machineSlots())

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "fatal.h"
 
@@ -28,6 +29,18 @@ const char *base_name(const char *path) {
     if (*at == '/') name = at + 1;
   }
   return name;
+}
+
+bool is_off(const char *value) {
+  static const char *const SPELLINGS[] = {"off", "false", "no", "0"};
+  static const char SPACE[] = " \t\r\n";
+  if (value == NULL) return false;
+  value += strspn(value, SPACE);
+  for (size_t i = 0; i < sizeof SPELLINGS / sizeof *SPELLINGS; i++) {
+    size_t length = strlen(SPELLINGS[i]);
+    if (strncasecmp(value, SPELLINGS[i], length) == 0 && value[length + strspn(value + length, SPACE)] == '\0') return true;
+  }
+  return false;
 }
 
 void *reallocate(void *old, size_t bytes) {

@@ -6,6 +6,7 @@ import { CHORES, type Chore } from '../cache/store/cache-maintenance.ts'
 import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import type { JobLog } from '../scheduler/agent/job-log.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
+import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import type { Speculator } from '../scheduler/speculation/speculator.ts'
 import type { AheadStatus } from '../status/ahead-status.ts'
 import { progressOf } from '../status/build-progress.ts'
@@ -33,6 +34,7 @@ export interface AnswersComponents {
   readonly mesh: () => SeenMesh
   readonly jobs: JobLog
   readonly history: History
+  readonly privacy: Pick<Privacy, 'buildBegins' | 'buildEnded'>
   readonly activity: Pick<MeshActivity, 'since'>
   readonly attention: Pick<Attention, 'news' | 'pay'>
   readonly cache: CacheMaintenance
@@ -62,6 +64,7 @@ export function answers({
   mesh,
   jobs,
   history,
+  privacy,
   activity,
   attention,
   cache,
@@ -105,6 +108,7 @@ export function answers({
       (args) => {
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
         if (id !== '') history.beginBuild({ id, command, cwd })
+        privacy.buildBegins(id, texts(args, 'keptLocal'))
         ahead?.builds.begins(id)
         if (id !== '' && cwd !== '') speculator?.buildBegins(id, { words: texts(args, 'words'), cwd })
         if (cwd !== '') ahead?.ahead.buildBegins(cwd)
@@ -117,6 +121,7 @@ export function answers({
       'build-ended',
       (args) => {
         history.endBuild(text(args, 'build') ?? '', wholeNumber(args, 'exitCode') ?? null)
+        privacy.buildEnded(text(args, 'build') ?? '')
         ahead?.builds.ended(text(args, 'build') ?? '')
         speculator?.buildEnded(text(args, 'build') ?? '')
         return {}

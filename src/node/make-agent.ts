@@ -35,8 +35,7 @@ import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import { JobCosts, JobMemory } from '../scheduler/placing/job-costs.ts'
 import { RelativeSpeeds, speedRatio } from '../scheduler/placing/relative-speeds.ts'
-import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
-import { Privacy } from '../scheduler/privacy/privacy.ts'
+import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import { createRemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import type { ToolchainsInUse } from '../scheduler/shipping/toolchains-in-use.ts'
 import type { Speculator } from '../scheduler/speculation/speculator.ts'
@@ -69,6 +68,7 @@ export interface AgentParts {
   readonly launcher: string | undefined
   readonly files: SyncFiles
   readonly shared: SharedCache
+  readonly privacy: Privacy
   readonly jobs: JobLog
   readonly history: History
   readonly localSlots: Slots
@@ -209,7 +209,7 @@ function clientComponents(
     clock,
     random,
     log,
-    privacy: new Privacy({ files: systemMarkerFiles }),
+    privacy: parts.privacy,
     files: localFiles,
     fileView: fileView(),
     toolchains,

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import { repeat } from '../base/repeat.ts'
+import { allowsRemote } from '../base/switches.ts'
 import { inProcessSessions } from '../protocols/in-process-sessions.ts'
 import { Ahead, type AheadComponents } from '../scheduler/ahead/ahead.ts'
 import { BuildMemory, openRecipeTables } from '../scheduler/ahead/build-memory.ts'
@@ -57,7 +58,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
   const recipesFile = join(stateDirectory, 'recipes.sqlite')
   // A node that does not compile ahead misses the builds with --no-remote. One that such a build starts would look for
   // saved files before it hears of that build.
-  const isStale = settings.ahead === 'off' || process.env['HG_REMOTE'] === 'off'
+  const isStale = settings.ahead === 'off' || !allowsRemote(Object.entries(process.env))
   if ((isStale && !discardRecipes(recipesFile, log)) || settings.ahead === 'off') return undefined
   const { client, attention, peers, quiet, own, counted } = parts
   const runsLocally = settings.ahead === 'all'

@@ -4,8 +4,7 @@ import { ACTIVITY_PROTOCOL } from '../protocols/activity.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
 import type { JobLog } from '../scheduler/agent/job-log.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
-import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
-import { Privacy } from '../scheduler/privacy/privacy.ts'
+import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import { type BuildPage, ownActivity } from '../status/activity.ts'
 import { isLoopback } from '../status/gateway/admission.ts'
 import { History } from '../status/history/history.ts'
@@ -35,6 +34,7 @@ export interface ActivityParts {
   readonly peers: PeerTable
   readonly jobs: JobLog
   readonly history: History
+  readonly privacy: Privacy
   readonly nameOf: (peer: string) => string
 }
 
@@ -47,7 +47,7 @@ export interface Activities {
 /** Serves this node's build activity to peers, except what is private, and returns clients for theirs. */
 export function shareActivity(
   { clock, settings }: NodeBasics,
-  { mesh, sessions, peers, jobs, history, nameOf }: ActivityParts,
+  { mesh, sessions, peers, jobs, history, privacy, nameOf }: ActivityParts,
 ): Activities {
   const self = { id: mesh.self, name: settings.name }
   const activityOf = ({ history, running }: ActivitySource): OwnActivity => ({
@@ -63,7 +63,6 @@ export function shareActivity(
     },
   })
   const running = () => jobs.running()
-  const privacy = new Privacy({ files: systemMarkerFiles })
   const shared = activityOf(withoutPrivate({ history, running, privacy }))
   mesh.handle(ACTIVITY_PROTOCOL, activityHandler({ clock, own: shared }))
   const client = (own: OwnActivity) =>

@@ -4,7 +4,6 @@ import { ByteBudget } from '../base/byte-budget.ts'
 import { systemClock } from '../base/clock.ts'
 import { INPUTS_HELD_MEMORY_SHARE } from '../base/idle-limits.ts'
 import { INPUTS_HELD_MAX_BYTES } from '../base/limits.ts'
-import type { Logger } from '../base/log.ts'
 import { systemRandom } from '../base/random.ts'
 import { Slots } from '../base/slots.ts'
 import { systemSyncFiles } from '../compiler/includes/system-sync-files.ts'
@@ -12,7 +11,6 @@ import { createSandboxRunner } from '../compiler/sandbox/sandbox-runner.ts'
 import { readTarget } from '../compiler/targets.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import { SessionPool } from '../protocols/session-pool.ts'
-import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import { JobLog } from '../scheduler/agent/job-log.ts'
 import { Announcer } from '../scheduler/peers/announcer.ts'
 import { Attention } from '../scheduler/peers/attention.ts'
@@ -22,15 +20,7 @@ import { type KnownPeer, PeerTable } from '../scheduler/peers/peer-table.ts'
 import { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { programMakers } from '../scheduler/tools/target-peers.ts'
 import { LentSlots } from '../scheduler/worker/lent-slots.ts'
-import type { NetworkStatus } from '../status/networks.ts'
-import {
-  meshStatus,
-  type NodeFacts,
-  type NodeStatus,
-  nodeStatus,
-  type SeenMesh,
-  workerList,
-} from '../status/snapshot.ts'
+import { meshStatus, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import { answers } from './answers.ts'
 import { gatheringOf } from './gathering.ts'
 import { joinMesh, portOf, startTrust } from './join-mesh.ts'
@@ -45,58 +35,14 @@ import { openCache, shareCache } from './make-cache.ts'
 import { makeCompilers } from './make-compilers.ts'
 import { shareActivity, startHistory } from './make-history.ts'
 import { makeInviter } from './make-inviter.ts'
+import { makePrivacy } from './make-privacy.ts'
 import { makeWorker } from './make-worker.ts'
-import type { Starter } from './networks/network-trust.ts'
 import type { NodeBasics } from './node-basics.ts'
+import type { NodeEnding, NodeInit, RunningNode } from './running-node.ts'
 import { servePages } from './serve-pages.ts'
 import type { Settings } from './settings/settings-table.ts'
 import { Stops } from './stops.ts'
 import { untilIdle } from './until-idle.ts'
-
-export interface NodeInit {
-  /** The state directory (identity, socket, logs). It exists already. */
-  readonly stateDirectory: string
-  /** The configured state directory. It differs from `stateDirectory` only when a fallback is in use. */
-  readonly known: string
-  readonly log: Logger
-  /** Path of the native sandbox helper; it may be absent. */
-  readonly sandboxHelper: string
-  /** Path of the library that follows compiler wrappers; it may be absent. */
-  readonly followLibrary?: string
-  /** The native launcher, which stands in for the compiler within links. */
-  readonly launcher?: string
-  /** Directory of the web page's files; it may be absent. */
-  readonly pageFolder: string
-  readonly version: string
-  /** Whether the node may exit, to be restarted with a new identity, if another machine has the same identity. */
-  readonly renewsIdentity: boolean
-  readonly builds: BuildStarter
-  /** A start by the user trusts the current network. The default is `program`. */
-  readonly starter?: Starter
-  /** Handlers for local requests that concern the process around the node. */
-  readonly answers?: ReadonlyMap<string, (args: unknown) => unknown>
-}
-
-/** Why a node exited by itself. After `renewed` it is restarted. */
-export type NodeEnding = 'done' | 'renewed'
-
-/** Handle of a started node. */
-export interface RunningNode {
-  readonly id: string
-  readonly name: string
-  /** The bound mesh and HTTP ports. They differ from the configured ones if those were taken. */
-  readonly port: number
-  readonly httpPort: number
-  readonly meshKey: Uint8Array | undefined
-  /** The status that the node reports over its socket. */
-  status(): NodeStatus
-  /** The current and trusted networks; undefined with a mesh key. */
-  networks(): readonly NetworkStatus[] | undefined
-  /** Resolves when the node is asked to stop, or has been idle for the configured time. */
-  readonly idle: Promise<NodeEnding>
-  /** Stops every component. Safe to call twice. */
-  stop(): Promise<void>
-}
 
 /** Short local tasks (preprocessing) get an extra slot, because one of them seldom keeps a core busy. */
 const LIGHT_SLOTS_EXTRA = 1
@@ -166,6 +112,7 @@ async function startParts(
   const peers = new PeerTable({ clock })
   const joinTimeOf = recordJoinTimes({ clock, peers }, startedAt)
   const shared = shareCache(basics, { cache, mesh, sessions, peers })
+  const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter)
   const clients = new RecentClients({ clock })
   const changed = () => announcer.changed()
   const inputs = new ByteBudget(Math.min(INPUTS_HELD_MAX_BYTES, INPUTS_HELD_MEMORY_SHARE * memoryBytes()))
@@ -257,12 +204,13 @@ async function startParts(
     leavesWhenIdle: settings.idleExitMs > 0,
     sandboxMissing: runner.sandbox.kind === 'none' ? runner.sandbox.why : null,
     failing: fitness.trouble ?? null,
+    unsafe: whyUnsafe() ?? null,
   })
 
   const jobs = new JobLog()
   const history = startHistory(basics, jobs, cpu.cores)
   const nameOf = (peer: string) => peers.alive().find(({ id }) => id === peer)?.announcement.name ?? peer
-  const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, nameOf })
+  const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, privacy, nameOf })
   const ending = Promise.withResolvers<NodeEnding>()
   const { toolchains } = compilers
   const isUsable = (peer: KnownPeer) => !coLocated.has(peer) && !shared.provenance.distrusted.has(peer.id)
@@ -295,6 +243,7 @@ async function startParts(
     followLibrary,
     files,
     shared,
+    privacy,
     jobs,
     history,
     localSlots,
@@ -313,6 +262,7 @@ async function startParts(
         mesh: seen,
         jobs,
         history,
+        privacy,
         activity: activity.forUser,
         attention,
         cache,

@@ -61,11 +61,18 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     brief: 'configure tests',
     remedy: 'No action needed: they are so small that sending them would take longer.',
   },
-  'remote-off': { brief: 'remote compiles disabled', remedy: 'Omit `--no-remote`, or unset HG_REMOTE.' },
+  'remote-off': {
+    brief: 'remote compiles disabled',
+    remedy: 'Omit `--no-remote`, or unset HG_REMOTE. While such a build runs, it covers every call in its directories.',
+  },
   'local-only': {
     brief: 'marked local-only',
     remedy:
       '`hg local-only status` in that project shows the marker. A directory that the node may not enter counts as marked.',
+  },
+  'node-unsafe': {
+    brief: 'outdated key or damaged block list',
+    remedy: '`hg doctor` says what is wrong and how to repair it.',
   },
   'other-files': {
     brief: 'in another container',

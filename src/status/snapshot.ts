@@ -79,6 +79,8 @@ export const isNodeStatus = fields({
   leavesWhenIdle: added(flag),
   /** Why it cannot compile for peers at present; null if it can. */
   failing: added(nullable(text)),
+  /** Why it sends nothing to peers until the user acts, with the remedy; null if all is well. */
+  unsafe: added(nullable(text)),
 })
 export type NodeStatus = Shaped<typeof isNodeStatus>
 
@@ -129,6 +131,7 @@ export type NodeFacts = Pick<
   | 'sandboxMissing'
   | 'leavesWhenIdle'
   | 'failing'
+  | 'unsafe'
 >
 
 /** One node and its announcement. */

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path'
+import { allowsRemote } from '../../base/switches.ts'
 import { namedFolders } from '../../scheduler/privacy/named-paths.ts'
 
 interface BuildCommand {
   readonly words: readonly string[]
   readonly cwd: string
-  /** The value of HG_REMOTE. */
-  readonly remote: string | undefined
+  readonly env: Readonly<Record<string, string | undefined>>
 }
 
 /** What the node is told when a build begins. */
@@ -18,9 +18,9 @@ export interface BuildBeginning {
   readonly keptLocal?: readonly string[]
 }
 
-export function buildBeginning(build: string, { words, cwd, remote }: BuildCommand): BuildBeginning {
+export function buildBeginning(build: string, { words, cwd, env }: BuildCommand): BuildBeginning {
   const beginning = { build, command: words.join(' '), words, cwd }
-  if (remote !== 'off') return beginning
+  if (allowsRemote(Object.entries(env))) return beginning
   // Any argument may be a directory, as in `cmake --build DIR` and `make --directory=DIR`.
   const args = words.slice(1).map((word) => resolve(cwd, word.replace(/^-[^=]*=/, '')))
   return { ...beginning, keptLocal: [...namedFolders(cwd, words.slice(1)), ...args] }

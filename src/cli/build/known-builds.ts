@@ -62,7 +62,7 @@ export class KnownBuilds implements BuildStarter {
     const begun = clock.now()
     const { cwd, env: given } = launcher.hello
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
-    await ask('build-begins', isAnything, buildBeginning(build, { words, cwd, remote: env.HG_REMOTE }))
+    await ask('build-begins', isAnything, buildBeginning(build, { words, cwd, env }))
     const report = (text: string) => (isQuiet ? undefined : launcher.print('stderr', `hybridgrid: ${text}\n`))
     const slots = async () => (await ask('status', isNodeStatus))?.meshSlots
     let exitCode: number | null = null

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { programName } from '../../base/program-name.ts'
+import { allowsRemote, isOff } from '../../base/switches.ts'
 
 export interface TypedCommand {
   readonly words: readonly string[]
@@ -35,7 +36,7 @@ function ninjaDefault(cores: number): number {
 
 /** The index at which a `-j` may be inserted, if any. */
 function placeForJobs({ words, env, cwd }: TypedCommand): number | undefined {
-  if (env.HG_LEND_JOBS === 'off' || env.HG_REMOTE === 'off' || /--jobserver-/.test(env.MAKEFLAGS ?? ''))
+  if (isOff(env.HG_LEND_JOBS) || !allowsRemote(Object.entries(env)) || /--jobserver-/.test(env.MAKEFLAGS ?? ''))
     return undefined
   const [program = '', ...args] = words
   if (programName(program) === 'ninja') return args.some((arg) => NINJA_JOBS.test(arg)) ? undefined : 1

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { programName } from '../../base/program-name.ts'
 import type { Random } from '../../base/random.ts'
+import { allowsRemote, isOff, unclearRemote } from '../../base/switches.ts'
 import { MADE_BY_PEERS } from '../../compiler/targets.ts'
 import { newerDirectoryFormat } from '../../node/settings/stored-formats.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
@@ -89,13 +90,16 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   }
   const report = (line: string) =>
     printsMessages({ ...init, env }, call.command) ? terminal.err(`hybridgrid: ${line}\n`) : undefined
-  if (call.elsewhere !== undefined && env.HG_REMOTE === 'off') {
+  if (call.elsewhere !== undefined && !allowsRemote(Object.entries(env))) {
     throw new CommandError(
       EXIT.failed,
       `no local compiler can build for ${call.elsewhere.name}, and --no-remote rules out peers`,
       'leave out --no-remote and unset HG_REMOTE, or install a cross compiler on this machine',
     )
   }
+  const unclear = unclearRemote(Object.entries(env))
+  if (unclear !== undefined) report(`compiling locally because ${unclear}`)
+  if (!allowsRemote(Object.entries(env))) env = { ...env, HG_REMOTE: 'off' } // Older nodes know only this spelling.
   const obstacle = init.launcher === undefined ? 'the launcher is not built' : newerDirectoryFormat(init.stateDirectory)
   const node: EnsuredNode =
     obstacle !== undefined
@@ -109,7 +113,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   if (call.elsewhere !== undefined) await requirePeerForTarget(components, call.elsewhere, node)
   if (call.tools !== undefined) report(`building with ${formatAssignments(call.tools)}`)
   if (node.kind === 'none') {
-    if (env.HG_FALLBACK === 'off')
+    if (isOff(env.HG_FALLBACK))
       throw new CommandError(EXIT.noNode, `no node could be started: ${node.why}`, 'see `hg doctor`')
     report(
       node.late
@@ -144,8 +148,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
     })
   }
   const launcher = obstacle === undefined ? init.launcher : undefined
-  const isPlain =
-    call.elsewhere === undefined && call.tools === undefined && notice === undefined && unsafe === undefined
+  const isPlain = [call.elsewhere, call.tools, notice, unsafe, unclear].every((each) => each === undefined)
   const placed = { ...init, env, launcher, calledWith: isPlain ? init.env : undefined }
   const ending = await runPlaced(components, placed, call.command, node, report)
   if (ending.kind === 'not-run') terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n`)
@@ -222,9 +225,7 @@ async function runBuild(
   const begunAt = clock.wallTime()
   if (routed === undefined) return run({ words: command, env })
   const inner = outer !== undefined || node.kind === 'none'
-  const told = inner
-    ? undefined
-    : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, remote: env.HG_REMOTE }))
+  const told = inner ? undefined : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env }))
   told?.catch(() => undefined) // The build runs even if the node does not record it.
   const held = inner ? undefined : components.holdBuild(build)
   const work = async () => {
@@ -267,7 +268,7 @@ function remember(ask: AskAgent, init: PlacedInit, routed: RoutedBuild, startedA
 function showsProgress(command: readonly string[], env: Readonly<Record<string, string | undefined>>): boolean {
   const isBuilder = /^(?:[gb]?make|mingw32-make|ninja|samu|cmake|meson|scons)$/.test(programName(command[0] ?? ''))
   return (
-    isBuilder && env.HG_PROGRESS !== 'off' && env.HG_QUIET === undefined && !command.some((word) => /config/.test(word))
+    isBuilder && !isOff(env.HG_PROGRESS) && env.HG_QUIET === undefined && !command.some((word) => /config/.test(word))
   )
 }
 

@@ -16,11 +16,12 @@ const KEEPS_PRIVATE_SINCE = '0.3.0'
 
 /** Finds out whether the running node would send a build further than the user allows. */
 export async function unsafeNode(
-  node: Pick<NodeStatus, 'meshOpen' | 'version'>,
+  node: Pick<NodeStatus, 'meshOpen' | 'version' | 'unsafe'>,
   init: Pick<Context, 'stateDirectory' | 'env' | 'cwd'> & { readonly version: string },
 ): Promise<UnsafeNode | undefined> {
   const isOld = isOlder(node.version, init.version) && isOlder(node.version, KEEPS_PRIVATE_SINCE)
   const variables = { HG_REMOTE: 'off', ...(isOld && { HG_CACHE: 'off' }) }
+  if (node.unsafe) return { why: node.unsafe, variables }
   if (node.meshOpen && (await isMeshKeyConfigured(init))) {
     return {
       why: 'the node was started without your mesh key; restart it: `hg node stop`, then `hg node start`',

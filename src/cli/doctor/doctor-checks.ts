@@ -100,6 +100,7 @@ async function checkLauncher(): Promise<Diagnosis> {
 async function checkAgent({ ask, stateDirectory }: CheckContext): Promise<Diagnosis> {
   try {
     const status = await ask('status', isNodeStatus)
+    if (status?.unsafe) return bad(`node ${status.name} sends nothing to other machines`, status.unsafe)
     if (status !== undefined) return ok(`node ${status.name} answers (process ${status.pid})`)
     const left = existsSync(agentAddress(stateDirectory))
       ? ' (a killed node left its socket; the next start removes it)'

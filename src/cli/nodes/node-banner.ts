@@ -28,10 +28,11 @@ function otherThan(wanted: number, got: number): string {
 }
 
 function notices(
-  { meshOpen, mdns, sandboxMissing }: NodeStatus,
+  { meshOpen, mdns, sandboxMissing, unsafe }: NodeStatus,
   networks: readonly NetworkStatus[],
 ): readonly string[] {
   return [
+    ...(unsafe ? [`nothing is sent to other machines because ${unsafe}`] : []),
     ...(meshOpen ? [networkLine(networks)] : []),
     ...(mdns ? [] : ['mDNS is off: only nodes named with --peer are found']),
     ...(sandboxMissing === null

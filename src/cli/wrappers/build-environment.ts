@@ -1,5 +1,6 @@
 import { delimiter, join } from 'node:path'
 import { programName } from '../../base/program-name.ts'
+import { parseSwitch } from '../../base/switches.ts'
 import { MADE_BY_PEERS } from '../../compiler/targets.ts'
 import { buildTools, isRunByTool } from './build-tools.ts'
 import { ccachePrefix, isOtherTree, launcherVariables, takesLauncher } from './cmake-launcher.ts'
@@ -60,11 +61,11 @@ export function routedBuild(compilers: CompilersFolder, command: BuildCommand, i
 
 /** Keeps ccache and sccache from giving the objects of compatible compilers to builds that did not opt in. */
 function forOtherCaches(env: BuildCommand['env']): BuildCommand['env'] {
-  const choice = env['HG_COMPATIBLE']
-  if (choice !== 'on' && choice !== 'off') return {}
+  const choice = parseSwitch(env['HG_COMPATIBLE'])
+  if (choice === undefined) return {}
   // Without either option the node's setting decides, so `--no-compatible` needs entries of its own too.
-  const SCCACHE_C_CUSTOM_CACHE_BUSTER = `${env['SCCACHE_C_CUSTOM_CACHE_BUSTER'] ?? ''}compatible-${choice}`
-  return { SCCACHE_C_CUSTOM_CACHE_BUSTER, ...(choice === 'on' && { CCACHE_READONLY: '1' }) }
+  const SCCACHE_C_CUSTOM_CACHE_BUSTER = `${env['SCCACHE_C_CUSTOM_CACHE_BUSTER'] ?? ''}compatible-${choice ? 'on' : 'off'}`
+  return { SCCACHE_C_CUSTOM_CACHE_BUSTER, ...(choice && { CCACHE_READONLY: '1' }) }
 }
 
 interface Routed extends BuildCommand {

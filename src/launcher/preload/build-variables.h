@@ -1,6 +1,6 @@
 /*
  * Carries the build's variables, such as HG_HOME, past tools that clear the environment, as SCons and `env -i` do. Only
- * compiler wrappers get them back. Build tools receive them under other names, which they drop before `main`.
+ * compiler wrappers and hgbuild get them back. Build tools receive them under other names, which they drop before `main`.
  */
 #ifndef HG_BUILD_VARIABLES_H
 #define HG_BUILD_VARIABLES_H

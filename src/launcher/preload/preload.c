@@ -91,6 +91,8 @@ static int start_routed(const struct start *start, const char *file, char *const
   struct route route = route_of(file, start->is_searched);
   errno = error;
   if (route.is_tool) return start_tool(start, file, env);
+  /* Without the build's variables, a nested hgbuild would forget --no-remote. */
+  if (is_hgbuild(file) && add_build_variables(env, FOR_WRAPPER, NULL) > 0) return start_in_build(start, file, env, FOR_WRAPPER);
   if (route.wrapper != NULL && start_in_build(start, route.wrapper, env, FOR_WRAPPER) == 0) return 0;
   errno = error;
   return route.wrapper != NULL || is_driver(file) ? start_as(start, file, env) : start_other(start, file, env);

@@ -66,6 +66,15 @@ struct route route_of(const char *file, bool is_searched) {
   return nothing;
 }
 
+bool is_hgbuild(const char *file) {
+  static const char LAUNCHER[] = "/dist/launcher";
+  if (file == NULL) return false;
+  const char *slash = strrchr(file, '/');
+  if (strcmp(slash == NULL ? file : slash + 1, "hgbuild") == 0) return true;
+  size_t length = strlen(file);
+  return length >= strlen(LAUNCHER) && strcmp(file + length - strlen(LAUNCHER), LAUNCHER) == 0;
+}
+
 bool is_driver(const char *file) {
   static const char *const DRIVERS[] = {"gcc", "g++", "clang", "clang++", "gfortran", "flang", "gdc", "gccgo"};
   if (file == NULL) return false;

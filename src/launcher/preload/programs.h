@@ -29,4 +29,7 @@ bool is_driver(const char *file);
  */
 const char *wrapper_for_sccache(const char *file, char *const *argv);
 
+/* Whether `file` is named like hgbuild, or like the launcher that its script runs. */
+bool is_hgbuild(const char *file);
+
 #endif

@@ -58,8 +58,7 @@ void exec_compiler(void) {
 
 void compile_locally(enum fallback_reason why) {
   clean_up();
-  char *fallback = variable("HG_FALLBACK");
-  if (fallback != NULL && strcmp(fallback, "off") == 0)
+  if (is_off(variable("HG_FALLBACK")))
     fatal(EXIT_NO_FALLBACK, FALLBACK_MESSAGES[why].hint, "%s", FALLBACK_MESSAGES[why].error);
   if (call->announces_place && variable("HG_QUIET") == NULL) fprintf(stderr, "[local %s]\n", FALLBACK_MESSAGES[why].place);
   fflush(stderr);

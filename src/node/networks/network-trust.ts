@@ -48,6 +48,9 @@ export class NetworkTrust {
   #verifiedAt = Number.NEGATIVE_INFINITY
   #choosesUntil = Number.NEGATIVE_INFINITY
   #lastState: string | undefined
+  /** For each interface on a trusted network, the number of the state since which it has been. */
+  #trustedSince: ReadonlyMap<string, number> = new Map()
+  #states = 0
   #isAway = false
   #reading: Promise<void> = Promise.resolve()
   #queued: { probes: boolean } | undefined
@@ -94,16 +97,19 @@ export class NetworkTrust {
 
   /**
    * Whether to deal with an authenticated peer at this IP address. A move can keep every address, so a new peer is
-   * admitted only by a reading that began after it had connected. It is known from then on.
+   * admitted only by a reading that began after it had connected. If the network was untrusted until then, the peer may
+   * have connected on the previous one, and must connect again. It is known from then on.
    */
   async admitsPeer(peer: string, host: string): Promise<boolean> {
     if (isThisMachine(this.#components.networks, host) || this.knows(peer)) return true
     if (canonicalAddress(host) === undefined) return false
+    const connectedIn = this.#states
     if (this.#isRecent() && (await this.#trustedAttachmentTo(host)) === undefined) return false
     await this.#read({ probes: true })
     const attachment = await this.#trustedAttachmentTo(host)
-    if (attachment !== undefined) this.#list.meet(peer, this.#list.idOf(attachment))
-    return attachment !== undefined
+    if (attachment === undefined || (this.#trustedSince.get(attachment.name) ?? 0) > connectedIn) return false
+    this.#list.meet(peer, this.#list.idOf(attachment))
+    return true
   }
 
   /** Whether an IP address is this machine's or on a trusted network, by a reading of the last second. */
@@ -300,6 +306,9 @@ export class NetworkTrust {
     const describe = (each: Attachment) =>
       `${each.name} ${each.subnets[0] ?? 'link-local'} ${this.#isTrusted(each) ? 'trusted' : 'untrusted'}`
     this.#lastState = this.#attachments.map(describe).join(', ')
+    this.#states += 1
+    const trusted = this.#attachments.filter((each) => this.#isTrusted(each))
+    this.#trustedSince = new Map(trusted.map(({ name }) => [name, this.#trustedSince.get(name) ?? this.#states]))
     this.#isAway = untrustedNetworks(this.list()).length > 0
   }
 }

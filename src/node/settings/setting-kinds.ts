@@ -1,4 +1,5 @@
 import { NAME_MAX_LENGTH } from '../../base/limits.ts'
+import { parseSwitch } from '../../base/switches.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 
 /** The type of a setting's value, with its parser. */
@@ -16,7 +17,7 @@ export interface SettingOrigin {
 
 export const onOff: SettingKind<boolean> = {
   accepts: 'on or off',
-  parse: (value) => (typeof value === 'boolean' ? value : ON_OFF.get(String(value).toLowerCase())),
+  parse: (value) => (typeof value === 'boolean' ? value : parseSwitch(String(value))),
 }
 
 export function wholeNumber(min: number, max: number): SettingKind<number> {
@@ -77,17 +78,6 @@ export const peerAddresses: SettingKind<readonly string[]> = {
     return trimmed.every(isPeerAddress) ? trimmed : undefined
   },
 }
-
-const ON_OFF = new Map([
-  ['on', true],
-  ['off', false],
-  ['true', true],
-  ['false', false],
-  ['yes', true],
-  ['no', false],
-  ['1', true],
-  ['0', false],
-])
 
 const UNITS: ReadonlyMap<string, number> = new Map([
   ['b', 1],

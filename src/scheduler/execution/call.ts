@@ -1,3 +1,4 @@
+import { allowsRemote, isOff, parseSwitch } from '../../base/switches.ts'
 import type { Moment } from '../../cache/cacheable.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobTimes } from '../agent/job-log.ts'
@@ -52,22 +53,17 @@ export function callOf(hello: LauncherHello, began: Moment, launcher?: LauncherC
   const env = environmentOf({ hello })
   const options = {
     build: env.get('HG_BUILD'),
-    remote: env.get('HG_REMOTE') !== 'off',
-    cache: env.get('HG_CACHE') !== 'off' && env.get('HG_CACHE') !== 'replace',
+    remote: allowsRemote(env),
+    cache: !isOff(env.get('HG_CACHE')) && env.get('HG_CACHE') !== 'replace',
     recache: env.get('HG_CACHE') === 'replace',
-    fallback: env.get('HG_FALLBACK') !== 'off',
-    verify: env.get('HG_VERIFY') === 'on',
-    compatible: SWITCH.get(env.get('HG_COMPATIBLE')),
+    fallback: !isOff(env.get('HG_FALLBACK')),
+    verify: parseSwitch(env.get('HG_VERIFY')) === true,
+    compatible: parseSwitch(env.get('HG_COMPATIBLE')),
     peer: (env.get('HG_PEER') || undefined) as PeerId | undefined,
     announces: hello.announcesPlace && env.get('HG_QUIET') === undefined,
   }
   return { hello, env, options, began, times: {}, launcher }
 }
-
-const SWITCH: ReadonlyMap<string | undefined, boolean> = new Map([
-  ['on', true],
-  ['off', false],
-])
 
 /** The launcher's variables by name. On Windows `Path` means PATH. */
 export function environmentOf(

@@ -20,6 +20,8 @@ export type DistrustEntry = Shaped<typeof isEntry>
 
 /** The persistent record of peers that this node does not use. Its changes reject if they cannot be saved. */
 export class DistrustedPeers {
+  /** Whether the stored list exists but could not be read. Until the next start, any peer may be a blocked one. */
+  readonly isUnreadable: boolean
   readonly #rules: DistrustedPeersComponents['rules']
   readonly #saved: SavedState
   /** By id, the latest change last. */
@@ -31,7 +33,8 @@ export class DistrustedPeers {
     this.#saved = new SavedState(components, () => encode(this.history()))
     const bytes = components.file.read()
     const entries = decodeAs(list(isEntry, ENTRIES_MAX), bytes)
-    if (bytes !== undefined && entries === undefined) components.log.warn('the list of blocked peers is damaged')
+    this.isUnreadable = bytes !== undefined && entries === undefined
+    if (this.isUnreadable) components.log.warn('the list of blocked peers cannot be read; nothing is sent to peers')
     for (const entry of entries ?? []) {
       this.#entries.set(entry.peer.id, entry)
       this.#rules.observe(entry.peer.liftedAt ?? entry.peer.at)
@@ -44,7 +47,7 @@ export class DistrustedPeers {
 
   /** Whether the user has blocked a peer, which then cannot use this node either. */
   isBlocked(peer: string): boolean {
-    return this.#current(peer)?.blocked === true
+    return this.isUnreadable || this.#current(peer)?.blocked === true
   }
 
   /** The peers that are distrusted now. */
@@ -66,6 +69,8 @@ export class DistrustedPeers {
 
   /** Stops using a peer that has produced a wrong result, and tells the mesh to drop its results. */
   quarantine(producer: Producer, reason: string): Promise<void> {
+    // Saving would replace the damaged list behind the user's back, and no peer is used anyway.
+    if (this.isUnreadable) return Promise.resolve()
     return this.#set({ peer: this.#accused(producer, reason), blocked: this.isBlocked(producer.id), quarantined: true })
   }
 

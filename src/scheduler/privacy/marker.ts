@@ -1,9 +1,13 @@
-import { lstatSync, realpathSync } from 'node:fs'
+import { lstatSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { errnoOf } from '../../base/errors.ts'
+import { nearest } from '../../base/nearest.ts'
 
 /** Marks a directory and everything below it as local-only. Only its name counts, so no content can be misread. */
 export const MARKER_NAME = '.hybridgrid-local-only'
+
+/** The names that are looked up for every call. Notepad and TextEdit add `.txt`, and file managers hide it. */
+export const MARKER_NAMES: readonly string[] = [MARKER_NAME, `${MARKER_NAME}.txt`]
 
 /** The file system as the search for markers uses it. */
 export interface MarkerFiles {
@@ -11,6 +15,8 @@ export interface MarkerFiles {
   mayExist(path: string): boolean
   /** The path without symlinks, or as given if it cannot be resolved. */
   realPath(path: string): string
+  /** The names in a directory; none if it cannot be listed. */
+  namesIn(folder: string): readonly string[]
 }
 
 /** Errors which prove that nothing has this name. After any other, such as EACCES, a marker may be there. */
@@ -31,6 +37,13 @@ export const systemMarkerFiles: MarkerFiles = {
       return path
     }
   },
+  namesIn(folder) {
+    try {
+      return readdirSync(folder)
+    } catch {
+      return [] // `mayExist` decides about such a directory.
+    }
+  },
 }
 
 /** The given absolute directories and all directories above them, each once, the nearest first. */
@@ -42,7 +55,25 @@ export function withAncestors(folders: Iterable<string>): ReadonlySet<string> {
 
 /** The markers that cover a directory, the nearest first. */
 export function markersOver(files: MarkerFiles, folder: string): readonly string[] {
-  return [...withAncestors([files.realPath(folder)])].map((each) => join(each, MARKER_NAME)).filter(files.mayExist)
+  return [...withAncestors([files.realPath(folder)])].flatMap((each) => {
+    const names = [...(files.mayExist(join(each, MARKER_NAME)) ? [MARKER_NAME] : []), ...misspeltMarkers(files, each)]
+    return names.map((name) => join(each, name))
+  })
+}
+
+/** The entries of a directory that were probably meant as markers. They count as markers. */
+export function misspeltMarkers(files: MarkerFiles, folder: string): readonly string[] {
+  return files.namesIn(folder).filter((name) => name !== MARKER_NAME && resemblesMarker(name))
+}
+
+const MARKER_LETTERS = MARKER_NAME.replace(/[^a-z]/g, '')
+
+/** Forgives case, punctuation, an editor's extension, and one typing error. */
+function resemblesMarker(name: string): boolean {
+  if (name.length < MARKER_LETTERS.length - 1 || !/^[^a-z]*.?[hy]/i.test(name)) return false // Spares the comparison.
+  const letters = name.toLowerCase().replace(/(?:\.(?:txt|rtf))+$|[^a-z]/g, '')
+  // After a dot, an added letter is an extension, as in `hybridgrid_local_only.c`.
+  return !/\.[a-z]$/i.test(name) && nearest(letters, [MARKER_LETTERS], 1) !== undefined
 }
 
 /** The root of the repository that holds a directory, or else the top of the build files above it, or else the directory itself. */

@@ -1,29 +1,59 @@
 import { dirname, resolve, sep } from 'node:path'
+import { AgingMap } from '../../base/aging-map.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { InputTree } from '../../compiler/trees/input-tree.ts'
 import type { Action } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
-import { MARKER_NAME, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
+import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, projectRoot, withAncestors } from './marker.ts'
 import { namedFolders } from './named-paths.ts'
 
-/** Why nothing about a call may leave this machine: `--no-remote`, or a project's marker. */
-export type PrivateReason = 'remote-off' | 'local-only'
+/** Why nothing about a call may leave this machine: `--no-remote`, a project's marker, or the node's state. */
+export type PrivateReason = 'remote-off' | 'local-only' | 'node-unsafe'
+
+export interface PrivacyComponents {
+  readonly files: MarkerFiles
+  /** Whether the node may be connected to machines that the user has shut out. */
+  readonly isNodeUnsafe?: () => boolean
+}
+
+/** More directories than the command lines of one build name. */
+const LISTED_FOLDERS_MAX = 4_096
+/** A build whose end is never reported is dropped after this many others. */
+const PRIVATE_BUILDS_MAX = 256
 
 type Files = Pick<InputTree, 'files' | 'links'>
 
 /**
  * Decides which calls are private. Only the places where a marker could be are cached, never the answer, so a new
  * marker holds from the next call on. A directory that the call's own scan has just checked is not searched again.
+ * Finding a misspelt marker takes a listing, so it is searched once per build, in the directories that calls name.
  */
 export class Privacy {
   readonly #files: MarkerFiles
   readonly #foldersOfTrees = new WeakMap<Files['files'], ReadonlySet<string>>()
+  readonly #isNodeUnsafe: () => boolean
+  /** The directories of each running build with `--no-remote`. */
+  readonly #privateBuilds = new AgingMap<string, readonly string[]>(PRIVATE_BUILDS_MAX)
+  #hasMisspelt = new AgingMap<string, boolean>(LISTED_FOLDERS_MAX)
   #hasMarkedBitcode = false
 
-  constructor({ files }: { readonly files: MarkerFiles }) {
+  constructor({ files, isNodeUnsafe = () => false }: PrivacyComponents) {
     this.#files = files
+    this.#isNodeUnsafe = isNodeUnsafe
+  }
+
+  /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
+  buildBegins(build: string, keptLocal: readonly string[]): void {
+    this.#hasMisspelt = new AgingMap(LISTED_FOLDERS_MAX)
+    // An argument such as `--prefix=/usr` names the root, which would take in every other build.
+    const folders = keptLocal.map(this.#files.realPath).filter((folder) => dirname(folder) !== folder)
+    if (folders.length > 0) this.#privateBuilds.set(build, folders)
+  }
+
+  buildEnded(build: string): void {
+    this.#privateBuilds.delete(build)
   }
 
   /** Whether a marked project has used ThinLTO. Its headers may then be in any bitcode, which does not name them. */
@@ -39,13 +69,16 @@ export class Privacy {
     // The action's arguments include those from response files.
     const named = namedFolders(cwd, command === undefined ? args : [...args, ...command.args])
     const sent = inputs?.kind === 'project' ? inputs.files.map(({ path }) => path) : []
+    const around = withAncestors(named)
+    if (this.#isInPrivateBuild(around)) return 'remote-off'
     // Only a tree has its symlinks resolved already.
     const isMarked =
       inputs?.kind === 'tree'
-        ? this.#marksTreeOrFolders(inputs, named)
+        ? this.#marksTreeOrFolders(inputs, around) || this.#hasMisspeltMarker(around)
         : this.marksFolders(named) || this.marksFiles(cwd, sent)
     if (isMarked && (command?.args ?? args).includes('-flto=thin')) this.#hasMarkedBitcode = true
-    return isMarked || (origins !== undefined && this.marksFiles(cwd, origins)) ? 'local-only' : undefined
+    if (isMarked || (origins !== undefined && this.marksFiles(cwd, origins))) return 'local-only'
+    return this.#isNodeUnsafe() ? 'node-unsafe' : undefined
   }
 
   /** Whether an input tree has a file of a marked project. */
@@ -62,7 +95,8 @@ export class Privacy {
 
   /** Whether one of these absolute directories, or what it links to, belongs to a marked project. */
   marksFolders(folders: readonly string[]): boolean {
-    return this.#hasMarker(withAncestors(folders.flatMap((folder) => [folder, this.#files.realPath(folder)])))
+    const around = withAncestors(folders.flatMap((folder) => [folder, this.#files.realPath(folder)]))
+    return this.#hasMarker(around) || this.#hasMisspeltMarker(around)
   }
 
   /** The directory that stands for the whole project of an absolute directory. */
@@ -70,10 +104,23 @@ export class Privacy {
     return projectRoot(this.#files, folder)
   }
 
-  #marksTreeOrFolders({ tree, lacked }: TreeShipment, named: readonly string[]): boolean {
+  #marksTreeOrFolders({ tree, lacked }: TreeShipment, named: ReadonlySet<string>): boolean {
     const ofTree = this.#foldersOf(tree)
-    const all = [...ofTree, ...[...withAncestors(named)].filter((folder) => !ofTree.has(folder))]
-    return this.#hasMarker(lacked ? all.filter((folder) => !lacked(folder, MARKER_NAME)) : all)
+    const all = [...ofTree, ...[...named].filter((folder) => !ofTree.has(folder))]
+    return this.#hasMarker(all, lacked)
+  }
+
+  #isInPrivateBuild(folders: ReadonlySet<string>): boolean {
+    return [...this.#privateBuilds.values()].some((keptLocal) => keptLocal.some((folder) => folders.has(folder)))
+  }
+
+  #hasMisspeltMarker(folders: ReadonlySet<string>): boolean {
+    return [...folders].some((folder) => {
+      if (this.#hasMisspelt.get(folder) === false) return false
+      const isFound = misspeltMarkers(this.#files, folder).length > 0
+      this.#hasMisspelt.set(folder, isFound)
+      return isFound
+    })
   }
 
   #foldersOf({ files, links }: Files): ReadonlySet<string> {
@@ -84,9 +131,10 @@ export class Privacy {
     return folders
   }
 
-  #hasMarker(folders: Iterable<string>): boolean {
+  #hasMarker(folders: Iterable<string>, lacked?: TreeShipment['lacked']): boolean {
     for (const folder of folders) {
-      if (this.#files.mayExist(folder.endsWith(sep) ? folder + MARKER_NAME : folder + sep + MARKER_NAME)) return true
+      const prefix = folder.endsWith(sep) ? folder : folder + sep
+      if (MARKER_NAMES.some((name) => !lacked?.(folder, name) && this.#files.mayExist(prefix + name))) return true
     }
     return false
   }

@@ -135,3 +135,31 @@ test('after a build with --no-remote that compiles nothing, no save is compiled 
   }
   assert.doesNotMatch(peer.requests.map(({ text }) => text).join(), /secret/)
 })
+
+test('a private build stays private when its variable is misspelt or a script clears it', async (t) => {
+  const { run, build, assertNothingLeft } = await recordedNode(t)
+  const misspelt = await run('secret', 'env', 'HG_REMOTE=never', HGBUILD, 'make', '-j1', 'all', 'more')
+  assert.match(misspelt.stderr, /compiling locally because HG_REMOTE takes on or off, not "never"/)
+  // In another directory, so only the preload library can carry the option, and with it the state directory.
+  const script = `cd ../user && env -i PATH="$PATH" ${HGBUILD} gcc -c secret-user.c`
+  const summary = await build(
+    'secret',
+    '--no-remote',
+    'sh',
+    '-c',
+    process.platform === 'linux' ? script : 'gcc -O1 -c secret1.c',
+  )
+  assert.match(summary, /1 compile: 1 here .*remote compiles disabled/)
+  await assertNothingLeft()
+})
+
+test('a node whose block list is damaged sends nothing, and says so', async (t) => {
+  const { peer, run, build, write, start, stop } = await recordedNode(t)
+  await stop()
+  write('state/distrusted-peers.cbor', '')
+  await start()
+  assert.match(await build('secret', 'make'), /compiling locally because the list of blocked machines is damaged/)
+  assert.match(await build('open', 'cc', '-c', 'open.c'), /^\[local node-unsafe\]/)
+  assert.match((await run('.', HG, 'doctor')).stdout, /sends nothing to other machines/)
+  assert.deepEqual(peer.requests, [])
+})

@@ -39,6 +39,7 @@ function asked(cache: Cache | undefined): AskAgent {
     programMakers: unused,
     history,
     activity,
+    privacy: { buildBegins: unused, buildEnded: unused },
     attention: { news: unused, pay: unused },
     facts: unused,
     mesh: unused,

@@ -67,8 +67,20 @@ test('right after a move that keeps every address, only known peers and this mac
   assert.equal(await laptop.admits('desk'), true)
   for (const own of ['127.0.0.1', '::1', '::ffff:192.168.1.20']) assert.equal(await laptop.admits('local', own), true)
   laptop.networks.join(HOME)
-  await laptop.clock.run(1_000)
+  await laptop.finish(laptop.trust.refresh())
   assert.equal(await laptop.admits('new'), true)
+})
+
+test('a stranger who connects just before the laptop comes home is not taken for a peer at home', async () => {
+  const laptop = laptopAt(HOME)
+  await laptop.start('user')
+  laptop.networks.join(CAFE)
+  await laptop.finish(laptop.trust.refresh())
+  await laptop.clock.run(1_000)
+  const admitted = laptop.trust.admitsPeer('stranger', NEIGHBOUR)
+  laptop.networks.join(HOME)
+  assert.equal(await laptop.finish(admitted), false)
+  assert.equal(laptop.trust.knows('stranger'), false)
 })
 
 test('an outdated neighbour table does not pass for home', async () => {

@@ -115,7 +115,7 @@ export function agentBench({
     random: systemRandom,
     log: silentLog,
     privacy: new Privacy({
-      files: { mayExist: (path) => treeFiles.stat(path) !== undefined, realPath: (path) => path },
+      files: { mayExist: (path) => treeFiles.stat(path) !== undefined, realPath: (path) => path, namesIn: () => [] },
     }),
     files: { read: () => undefined, mayBeReplaced: () => true, exists: () => false },
     fileView,

@@ -4,8 +4,9 @@ import { systemClock } from '../../../../src/base/clock.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
 import type { CalledWith } from '../../../../src/scheduler/agent/job-log.ts'
 import { callOf } from '../../../../src/scheduler/execution/call.ts'
-import { MARKER_NAME } from '../../../../src/scheduler/privacy/marker.ts'
+import { MARKER_NAME, misspeltMarkers } from '../../../../src/scheduler/privacy/marker.ts'
 import { preprocessedFiles } from '../../../../src/scheduler/privacy/named-paths.ts'
+import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { compilerTool } from '../../../../src/scheduler/tools/compiler-tool.ts'
 import { treeBench } from '../../compiler/trees/tree-rig.ts'
 import { agentBench, COMPILE, compiled, preprocessed } from '../agent/agent-rig.ts'
@@ -122,4 +123,47 @@ test('--no-remote ends compiling ahead for all build directories of its project,
   save('x.h')
   await clock.run(20_000)
   assert.deepEqual(compiled.slice(2), ['a.c'])
+})
+
+/** Decides about a compile in `cwd`, on a disk that has only these names, all in `SECRET`. */
+function privacyWith(names: readonly string[]) {
+  const privacy = new Privacy({
+    files: {
+      mayExist: (path) => names.some((name) => path === `${SECRET}/${name}`),
+      realPath: (path) => path,
+      namesIn: (folder) => (folder === SECRET ? names : []),
+    },
+  })
+  const reasonIn = (cwd: string) =>
+    privacy.ofJob({ call: callOf({ ...new FakeLauncher(COMPILE).hello, cwd }, { now: 0, wallTime: 0 }) })
+  return { privacy, reasonIn }
+}
+
+test('a misspelt marker counts as a marker', POSIX, () => {
+  const meant = [
+    '.hybridgrid-local-only.txt',
+    'hybridgrid-local-only',
+    '.Hybridgrid_Local_Only.RTF',
+    '.hybridgird-localonly',
+  ]
+  for (const name of meant) assert.equal(privacyWith([name]).reasonIn(`${SECRET}/src`), 'local-only', name)
+  const others = ['hybridgrid', 'local-only', 'hybridgrid-local-only.md', 'hybridgrid_local_only.c', MARKER_NAME]
+  assert.deepEqual(misspeltMarkers({ mayExist: () => false, realPath: String, namesIn: () => others }, SECRET), [])
+})
+
+test('a new misspelt marker holds from the next build on', POSIX, () => {
+  const names: string[] = []
+  const { privacy, reasonIn } = privacyWith(names)
+  assert.equal(reasonIn(SECRET), undefined)
+  names.push('.hybridgrid-localonly')
+  privacy.buildBegins('next', [])
+  assert.equal(reasonIn(SECRET), 'local-only')
+})
+
+test('a running build with --no-remote covers the calls in its directories that have lost its variables', POSIX, () => {
+  const { privacy, reasonIn } = privacyWith([])
+  privacy.buildBegins('private', [SECRET, '/'])
+  assert.deepEqual([reasonIn(`${SECRET}/src`), reasonIn('/home/ada/open')], ['remote-off', undefined])
+  privacy.buildEnded('private')
+  assert.equal(reasonIn(SECRET), undefined)
 })

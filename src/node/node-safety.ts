@@ -1,0 +1,52 @@
+import { readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
+import { isPresent } from './settings/misnamed-file.ts'
+import { decodeTextFile } from './settings/text-file.ts'
+
+export interface NodeSafetyInit {
+  readonly stateDirectory: string
+  /** Where the next start would look for a mesh key. */
+  readonly keyFile: string
+  /** The key that the node runs with. */
+  readonly meshKey: Uint8Array | undefined
+}
+
+const RESTART = '`hg node stop`, then `hg node start`'
+
+/**
+ * Returns a check for whether the node may be connected to machines that the user has shut out. It gives the reason
+ * and its remedy, and is cheap enough to run for every compile.
+ */
+export function nodeSafety(
+  distrusted: Pick<DistrustedPeers, 'isUnreadable'>,
+  { stateDirectory, keyFile, meshKey }: NodeSafetyInit,
+): () => string | undefined {
+  const blockList = join(stateDirectory, 'distrusted-peers.cbor')
+  const isReplaced = meshKey === undefined ? undefined : keyWatch(keyFile, Buffer.from(meshKey).toString('hex'))
+  return () => {
+    if (distrusted.isUnreadable) {
+      return `the list of blocked machines is damaged or from a newer version; remove ${blockList}, repeat each \`hg peer block\`, and restart the node: ${RESTART}`
+    }
+    if (isReplaced?.()) return `the mesh key in ${keyFile} has changed since the node started; restart it: ${RESTART}`
+    const lacksKey = meshKey === undefined && isPresent(keyFile)
+    return lacksKey ? `the node was started without your mesh key; restart it: ${RESTART}` : undefined
+  }
+}
+
+/** A file that is gone or out of reach changes nothing: the key may come from a pipe or a removable disk. */
+function keyWatch(file: string, hex: string): () => boolean {
+  let last = { stamp: '', isReplaced: false }
+  return () => {
+    try {
+      const stat = statSync(file)
+      const stamp = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`
+      if (!stat.isFile() || stamp === last.stamp) return last.isReplaced
+      if (last.stamp !== '') last.isReplaced = true // A changed file that cannot be read may hold another key.
+      last = { stamp, isReplaced: decodeTextFile(file, readFileSync(file)).trim().toLowerCase() !== hex }
+    } catch {
+      // The last answer stands.
+    }
+    return last.isReplaced
+  }
+}

@@ -1,0 +1,50 @@
+import type { Logger } from '../base/log.ts'
+import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
+import type { NetworkStatus } from '../status/networks.ts'
+import type { NodeStatus } from '../status/snapshot.ts'
+import type { Starter } from './networks/network-trust.ts'
+
+export interface NodeInit {
+  /** The state directory (identity, socket, logs). It exists already. */
+  readonly stateDirectory: string
+  /** The configured state directory. It differs from `stateDirectory` only when a fallback is in use. */
+  readonly known: string
+  readonly log: Logger
+  /** Path of the native sandbox helper; it may be absent. */
+  readonly sandboxHelper: string
+  /** Path of the library that follows compiler wrappers; it may be absent. */
+  readonly followLibrary?: string
+  /** The native launcher, which stands in for the compiler within links. */
+  readonly launcher?: string
+  /** Directory of the web page's files; it may be absent. */
+  readonly pageFolder: string
+  readonly version: string
+  /** Whether the node may exit, to be restarted with a new identity, if another machine has the same identity. */
+  readonly renewsIdentity: boolean
+  readonly builds: BuildStarter
+  /** A start by the user trusts the current network. The default is `program`. */
+  readonly starter?: Starter
+  /** Handlers for local requests that concern the process around the node. */
+  readonly answers?: ReadonlyMap<string, (args: unknown) => unknown>
+}
+
+/** Why a node exited by itself. After `renewed` it is restarted. */
+export type NodeEnding = 'done' | 'renewed'
+
+/** Handle of a started node. */
+export interface RunningNode {
+  readonly id: string
+  readonly name: string
+  /** The bound mesh and HTTP ports. They differ from the configured ones if those were taken. */
+  readonly port: number
+  readonly httpPort: number
+  readonly meshKey: Uint8Array | undefined
+  /** The status that the node reports over its socket. */
+  status(): NodeStatus
+  /** The current and trusted networks; undefined with a mesh key. */
+  networks(): readonly NetworkStatus[] | undefined
+  /** Resolves when the node is asked to stop, or has been idle for the configured time. */
+  readonly idle: Promise<NodeEnding>
+  /** Stops every component. Safe to call twice. */
+  stop(): Promise<void>
+}

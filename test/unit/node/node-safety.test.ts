@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type TestContext, test } from 'node:test'
+import { nodeSafety } from '../../../src/node/node-safety.ts'
+
+const KEY = Buffer.alloc(32, 0xab)
+
+function nodeWith(t: TestContext, meshKey: Uint8Array | undefined) {
+  const stateDirectory = mkdtempSync(join(tmpdir(), 'hg-safety-'))
+  t.after(() => rmSync(stateDirectory, { recursive: true }))
+  const keyFile = join(stateDirectory, 'mesh.key')
+  return { keyFile, whyUnsafe: nodeSafety({ isUnreadable: false }, { stateDirectory, keyFile, meshKey }) }
+}
+
+test('a node is unsafe while its key file holds anything but the key that it runs with', (t) => {
+  const { keyFile, whyUnsafe } = nodeWith(t, KEY)
+  writeFileSync(keyFile, `${KEY.toString('hex').toUpperCase()}\r\n`)
+  assert.equal(whyUnsafe(), undefined)
+  rmSync(keyFile)
+  assert.equal(whyUnsafe(), undefined, 'the mesh is still closed')
+  for (const other of ['cd'.repeat(32), '']) {
+    writeFileSync(keyFile, other)
+    assert.match(whyUnsafe() ?? '', /mesh key in .* has changed.*restart/)
+  }
+  writeFileSync(keyFile, KEY.toString('hex'))
+  assert.equal(whyUnsafe(), undefined)
+})
+
+test('a node of an open mesh is unsafe once there is a key', (t) => {
+  const { keyFile, whyUnsafe } = nodeWith(t, undefined)
+  assert.equal(whyUnsafe(), undefined)
+  writeFileSync(keyFile, KEY.toString('hex'))
+  assert.match(whyUnsafe() ?? '', /started without your mesh key/)
+})
