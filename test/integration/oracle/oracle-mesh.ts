@@ -120,8 +120,11 @@ async function shipCompilers(folder: string, home: string): Promise<void> {
   }
 }
 
-/** What a program needs to run at all; nothing of the terminal that the tests run in. */
+/**
+ * What a program needs to run at all; nothing of the terminal that the tests run in. mDNS is off, because with it any
+ * node that a command starts would multicast on the real network and probe its router.
+ */
 export function machineEnvironment(): Readonly<Record<string, string>> {
   const { PATH = '/usr/bin:/bin', HOME = '/' } = process.env
-  return { PATH, HOME, LC_ALL: 'C.UTF-8' }
+  return { PATH, HOME, LC_ALL: 'C.UTF-8', HG_MDNS: 'off' }
 }

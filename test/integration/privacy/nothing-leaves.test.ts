@@ -141,7 +141,7 @@ test('a private build stays private when its variable is misspelt or a script cl
   const misspelt = await run('secret', 'env', 'HG_REMOTE=never', HGBUILD, 'make', '-j1', 'all', 'more')
   assert.match(misspelt.stderr, /compiling locally because HG_REMOTE takes on or off, not "never"/)
   // In another directory, so only the preload library can carry the option, and with it the state directory.
-  const script = `cd ../user && env -i PATH="$PATH" ${HGBUILD} gcc -c secret-user.c`
+  const script = `cd ../user && env -i PATH="$PATH" HG_NODE_STARTED=1 ${HGBUILD} gcc -c secret-user.c`
   const summary = await build(
     'secret',
     '--no-remote',
