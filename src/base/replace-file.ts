@@ -1,4 +1,4 @@
-import { rename, writeFile } from 'node:fs/promises'
+import { rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { makeFolder } from './make-folder.ts'
 
@@ -6,6 +6,12 @@ import { makeFolder } from './make-folder.ts'
 export async function replaceFile(file: string, content: string | Uint8Array): Promise<void> {
   makeFolder(dirname(file))
   const temporary = `${file}.${process.pid}.tmp`
-  await writeFile(temporary, content, { mode: 0o600 })
-  await rename(temporary, file)
+  try {
+    // Without `flush`, a power cut can keep the rename and lose the content.
+    await writeFile(temporary, content, { mode: 0o600, flush: true })
+    await rename(temporary, file)
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined) // The first error is the one to report.
+    throw error
+  }
 }

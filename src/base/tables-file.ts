@@ -1,3 +1,4 @@
+import assert from 'node:assert'
 import { closeSync, openSync, renameSync, rmSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { messageOf } from './errors.ts'
@@ -8,6 +9,8 @@ import { isDamage, Tables } from './tables.ts'
 export interface TablesKind {
   /** Used in log messages, for example `history of builds`. */
   readonly name: string
+  /** Its entry in `FORMAT_VERSIONS`. */
+  readonly format: number
   /**
    * SQL that upgrades each schema version to the next; the first creates the tables. Append a step for every change.
    */
@@ -42,7 +45,7 @@ function openFile(file: string, kind: TablesKind, log: Logger): DatabaseSync | u
   const database = new DatabaseSync(file)
   try {
     const version = formatOf(database)
-    if (version > kind.migrations.length) {
+    if (version > kind.format) {
       log.warn(`the ${kind.name} was written by a later version; leaving it unchanged and saving nothing`, {
         file,
         version,
@@ -75,7 +78,8 @@ function formatOf(database: DatabaseSync): number {
   return Number(database.prepare('PRAGMA user_version').get()?.['user_version'])
 }
 
-function migrate(database: DatabaseSync, { migrations }: TablesKind, from: number): void {
+function migrate(database: DatabaseSync, { format, migrations }: TablesKind, from: number): void {
+  assert(migrations.length === format, 'each format has one migration')
   for (const [index, step] of migrations.entries()) {
     if (index < from) continue
     database.exec(`BEGIN; ${step} PRAGMA user_version = ${index + 1}; COMMIT`)

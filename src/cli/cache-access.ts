@@ -1,10 +1,10 @@
 import { join } from 'node:path'
 import { silentLog } from '../base/log.ts'
-import { systemStateFile } from '../base/saved-state.ts'
 import { createCache } from '../cache/cache.ts'
 import { RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
 import type { Chore, ChoreProgress } from '../cache/store/cache-maintenance.ts'
 import { systemDisk } from '../cache/store/system-disk.ts'
+import { stateFile } from '../node/settings/state-files.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../node/settings/stored-formats.ts'
 import { type CacheStatus, idleCacheStatus, isCacheStatus, isChoreProgress } from '../status/cache-listing.ts'
 import type { Context } from './command.ts'
@@ -40,7 +40,7 @@ async function onDisk<T>(context: Context, work: (cache: CacheAccess) => Promise
   // No size limit: the node may have been started with a larger one, and these commands must not evict anything.
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: Number.POSITIVE_INFINITY }
   return asDirectoryOwner(stateDirectory, async () => {
-    const file = systemStateFile(join(stateDirectory, RESULT_RULES_FILE))
+    const file = stateFile(silentLog, stateDirectory, RESULT_RULES_FILE)
     const beforeClear = (keys: readonly string[]) => new ResultRules({ clock, log: silentLog, file }).clear(keys)
     const cache = createCache({ disk: systemDisk, clock, random, log: silentLog, beforeClear }, init)
     await cache.start()

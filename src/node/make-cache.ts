@@ -2,7 +2,6 @@ import { chmodSync } from 'node:fs'
 import { join } from 'node:path'
 import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base/limits.ts'
 import { makeFolder } from '../base/make-folder.ts'
-import { systemStateFile } from '../base/saved-state.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
@@ -21,6 +20,7 @@ import { createProvenance } from '../scheduler/peers/provenance.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { type StateFileName, stateFile } from './settings/state-files.ts'
 
 /** The local store, which holds only what its rules allow. */
 export type RuledCache = Cache & { readonly rules: ResultRules }
@@ -35,7 +35,7 @@ export async function openCache({
   stops,
 }: NodeBasics): Promise<RuledCache> {
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: settings.cacheSize }
-  const rules = new ResultRules({ clock, log, file: systemStateFile(join(stateDirectory, RESULT_RULES_FILE)) })
+  const rules = new ResultRules({ clock, log, file: stateFile(log, stateDirectory, RESULT_RULES_FILE) })
   stops.add(() => rules.flush())
   const cache = createCache({ clock, random, log, disk: systemDisk, beforeClear: (keys) => rules.clear(keys) }, init)
   makeContentFolder(cache.blobs.folder)
@@ -67,8 +67,8 @@ export function shareCache(
   const { cache, mesh, sessions, peers } = components
   const { self, signatures } = mesh
   const { rules } = cache
-  const stateFile = (name: string) => systemStateFile(join(stateDirectory, name))
-  const provenance = createProvenance({ clock, log, mesh, peers, signatures, rules, stateFile })
+  const fileNamed = (name: StateFileName) => stateFile(log, stateDirectory, name)
+  const provenance = createProvenance({ clock, log, mesh, peers, signatures, rules, stateFile: fileNamed })
   stops.add(() => provenance.stop())
   const members = () => cacheMembers(self, settings.cacheSize, { alive: provenance.trustedPeers })
   const claims = new Claims({ clock })

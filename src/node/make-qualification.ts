@@ -1,6 +1,4 @@
-import { join } from 'node:path'
 import { AgingMap } from '../base/aging-map.ts'
-import { systemStateFile } from '../base/saved-state.ts'
 import { fields, text } from '../base/shape.ts'
 import { DriverQueries } from '../compiler/compatible/driver-queries.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
@@ -9,6 +7,7 @@ import { Qualifications, type QualificationsComponents } from '../scheduler/comp
 import { type ProbeRunnerComponents, probeRunner } from '../scheduler/compatible/run-probe.ts'
 import { probeStatus } from '../status/probe-listing.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { stateFile } from './settings/state-files.ts'
 
 export type QualificationParts = Pick<ProbeRunnerComponents, 'files' | 'privacy' | 'compileOn'> &
   Pick<QualificationsComponents, 'peers'>
@@ -28,7 +27,7 @@ export function startQualification(
     driverQueries: new DriverQueries({ clock, processes }),
     scratchParent: scratchParent(stateDirectory),
   })
-  const file = systemStateFile(join(stateDirectory, 'compatible.cbor'))
+  const file = stateFile(log, stateDirectory, 'compatible.cbor')
   const qualifications = new Qualifications({ clock, log, file, peers, runProbe })
   stops.add(() => {
     const stopped = qualifications.stop()

@@ -1,6 +1,4 @@
 import { arch, platform } from 'node:os'
-import { join } from 'node:path'
-import { systemStateFile } from '../base/saved-state.ts'
 import { fields, text } from '../base/shape.ts'
 import { scratchCompiler } from '../compiler/scratch-compile.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
@@ -19,6 +17,7 @@ import type { BuildChecks } from '../status/verification.ts'
 import { onBattery } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { stateFile } from './settings/state-files.ts'
 
 export interface VerificationParts {
   readonly mesh: { readonly self: PeerId }
@@ -54,7 +53,7 @@ export function startVerification(
       idle: { peers: elsewhere, relativeSpeeds: client.relativeSpeeds, dispatcher: client.dispatcher },
       isAlike,
       provenance: shared.provenance,
-      file: systemStateFile(join(stateDirectory, 'sampling.cbor')),
+      file: stateFile(client.log, stateDirectory, 'sampling.cbor'),
       scratchCompile: scratchCompiler(scratchParent(stateDirectory)),
       hasIdleCore: () => freeCores() > own.worker.running && !onBattery(),
     },

@@ -8,6 +8,7 @@ import { DISCOVERY_FAULTS } from '../../node/libp2p/discovery.ts'
 import { probeMulticast } from '../../node/libp2p/discovery-probe.ts'
 import { offeredSlots } from '../../node/machine/load.ts'
 import { memoryBytes } from '../../node/machine/machine-memory.ts'
+import { newerStateFiles } from '../../node/settings/state-files.ts'
 import { isUnidentifiedList } from '../../status/compiler-listing.ts'
 import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
 import { currentFolder } from '../current-folder.ts'
@@ -66,7 +67,10 @@ async function checkNode(): Promise<Diagnosis> {
 }
 
 async function checkSettings({ settings, stateDirectory }: CheckContext): Promise<readonly Diagnosis[]> {
-  return settingsWarnings(settings, stateDirectory).map(({ problem, hint }) => warn(problem, hint))
+  return [
+    ...settingsWarnings(settings, stateDirectory).map(({ problem, hint }) => warn(problem, hint)),
+    ...newerStateFiles(stateDirectory).map((problem) => warn(problem, 'use the newer version, or remove the file')),
+  ]
 }
 
 async function checkCompiler({ env, ask }: CheckContext): Promise<Diagnosis> {

@@ -1,4 +1,5 @@
 import { isSha256, type Sha256Hex, sha256 } from '../../base/digest.ts'
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../base/limits.ts'
 import { listOf } from '../../base/list-of.ts'
 import { cleanText, count, flag, list, number, text } from '../../base/shape.ts'
@@ -50,7 +51,7 @@ export interface StateToSave {
 export const NOTHING_SAVED: SavedMemory = { files: new Map(), answers: new Map() }
 
 /** Increment this whenever the format below changes. */
-const FORMAT_VERSION = 2
+const FORMAT_VERSION = FORMAT_VERSIONS['files.json']
 const TITLE = 'hybridgrid files '
 const TITLE_BYTES = TITLE.length + 64 + 1
 

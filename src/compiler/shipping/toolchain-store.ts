@@ -3,6 +3,7 @@ import { appendFile, chmod, copyFile, readdir, readFile, rename, rm, stat, statf
 import { join } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { HybridgridError } from '../../base/errors.ts'
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { replaceFile } from '../../base/replace-file.ts'
 import { count, fields, text } from '../../base/shape.ts'
@@ -26,7 +27,7 @@ export interface StoredToolchain {
   readonly usedAt: number
 }
 
-const FORMAT = 1
+const FORMAT = FORMAT_VERSIONS['shipped-toolchains']
 /** Ends the name of a file that is still arriving. */
 const PARTIAL = '.part'
 /** The compile may run as another user, and nobody may change the file. */

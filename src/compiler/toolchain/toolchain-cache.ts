@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { isSha256 } from '../../base/digest.ts'
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import { replaceFile } from '../../base/replace-file.ts'
 import { added, fields, flag, list, number, type Shape, text, word } from '../../base/shape.ts'
@@ -16,7 +17,7 @@ export interface KnownToolchain extends ToolchainDependencies {
 }
 
 /** Increment this whenever the inputs to a toolchain's identity change. */
-const CACHE_VERSION = 2
+const CACHE_VERSION = FORMAT_VERSIONS['toolchains.json']
 
 /** Loads the saved toolchains; empty if the file is missing or invalid. Check the stamps before using an entry. */
 export async function readToolchainCache(file: string): Promise<readonly KnownToolchain[]> {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { errnoOf, messageOf } from '../../base/errors.ts'
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import { replaceFile } from '../../base/replace-file.ts'
 import { fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
@@ -41,7 +42,7 @@ export interface TrustStore {
 
 export const NOTHING_TRUSTED: StoredTrust = { networks: [], peers: [], isAnnounced: false }
 
-const FORMAT = 1
+const FORMAT = FORMAT_VERSIONS['networks.json']
 
 /** `networks.json` in the state directory. A file that is damaged or from a newer version trusts nothing. */
 export function trustFile(log: Logger, stateDirectory: string): TrustStore {

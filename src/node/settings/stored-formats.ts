@@ -1,20 +1,18 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HybridgridError } from '../../base/errors.ts'
-
-/**
- * Format versions of persistent data. Everything else in the state directory only saves time, and is recreated if it is
- * incompatible. Format 1, from the first release, is unmarked. If you change a format so that older versions would
- * misread it, raise its number here, write the line `format = 2` (in the file itself, or in a file named `format` for a
- * directory), and keep reading the older formats. Data in a newer format is reported and left untouched.
- */
-const FORMATS = { 'state directory': 1, cache: 1, 'settings file': 1, 'mesh key': 1 } as const
+import { FORMAT_VERSIONS, type StoredName } from '../../base/format-versions.ts'
 
 /** Returns a message if `text` is marked with a newer format than this version can read. */
-export function newerFormat(what: keyof typeof FORMATS, path: string, text: string | undefined): string | undefined {
+export function newerFormat(what: StoredName, path: string, text: string | undefined): string | undefined {
   const format = Number(/^format *= *(\d{1,9})\s*$/m.exec(text ?? '')?.[1] ?? 1)
-  if (format <= FORMATS[what]) return undefined
-  return `the ${what} ${path} has format ${format}, from a newer version of hybridgrid; this version reads format ${FORMATS[what]}`
+  return ifNewer(what, `the ${what} ${path}`, format)
+}
+
+/** Returns a message about `subject` if it has a newer format than this version can read. */
+export function ifNewer(what: StoredName, subject: string, format: number): string | undefined {
+  if (format <= FORMAT_VERSIONS[what]) return undefined
+  return `${subject} has format ${format}, from a newer version of hybridgrid; this version reads format ${FORMAT_VERSIONS[what]}`
 }
 
 /** Like `newerFormat`, for a state directory and the cache in it. */

@@ -13,6 +13,7 @@ import {
 } from '../../base/ahead-limits.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
 import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
@@ -322,6 +323,7 @@ function numbersIn(bytes: SQLOutputValue | undefined): Uint32Array {
 
 const RECIPES: TablesKind = {
   name: 'memory of compiles',
+  format: FORMAT_VERSIONS['recipes.sqlite'],
   migrations: [
     // `callers` holds what the calls of one build share. `reads` holds file ids of four bytes each.
     `CREATE TABLE files (id INTEGER PRIMARY KEY, path TEXT NOT NULL UNIQUE) STRICT;

@@ -1,11 +1,12 @@
 import { encode } from 'cborg'
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import { SavedState, type SavedStateComponents } from '../../base/saved-state.ts'
 import { count, fields, list, nullable, number, type Shaped, text, word } from '../../base/shape.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { decodeAs } from '../../protocols/notices.ts'
 
 /** Raise it when the file or the probes change: every compiler is then probed again. */
-const FORMAT = 1
+const FORMAT = FORMAT_VERSIONS['compatible.cbor']
 /** Up to six for each pair of compilers and target. */
 export const VERDICTS_MAX = 512
 /** Enough for a linker's message. */

@@ -12,6 +12,8 @@ import { DistrustedPeers } from './distrusted-peers.ts'
 import { PeerNames } from './peer-names.ts'
 import type { KnownPeer, PeerTable } from './peer-table.ts'
 
+type FileName = 'distrusted-peers.cbor' | 'peer-names.cbor' | 'notices.cbor'
+
 export interface ProvenanceComponents {
   readonly clock: Clock
   readonly log: Logger
@@ -20,7 +22,7 @@ export interface ProvenanceComponents {
   readonly signatures: Signatures
   readonly rules: ResultRules
   /** A file in the state directory, by its name. */
-  readonly stateFile: (name: string) => StateFile
+  readonly stateFile: (name: FileName) => StateFile
 }
 
 /** Whom this node distrusts, and what it has heard from the mesh about producers and replaced results. */
@@ -42,7 +44,7 @@ export interface Provenance {
 /** Connects the record of distrusted peers and the mesh's notices to the rules of the cache. */
 export function createProvenance(components: ProvenanceComponents): Provenance {
   const { clock, log, mesh, peers, signatures, rules, stateFile } = components
-  const saved = (name: string) => ({ clock, log, rules, file: stateFile(name) })
+  const saved = (name: FileName) => ({ clock, log, rules, file: stateFile(name) })
   const distrusted = new DistrustedPeers(saved('distrusted-peers.cbor'))
   const names = new PeerNames(saved('peer-names.cbor'))
   const ignores = (author: string) => distrusted.has(author)

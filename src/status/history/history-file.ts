@@ -1,9 +1,11 @@
+import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Tables } from '../../base/tables.ts'
 import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
 
 const HISTORY: TablesKind = {
   name: 'history of builds',
+  format: FORMAT_VERSIONS['history.sqlite'],
   migrations: [
     `CREATE TABLE jobs (
     id INTEGER PRIMARY KEY, build TEXT, started_at REAL NOT NULL, ended_at REAL NOT NULL, subject TEXT NOT NULL,

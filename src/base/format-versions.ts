@@ -1,0 +1,29 @@
+/**
+ * The format of everything that is stored in the state directory. Data without a number has format 1. If you change a
+ * format so that older versions would misread it, raise its number, and keep reading the older ones.
+ */
+export const FORMAT_VERSIONS = {
+  // Format 1 is unmarked. Later ones have the line `format = 2`: in the file, or in a file named `format` for a directory.
+  'state directory': 1,
+  cache: 1,
+  'settings file': 1,
+  'mesh key': 1,
+  // A field named `format`. A file that is a list has it in each entry, so that 0.3.0 can still read it.
+  'cache-rules.cbor': 1,
+  'compatible.cbor': 1,
+  'distrusted-peers.cbor': 1,
+  'notices.cbor': 1,
+  'peer-names.cbor': 1,
+  'sampling.cbor': 1,
+  'networks.json': 1,
+  'shipped-toolchains': 1,
+  // A field named `version`. Also raise it when the inputs to a toolchain's identity change.
+  'toolchains.json': 2,
+  // Part of its tag. Each release rebuilds this file, whoever wrote it.
+  'files.json': 2,
+  // SQLite's `user_version`, which is the number of migrations.
+  'history.sqlite': 2,
+  'recipes.sqlite': 1,
+} as const
+
+export type StoredName = keyof typeof FORMAT_VERSIONS
