@@ -25,6 +25,8 @@ export interface Command {
   readonly notes?: string
   /** The positional argument as the help shows it: `FILE`. */
   readonly argument?: string
+  /** Whether the argument may be typed as several words. They are joined with spaces. */
+  readonly joinsWords?: boolean
   /** The arguments after `--` as the help shows them: `COMMAND`. */
   readonly trailing?: string
   readonly flags: readonly Flag[]

@@ -34,7 +34,8 @@ export function parseCall(command: Command, rest: readonly string[]): Call {
     if (name === undefined) throw unknownFlag(command, key, known)
     return [name, value]
   })
-  const [argument, extra] = command.argument === undefined ? [undefined, ...input] : input
+  const given = command.joinsWords && input.length > 0 ? [input.join(' ')] : input
+  const [argument, extra] = command.argument === undefined ? [undefined, ...given] : given
   if (extra !== undefined) throw usage(command, `unexpected argument '${extra}' for \`hg ${command.words.join(' ')}\``)
   return {
     flags: Object.fromEntries(entries),

@@ -1,5 +1,5 @@
 import { isJobPage, type JobPage } from '../status/activity.ts'
-import { describeMiss, localReason, REMOTE_EXPLANATION, UNCACHED_LINK } from '../status/reasons.ts'
+import { localReason, missOfJob, REMOTE_EXPLANATION } from '../status/reasons.ts'
 import { useFetched } from './fetched.ts'
 import { dayAndTime, describePlace, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
@@ -33,7 +33,7 @@ function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullab
   useTitle(job.subject)
   const total = job.phases['totalMs'] ?? 0
   const here = job.reason === null ? undefined : localReason(job.reason)
-  const miss = job.miss !== null ? describeMiss(job.miss) : job.link && job.cache === null ? UNCACHED_LINK : undefined
+  const miss = missOfJob(job)
   return (
     <>
       <p>

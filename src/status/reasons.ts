@@ -1,10 +1,15 @@
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, type LocalReason } from '../compiler/calls/local-reason.ts'
+import type { JobStatus } from './job-listing.ts'
 
 /** The user-facing text of a reason, shared by the CLI and the web page. */
 interface ReasonText {
-  /** Follows a count: `4 configure tests`. */
+  /** A short label: `configure tests`. */
   readonly brief: string
+  /** What follows a count, if the label does not fit: `2 with no other machine`. */
+  readonly counted?: string
+  /** What follows a count of one, if the label is a plural. */
+  readonly one?: string
   /** What to do about it, or why there is nothing to do. */
   readonly remedy: string
 }
@@ -13,7 +18,7 @@ const HARMLESS = 'No action needed: this is quick, or can only run locally.'
 const NOT_YET = 'No action needed: such compiles always run locally.'
 
 const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
-  'not-a-compile': { brief: 'links and queries', remedy: HARMLESS },
+  'not-a-compile': { brief: 'links and queries', one: 'link or query', remedy: HARMLESS },
   'preprocess-only': { brief: 'only preprocessed', remedy: HARMLESS },
   'no-source': { brief: 'without a source file', remedy: HARMLESS },
   'several-sources': {
@@ -22,7 +27,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'stdin-source': { brief: 'source from stdin', remedy: 'Compile from a file.' },
   'assembler-source': { brief: 'assembly', remedy: HARMLESS },
-  'unknown-language': { brief: 'other languages', remedy: 'Only C, C++, Objective-C and assembly are distributed.' },
+  'unknown-language': {
+    brief: 'other languages',
+    one: 'in another language',
+    remedy: 'Only C, C++, Objective-C and assembly are distributed.',
+  },
   'output-not-a-file': { brief: 'output is not a file', remedy: HARMLESS },
   'system-folder': {
     brief: 'in system directories',
@@ -30,22 +39,27 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'unknown-option': {
     brief: 'unknown compiler options',
+    counted: 'with unknown compiler options',
     remedy: 'Drop the option if you can. If it is a common one, please report it, so that it can be added.',
   },
-  plugin: { brief: 'compiler plugins', remedy: 'Build without the plugin where you do not need it.' },
+  plugin: {
+    brief: 'compiler plugins',
+    counted: 'with compiler plugins',
+    remedy: 'Build without the plugin where you do not need it.',
+  },
   'host-specific': {
     brief: 'host-specific',
     remedy: 'Name the processor, as in `-march=x86-64-v3`, instead of `native`.',
   },
-  'extra-output': { brief: 'extra output files', remedy: NOT_YET },
-  'extra-input': { brief: 'extra input files', remedy: NOT_YET },
+  'extra-output': { brief: 'extra output files', counted: 'with extra output files', remedy: NOT_YET },
+  'extra-input': { brief: 'extra input files', counted: 'with extra input files', remedy: NOT_YET },
   'recorded-command-line': {
     brief: 'records its command line',
     remedy: 'Build without `-frecord-gcc-switches` or `-grecord-command-line`.',
   },
   profile: { brief: 'profiling', remedy: NOT_YET },
   modules: { brief: 'C++ modules', remedy: NOT_YET },
-  'precompiled-header': { brief: 'precompiled headers', remedy: NOT_YET },
+  'precompiled-header': { brief: 'precompiled headers', one: 'precompiled header', remedy: NOT_YET },
   'assembler-input': { brief: 'files that only the assembler reads', remedy: NOT_YET },
   'response-file': { brief: 'unreadable response file', remedy: 'Check that the file named after `@` exists.' },
   environment: {
@@ -59,6 +73,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'configure-test': {
     brief: 'configure tests',
+    one: 'configure test',
     remedy: 'No action needed: they are so small that sending them would take longer.',
   },
   'remote-off': {
@@ -72,6 +87,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'node-unsafe': {
     brief: 'outdated key or damaged block list',
+    counted: 'because of an outdated key or damaged block list',
     remedy: '`hg doctor` says what is wrong and how to repair it.',
   },
   'other-files': {
@@ -88,11 +104,13 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'no-peers': {
     brief: 'no other machine',
+    counted: 'with no other machine',
     remedy:
       'Run `hg node start` on another machine. If a node is already running there, `hg doctor` shows why it is not connected.',
   },
   'no-toolchain': {
     brief: 'no other machine has this compiler',
+    counted: 'because no other machine has this compiler',
     remedy:
       '`hg doctor` shows whether it can be sent to peers. Otherwise, install the same version on another machine.',
   },
@@ -107,6 +125,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'peers-busy': {
     brief: 'other machines busy',
+    counted: 'while other machines were busy',
     remedy: 'No action needed: compiling locally was fastest. More machines would help.',
   },
   'tells-time': {
@@ -118,7 +137,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy:
       'Enable the sandbox on the other machines, so that they can accept source files; run `hg doctor` there to see how.',
   },
-  'preprocess-failed': { brief: 'preprocessor errors', remedy: 'Fix the error that the compiler printed.' },
+  'preprocess-failed': {
+    brief: 'preprocessor errors',
+    counted: 'with preprocessor errors',
+    remedy: 'Fix the error that the compiler printed.',
+  },
   'inputs-changed': { brief: 'changed while compiling', remedy: 'Save files before you build.' },
   'input-too-large': { brief: 'too large to send', remedy: 'Split the source file if you can.' },
   'remote-failed': { brief: 'failed', remedy: 'Fix the error that the compiler printed.' },
@@ -128,17 +151,18 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   overdue: {
     brief: 'other machine too slow',
+    counted: 'too slow on another machine',
     remedy: '`hg peers` shows which machines are overloaded.',
   },
   'peers-lost': {
-    brief: 'lost connection',
-    remedy: 'Check the network. `hg node logs` names the machines that were lost.',
+    brief: 'declined or lost by peers',
+    remedy: '`hg node logs` says which machines declined or were lost, and why.',
   },
   'write-failed': {
     brief: 'output not writable',
     remedy: 'Check the free space and permissions of the build directory.',
   },
-  internal: { brief: 'internal errors', remedy: 'See `hg node logs`, and please report it.' },
+  internal: { brief: 'internal errors', one: 'internal error', remedy: 'See `hg node logs`, and please report it.' },
 }
 
 const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly why: string } } = {
@@ -200,7 +224,7 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
 export const REMOTE_EXPLANATION = 'of all machines with this compiler, it was expected to finish first'
 
 /** Why a link was not looked up in the cache. */
-export const UNCACHED_LINK = {
+const UNCACHED_LINK = {
   why: 'it is quick, its inputs are not all known, or caching is off',
   remedy: 'Only slow links and those with -flto are cached, on Linux; see docs/cache.md.',
 }
@@ -208,6 +232,12 @@ export const UNCACHED_LINK = {
 /** A short label for a local reason. An unknown code, from a newer version, is shown with spaces for its dashes. */
 export function briefReason(reason: string): string {
   return lookUp(LOCAL, reason)?.brief ?? reason.replaceAll('-', ' ')
+}
+
+/** A count with its reason: `1 configure test`, `2 with no other machine`. */
+export function countedReason(count: number, reason: string): string {
+  const text = lookUp(LOCAL, reason)
+  return `${count} ${(count === 1 ? text?.one : undefined) ?? text?.counted ?? briefReason(reason)}`
 }
 
 /** A short label for a cache miss reason. */
@@ -227,6 +257,17 @@ export function describeMiss(miss: string): { readonly why: string; readonly rem
   const [, code = '', detail] = /^([a-z-]+)(?:: (.*))?$/s.exec(miss) ?? []
   const text = lookUp(MISSES, code)
   return text && { why: detail === undefined ? text.why : `${text.why}: ${detail}`, remedy: text.remedy }
+}
+
+/** Why a job was not served from the cache, and what to expect; undefined for a cache hit or an unknown code. */
+export function missOfJob(
+  job: Pick<JobStatus, 'miss' | 'link' | 'cache' | 'exitCode'>,
+): ReturnType<typeof describeMiss> {
+  if (job.miss === null) return job.link && job.cache === null ? UNCACHED_LINK : undefined
+  const missed = describeMiss(job.miss)
+  return missed && job.exitCode
+    ? { why: missed.why, remedy: 'It failed, so the next build will run it again.' }
+    : missed
 }
 
 function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T | undefined {

@@ -1,4 +1,4 @@
-import { briefReason } from '../../status/reasons.ts'
+import { countedReason } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
@@ -14,7 +14,7 @@ export const BUILD_ID_BYTES = 8
 /** How many reasons fit on the summary line; `hg jobs` shows them all. */
 const REASONS_SHOWN = 4
 
-/** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (4 configure tests, 2 other machines busy) · 12.3 s` */
+/** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (4 configure tests, 2 with no other machine) · 12.3 s` */
 export function summaryLine(summary: BuildSummary, ms: number): string {
   return [compilesPart(summary), ...linksPart(summary), elapsed(ms)].join(' · ')
 }
@@ -33,7 +33,7 @@ function compilesPart({ compiles, cached, ahead = 0, byPlace, localReasons }: Bu
     ...(cached > 0 ? [`${cached} cached${ahead > 0 ? ` (${ahead} ready before it began)` : ''}`] : []),
     ...sortedByCount(byPlace).map(([name, count]) => `${count} on ${name}`),
   ]
-  const reasons = sortedByCount(localReasons).map(([reason, count]) => `${count} ${briefReason(reason)}`)
+  const reasons = sortedByCount(localReasons).map(([reason, count]) => countedReason(count, reason))
   const shown = reasons.slice(0, REASONS_SHOWN)
   if (reasons.length > REASONS_SHOWN) shown.push('…')
   if (local > 0) places.push(shown.length === 0 ? `${local} here` : `${local} here (${shown.join(', ')})`)

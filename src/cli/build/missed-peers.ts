@@ -9,5 +9,6 @@ export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary)
   if ((localReasons['no-peers'] ?? 0) === 0) return undefined
   const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined) // Older nodes lack this query.
   const [first] = (unreached ?? []).filter(({ reason }) => reason !== 'other-key')
+  if (first?.reason === 'not-there') return first.problem
   return first && `${first.name ?? first.address} cannot join the mesh: \`hg peers\` shows why`
 }

@@ -14,6 +14,7 @@ export const meshJoin: Command = {
   summary: 'join a closed mesh with a code from `hg mesh invite`',
   notes: 'Fetches the mesh key from the inviting machine, stores it, and restarts or starts this machine’s node.',
   argument: 'CODE',
+  joinsWords: true,
   flags: [
     {
       name: 'peer',

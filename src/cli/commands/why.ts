@@ -2,7 +2,7 @@ import { printable } from '../../base/printable.ts'
 import { nullable } from '../../base/shape.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { isJobStatus, type JobStatus } from '../../status/job-listing.ts'
-import { describeMiss, localReason, REMOTE_EXPLANATION, UNCACHED_LINK } from '../../status/reasons.ts'
+import { localReason, missOfJob, REMOTE_EXPLANATION } from '../../status/reasons.ts'
 import type { Command } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -34,7 +34,7 @@ export const why: Command = {
 
 /** Explains where a job ran, why, why it missed the cache, and what to do. `now` is in milliseconds since 1970. */
 export function whyText(job: JobStatus, now: number, paint: Paint = PLAIN): string {
-  const { subject, startedAt, peer, cache, producer, compatible, reason, miss, phases } = job
+  const { subject, startedAt, peer, cache, producer, compatible, reason, phases } = job
   const file = paint.strong(printable(subject))
   const when = `${elapsed(phases['totalMs'] ?? 0)}, at ${dayAndTime(startedAt, now)}`
   const made = job.link ? 'linked' : 'compiled'
@@ -49,7 +49,7 @@ export function whyText(job: JobStatus, now: number, paint: Paint = PLAIN): stri
     return `${file} was not ${made}: ${from} had the result (${when}).\n${paint.strong('Produced by:')} ${madeBy}.\n${compiler}`
   }
   const local = reason === null || job.link ? undefined : localReason(reason)
-  const missed = miss !== null ? describeMiss(miss) : job.link ? UNCACHED_LINK : undefined
+  const missed = missOfJob(job)
   const lines = [
     `${file} was ${made} on ${printable(peer ?? 'this machine')} (${when}).`,
     ...(peer === null ? [] : [`${paint.strong('Why remotely:')} ${REMOTE_EXPLANATION}.`]),

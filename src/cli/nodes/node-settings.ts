@@ -43,25 +43,27 @@ export async function nodeSettings(
   return settings
 }
 
-/** A smaller cache holds only a handful of object files. */
-const CACHE_USEFUL_BYTES = 2 ** 20
+/** Less space holds only a handful of object files, and no compiler. */
+const USEFUL_BYTES = 2 ** 20
 
 /** Warnings about settings that are valid but probably unintended. */
 export function settingsWarnings(
-  { cacheSize }: Pick<Settings, 'cacheSize'>,
+  { cacheSize, toolchainSize }: Pick<Settings, 'cacheSize' | 'toolchainSize'>,
   stateDirectory: string,
 ): readonly { readonly problem: string; readonly hint: string }[] {
-  const tinyCache = {
-    problem: `cache-size is ${counted(cacheSize, 'byte')}, too small to hold anything`,
-    hint: 'a number without a unit means bytes; write a size such as "5G", or 0 for no cache',
-  }
+  const tiny = Object.entries({ 'cache-size': cacheSize, 'toolchain-size': toolchainSize })
+    .filter(([, bytes]) => bytes > 0 && bytes < USEFUL_BYTES)
+    .map(([name, bytes]) => ({
+      problem: `${name} is ${counted(bytes, 'byte')}, too small to hold anything`,
+      hint: 'a number without a unit means bytes; write a size such as "5G", or 0 to store nothing',
+    }))
   const ignored = [configFile(stateDirectory), meshKeyFile(stateDirectory)].flatMap((path) => {
     const found = misnamedFile(path)
     return found === undefined
       ? []
       : { problem: `${found} is ignored`, hint: `rename it to ${basename(path)}, or remove it` }
   })
-  return [...(cacheSize > 0 && cacheSize < CACHE_USEFUL_BYTES ? [tinyCache] : []), ...ignored]
+  return [...tiny, ...ignored]
 }
 
 async function readConfig(path: string): Promise<{ readonly path: string; readonly text: string } | undefined> {

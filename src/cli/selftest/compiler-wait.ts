@@ -28,6 +28,8 @@ const PROBES_MAX_MS = 300_000
 /** After a verdict, the next attempt either succeeds or starts the probe of the peer's next compiler. */
 const IDLE_ATTEMPTS_MAX = 2
 
+const SEND_COMPILER = 'run `hg mesh invite`: in a mesh with a key, the compiler is sent there'
+
 /** Decides, for one check of one peer, whether a compiler is still to be expected there. */
 export class CompilerWait {
   readonly #components: CompilerWaitComponents
@@ -55,7 +57,16 @@ export class CompilerWait {
     }
     const mayBeCompatible = compiler.family.endsWith('clang') && peer.toolchains.some(isClang)
     if ((isAlike || !mayBeCompatible) && this.#isSettling(peer, compiler)) return 'again'
-    return mayBeCompatible ? 'compatible' : compilerMismatch(peer, this.#self, compiler)
+    if (mayBeCompatible) return 'compatible'
+    const { reason, remedy } = compilerMismatch(peer, this.#self, compiler)
+    const needsKey = this.#components.node.status.meshOpen && this.#couldFetch(peer)
+    return { reason, remedy: needsKey ? `${SEND_COMPILER}. Otherwise, ${remedy}` : remedy }
+  }
+
+  /** Whether the peer could run this machine's compiler if it were sent there. */
+  #couldFetch(peer: WorkerStatus): boolean {
+    const { os, arch } = this.#self
+    return os === 'linux' && peer.os === os && peer.arch === arch && peer.sandboxed
   }
 
   #awaitsTransfer({ name, fetchedPercent }: WorkerStatus): boolean {
@@ -70,8 +81,7 @@ export class CompilerWait {
 
   #isSettling(peer: WorkerStatus, compiler: LocalCompiler): boolean {
     const { clock, node } = this.#components
-    const { os, arch } = this.#self
-    const mayFetch = !node.status.meshOpen && os === 'linux' && peer.os === os && peer.arch === arch && peer.sandboxed
+    const mayFetch = !node.status.meshOpen && this.#couldFetch(peer)
     const isNewHere = clock.wallTime() - node.status.startedAt < STARTUP_MS && sameVersion(peer, compiler).length > 0
     const since = this.#transfer?.since ?? this.#startedAt
     return (peer.upMs < STARTUP_MS || isNewHere || mayFetch) && clock.now() - since < STARTUP_MS

@@ -101,10 +101,15 @@ export class Neighbourhood {
   }
 
   #onMessage({ service, isQuery, advertisement }: MdnsMessage, from: Sender): void {
-    const { dialer, unreached, neighbours, advertise } = this.#components
+    const { dialer, unreached, neighbours, advertise, connected } = this.#components
     if (isQuery && advertisement === undefined) return // A node's first query is anonymous; its answer follows.
     if (service !== this.#serviceTag) {
-      unreached.heard(service, candidateOf(advertisement, hostPortOf(from.address, advertisement?.about.port)))
+      const peer = advertisement?.peer
+      if (peer !== undefined && connected().has(peer)) return // A late packet from before it joined.
+      unreached.heard(service, {
+        ...candidateOf(advertisement, hostPortOf(from.address, advertisement?.about.port)),
+        peer,
+      })
       unreached.failed(service, 'other-key')
       return
     }

@@ -6,6 +6,8 @@ import { DISCOVERY_FAULTS, type DiscoveryState } from './discovery.ts'
 export interface Candidate {
   /** As users write it: `192.168.1.5:9000`. */
   readonly address: string
+  /** The peer id that a node of another mesh advertises. */
+  readonly peer?: string | undefined
   readonly name: string | undefined
   readonly version: string | undefined
   readonly firewall: string | undefined
@@ -97,7 +99,7 @@ const EXPLANATIONS: { readonly [Reason in UnreachedReason]: Explain } = {
   }),
   'other-key-or-version': (who, _candidate, { version }) => ({
     problem: `${who} has another mesh key, or a version that this node (${version}) cannot work with`,
-    hint: 'copy the file `mesh.key` from one to the other, install the same version on both, and restart them',
+    hint: 'run `hg mesh invite` on one and `hg mesh join CODE` on the other, or copy `mesh.key`; if they have the same key, install the same version on both',
   }),
   'other-key': (who, _candidate, { hasKey }) => ({
     problem: `${who} is in another mesh: ${hasKey ? 'it does not have the mesh key of this node' : 'it has a mesh key, and this node has none'}`,

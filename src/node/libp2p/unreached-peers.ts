@@ -66,6 +66,8 @@ export class UnreachedPeers {
 
   /** Records that the peer is connected. */
   reached(id: string): void {
+    // It may have joined from another mesh, under whose tag it was listed.
+    for (const [tag, { candidate }] of this.#entries) if (candidate.peer === id) this.#entries.delete(tag)
     const entry = this.#entries.get(id)
     if (entry !== undefined) Object.assign(entry, { isReached: true, failedAt: undefined, reason: undefined })
   }

@@ -16,6 +16,11 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const tried = new Set<PeerId>()
       const failures = new Map<PeerId, string>()
       const declined = (reason: LocalReason): Declined => ({ kind: 'declined', reason, failures })
+      /** Peers that are only busy are not reported as lost. Other jobs than a build's are retried by their owners. */
+      const unanswered = (): Declined => {
+        const wereBusy = failures.size > 0 && [...failures.values()].every((why) => why === 'busy')
+        return declined(wereBusy && policy.priority === 'build' && policy.where === 'any' ? 'peers-busy' : 'peers-lost')
+      }
       /** A build's job that is meant for certain peers waits while these are busy. */
       const waitsForBusy = policy.priority === 'build' && placementOf(components, job).remoteOnly === true
 
@@ -32,7 +37,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         times.waitMs = (times.waitMs ?? 0) + clock.now() - asked
         if (lease.to === 'local') {
           if (!waitsForBusy || policy.where !== 'remote' || lease.reason !== 'peers-busy')
-            return declined(tried.size > 0 ? 'peers-lost' : lease.reason)
+            return tried.size > 0 ? unanswered() : declined(lease.reason)
           await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
           continue
         }
@@ -54,7 +59,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         }
         if (waitsForBusy && failures.get(lease.peer) === 'busy') await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
       }
-      return declined('peers-lost')
+      return unanswered()
     },
   }
 }

@@ -10,6 +10,8 @@ export interface BuildSums {
   readonly here: number
   /** The single-core time that all calls took, or would have taken locally. */
   readonly costMs: number
+  /** The part of it that ran on peers or came from the cache. */
+  readonly helpedMs: number
 }
 
 /** More builds than the web page lists. */
@@ -38,6 +40,7 @@ export class BuildSumsCache {
       cached: known.cached + one(at === 'cache'),
       here: known.here + one(at === 'local'),
       costMs: known.costMs + costMs,
+      helpedMs: known.helpedMs + (at === 'local' ? 0 : costMs),
     })
   }
 }

@@ -299,7 +299,7 @@ export class History {
   }
 
   #build({ id, command, cwd, started_at, ended_at, exit_code }: Row): BuildStatus {
-    const sums = this.#sumsOf(String(id))
+    const { helpedMs, ...sums } = this.#sumsOf(String(id))
     const times = { startedAt: Number(started_at), endedAt: numberOrNull(ended_at) }
     return {
       id: String(id),
@@ -308,7 +308,7 @@ export class History {
       ...times,
       exitCode: numberOrNull(exit_code),
       ...sums,
-      savedMs: savedMs({ ...times, ...sums }, this.#components.cores) ?? null,
+      savedMs: savedMs({ ...times, ...sums, helpedMs }, this.#components.cores) ?? null,
       expected: ended_at === null ? this.#expected(String(command), String(cwd), sums.compiles) : null,
     }
   }
@@ -331,8 +331,8 @@ export class History {
     return this.#sums.of(build, () => {
       const [row] = this.#tables.all(
         `SELECT total(compile) AS compiles, total(compile AND at = 'peer') AS remote,
-        total(compile AND at = 'cache') AS cached, total(compile AND at = 'here') AS here, total(cost_ms) AS costMs
-        FROM jobs WHERE build = ?`,
+        total(compile AND at = 'cache') AS cached, total(compile AND at = 'here') AS here, total(cost_ms) AS costMs,
+        total(cost_ms * (at != 'here')) AS helpedMs FROM jobs WHERE build = ?`,
         build,
       )
       const sum = (name: keyof BuildSums) => Number(row?.[name])
@@ -342,6 +342,7 @@ export class History {
         cached: sum('cached'),
         here: sum('here'),
         costMs: sum('costMs'),
+        helpedMs: sum('helpedMs'),
       }
     })
   }

@@ -2,13 +2,19 @@ import type { BuildStatus } from './builds.ts'
 
 /**
  * Estimates the time saved: the single-core cost of all calls, divided by the local cores, minus the build's duration.
- * This ignores make's own work, so it errs on the low side. Undefined if nothing was saved.
+ * Local calls are measured in wall time, which grows when they share cores, so the estimate is limited to the share of
+ * `helpedMs`, the cost of the calls that peers or the cache took over. Undefined if nothing was saved.
  */
 export function savedMs(
-  { costMs, startedAt, endedAt }: Pick<BuildStatus, 'costMs' | 'startedAt' | 'endedAt'>,
+  {
+    costMs,
+    helpedMs,
+    startedAt,
+    endedAt,
+  }: Pick<BuildStatus, 'costMs' | 'startedAt' | 'endedAt'> & { readonly helpedMs: number },
   cores: number,
 ): number | undefined {
   if (endedAt === null || cores < 1) return undefined
-  const saved = costMs / cores - (endedAt - startedAt)
+  const saved = Math.min(costMs / cores - (endedAt - startedAt), helpedMs / cores)
   return saved > 0 ? saved : undefined
 }

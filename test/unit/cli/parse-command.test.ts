@@ -17,6 +17,10 @@ suite('the arguments of hg', () => {
     assert.equal(parse('mesh', 'key', 'new').name, 'mesh key new')
   })
 
+  test('an invitation code may be typed with spaces, even if a group looks like a number', () => {
+    assert.equal(parse('mesh', 'join', '0012', '1E10', '--replace', '9XR4', '0X1F').argument, '0012 1E10 9XR4 0X1F')
+  })
+
   test('flags keep their names, values and repetitions', () => {
     const { flags } = parse('node', 'start', '--http-port', '0', '--no-mdns', '--peer', 'a:1', '--peer=b:2', '--detach')
     assert.equal(flags['http-port'], '0')

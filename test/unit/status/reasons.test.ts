@@ -2,7 +2,14 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { whyText } from '../../../src/cli/commands/why.ts'
 import { LOCAL_REASONS } from '../../../src/compiler/calls/local-reason.ts'
-import { briefMiss, briefReason, describeMiss, localReason } from '../../../src/status/reasons.ts'
+import {
+  briefMiss,
+  briefReason,
+  countedReason,
+  describeMiss,
+  localReason,
+  missOfJob,
+} from '../../../src/status/reasons.ts'
 
 const JOB = {
   build: null,
@@ -54,4 +61,17 @@ test('no two reasons read the same in a summary, and one of a later version read
   assert.equal(new Set(brief).size, brief.length)
   assert.deepEqual([briefReason('moon-phase'), briefMiss('moon-phase')], ['moon phase', 'moon phase'])
   assert.equal(localReason('toString'), undefined)
+})
+
+test('a reason reads as English after any count', () => {
+  assert.deepEqual(
+    [countedReason(1, 'configure-test'), countedReason(2, 'configure-test'), countedReason(1, 'no-peers')],
+    ['1 configure test', '2 configure tests', '1 with no other machine'],
+  )
+})
+
+test('no cache hit is promised for a compile that failed', () => {
+  const remedy = (exitCode: number) => missOfJob({ miss: 'first-time', cache: null, exitCode })?.remedy ?? ''
+  assert.match(remedy(0), /will be a cache hit/)
+  assert.match(remedy(1), /It failed/)
 })

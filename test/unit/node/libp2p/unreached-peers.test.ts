@@ -76,3 +76,13 @@ test('strangers fill neither memory nor log', () => {
   assert.equal(unreached.list().length, PEERS_MAX)
   assert.equal(lines.length, UNREACHED_LOGGED_MAX)
 })
+
+test('a machine that has joined is no longer listed as a member of its former mesh', () => {
+  const { unreached } = aNode()
+  unreached.heard('tag of an open mesh', { ...BOX, peer: 'box' })
+  unreached.failed('tag of an open mesh', 'other-key')
+  unreached.reached('another')
+  assert.equal(unreached.list().length, 1)
+  unreached.reached('box')
+  assert.deepEqual(unreached.list(), [])
+})

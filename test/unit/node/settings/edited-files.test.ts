@@ -89,6 +89,8 @@ test('a cache size that is too small to be meant is used, with a warning', async
   const { home, settings } = stateWith(t, {})
   const warnings = async (size: string) => settingsWarnings(await settings({ HG_CACHE_SIZE: size }), home)
   assert.match((await warnings('5'))[0]?.problem ?? '', /^cache-size is 5 bytes/)
+  const [toolchains] = settingsWarnings(await settings({ HG_TOOLCHAIN_SIZE: '2' }), home)
+  assert.match(toolchains?.problem ?? '', /^toolchain-size is 2 bytes/)
   for (const size of ['1', '2.5', '5000', '512000']) assert.equal((await warnings(size)).length, 1, size)
   for (const size of ['0', '5G', '1M', '5000000000']) assert.deepEqual(await warnings(size), [], size)
 })

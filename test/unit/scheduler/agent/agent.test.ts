@@ -92,6 +92,11 @@ const LOCAL_CASES: readonly {
     mesh: { peers: [PI, BOX], compileOn: async () => Promise.reject(refusal('too-large')) },
   },
   {
+    why: 'every peer refuses as busy',
+    reason: 'peers-busy',
+    mesh: { peers: [PI, BOX], compileOn: async () => Promise.reject(refusal('busy')) },
+  },
+  {
     why: 'every peer is lost',
     reason: 'peers-lost',
     mesh: { peers: [PI, BOX], compileOn: async (peer) => Promise.reject(lost(peer)) },
