@@ -28,7 +28,7 @@ export const systemClock: Clock = {
         signal?.removeEventListener('abort', onAbort)
         resolve()
       }
-      let timer = setTimeout(onTime, ms)
+      let timer = setTimeout(onTime, Math.max(0, ms)) // Node prints a warning for a time that has already passed.
       signal?.addEventListener('abort', onAbort, { once: true })
     }),
 }

@@ -160,3 +160,14 @@ test('a node hits at once what the one before it knew, and not what was edited m
   assert.equal(await third.compile(folder), 'compiled')
   assert.match(readFileSync(join(folder, 'a.o'), 'latin1'), /two/)
 })
+
+test('the summary of a build during which the node restarted says that it is incomplete', async (t) => {
+  const { folder, home } = await projectOf(t)
+  const env = { ...machineEnvironment(), HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0', HG_SLOTS: '0' }
+  const hg = join(ROOT, 'bin/hg')
+  undo(t, () => runCommand([hg, 'node', 'stop'], { env }))
+  const script = `${hg} node stop && ${hg} node start --detach`
+  await runCommand([hg, 'node', 'start', '--detach'], { env })
+  const { stderr } = await runCommand([join(ROOT, 'bin/hgbuild'), 'sh', '-c', script], { cwd: folder, env })
+  assert.match(stderr, /the node restarted during the build/)
+})

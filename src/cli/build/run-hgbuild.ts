@@ -246,6 +246,11 @@ async function runBuild(
   await writeRecords(ask, build, { trace: env.HG_TRACE, compileCommands: env.HG_COMPILE_COMMANDS }, report)
   if (!printsMessages(init, command)) return ending
   const counts = await printSummary(ask, build, clock.now() - begun, report)
+  const last = await ask('status', isNodeStatus).catch(() => undefined)
+  if (counts !== undefined && last !== undefined && last.startedAt !== node.status.startedAt) {
+    report('the node restarted during the build, so only the compiles since then are counted')
+    return ending
+  }
   const missed = counts?.compiles === 0 && !routed.catchesPaths && missedCompiles({ words: command, cwd, begunAt })
   if (missed) report(missed)
   return ending
