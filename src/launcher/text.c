@@ -1,10 +1,10 @@
 #include "text.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "fatal.h"
 
@@ -37,8 +37,9 @@ bool is_off(const char *value) {
   if (value == NULL) return false;
   value += strspn(value, SPACE);
   for (size_t i = 0; i < sizeof SPELLINGS / sizeof *SPELLINGS; i++) {
-    size_t length = strlen(SPELLINGS[i]);
-    if (strncasecmp(value, SPELLINGS[i], length) == 0 && value[length + strspn(value + length, SPACE)] == '\0') return true;
+    const char *word = SPELLINGS[i], *rest = value;
+    while (*word != '\0' && tolower((unsigned char)*rest) == *word) word++, rest++;
+    if (*word == '\0' && rest[strspn(rest, SPACE)] == '\0') return true;
   }
   return false;
 }

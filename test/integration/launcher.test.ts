@@ -340,10 +340,15 @@ scenario('without an agent hgbuild reports a local compile, unless it is quiet',
   assert.deepEqual(await bench.call([...bench.hgbuild, '--quiet', ...COMPILE], env), COMPILED)
 })
 
+scenario('a value of HG_FALLBACK that only begins like off leaves the fallback on', async (bench) => {
+  assert.deepEqual(await bench.call(COMPILE, { HG_FALLBACK: 'none' }), COMPILED)
+})
+
 scenario('with --no-fallback it fails instead of compiling locally', async (bench) => {
   const hint = 'without --no-fallback it would have been compiled locally'
   const alone = await bench.call(COMPILE, { HG_FALLBACK: 'off' })
   assert.equal(alone.code, 111)
+  for (const HG_FALLBACK of ['0', 'No ', 'FALSE']) assert.equal((await bench.call(COMPILE, { HG_FALLBACK })).code, 111)
   assert.equal(
     alone.stderr,
     `hgbuild: error: no node answers on this machine\n  hint: start one with \`hg node start\`; ${hint}\n`,
