@@ -56,7 +56,10 @@ export interface DispatcherComponents {
 }
 
 /** What the dispatcher knows of a job. */
-export type DispatchJob = Pick<PlacementJob, 'toolchain' | 'costMs' | 'memoryBytes' | 'brief' | 'compatible'> & {
+export type DispatchJob = Pick<
+  PlacementJob,
+  'toolchain' | 'costMs' | 'memoryBytes' | 'brief' | 'prefersLocal' | 'compatible'
+> & {
   /** The job waits for a peer however long that takes, and never takes a local core. */
   readonly remoteOnly?: true
   /** How many local cores it may use, given the number of idle ones. */

@@ -44,6 +44,8 @@ export interface PlacementJob {
   readonly beforeMs: number
   /** Whether it is so short that a peer cannot beat an idle local core. */
   readonly brief?: boolean
+  /** Whether guesses will keep the peers busy without it. Only a real call can use an idle local core. */
+  readonly prefersLocal?: boolean
   /** Peers that already failed this job. */
   readonly tried: ReadonlySet<PeerId>
 }
@@ -73,6 +75,8 @@ const SOON_MS = 700
 const AS_FAST = 1.25
 /** Even a free peer is skipped if the job would end this many times later there than at the best peer. */
 const TOO_SLOW = 1.25
+/** A job that prefers a local core takes it unless that is this many times slower than the best peer. */
+const LOCAL_TIMES = 2
 /** How many jobs may queue at a full peer, so that the next starts while the last result is on its way. */
 const AHEAD = 1
 /** Compiles with a higher relative speed have a core to themselves. */
@@ -88,6 +92,7 @@ const CROWDED_MS = 200
  *   then those with the job's own toolchain, then less loaded ones.
  * - If jobs recently waited at peers that looked free, other clients are competing for them. Free local cores then come
  *   first.
+ * - So they do while guesses can fill the peers.
  * - If no slot is free, the earliest expected end decides: a free local core, or a peer that will be free soon.
  * - A file's cost is its last CPU time, or an estimate from its size (job-costs.ts). A peer's relative speed comes from
  *   its recent compiles, and from the speed of its cores if that clearly differs (relative-speeds.ts).
@@ -130,8 +135,9 @@ export function place(
   const inTime = candidates.filter((peer) => (ends.get(peer) ?? 0) <= TOO_SLOW * firstMs)
   const free = inTime.filter(hasRoom)
   const isCrowded = unseenWaitMs > CROWDED_MS
-  const isFirst = freeCores >= 1 && costMs / relativeSpeed < firstMs + (isCrowded ? unseenWaitMs : 0)
-  if (isFirst && (isCrowded || !candidates.some(hasRoom))) return { to: 'local', reason: 'peers-busy' }
+  const isFirst = freeCores >= 1 && costMs / relativeSpeed <= firstMs + (isCrowded ? unseenWaitMs : 0)
+  const isSpare = job.prefersLocal === true && freeCores >= 1 && costMs / relativeSpeed <= LOCAL_TIMES * firstMs
+  if (isSpare || (isFirst && (isCrowded || !candidates.some(hasRoom)))) return { to: 'local', reason: 'peers-busy' }
   if (free.length > 0) return { to: 'peer', peer: best(identicalFirst(asFast(free), job), random).id }
   const soon = inTime.filter((peer) => mayQueue(peer) && fits(peer, job))
   if (soon.length === 0) return { to: 'wait' }

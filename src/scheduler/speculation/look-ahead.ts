@@ -76,6 +76,8 @@ export class LookAhead {
   /** When a call last began or ended. */
   #calledAt = 0
   #checkedAt = 0
+  /** The work that is left for each slot of the peers, as of the last guess. 0 if they had room and got no guess. */
+  #backlogMs = 0
   #hasFailed = false
   #awake = new AbortController()
   #loop: Promise<void> | undefined
@@ -128,6 +130,11 @@ export class LookAhead {
     if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
   }
 
+  /** Whether its guesses can keep the peers busy while this machine compiles a job. */
+  fillsPeers({ costMs }: DispatchJob): boolean {
+    return this.#backlogMs >= costMs
+  }
+
   /** Cancels guesses for as long as that is needed. They are made again later. */
   giveWay(isNeeded: () => boolean): void {
     for (const [id, guess] of this.guesses.running()) if (isNeeded()) this.#redo(id, guess)
@@ -141,6 +148,7 @@ export class LookAhead {
   /** Cancels all guesses that no launcher has taken over. Safe to repeat. */
   stop(): void {
     this.#stopping.abort(WOKEN)
+    this.#backlogMs = 0
     this.guesses.dropAll()
     this.wake()
   }
@@ -182,8 +190,10 @@ export class LookAhead {
       const candidate = this.#choose(slot, slots, placements)
       if (candidate === undefined) continue
       await this.#start(candidate, slot)
+      this.#backlogMs = [...this.#candidates.values()].reduce((sum, { costMs }) => sum + costMs, 0) / slots
       return true
     }
+    if (spare.some(({ queues }) => !queues)) this.#backlogMs = 0
     return this.#checkOne()
   }
 

@@ -82,7 +82,7 @@ export class Speculator implements Executor {
         if (started === undefined) onMiss()
         missed()
       }
-      const hooks = { onShareable, onMiss: learnFromMiss }
+      const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
       outcome = await executor.execute({ ...job, ...hooks, lease: started?.lease, started }, signal)
       return outcome
     } finally {
@@ -118,4 +118,17 @@ export class Speculator implements Executor {
     const isSlow = leftMs > (GIVE_UP_TIMES * placement.costMs) / relativeSpeeds.local
     return isSlow && dispatcher.look(placement).to !== 'wait' ? undefined : attempt
   }
+}
+
+/** Places a job that competes with its build's guesses. They must not force one with `--no-fallback` onto this machine. */
+function besideGuesses({ remote, call }: Job, build: LookAhead): Job['remote'] {
+  return (
+    remote && {
+      ...remote,
+      placement(given, tried) {
+        const job = remote.placement?.(given, tried) ?? given
+        return call.options.fallback ? { ...job, prefersLocal: build.fillsPeers(job) } : { ...job, localRoom: () => 0 }
+      },
+    }
+  )
 }

@@ -53,6 +53,21 @@ const WAIT = { to: 'wait' }
 type Story = readonly [string, PlacementJob, readonly PlacementPeer[], typeof FREE_HERE, unknown]
 const STORIES: readonly Story[] = [
   ['without peers a job runs here', JOB, [], BUSY_HERE, here('no-peers')],
+  [
+    'an idle core comes first while guesses fill the peers',
+    { ...JOB, prefersLocal: true },
+    [peer('a')],
+    FREE_HERE,
+    here('peers-busy'),
+  ],
+  ['unless it is far slower', { ...JOB, prefersLocal: true }, [peer('a')], SLOW_HERE, to('a')],
+  [
+    "another client's guesses go on while a local core is idle",
+    JOB,
+    [peer('a', { lent: 4 })],
+    FREE_HERE,
+    here('peers-busy'),
+  ],
   ['a peer that fell silent is none', JOB, [peer('a', { silentMs: PEER_QUIET_MS })], BUSY_HERE, here('no-peers')],
   [
     'a compiler that no peer has runs here',
@@ -95,7 +110,7 @@ const STORIES: readonly Story[] = [
     FREE_HERE,
     to('b'),
   ],
-  ['but that one is free, too', JOB, [peer('a', { lent: 4 })], FREE_HERE, to('a')],
+  ['but that one is free, too', JOB, [peer('a', { lent: 4 })], BUSY_HERE, to('a')],
   ['jobs that are announced are not counted twice', JOB, [peer('a', { running: 3, inFlight: 3 })], FREE_HERE, to('a')],
   [
     'cores that others use are left to them',
