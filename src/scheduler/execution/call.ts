@@ -15,9 +15,16 @@ export interface Call {
   /** Undefined when no build waits for it. Nothing is then written, printed or run locally. */
   readonly launcher: LauncherConnection | undefined
   /** Set for a guess at a build's next call, for which the node itself may run the preprocessor. */
-  readonly guessCancelled?: AbortSignal | undefined
+  readonly guess?: { readonly cancelled: AbortSignal; readonly onText?: (text: EarlyText) => void } | undefined
   /** Set for a part of a call, or a code generation job of a link. */
   readonly localLimit?: LocalLimit | undefined
+}
+
+/** Source that was preprocessed for a guess. */
+export interface EarlyText {
+  readonly text: Uint8Array
+  /** Preprocesses it once more. Undefined if that fails. */
+  again(): Promise<Uint8Array | undefined>
 }
 
 /** Limits how many jobs of one call run on this machine at once, to what the plain call would run. */

@@ -23,12 +23,20 @@ export function namedFolders(cwd: string, args: readonly string[]): readonly str
 
 /** The names of the files that preprocessed source was made from, according to its line markers. */
 export function preprocessedFiles(text: Uint8Array): readonly string[] {
-  const lines = Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1')
-  const names = new Set(Array.from(lines.matchAll(LINE_MARKER), ([, name = '']) => name))
-  return [...names].map(unescaped)
+  return [...markedFiles(text).keys()]
 }
 
-const LINE_MARKER = /^#(?:line)? \d+ "((?:[^"\\\n]|\\.)*)"/gm
+/** The same, each with whether it is a system header. */
+export function markedFiles(text: Uint8Array): ReadonlyMap<string, { readonly isSystem: boolean }> {
+  const lines = Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1')
+  const files = new Map<string, boolean>()
+  for (const [, name = '', flag] of lines.matchAll(LINE_MARKER))
+    files.set(name, flag !== undefined && files.get(name) !== false)
+  return new Map([...files].map(([name, isSystem]) => [unescaped(name), { isSystem }]))
+}
+
+/** Flag 3 marks a system header: https://gcc.gnu.org/onlinedocs/cpp/Preprocessor-Output.html */
+const LINE_MARKER = /^#(?:line)? \d+ "((?:[^"\\\n]|\\.)*)"((?: [12])? 3)?/gm
 
 /** Compilers escape quotes and backslashes in a file's name, and clang writes other bytes in octal. */
 function unescaped(name: string): string {

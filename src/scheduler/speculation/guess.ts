@@ -1,13 +1,16 @@
+import assert from 'node:assert'
 import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { JobTimes } from '../agent/job-log.ts'
 import type { LauncherHello } from '../agent/launcher-connection.ts'
 import type { Answered, Attempt, Executor, Job, Outcome } from '../execution/action.ts'
-import { type Call, callOf } from '../execution/call.ts'
+import { type Call, callOf, type EarlyText } from '../execution/call.ts'
 import type { Lease } from '../placing/dispatcher.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
 import type { Planned, ToolComponents } from '../tools/tool.ts'
+import type { BuildFileAccess } from './build-files/build-file.ts'
+import { doubtsAbout } from './early-text.ts'
 
 /** What became of the guesses that were sent to peers. Times are those that the peers spent. */
 export interface GuessTotals {
@@ -17,7 +20,11 @@ export interface GuessTotals {
   unusedMs: number
 }
 
-export type GuessComponents = ToolComponents & { readonly executor: Executor; readonly totals: GuessTotals }
+export type GuessComponents = ToolComponents & {
+  readonly executor: Executor
+  readonly totals: GuessTotals
+  readonly buildFiles: Pick<BuildFileAccess, 'realPath'>
+}
 
 /** A call that no launcher has made yet, with its plan. */
 export type GuessedJob = Planned & { readonly call: Call }
@@ -36,9 +43,9 @@ const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }
 export async function planGuess(
   components: ToolComponents,
   hello: LauncherHello,
-  cancelled: AbortSignal,
+  guess: Call['guess'],
 ): Promise<GuessedJob | undefined> {
-  const call = { ...callOf(hello, momentOf(components.clock)), guessCancelled: cancelled }
+  const call = { ...callOf(hello, momentOf(components.clock)), guess }
   try {
     const planned = await compilerTool(components).plan(call)
     const isUsable = planned.kind === 'action' && planned.policy.where === 'any' && planned.action.identity
@@ -57,7 +64,10 @@ export class Guess {
   /** Resolves when it has been planned. */
   readonly planned: Promise<GuessedJob | undefined>
   readonly #attempt = Promise.withResolvers<Attempt | undefined>()
+  #job: GuessedJob | undefined
   #lease: Lease | undefined
+  /** Set if its preprocessed source has to be confirmed before its result is used or stored. */
+  #confirm: (() => Promise<boolean>) | undefined
   #sentAt: number | undefined
   #endedAt: number | undefined
   #answered: Answered | undefined
@@ -67,7 +77,10 @@ export class Guess {
   constructor(components: GuessComponents, hello: LauncherHello) {
     this.#components = components
     this.hello = hello
-    this.planned = planGuess(components, hello, this.#cancelled.signal)
+    this.planned = planGuess(components, hello, {
+      cancelled: this.#cancelled.signal,
+      onText: (text) => this.#noteText(text),
+    })
   }
 
   /** The time that a peer has spent on it. */
@@ -85,6 +98,7 @@ export class Guess {
   async run(job: GuessedJob, lease: Lease): Promise<GuessEnd> {
     const { clock, log, executor, totals } = this.#components
     const { cache } = job.call.options
+    this.#job = job
     this.#lease = lease
     // The rules for --no-cache and --recache are for the job that takes it over.
     const policy = { where: 'remote', priority: 'speculative', cache: cache ? job.policy.cache : undefined } as const
@@ -102,7 +116,10 @@ export class Guess {
       const { produced } = outcome
       const readFiles = produced.readFrom !== 'copies'
       if (readFiles && !(await isValid({ ...produced, readFrom: 'files' }, momentOf(clock)))) return TRY_AGAIN
-      this.#answered = { ...outcome, produced: { ...produced, isStored: policy.cache !== undefined } }
+      this.#answered = {
+        ...outcome,
+        produced: { ...produced, isStored: policy.cache !== undefined && this.#confirm === undefined },
+      }
       return this.#answered
     }
     const onAttempt = (attempt: Attempt) => {
@@ -112,7 +129,8 @@ export class Guess {
       this.#attempt.resolve({ ...attempt, outcome: checked })
     }
     try {
-      const guessed = { ...job, caching: { isValid }, policy, lease, onAttempt }
+      const mayStore: typeof isValid = async (...result) => this.#confirm === undefined && isValid(...result)
+      const guessed = { ...job, caching: { isValid: mayStore }, policy, lease, onAttempt }
       const outcome = await executor.execute(guessed, this.#cancelled.signal)
       if (outcome.kind !== 'declined')
         return checked === undefined ? 'cached' : (await checked) === TRY_AGAIN ? 'lost' : 'ready'
@@ -140,7 +158,9 @@ export class Guess {
   /** Its request to a peer, once that has been made. Releasing the lease cancels the compile. */
   async attempt(): Promise<Attempt | undefined> {
     const attempt = await this.#attempt.promise
-    return attempt && { ...attempt, lease: { ...attempt.lease, release: () => this.cancel() } }
+    const isConfirmed = attempt && ((await this.#confirm?.().catch(() => false)) ?? true) // An error is no proof.
+    if (!isConfirmed) return undefined
+    return { ...attempt, lease: { ...attempt.lease, release: () => this.cancel() } }
   }
 
   get isRunning(): boolean {
@@ -157,6 +177,12 @@ export class Guess {
     if (outcome.kind !== 'finished' || outcome.place !== this.#answered?.place || began === undefined) return undefined
     const { at: _at, atSince: _since, guess: _guess, ...phases } = times ?? {}
     return { startedAt: began.wallTime, phases: { ...phases, totalMs: (this.#endedAt ?? began.now) - began.now } }
+  }
+
+  #noteText(text: EarlyText): void {
+    const inputs = this.#job?.action.inputs
+    assert(inputs?.kind === 'tree', 'a guess has a key, and so an input tree')
+    this.#confirm = doubtsAbout(text, inputs, { cwd: this.hello.cwd, realPath: this.#components.buildFiles.realPath })
   }
 
   /** Safe to repeat. */

@@ -3,7 +3,13 @@ import { GUESSED_FOLDER_MAX } from '../../base/ahead-limits.ts'
 import { programName } from '../../base/program-name.ts'
 import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
 import { withAncestors } from '../privacy/marker.ts'
-import { type BuildFileAccess, BuildFileReader, type ListedCompile, type Steps } from './build-files/build-file.ts'
+import {
+  type BuildFileAccess,
+  BuildFileReader,
+  type ListedCompile,
+  refusePrivate,
+  type Steps,
+} from './build-files/build-file.ts'
 import { databaseCompiles } from './build-files/database-compiles.ts'
 import { isMake, MakeCompiles, makeRunOf } from './build-files/make-compiles.ts'
 import type { MakeRun } from './build-files/makefile.ts'
@@ -63,6 +69,8 @@ export class Listings {
   /** All that the user's own command needs, if that is make, ninja or a program that starts them. */
   *ofCommand({ env }: SeenCall): Steps<Listing> {
     const { words, cwd } = this.#command
+    refusePrivate([...words, env.get('MAKEFLAGS')].join(' '))
+    for (const word of words) this.#reader.checkScript(resolve(cwd, word))
     const [program = '', ...args] = words
     const at = args.findIndex((arg) => arg === '-C' || arg === '--build')
     const folder = resolve(cwd, at < 0 ? '' : (args[at + 1] ?? ''))

@@ -4,8 +4,9 @@ import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
 import type { LauncherHello } from '../agent/launcher-connection.ts'
-import type { Job } from '../execution/action.ts'
+import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
@@ -79,6 +80,8 @@ export class LookAhead {
   /** The work that is left for each slot of the peers, as of the last guess. 0 if they had room and got no guess. */
   #backlogMs = 0
   #hasFailed = false
+  /** The peer that ran the last compile which was not guessed; undefined if this machine did. */
+  #ownPeer: PeerId | undefined
   #awake = new AbortController()
   #loop: Promise<void> | undefined
 
@@ -124,7 +127,9 @@ export class LookAhead {
   }
 
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
-  ended(exitCode: number | undefined): void {
+  ended(outcome: Outcome | undefined, guess: Guess | undefined): void {
+    const { exitCode, place } = outcome?.kind === 'finished' ? outcome : {}
+    if (guess === undefined && place?.at !== 'cache') this.#ownPeer = place?.at === 'peer' ? place.peer : undefined
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
     if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
@@ -234,7 +239,9 @@ export class LookAhead {
       idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
       localJobs: Math.min(mostRunning, cores),
       slots,
-      speed: peer.relativeSpeed / relativeSpeeds.local,
+      speed:
+        peer.relativeSpeed /
+        Math.min(relativeSpeeds.local, this.#ownPeer ? relativeSpeeds.of(this.#ownPeer) : Infinity),
       accepts,
     })
   }
@@ -291,7 +298,7 @@ export class LookAhead {
     const [id, guess] = (now - this.#checkedAt >= TICK_MS && this.guesses.nextToCheck()) || []
     if (id === undefined || guess === undefined) return false
     const keyOf = (job: GuessedJob | undefined) => job?.action.identity?.key
-    const present = await planGuess(this.#components, guess.hello, this.#stopping.signal)
+    const present = await planGuess(this.#components, guess.hello, { cancelled: this.#stopping.signal })
     if (keyOf(present) === keyOf(await guess.planned)) {
       this.#checkedAt = now
       return false

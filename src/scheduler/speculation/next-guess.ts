@@ -14,7 +14,7 @@ export interface NextGuessInit<T> {
   readonly localJobs: number
   /** How many compiles all peers together run at once. */
   readonly slots: number
-  /** The speed of the peer that has room, divided by this machine's. */
+  /** The speed of the peer that has room, divided by that of the machine which would compile it otherwise. */
   readonly speed: number
   /** Whether that peer may get it. */
   readonly accepts: (candidate: T) => boolean

@@ -86,7 +86,7 @@ export class Speculator implements Executor {
       outcome = await executor.execute({ ...job, ...hooks, lease: started?.lease, started }, signal)
       return outcome
     } finally {
-      build.ended(outcome?.kind === 'finished' ? outcome.exitCode : undefined)
+      build.ended(outcome, guess)
       const times = outcome && (await guess?.timesFor(outcome))
       if (guess !== undefined && times === undefined) build.guesses.discard(guess)
       else if (guess !== undefined) {

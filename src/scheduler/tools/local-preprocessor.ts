@@ -28,8 +28,8 @@ export interface PreprocessorInit {
 }
 
 /** Whether the local compiler can be run for a call: by its launcher, or by the node for a guess. */
-export function canRunCompiler({ launcher, guessCancelled }: Call): boolean {
-  return launcher !== undefined || guessCancelled !== undefined
+export function canRunCompiler({ launcher, guess }: Call): boolean {
+  return launcher !== undefined || guess !== undefined
 }
 
 /** Preprocesses a call's source. Undefined if that could not be started. */
@@ -38,7 +38,15 @@ export async function runPreprocessor(
   call: Call,
   init: PreprocessorInit,
 ): Promise<PreprocessorRun | undefined> {
-  if (call.launcher === undefined) return canRunCompiler(call) ? runElsewhere(components, call, init) : undefined
+  if (call.launcher === undefined) {
+    const run = call.guess && (await runElsewhere(components, call, init))
+    const again = async () => {
+      const { child } = (await runElsewhere(components, call, init)) ?? {}
+      return child?.exitCode === 0 ? child.stdout : undefined
+    }
+    if (run?.child.exitCode === 0) call.guess?.onText?.({ text: run.child.stdout, again })
+    return run
+  }
   const { treeFiles, pendingOutputs } = components
   const { invocation, argsFor, others } = init
   const { cwd } = call.hello
@@ -76,11 +84,11 @@ async function runElsewhere(
 /** Runs the call's compiler with other arguments, and captures what it prints. Undefined if it could not be started. */
 export async function runCompiler(
   { lightSlots, runInNode }: ToolComponents,
-  { hello, launcher, guessCancelled }: Call,
+  { hello, launcher, guess }: Call,
   args: readonly string[],
   maxBytes: number,
 ): Promise<ChildResult | undefined> {
-  const signal = launcher?.closed ?? guessCancelled
+  const signal = launcher?.closed ?? guess?.cancelled
   if (signal === undefined) return undefined
   const argv = [hello.compiler, ...args]
   const slot = await slotFor(launcher ?? { closed: signal }, lightSlots)

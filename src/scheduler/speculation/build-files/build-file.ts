@@ -41,8 +41,10 @@ export class UnreadableBuildFile extends Error {
   }
 }
 
-/** A build file that keeps some of its compiles on this machine does so in ways that cannot all be recognized. */
-const PRIVACY_SETTING = /HG_REMOTE|--no-remote/
+/** Throws if a build may keep some of its compiles on this machine. The ways of saying which cannot all be recognized. */
+export function refusePrivate(text: string): void {
+  if (/HG_(?:NO_)?REMOTE|--no-remote/.test(text)) throw new UnreadableBuildFile('mentions-privacy')
+}
 
 /** Reads the files of one build description, and bounds the work that they can cause. */
 export class BuildFileReader {
@@ -64,8 +66,14 @@ export class BuildFileReader {
     if (this.#bytesLeft < 0) throw new UnreadableBuildFile('too-large')
     const bytes = this.files.read(path, found.size)
     const text = bytes && new TextDecoder().decode(bytes).replaceAll('\r\n', '\n')
-    if (text !== undefined && PRIVACY_SETTING.test(text)) throw new UnreadableBuildFile('mentions-privacy')
+    refusePrivate(text ?? '')
     return text
+  }
+
+  /** Throws if a path is a script that mentions a privacy setting. */
+  checkScript(path: string): void {
+    const found = this.exists(path) ? this.files.stat(path) : undefined
+    if (typeof found === 'object' && found.size <= SCRIPT_MAX_BYTES) this.text(path)
   }
 
   exists(path: string): boolean {
@@ -91,6 +99,8 @@ export class BuildFileReader {
   }
 }
 
+/** A larger file on a command line is no script that somebody wrote. */
+const SCRIPT_MAX_BYTES = 256 * 1024
 /** Looking at a file takes about as long as expanding this many characters. */
 const STAT_WORK = 500
 

@@ -108,6 +108,8 @@ export class MakeCompiles {
     for (const line of rule.recipe) {
       const script = makefile.expander.expand(line, scope).replace(RECIPE_PREFIX, '')
       for (const command of shellCommands(script, run.cwd)) {
+        const [program, sourced = UNKNOWN] = command.words
+        if (program === '.' || program === 'source') this.#reader.checkScript(resolve(command.cwd ?? '', sourced))
         const compile = compileIn(command, { source: named.find(isSource), output: target })
         if (compile !== undefined) {
           const listed = { ...compile, origin: makefile, isUncertain: makefile.isUncertain }

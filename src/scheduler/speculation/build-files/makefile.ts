@@ -74,7 +74,7 @@ export class Makefile {
     const exists = (name: string) => this.#reader.exists(resolve(cwd, name))
     const names =
       files.length > 0 ? files.filter(exists) : ['GNUmakefile', 'makefile', 'Makefile'].filter(exists).slice(0, 1)
-    for (const name of names) yield* this.#include(name)
+    for (const name of [...wordsOf(this.valueOf('MAKEFILES')), ...names]) yield* this.#include(name)
     this.rules.searchPaths.push({ pattern: '%', folders: wordsOf(this.valueOf('VPATH').replaceAll(':', ' ')) })
     return names.length > 0
   }

@@ -255,6 +255,21 @@ suite('a guess', POSIX, () => {
     })
   }
 
+  const PRIVATE_BUILDS: Readonly<Record<string, Parameters<typeof project>[0]>> = {
+    'its command': { command: ['make', '--eval=h.o: export HG_REMOTE=off'] },
+    'its script': { command: ['sh', 'build.sh'], contents: { 'build.sh': 'HG_REMOTE=off gcc -c h.c' } },
+    'a file that a recipe sources': {
+      contents: { Makefile: `${MAKEFILE}h.o: ; . ./private.env; gcc -c h.c`, 'private.env': 'export HG_REMOTE=off' },
+    },
+  }
+  for (const [where, init] of Object.entries(PRIVATE_BUILDS)) {
+    test(`is never made for a build that has HG_REMOTE in ${where}`, async () => {
+      const { begin, guessed } = project(init)
+      await begin('abc')
+      assert.deepEqual(guessed, [])
+    })
+  }
+
   test('is never made of a marked directory, with --no-remote, or on a worker that cannot preempt it', async () => {
     const secret = { 'h.c': 'secret/h.h', 'secret/h.h': '', 'secret/.hybridgrid-local-only': '', Makefile: MAKEFILE }
     const [marked, local, old] = [
