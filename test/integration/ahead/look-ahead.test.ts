@@ -79,25 +79,6 @@ for (const way of ['trees', 'text'] as const) {
       assert.deepEqual([ending.exitCode, ending.stderr.match(/error: /g)?.length], [2, 1])
     })
 
-    test('uses no guess that saw a header which the build created and removed again', async (t) => {
-      const stems = Array.from({ length: 16 }, (_, at) => `s${at}`)
-      const texts = [
-        '#include <value.h>',
-        '#if __has_include("optional.h")\n#define VALUE 7\n#else\n#define VALUE 1\n#endif',
-      ]
-      const flicker =
-        'echo "#define VALUE 7" | tee optional.h >early/value.h; sleep 0.01; rm optional.h early/value.h; sleep 0.01'
-      const cwd = projectOf(t, {
-        ...Object.fromEntries(stems.map((stem, at) => [`${stem}.c`, `${texts[at % 2]}\nint ${stem} = VALUE;`])),
-        'early/other.h': '',
-        'late/value.h': '#define VALUE 1',
-        Makefile: `CFLAGS = -Iearly -Ilate -MMD
-all: first.o plain.o tuned.o pause ${stems.map((stem) => `${stem}.o`).join(' ')}
-pause: ; @until test -e go; do ${flicker}; done`,
-      })
-      await compared(cwd, ['make'], stems.length)
-    })
-
     if (way === 'text') return
     for (const generator of ['Unix Makefiles', 'Ninja']) {
       test(`is looked ahead from CMake's files for ${generator}`, async (t) => {

@@ -33,6 +33,7 @@ function project({
   doomed = 'h',
   earlierBuilds = undefined as EarlierBuilds | undefined,
   announced = {},
+  preprocess = undefined as (() => string) | undefined,
 } = {}) {
   const clock = new SimClock()
   const guessed: string[] = []
@@ -89,8 +90,10 @@ function project({
       distributable: true,
     }
   }
-  const treePacker = { ...components.treePacker, pack }
-  const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker }
+  const treePacker = { ...components.treePacker, pack, mayGoTo: () => preprocess === undefined }
+  const printed = () => ({ stdout: Buffer.from(preprocess?.() ?? ''), stderr: new Uint8Array() })
+  const runInNode = async () => ({ ...printed(), exitCode: 0, signal: undefined, overflowed: false, cpuMs: 1 })
+  const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker, runInNode }
   const speculator = new Speculator({
     ...{ ...agent, buildFiles, earlierBuilds, cores: 1 },
     executor: createExecutor(agent),
@@ -101,11 +104,11 @@ function project({
   /** Serves a launcher to its end, and returns who made its object. */
   const compile = async (stem: string, { options = [] as string[], env = [] as string[], exitCode = 0 } = {}) => {
     const variables = ['HG_BUILD=1', 'HG_QUIET=1', ...env]
-    const launcher = new FakeLauncher([...options, '-c', `${stem}.c`], variables, () => ({ exitCode }))
+    const launcher = new FakeLauncher([...options, '-c', `${stem}.c`], variables, () => ({ ...printed(), exitCode }))
     const before = ended.length
     void serveLauncher({ ...agent, executor: speculator }, launcher)
     assert.ok(await clock.runUntil(() => ended.length > before, 60_000))
-    return launcher.verbs[0]?.replace(/^write \S+ /, '')
+    return launcher.verbs.find((verb) => verb.startsWith('write'))?.replace(/^write \S+ /, '')
   }
   /** The first compiles of the build, and then a step that takes a second. */
   const begin = async (stems = 'a', call?: Parameters<typeof compile>[1]) => {
@@ -195,6 +198,22 @@ suite('a guess', POSIX, () => {
     await clock.run(1_000)
     assert.equal(await compile('h'), 'guessed')
   })
+
+  for (const [later, maker] of [
+    ['passing.h', 'guessed'],
+    ['common.h', 'asked'],
+  ]) {
+    test(`whose preprocessor saw a header that no scan did is ${maker === 'guessed' ? 'used' : 'not used'} if the build would see ${later}`, async () => {
+      let header = 'passing.h'
+      const sources = STEMS.map((stem) => `# 1 "${stem}.c"\n`).join('')
+      const { begin, compile } = project({
+        preprocess: () => `# 0 "<command-line>"\n${sources}# 1 "${header}" 1\nint x;\n`,
+      })
+      await begin()
+      header = later ?? ''
+      assert.equal(await compile('h'), maker)
+    })
+  }
 
   test('is not used for other options, and counts as wasted', async () => {
     const { begin, compile, speculator } = project()
