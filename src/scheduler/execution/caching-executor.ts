@@ -214,13 +214,13 @@ function leaseAtReplica(
   identity: ActionIdentity,
   replica: PeerId,
 ): Lease | undefined {
-  if (job.lease !== undefined || job.policy.where === 'local' || !isKeyComputableByReplicas(identity.description))
-    return undefined
+  const isElsewhere = job.lease !== undefined && (job.lease.peer !== replica || job.policy.priority !== 'speculative')
+  if (isElsewhere || job.policy.where === 'local' || !isKeyComputableByReplicas(identity.description)) return undefined
   // Without the replica's answer, a compatible result might be taken although there is an exact one.
   if (components.cacheRules.isRestricted(identity.key) || job.compatible !== undefined) return undefined
   if (job.remote?.actionFor(job.action, replica)?.inputs?.kind !== 'tree' || components.compileLookups.asks())
     return undefined
-  return components.dispatcher.reserve(placementOf(components, job), replica)
+  return job.lease ?? components.dispatcher.reserve(placementOf(components, job), replica)
 }
 
 /** Asks a worker that is a replica of the key to store the result itself, and on `lease` also to look for it first. */

@@ -29,28 +29,40 @@ const LEAD = 2
 /** A slower peer would finish the last compiles later than this machine. */
 const AS_FAST = 0.7
 
+/** How many compiles for each slot are compared by cost. More would let the peers run too far ahead of the build. */
+const CHOICES_PER_SLOT = 4
+
 /**
  * Chooses the compile for a peer that has room. A long one comes first, because it would delay the end of the build.
- * Otherwise it is the first that the peer will finish before the build asks for it. Those before it are left to the
- * build, so that this machine compiles as well instead of waiting for peers.
+ * Otherwise it is the costliest of the next few that the peer will finish before the build asks for them. Those before
+ * them are left to the build, so that this machine compiles as well instead of waiting for peers.
  */
 export function nextGuess<T extends Candidate>(all: readonly T[], init: NextGuessInit<T>): T | undefined {
   const { position, idleMs, localJobs, slots, speed, accepts } = init
   const inOrder = [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
   const totalMs = all.reduce((sum, { costMs }) => sum + costMs, 0)
   const longMs = Math.max((LONG_TIMES_MEAN * totalMs) / all.length, (LONG_SHARE * totalMs) / slots)
+  const isFast = speed >= AS_FAST
+  // Other peers take most of what comes before, so a slow peer cannot count on all of that time.
+  const workers = isFast ? localJobs : localJobs + slots
+  const accepted: T[] = []
+  const inTime: T[] = []
   let beforeMs = 0
-  let [longest, inTime, last]: (T | undefined)[] = []
   for (const candidate of inOrder) {
-    const { costMs } = candidate
     if (accepts(candidate)) {
-      // Other peers take most of what comes before, so a slow peer cannot count on all of that time.
-      const isInTime = idleMs + beforeMs / (speed < AS_FAST ? localJobs + slots : localJobs) >= (LEAD * costMs) / speed
-      if (isInTime) inTime ??= candidate
-      if (speed >= AS_FAST) last = candidate
-      if (speed >= AS_FAST && costMs >= longMs && costMs > (longest?.costMs ?? 0)) longest = candidate
+      accepted.push(candidate)
+      if (idleMs + beforeMs / workers >= (LEAD * candidate.costMs) / speed) inTime.push(candidate)
     }
-    beforeMs += costMs
+    beforeMs += candidate.costMs
   }
-  return longest ?? inTime ?? last
+  const choices = CHOICES_PER_SLOT * slots
+  // Near the end, the order of the build no longer matters. Of equals, the last is the least likely to be waited for.
+  const costliest = isFast ? costliestOf(accepted.toReversed()) : undefined
+  if (costliest !== undefined && (costliest.costMs >= longMs || inTime.length < slots)) return costliest
+  return costliestOf(inTime.slice(0, choices))
+}
+
+/** The first of the costliest. */
+function costliestOf<T extends Candidate>(all: readonly T[]): T | undefined {
+  return all.reduce<T | undefined>((most, each) => (most && most.costMs >= each.costMs ? most : each), undefined)
 }

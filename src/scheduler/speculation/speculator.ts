@@ -127,7 +127,8 @@ function besideGuesses({ remote, call }: Job, build: LookAhead): Job['remote'] {
       ...remote,
       placement(given, tried) {
         const job = remote.placement?.(given, tried) ?? given
-        return call.options.fallback ? { ...job, prefersLocal: build.fillsPeers(job) } : { ...job, localRoom: () => 0 }
+        if (!call.options.fallback) return { ...job, localRoom: () => 0 }
+        return build.fillsPeers(job) ? { ...job, prefersLocal: true } : job
       },
     }
   )

@@ -26,3 +26,7 @@ test('a slow peer works far ahead, and gets neither a long compile nor the last 
 test('a slow peer gets the next compile while the build is busy with something else', () => {
   assert.equal(chosen([100, 100], { speed: 0.25, idleMs: 1_000 }), 0)
 })
+
+test('the costlier of the next compiles goes first, so that the build ends with short ones', () => {
+  assert.deepEqual([chosen(EVEN.with(6, 130).with(30, 140)), chosen([100, 120, 100])], [6, 1])
+})
