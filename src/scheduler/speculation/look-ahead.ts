@@ -220,10 +220,16 @@ export class LookAhead {
     const all = await this.#inSlices(this.#forecast.predictions(candidateFor))
     this.#predicted = new Map(all.toReversed().map((candidate) => [candidate.id, candidate]))
     this.#examples = new Set(all.map(({ like }) => like))
-    const isOpen = ({ id }: Candidate) => !this.#asked.has(id) && !this.guesses.has(id)
-    const open = all.filter((candidate) => this.#predicted.get(candidate.id) === candidate && isOpen(candidate))
+    const open = all.filter(
+      (candidate) => this.#predicted.get(candidate.id) === candidate && this.#isOpen(candidate.id),
+    )
     this.#candidates = new Map(open.map((candidate) => [candidate.id, candidate]))
     this.#hasMore = all.length >= PREDICTIONS_MAX && open.length >= PREDICTIONS_MAX / 2
+  }
+
+  /** Whether an output has been neither asked for nor guessed. */
+  #isOpen(id: string): boolean {
+    return !this.#asked.has(id) && !this.guesses.has(id)
   }
 
   #choose({ peer }: SpareSlot, slots: number, placements: ReadonlyMap<Seen, DispatchJob>): Candidate | undefined {
@@ -288,8 +294,7 @@ export class LookAhead {
   #redo(id: string, guess: Guess): void {
     this.guesses.drop(id, guess)
     const candidate = this.#predicted.get(id)
-    const isOpen = !this.#asked.has(id) && !this.guesses.has(id)
-    if (candidate !== undefined && isOpen && candidate.tries < TRIES_MAX) this.#candidates.set(id, candidate)
+    if (candidate !== undefined && this.#isOpen(id) && candidate.tries < TRIES_MAX) this.#candidates.set(id, candidate)
   }
 
   /** Redoes a guess whose inputs have changed, as they do when the build generates a header. Resolves to whether it did. */

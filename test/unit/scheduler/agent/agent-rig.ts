@@ -134,7 +134,6 @@ export function agentBench({
         leases.push(peer)
         return { to: 'peer', peer, expectedMs: 100, release: () => leases.splice(leases.indexOf(peer), 1) }
       },
-      slotsFor: () => peers.length,
       reserveIdle: (_job, tried) => {
         const peer = peers.find((each) => !tried.has(each))
         if (peer === undefined) return freeCores > 0 ? { to: 'here' } : undefined
