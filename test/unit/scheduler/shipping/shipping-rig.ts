@@ -36,6 +36,7 @@ interface WorkerInit {
 }
 
 const WAIT_MS = 20_000
+const LONGEST_PAUSE_MS = 600_000
 
 /** Clients and workers in one process, with real servers, fetchers and stores. Only compilers and the network are fake. */
 export class ShippingRig {
@@ -56,8 +57,10 @@ export class ShippingRig {
   readonly #distrustListeners = new Set<() => void>()
   readonly #workers: ShippedToolchains[] = []
   #skippedMs = 0
+  /** Pauses that `until` has skipped. They leave the date alone, or a slow machine would make stored files look old. */
+  #skippedPausesMs = 0
   readonly #clock: Clock = {
-    now: () => systemClock.now() + this.#skippedMs,
+    now: () => systemClock.now() + this.#skippedMs + this.#skippedPausesMs,
     wallTime: () => systemClock.wallTime() + this.#skippedMs,
     sleep: (ms, signal) => systemClock.sleep(ms, signal),
   }
@@ -135,14 +138,14 @@ export class ShippingRig {
 
   /** Lets the longest pause before a retry pass. */
   skipTime(): void {
-    this.#skippedMs += 600_000
+    this.#skippedMs += LONGEST_PAUSE_MS
   }
 
   /** Waits for a condition while nodes announce themselves, and pauses before retries pass at once. */
   async until(what: string, holds: () => boolean): Promise<void> {
     await eventually(what, WAIT_MS, () => {
       if (holds()) return true
-      this.skipTime()
+      this.#skippedPausesMs += LONGEST_PAUSE_MS
       this.#announce()
       return false
     })
