@@ -1,4 +1,5 @@
 import { sha256 } from '../base/digest.ts'
+import { hasRandomName, type RandomNames, withPlaceholders } from '../compiler/calls/random-names.ts'
 import { freeName } from '../compiler/free-name.ts'
 import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
 import type { InputTree } from '../compiler/trees/input-tree.ts'
@@ -28,11 +29,24 @@ export interface ActionDescription {
   readonly outputs?: readonly string[]
   /** Whether the files are a linker's inputs rather than a source and its headers. */
   readonly isLink?: boolean
+  /** The names in a configure test's paths that the key leaves out. */
+  readonly randomNames?: RandomNames | undefined
 }
 
 /** The cache key of an action. The order of files, links, directories and variables does not affect it. */
 export function actionKey(action: ActionDescription): ActionKey {
-  const { toolchain, compiler, cwd, args, env, tree, date, usesTimestamp, root, outputs = [] } = action
+  const {
+    toolchain,
+    compiler,
+    cwd,
+    args,
+    env,
+    tree,
+    date,
+    usesTimestamp,
+    root,
+    outputs = [],
+  } = withoutRandomNames(action)
   const { files, links, folders } = tree
   const place = (path: string) => (root === undefined ? path : rootless(path, root))
   const object = freeName({ args, outputs, root })
@@ -48,6 +62,27 @@ export function actionKey(action: ActionDescription): ActionKey {
     encodeList(folders.map(place).sort())
   return sha256(text) as ActionKey
 }
+
+function withoutRandomNames(action: ActionDescription): ActionDescription {
+  const { cwd, args, env, tree, randomNames: names = [] } = action
+  if (names.length === 0) return action
+  const nameless = (text: string) => withPlaceholders(text, names)
+  // Digests are memoized by identity, so all other files stay the same objects.
+  const files = tree.files.map((file) =>
+    hasRandomName(file.path, names) ? { ...file, path: nameless(file.path) } : file,
+  )
+  const links = tree.links.map(({ path, target }) => ({ path: nameless(path), target: nameless(target) }))
+  return {
+    ...action,
+    cwd: nameless(cwd),
+    args: args.map(nameless),
+    env: [...env.map(nameless), WITH_PLACEHOLDERS],
+    tree: { files, links, folders: tree.folders.map(nameless) },
+  }
+}
+
+/** Tells a placeholder from a directory that is really called so. */
+const WITH_PLACEHOLDERS = 'with placeholders'
 
 /** Whether a replica can derive the same key from a request, which omits clock use and precompiled header origins. */
 export function isKeyComputableByReplicas({ date, usesTimestamp, tree }: ActionDescription): boolean {

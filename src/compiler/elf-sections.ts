@@ -2,6 +2,7 @@ export interface ElfSection {
   /** In Latin-1, so that no byte is lost. */
   readonly name: string
   readonly bytes: Buffer
+  readonly isCompressed?: true
 }
 
 /** The sections of an ELF file that have contents, without the table of their names. Undefined for any other input. */
@@ -27,6 +28,7 @@ const LAYOUTS = {
 } as const
 const SHN_XINDEX = 0xffff
 const SHT_NOBITS = 8
+const SHF_COMPRESSED = 0x800
 
 function readSections(file: Buffer): readonly ElfSection[] {
   const [isWide, isLittle] = [file[4] === 2, file[5] === 1]
@@ -50,7 +52,9 @@ function readSections(file: Buffer): readonly ElfSection[] {
   for (let index = 1; index < count; index += 1) {
     if (index === namesAt || read(headerOf(index) + 4, 4) === SHT_NOBITS) continue
     const start = read(headerOf(index), 4)
-    sections.push({ name: names.toString('latin1', start, names.indexOf(0, start)), bytes: contentsOf(index) })
+    const name = names.toString('latin1', start, names.indexOf(0, start))
+    const isCompressed = (address(headerOf(index) + 8) & SHF_COMPRESSED) !== 0 || name.startsWith('.zdebug_')
+    sections.push({ name, bytes: contentsOf(index), ...(isCompressed && { isCompressed }) })
   }
   return sections
 }

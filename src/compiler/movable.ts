@@ -64,11 +64,30 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   if (maps.some(({ from }) => root.startsWith(from) && from !== root)) return false
   const mapped = (...kinds: readonly string[]) =>
     maps.some(({ kind, from }) => kinds.includes(kind) && (from === root || (from === `${root}/` && cwd !== root)))
-  const names = naming.namesFiles || options.some(({ words }) => words.some((word) => NAMES_FILES.test(word)))
+  const names = namesFiles(options, naming)
   if (names && isTold && !(FAMILIES[family].outputs.mapsAllFileNames && mapped('file', 'macro'))) return false
   if (sharesDebugInfo || !hasDebugInfo(options)) return true
   const placed = options.some(({ words: [word = ''] }) => COMPILATION_FOLDER.test(word))
   return mapped('file', 'debug') || (placed && !isTold)
+}
+
+/** Whether the names of a call's directories reach its outputs only as they are spelt, where they can be replaced. */
+export function recordsNamesLiterally(
+  { mode, options, extraOutputs, extraInputs, family }: CompileInvocation,
+  naming: FileNaming,
+): boolean {
+  if (extraOutputs.length + extraInputs.length > 0) return false
+  if (mode === 'dependencies') return true
+  // The compiler may compute with `__FILE__`, and split a long string over several lines of assembly.
+  if (mode === 'assembly' || namesFiles(options, naming)) return false
+  return options.every((option) => option.stage === 'link' || isKnown(option, family, NO_PATH))
+}
+
+/** No argument contains it. */
+const NO_PATH = '\0'
+
+function namesFiles(options: readonly ClassifiedOption[], naming: FileNaming): boolean {
+  return naming.namesFiles || options.some(({ words }) => words.some((word) => NAMES_FILES.test(word)))
 }
 
 /** Parses an option such as `-ffile-prefix-map=/home/ada/project=.`. */

@@ -186,6 +186,14 @@ static bool is_jobserver_closed(void) {
   return fcntl(reading, F_GETFD) != 0 || fcntl((int)strtol(end + 1, NULL, 10), F_GETFD) != 0;
 }
 
+/* Whether nobody can see in which order stdout and stderr are written. */
+static bool are_streams_separate(void) {
+  struct stat out, err;
+  if (fstat(STDOUT_FILENO, &out) != 0 || fstat(STDERR_FILENO, &err) != 0) return false;
+  if (S_ISCHR(err.st_mode)) return !isatty(STDERR_FILENO);
+  return out.st_dev != err.st_dev || out.st_ino != err.st_ino;
+}
+
 static bool send_call(struct bytes *frame, const struct call *call) {
   char *cwd = working_folder();
   if (cwd == NULL) return false; /* The directory was removed; the compiler will report that. */
@@ -194,6 +202,7 @@ static bool send_call(struct bytes *frame, const struct call *call) {
   umask(mask);
   put_u32(frame, LAUNCHER_PROTOCOL_VERSION);
   int flags = (isatty(STDERR_FILENO) ? STDERR_IS_TERMINAL : 0) | (call->announces_place ? ANNOUNCES_PLACE : 0);
+  if (are_streams_separate()) flags |= STREAMS_ARE_SEPARATE;
   put_u8(frame, (uint8_t)(flags | (is_jobserver_closed() ? JOBSERVER_IS_CLOSED : 0)));
   put_u32(frame, mask);
   put_string(frame, view);

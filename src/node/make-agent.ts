@@ -240,7 +240,7 @@ function clientComponents(
     cacheRules: shared.compiles,
     previousActions: new PreviousActions(),
     localOnlyLookups: new LookupThrottle(),
-    lastProbe: { wasKnown: false },
+    recentProbes: { build: undefined, misses: 0 },
     compileLookups: new LookupThrottle(),
     quiet: shared.quiet,
     compileOn: withOwnWorker(clock, createRemoteCompile({ clock, sessions }), parts.own),

@@ -20,6 +20,8 @@ export type FromLauncher =
       readonly announcesPlace: boolean
       /** MAKEFLAGS names a jobserver whose descriptors are not open. Only the native launcher can tell. */
       readonly jobserverIsClosed?: boolean
+      /** Nobody can see in which order stdout and stderr are written. Only the native launcher tells. */
+      readonly streamsAreSeparate?: boolean
       readonly umask: number
       /** The launcher's file system view; see `fileView`. */
       readonly fileView: string

@@ -88,6 +88,7 @@ scenario('sends the compiler, working directory and arguments', async (bench) =>
     version: 3,
     stderrIsTerminal: false,
     announcesPlace: false,
+    ...(bench.kind === 'native' && { streamsAreSeparate: true }),
     umask: 0o027,
     fileView: fileView(),
     cwd: bench.work,

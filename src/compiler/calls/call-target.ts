@@ -1,3 +1,6 @@
+import { isCxxDriver } from '../toolchain/compiler-names.ts'
+import type { CompilerCall } from './invocation.ts'
+
 /** The target triple of a call: its last `--target` option, or else the compiler's default. */
 export function targetOf(args: readonly string[], defaultTarget: string | undefined): string | undefined {
   const at = args.findLastIndex((arg) => arg === '-target' || arg.startsWith('--target='))
@@ -8,4 +11,9 @@ export function targetOf(args: readonly string[], defaultTarget: string | undefi
 /** Whether a triple names one of Apple's systems. */
 export function isAppleTarget(target: string | undefined): boolean {
   return /-(?:apple|darwin|macos|ios|tvos|watchos|xros|driverkit)/.test(target ?? '')
+}
+
+/** Whether the driver takes C sources for C++, as g++ does. */
+export function compilesCxx({ toolchain, tool }: CompilerCall): boolean {
+  return toolchain?.cxx ?? isCxxDriver(tool)
 }

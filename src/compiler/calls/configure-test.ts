@@ -7,8 +7,8 @@ const TEST_NAME =
 /** The source that config.guess compiles in its own temporary directory to identify the compiler. */
 const GUESS_NAME = /(^|\/)cg([A-Za-z0-9]{6}|\d+-\d+|-\d+)\/dummy\.c$/
 
-/** autoconf's test file, which has the same name and directory in every run of the script. */
-const RECURRING_NAME = /^conftest\.\w+$/
+/** Meson compiles a few of its tests in the system's temporary directory. */
+const MESON_NAME = /\/tmp[a-z0-9_]{8}\/testfile\.\w+$/
 
 /** Directories in which configure tests are compiled. */
 const TEST_FOLDER = /\/(CMakeFiles\/(CMakeTmp|CMakeScratch|ShowIncludes)|CMakeTmp|meson-private|config\.tests)(\/|$)/
@@ -19,11 +19,6 @@ const TEST_FOLDER = /\/(CMakeFiles\/(CMakeTmp|CMakeScratch|ShowIncludes)|CMakeTm
  */
 export function isConfigureTest(source: string, cwd: string, platform: NodeJS.Platform = process.platform): boolean {
   if (source === '/dev/null') return true // An empty source can only be a test of the compiler.
-  if (TEST_NAME.test(baseName(source, platform)) || GUESS_NAME.test(source)) return true
+  if (TEST_NAME.test(baseName(source, platform)) || GUESS_NAME.test(source) || MESON_NAME.test(source)) return true
   return TEST_FOLDER.test(slashed(source, platform)) || TEST_FOLDER.test(slashed(cwd, platform))
-}
-
-/** Whether the script's next run repeats the same call. Other tools generate a new name or directory for each test. */
-export function recurs(source: string): boolean {
-  return RECURRING_NAME.test(source)
 }

@@ -46,7 +46,7 @@ export interface CompileInvocation {
   readonly source: string
   /**
    * `object` is `-c` and `assembly` is `-S`. `link` has neither: the source is compiled separately, then linked
-   * locally. `dependencies` lists the source's includes. `precompile` builds a precompiled header, which never leaves
+   * locally. `dependencies` only preprocesses, mostly to list the source's includes. `precompile` builds a precompiled header, which never leaves
    * this machine.
    */
   readonly mode: 'object' | 'assembly' | 'link' | 'dependencies' | 'precompile'

@@ -1,22 +1,13 @@
 import { resolve } from 'node:path'
 import { FAMILIES } from '../families/families.ts'
-import { sanitizerLists } from '../includes/sanitizer-lists.ts'
 import { isGuarded, NOTHING_MORE } from '../sandbox/shown-paths.ts'
-import { isCxxDriver } from '../toolchain/compiler-names.ts'
-import { isAppleTarget, targetOf } from './call-target.ts'
+import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
 import { type CommandLine, parseCommandLine } from './command-line.ts'
-import { isConfigureTest, recurs } from './configure-test.ts'
+import { isConfigureTest } from './configure-test.ts'
 import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
 import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
 import { baseName, inFolder, isDevice, isFileName, STDOUT_NAME, withSuffix } from './file-name.ts'
-import type {
-  CompileInvocation,
-  CompilerCall,
-  DependencyOutput,
-  Invocation,
-  Language,
-  LocalInvocation,
-} from './invocation.ts'
+import type { CompileInvocation, CompilerCall, Invocation, LocalInvocation } from './invocation.ts'
 import { linesOfSources } from './lines-of-sources.ts'
 import type { FileReader } from './local-files.ts'
 import type { LocalReason } from './local-reason.ts'
@@ -27,6 +18,7 @@ import { hasSpecsInLibraryPath, isRefusedEnvironment } from './refused-environme
 import { expandResponseFiles } from './response-file.ts'
 import { separateCompiles } from './separate-compiles.ts'
 import { isPreprocessed } from './source-language.ts'
+import { treeNeed } from './tree-needs.ts'
 
 export type { FileReader } from './local-files.ts'
 
@@ -42,6 +34,7 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
     dependencyList(call, files, args, words) ??
     dependencyLists(call, files, args, words) ??
     moduleScan(call, files, args, words) ??
+    preprocessorTest(call, files, args, words) ??
     notACompile(call, words) ??
     configureTest(call, files, args, words) ??
     precompiledHeader(call, files, args, words) ??
@@ -49,10 +42,6 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
     refusedCall(call, files, words) ??
     compile(call, files, args, words)
   )
-}
-
-function compilesCxx({ toolchain, tool }: CompilerCall): boolean {
-  return toolchain?.cxx ?? isCxxDriver(tool)
 }
 
 function local(reason: LocalReason, weight: 'light' | 'heavy'): LocalInvocation {
@@ -143,6 +132,30 @@ function listsDependencies(call: CompilerCall, args: readonly string[], words: C
 const LISTS: ReadonlySet<string> = new Set(['-M', '-MM'])
 const PREPROCESSING: ReadonlySet<string> = new Set([...LISTS, '-E', '-MG'])
 
+/** Recognizes a configure test that only preprocesses: `-E conftest.c`, or Meson's `-E -P`. */
+function preprocessorTest(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  words: CommandLine,
+): LocalInvocation | undefined {
+  const { mode, sources, asks, readsStdin } = words
+  if (mode !== 'preprocess' || args !== call.args || !sources.some(({ name }) => isConfigureTest(name, call.cwd)))
+    return undefined
+  if (asks || readsStdin || args.some((word) => word !== '-E' && PREPROCESSING.has(word))) return undefined
+  // `-P` is refused for compiles, but only leaves out line markers here.
+  const { refusal } = parseCommandLine(
+    call.family,
+    args.map((word) => (word === '-P' ? '-E' : word)),
+    compilesCxx(call),
+  )
+  const written = { ...words, mode: 'assembly', refusal } as const
+  const invocation = refusedCall(call, files, written) ?? readCompile(call, files, args, written)
+  if (invocation.kind === 'local' || invocation.dependency !== undefined || invocation.modules) return undefined
+  const output = words.output ?? STDOUT_NAME
+  return { ...local('configure-test', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
+}
+
 function configureTest(
   call: CompilerCall,
   files: FileReader,
@@ -151,9 +164,7 @@ function configureTest(
 ): LocalInvocation | undefined {
   if (!words.sources.some(({ name }) => isConfigureTest(name, call.cwd))) return undefined
   const test = local('configure-test', 'light')
-  const localOnly = words.sources.every(({ name }) => recurs(name))
-    ? localOnlyCall(call, files, args, words)
-    : undefined
+  const localOnly = localOnlyCall(call, files, args, words)
   return localOnly === undefined ? test : { ...test, localOnly }
 }
 
@@ -291,11 +302,7 @@ function readCompile(
     extraInputs: [...words.namedInputs, ...words.precompiled, ...profileInputs(words.profilesUsed, profiled)],
     precompiled: words.precompiled,
     ...(modules && { modules }),
-    needsTree:
-      words.needsTree ??
-      precompiledNeed(call, files, words) ??
-      sanitizerNeed(call, words) ??
-      warningNeed(call, language, told, words),
+    needsTree: treeNeed(call, files, words, language, told),
     dependency,
     options,
     args,
@@ -339,43 +346,6 @@ function removesCoverage(
   if (FAMILIES[profiled.family].outputs.profileFormat !== 'gcda' || !suffixes.includes('.gcno')) return false
   if (!args.some((word) => word.startsWith('-frandom-seed'))) return false
   return countFiles(profiled).some((path) => files.exists(inFolder(profiled.cwd, path)))
-}
-
-/** `-include x.h` uses `x.h.gch` or `x.h.pch` instead if one exists, which changes the dependency file. */
-function precompiledNeed(
-  { cwd }: CompilerCall,
-  files: FileReader,
-  { forcedIncludes }: CommandLine,
-): LocalReason | undefined {
-  const taken = forcedIncludes.some((header) => {
-    const path = inFolder(cwd, header)
-    return files.exists(`${path}.gch`) || files.exists(`${path}.pch`)
-  })
-  return taken ? 'precompiled-header' : undefined
-}
-
-/** clang reads its own sanitizer ignore lists, and only an input tree shows whether the worker has the same ones. */
-function sanitizerNeed({ family }: CompilerCall, { options }: CommandLine): LocalReason | undefined {
-  return FAMILIES[family].includes.readsImplicitInputs && sanitizerLists(options).length > 0 ? 'extra-input' : undefined
-}
-
-/**
- * clang warns about options that are unused for preprocessed sources, and about `.c` files passed to its C++ driver.
- * Preprocessed mode would lose both warnings.
- */
-function warningNeed(
-  call: CompilerCall,
-  language: Language,
-  dependency: DependencyOutput | undefined,
-  { options, explicitLanguage, sources }: CommandLine,
-): LocalReason | undefined {
-  if (!FAMILIES[call.family].driver.warnsOfUnusedOptions) return undefined
-  if (isPreprocessed(language)) {
-    const pointless = options.some(({ stage }) => stage === 'preprocess' || stage === 'macro' || stage === 'link')
-    return pointless || dependency !== undefined ? 'unknown-option' : undefined
-  }
-  const named = sources[0]?.name.endsWith('.c') && explicitLanguage === undefined
-  return named && compilesCxx(call) ? 'unknown-language' : undefined
 }
 
 /** A call that compiles and links can be split only if the compile writes nothing but its object. */

@@ -17,11 +17,13 @@ export interface LinkInvocation {
   readonly output: string
   /** Whether it asks for link-time optimization. gcc also optimizes LTO objects without being asked. */
   readonly optimizes: boolean
+  /** Whether it is part of a configure test. */
+  readonly isTest: boolean
   /** False if an option or a variable may make it read or write unknown files. */
   readonly isUnderstood: boolean
 }
 
-/** Returns undefined for any other call, and for the link of a configure test. */
+/** Returns undefined for any other call. */
 export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation | undefined {
   const { family, cwd, env } = call
   const responseFiles: string[] = []
@@ -40,7 +42,7 @@ export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation
   const words = parseCommandLine(family, withoutSpecs(args).rest, false)
   const { mode, asks, sources, readsStdin, linkerInputs: inputs, output = 'a.out' } = words
   if (mode !== 'link' || asks || readsStdin || sources.length > 0) return undefined
-  if ([output, ...inputs].some((name) => isConfigureTest(name, cwd))) return undefined
+  const isTest = [output, ...inputs].some((name) => isConfigureTest(name, cwd))
   const { suffixes, namedInputs, namedOutputs, profilesUsed } = words
   const isUnderstood =
     words.refusal === undefined &&
@@ -48,7 +50,7 @@ export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation
     !isRefusedEnvironment(env) &&
     !hasSpecsInLibraryPath(call, files)
   const optimizes = args.findLast((arg) => /^-f(?:no-)?lto(?:=|$)/.test(arg))?.startsWith('-flto') ?? false
-  return { args, responseFiles, inputs, output, optimizes, isUnderstood }
+  return { args, responseFiles, inputs, output, optimizes, isTest, isUnderstood }
 }
 
 /** Whether renaming a new file to this name does what a linker does. */

@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { LINKER_ANSWERS_MAX, SEARCH_PATH_RETRY_MS } from '../../base/limits.ts'
 import { baseName } from '../calls/file-name.ts'
+import { hasRandomName, type RandomNames, randomNamesOf, withNames, withPlaceholders } from '../calls/random-names.ts'
 import { joinedPath, tidyPath } from '../includes/header-name.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 import { loadedLibraries } from '../toolchain/loaded-libraries.ts'
@@ -40,6 +41,8 @@ interface LinkerFacts {
 
 interface CachedQuery {
   readonly at: number
+  /** The random names that the driver was asked with. */
+  readonly names: RandomNames
   /** Undefined if the query failed or its output was unusable. */
   answer: LinkerAnswer | 'awaited' | undefined
   pending: Promise<LinkerAnswer | undefined>
@@ -68,12 +71,15 @@ export class LinkerAnswers {
   /** Synchronous when cached; running the compiler takes about 20 ms. */
   find(query: LinkQuery, question: LinkerQuestion): LinkerAnswer | undefined | Promise<LinkerAnswer | undefined> {
     const { toolchain, compiler, cwd, epoch } = query
-    const key = sha256(JSON.stringify([toolchain, compiler, cwd, question.args, question.env]))
+    // Configure tests that differ only in their random names share an answer.
+    const names = randomNamesOf({ cwd, args: question.args })
+    const key = sha256(withPlaceholders(JSON.stringify([toolchain, compiler, cwd, question.args, question.env]), names))
     const cached = this.#cache.get(key)
     if (cached !== undefined && this.#isValid(cached, epoch)) {
-      return cached.answer === 'awaited' ? cached.pending : cached.answer
+      const own = (answer: LinkerAnswer | undefined) => answer && renamed(answer, cached.names, names)
+      return cached.answer === 'awaited' ? cached.pending.then(own) : own(cached.answer)
     }
-    const entry: CachedQuery = { at: this.#clock.now(), answer: 'awaited', pending: Promise.resolve(undefined) }
+    const entry: CachedQuery = { at: this.#clock.now(), names, answer: 'awaited', pending: Promise.resolve(undefined) }
     this.#cache.set(key, entry)
     entry.pending = this.#ask(query, question)
       .catch(() => undefined)
@@ -162,6 +168,14 @@ export class LinkerAnswers {
     this.#facts.set(key, facts)
     return facts
   }
+}
+
+/** An answer for a test with other random names. Undefined if the driver itself searches a directory with such a name. */
+function renamed(answer: LinkerAnswer, from: RandomNames, to: RandomNames): LinkerAnswer | undefined {
+  if (from.every(({ name }, at) => name === to[at]?.name)) return answer
+  const { call, ...rest } = answer
+  if (hasRandomName(JSON.stringify(rest), from)) return undefined
+  return { ...rest, call: JSON.parse(withNames(withPlaceholders(JSON.stringify(call), from), to)) }
 }
 
 function findProgram(name: string, inPath: readonly string[]): string | undefined {

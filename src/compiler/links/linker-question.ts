@@ -34,7 +34,9 @@ export function linkerQuestion({ invocation: { args, source }, env }: LinkQuery)
   const loaderFolders = path === undefined ? [] : path.split(/[:;]/)
   const queryEnv = { LC_ALL: 'C', ...variables(env) }
   if (source === undefined || args.some((arg) => VERBATIM.test(arg))) {
-    return { args, env: queryEnv, libraries: [], folders: [], loaderFolders }
+    // CMake repeats a test's macros when it links, and each set of them would cost a query.
+    const asked = args.filter((arg, at) => !(/^-[DUI]./.test(arg) && MAY_PRECEDE.test(args[at - 1] ?? '')))
+    return { args: asked, env: queryEnv, libraries: [], folders: [], loaderFolders }
   }
   const form = args.some((arg) => STATIC.test(arg)) ? 'archive' : 'any'
   const libraries: LinkerInput[] = []
@@ -82,6 +84,9 @@ const STATIC = /^--?static(?:-pie)?$/
 
 /** Options that take a separate value or make the order matter. With one of these, no argument is removed. */
 const VERBATIM = /^(?:-Wl,|-Xlinker$|-l$|-l:|-L$|-T|-u$|-z$|-e$|-h$|-D$|-I$|-U$)/
+
+/** Arguments that surely take no separate value. */
+const MAY_PRECEDE = /^(?:$|-[DUIOW].|-g|-f[\w-]+(?:=|$)|-std=)/
 
 /** Options that do not affect a link. If such an argument is another option's value, that option is in `VERBATIM`. */
 const COMPILER_ONLY =

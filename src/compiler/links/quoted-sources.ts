@@ -7,3 +7,8 @@ export function quotedSources(stderr: Uint8Array): readonly string[] | undefined
   const names = [...text.matchAll(/^(\S.*?):\d+:/gm)].map(([, name = '']) => name)
   return names.some((name) => /[\0\uFFFD]/.test(name)) ? undefined : [...new Set(names)].sort()
 }
+
+/** Whether diagnostics quote a source line, as only those of LTO do. */
+export function quotesSource(stderr: Uint8Array): boolean {
+  return /^ *\d* \|/m.test(stripVTControlCharacters(Buffer.from(stderr).toString()))
+}

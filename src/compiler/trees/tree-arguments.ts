@@ -60,7 +60,7 @@ export function checkedTreeOutputs({
     return invocation.mode === 'link' ? undefined : [...outputsOf(invocation), ...exported]
   }
   const { localOnly } = invocation
-  if (localOnly?.mode !== 'dependencies') return undefined
+  if (localOnly?.mode !== 'dependencies' || invocation.reason === 'configure-test') return undefined
   return localOnly.modules === undefined || localOnly.modules.kind === 'scan' ? outputsOf(localOnly) : undefined
 }
 

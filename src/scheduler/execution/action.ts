@@ -80,7 +80,7 @@ export interface CachePolicy {
   readonly outputMaxBytes?: number
   /** Whether a local run does more than the action (it links, too), so that only a peer's result is stored. */
   readonly remoteOnly?: boolean
-  /** Whether peers must learn neither the key nor the result. Set by the privacy executor. */
+  /** Whether peers must learn neither the key nor the result. The privacy executor sets it for private jobs. */
   readonly isPrivate?: boolean
 }
 

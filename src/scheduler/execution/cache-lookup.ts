@@ -4,8 +4,10 @@ import type { CacheHit, CacheLookup } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import { fromStoredForm, lookupNames, toStoredForm } from '../../cache/relocated-result.ts'
+import { fromNamelessForm } from '../../cache/renamed-result.ts'
 import { diagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import { shippedWithLocale } from '../../compiler/calls/environment.ts'
+import { withPlaceholders } from '../../compiler/calls/random-names.ts'
 import { formatName } from '../../compiler/diagnostics/format.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
@@ -53,10 +55,11 @@ export async function lookUp(
     if (found.kind === 'known') end()
   }
   job.call.times.lookupMs = clock.now() - begun
-  if (found.kind === 'hit') return found
+  const { randomNames = [] } = identity.description
+  if (found.kind === 'hit') return { ...found, result: fromNamelessForm(randomNames, found.result) }
   if (found.kind === 'unknown') return { kind: 'miss', end: found.end }
 
-  const result = fromStoredForm(identity.site, job.action.command.outputs, found.result)
+  const result = fromStoredForm(identity.site, job.action.command.outputs, fromNamelessForm(randomNames, found.result))
   const stderr = result && diagnosticsIn(result, formatName(job.reader.format))
   if (result !== undefined && stderr !== undefined) {
     return { kind: 'hit', result: { ...result, stderr }, exitCode: 0, from: found.from }
@@ -101,24 +104,18 @@ export function compatibleIdentity(identity: ActionIdentity, { id }: AnnouncedTo
 async function find(
   components: ExecutorComponents,
   { action, policy, call }: Job,
-  { key, site }: ActionIdentity,
+  { key, site, description: { randomNames = [] } }: ActionIdentity,
   signal: AbortSignal,
   skips?: (replica: PeerId) => boolean,
 ): Promise<CacheLookup | Hit> {
   const { cache } = components
-  const outputs = lookupNames(site, action.command.outputs)
+  const outputs = lookupNames(site, action.command.outputs).map((name) => withPlaceholders(name, randomNames))
   if (policy.cache?.lookup === 'exclusive') return cache.lookUpAndClaim(key, outputs, signal, { spares: skips })
   const local = await cache.look(key, outputs, 'here', signal)
   if (local !== undefined) return local
-  const stderr = policy.cache?.isProbe ? await cachedFailure(components, call, { key, outputs }, signal) : undefined
-  if (stderr !== undefined) {
-    return {
-      kind: 'hit',
-      result: { outputs: new Map(), stdout: NOTHING, stderr },
-      exitCode: FAILED_EXIT,
-      from: undefined,
-    }
-  }
+  const fallible = { key, outputs: action.command.outputs, randomNames }
+  const failure = policy.cache?.isProbe ? await cachedFailure(components, call, fallible, signal) : undefined
+  if (failure !== undefined) return { kind: 'hit', result: failure, exitCode: FAILED_EXIT, from: undefined }
   const remote = policy.cache?.lookup === 'mesh' ? await cache.look(key, outputs, 'mesh', signal) : undefined
   return remote ?? { kind: 'unknown', end: NOBODY_WAITS }
 }
@@ -130,11 +127,10 @@ async function findUnderOldKey(
   { key: presentKey, description, site }: ActionIdentity,
   signal: AbortSignal,
 ): Promise<CacheHit | undefined> {
-  if (cacheRules.isOverruled(presentKey)) return undefined
+  if (description.randomNames?.length || cacheRules.isOverruled(presentKey)) return undefined
   const key = actionKey({ ...description, root: undefined, env: shippedWithLocale(description.env, call.env) })
   const known = await cache.look(key, action.command.outputs, 'here', signal)
   return known && { ...known, result: toStoredForm(site, known.result) }
 }
 
 const NOBODY_WAITS = () => undefined
-const NOTHING = new Uint8Array()

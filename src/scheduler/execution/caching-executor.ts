@@ -2,6 +2,7 @@ import { coalescedWritesSent } from '../../base/write-coalescing.ts'
 import { actionKey, isKeyComputableByReplicas } from '../../cache/action-key.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import { toStoredForm } from '../../cache/relocated-result.ts'
+import { toNamelessForm } from '../../cache/renamed-result.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import { formatName } from '../../compiler/diagnostics/format.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -192,12 +193,16 @@ function saverOf(
   const { exitCode, format, replica, compatible } = produced
   const { key, site, place } = compatible ? compatibleIdentity(identity, compatible) : identity
   const { costMs = 0 } = produced.result
+  const { randomNames = [] } = identity.description
   if (exitCode !== 0) {
-    const call = { key, outputs: job.action.command.outputs }
-    return job.policy.cache?.isProbe ? failureSaver(components, job.call, call, produced) : undefined
+    const call = { key, outputs: job.action.command.outputs, randomNames }
+    const result = job.policy.cache?.isProbe ? toNamelessForm(randomNames, produced.result) : undefined
+    return result && failureSaver(components, job.call, call, { exitCode, result })
   }
-  return (made, when) => {
-    const stored = toStoredForm(site, withDiagnosticsIn(made, formatName(format)))
+  return async (made, when) => {
+    const nameless = toNamelessForm(randomNames, made)
+    if (nameless === undefined) return
+    const stored = toStoredForm(site, withDiagnosticsIn(nameless, formatName(format)))
     const result = job.policy.cache?.isPrivate ? { ...stored, isPrivate: true } : stored
     if (job.caching?.store !== undefined) return job.caching.store(result, costMs)
     const { cache, cacheRules } = components

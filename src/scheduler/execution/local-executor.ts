@@ -138,7 +138,11 @@ async function runCaptured(
   relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
 
   // The outputs are read before the launcher exits, because the build's next step may change them.
-  const outputs = writing.shared ? undefined : exitCode === 0 ? freshOutputs() : new Map<string, Uint8Array>()
+  const outputs = writing.shared
+    ? undefined
+    : exitCode === 0 || policy.cache?.isProbe
+      ? freshOutputs(exitCode)
+      : new Map<string, Uint8Array>()
   if (outputs !== undefined && exitCode !== undefined) {
     // Diagnostics from a translation that other machines lack are not for them. Failures stay on this machine anyway.
     const mayShare =

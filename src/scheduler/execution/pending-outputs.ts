@@ -88,8 +88,8 @@ type Found = ReturnType<SyncFiles['stat']>
 
 /**
  * Records the state of a call's outputs before it runs. The returned function reads those that were written since. It
- * returns undefined if the first output was not written, or if it is unclear whether this call wrote one. `names` are the keys
- * of the result.
+ * returns undefined if a call that succeeded has not written the first output, or if it is unclear whether this call wrote
+ * one. `names` are the keys of the result.
  */
 export function watchOutputs(
   files: Pick<SyncFiles, 'stat' | 'read'>,
@@ -98,15 +98,15 @@ export function watchOutputs(
   wallTime: number,
   names: readonly string[] = outputs,
   maxBytes = OUTPUT_MAX_BYTES,
-): () => ReadonlyMap<string, Uint8Array> | undefined {
+): (exitCode?: number) => ReadonlyMap<string, Uint8Array> | undefined {
   const before = outputs.map((name) => files.stat(inFolder(cwd, name)))
-  return () => {
+  return (exitCode = 0) => {
     const written = new Map<string, Uint8Array>()
     for (const [index, name] of outputs.entries()) {
       const path = inFolder(cwd, name)
       const after = files.stat(path)
       const fate = fateOf(before[index], after, wallTime)
-      if (fate === 'untouched' && index > 0) continue
+      if (fate === 'untouched' && (index > 0 || exitCode !== 0)) continue
       const bytes =
         fate === 'written' && isFile(after) && after.size <= maxBytes ? files.read(path, maxBytes) : undefined
       // The call has ended, so a change during the read is another program's.

@@ -6,6 +6,7 @@ import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { isModuleInterface } from '../../compiler/calls/module-map.ts'
+import { hasRandomName, type RandomNames } from '../../compiler/calls/random-names.ts'
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import { expectedOutputs } from '../../compiler/expected-outputs.ts'
 import { importsModules } from '../../compiler/includes/module-inputs.ts'
@@ -26,6 +27,7 @@ export interface CompilerCallInit {
   readonly reader: DiagnosticsReader
   /** `compile`: without the link, which stays local. `whole`: all that the call does. */
   readonly extent: 'compile' | 'whole'
+  readonly randomNames?: RandomNames | undefined
 }
 
 /** One parsed compiler call: finds its inputs, makes the action, and later checks that nothing changed while that ran. */
@@ -37,13 +39,13 @@ export class CompilerCall {
   #scanned: { readonly tree: PackedTree; readonly key: string } | undefined
 
   constructor(components: ToolComponents, init: CompilerCallInit) {
-    const { call, invocation, toolchain, reader, extent } = init
+    const { call, invocation, toolchain, reader, extent, randomNames } = init
     const { hello, env } = call
     const { format } = reader
     const shippedEnv = format === undefined ? shippedEnvironment(env) : shippedWithoutLocale(env)
     this.#components = components
     this.#init = init
-    this.job = { hello, invocation, toolchain, env, shippedEnv, format, movable: extent === 'compile' }
+    this.job = { hello, invocation, toolchain, env, shippedEnv, format, movable: extent === 'compile', randomNames }
   }
 
   /** Its input tree. Undefined if only a preprocessor could list the files, or the launcher sees other files than the node. */
@@ -89,6 +91,7 @@ export class CompilerCall {
     if (result.stderr.length > 0 && importsModules(tree.shipment.tree)) return false
     // If the module declaration was skipped by `#if`, the supposed output may have been an input.
     if (tree.request.outputs.some((path) => isModuleInterface(path) && !result.outputs.has(path))) return false
+    if (spellsRandomName(tree)) return false
     const inputs = readFrom === 'copies' ? [] : await this.#changeTimes(key).catch(() => undefined) // Then it is not known.
     const run = {
       clock: tree.clocks,
@@ -123,6 +126,15 @@ export class CompilerCall {
       now.every((arg, at) => arg === invocation.args[at])
     )
   }
+}
+
+/** Whether a test's own source contains a random name. What is quoted from it must not change with the next name. */
+function spellsRandomName({ shipment, randomNames = [] }: PackedTree): boolean {
+  return shipment.tree.files.some(({ path }, at) => {
+    if (!hasRandomName(path, randomNames)) return false
+    const bytes = shipment.contents(at)
+    return bytes === undefined || hasRandomName(Buffer.from(bytes).toString('latin1'), randomNames)
+  })
 }
 
 /** A call's arguments with `-march=native`, specs files and variables resolved, so that they mean the same on every machine. */

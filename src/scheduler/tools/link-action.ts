@@ -1,8 +1,11 @@
 import { sha256 } from '../../base/digest.ts'
 import { type ActionDescription, actionKey } from '../../cache/action-key.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import { isElf } from '../../compiler/elf-sections.ts'
 import type { FileSnapshot, LinkInputs, LinkSnapshot } from '../../compiler/links/link-inputs.ts'
-import { type LinkInvocation, parseLink } from '../../compiler/links/link-invocation.ts'
+import { isReplaceable, type LinkInvocation, parseLink } from '../../compiler/links/link-invocation.ts'
 import { linkEnvironment } from '../../compiler/links/linker-question.ts'
 import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { Call } from '../execution/call.ts'
@@ -58,13 +61,22 @@ export async function linkAction(
 }
 
 /** The key of a link that prints. Its messages depend on the locale, and on the sources that they quote. */
-export function keyWithMessages({ description }: LinkAction, { env }: Call, quoted: FileSnapshot): ActionKey {
+export function keyWithMessages(action: LinkAction, call: Call, quoted: FileSnapshot): ActionKey {
+  return actionKey(withMessages(action, call, quoted.files))
+}
+
+/** What that key is computed from. */
+export function withMessages(
+  { description }: LinkAction,
+  { env }: Call,
+  quoted: FileSnapshot['files'],
+): ActionDescription {
   const { tree } = description
-  return actionKey({
+  return {
     ...description,
     env: [...description.env, 'prints', ...variables(env, LOCALE)],
-    tree: { ...tree, files: [...tree.files, ...quoted.files] },
-  })
+    tree: { ...tree, files: [...tree.files, ...quoted] },
+  }
 }
 
 /** Variables that LTO may write into the output. */
@@ -81,3 +93,28 @@ function jobserverOf({ args }: LinkInvocation, { hello, env }: Call): readonly s
   const [named] = /--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? []
   return isTold || named === undefined ? [] : [named, hello.jobserverIsClosed ? 'closed' : 'open']
 }
+
+/** Linkers replace their main output, unless it is empty: then some write into it, and it keeps its permissions. */
+export function mayWrite({ files, treeFiles }: ToolComponents, cwd: string, outputs: readonly string[]): boolean {
+  const existing = treeFiles.stat(inFolder(cwd, outputs[0] ?? ''))
+  const isEmpty = typeof existing === 'object' && existing.size === 0
+  return (
+    !isEmpty && new Set(outputs).size === outputs.length && outputs.every((name) => isReplaceable(files, cwd, name))
+  )
+}
+
+/** Whether a hit would leave the same files. Other formats than ELF hold the time, or come with further files. */
+export function isDeliverable(
+  { treeFiles }: ToolComponents,
+  { hello }: Call,
+  action: LinkAction,
+  { outputs }: CompileResult,
+): boolean {
+  const [output = ''] = action.outputs
+  const stat = treeFiles.stat(inFolder(hello.cwd, output))
+  const isExecutable = typeof stat === 'object' && (stat.mode & 0o7777) === (0o777 & ~hello.umask)
+  const head = Buffer.from(outputs.get(output)?.subarray(0, 4) ?? [])
+  return isExecutable && isElf(head) && outputs.size === action.outputs.length
+}
+
+export const NO_CLOCK = { usesDate: false, usesTime: false, usesTimestamp: false } as const

@@ -3,17 +3,25 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { QUOTED_SOURCES_MAX } from '../../cache/link-results.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
-import { isElf } from '../../compiler/elf-sections.ts'
-import { isReplaceable, type LinkInvocation } from '../../compiler/links/link-invocation.ts'
+import type { LinkInvocation } from '../../compiler/links/link-invocation.ts'
 import { quotedSources } from '../../compiler/links/quoted-sources.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
 import type { CachingPlan, Produced } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { writeFiles } from './delivery.ts'
-import { keyWithMessages, type LinkAction, linkAction, linkOf } from './link-action.ts'
+import {
+  isDeliverable,
+  keyWithMessages,
+  type LinkAction,
+  linkAction,
+  linkOf,
+  mayWrite,
+  NO_CLOCK,
+} from './link-action.ts'
 import { linkReader } from './link-diagnostics.ts'
 import { hasOtherView } from './other-view.ts'
+import { planTestLink } from './test-link-plan.ts'
 import type { LinkComponents, Planned, ToolComponents, Untouched } from './tool.ts'
 
 interface LinkJob {
@@ -36,7 +44,8 @@ export async function planLink(
   const described = { subject: link.output, isCompile: false, isLink: true }
   const uncached = { kind: 'untouched', ...described, reason: 'not-a-compile', light: false } as const
   const usesCache = (options.cache || options.recache) && !options.verify
-  if (links === undefined || !usesCache || hasOtherView(components, call)) return uncached
+  if (links === undefined || !usesCache || hasOtherView(components, call)) return link.isTest ? undefined : uncached
+  if (link.isTest) return planTestLink(components, links, call, toolchain, link)
 
   const step = inFolder(hello.cwd, link.output)
   if (hello.stderrIsTerminal && links.costs.wasRepeated(step)) return uncached
@@ -101,15 +110,6 @@ async function planCached(
   }
 }
 
-/** Linkers replace their main output, unless it is empty: then some write into it, and it keeps its permissions. */
-function mayWrite({ files, treeFiles }: ToolComponents, cwd: string, outputs: readonly string[]): boolean {
-  const existing = treeFiles.stat(inFolder(cwd, outputs[0] ?? ''))
-  const isEmpty = typeof existing === 'object' && existing.size === 0
-  return (
-    !isEmpty && new Set(outputs).size === outputs.length && outputs.every((name) => isReplaceable(files, cwd, name))
-  )
-}
-
 /** Checks and stores the result of one link. */
 class LinkCaching implements CachingPlan {
   readonly #components: ToolComponents
@@ -136,7 +136,8 @@ class LinkCaching implements CachingPlan {
     const { call, link, isWorthCaching } = this.#job
     if (exitCode !== 0) return false
     this.#links.costs.note(inFolder(call.hello.cwd, link.output), result.costMs ?? 0)
-    if (!isWorthCaching() || !this.#isDeliverable(result) || !(await this.isComplete())) return false
+    if (!isWorthCaching() || !isDeliverable(this.#components, call, this.#action, result) || !(await this.isComplete()))
+      return false
     const now = await this.#again().catch(() => undefined) // Then it is not known.
     const names = quotedSources(result.stderr)
     const quoted = names && names.length <= QUOTED_SOURCES_MAX && this.#links.inputs.ofFiles(call.hello.cwd, names)
@@ -158,15 +159,6 @@ class LinkCaching implements CachingPlan {
     )
   }
 
-  /** Whether a hit would leave the same files. Other formats than ELF hold the time, or come with further files. */
-  #isDeliverable({ outputs }: CompileResult): boolean {
-    const { call, link } = this.#job
-    const stat = this.#components.treeFiles.stat(inFolder(call.hello.cwd, link.output))
-    const isExecutable = typeof stat === 'object' && (stat.mode & 0o7777) === (0o777 & ~call.hello.umask)
-    const head = Buffer.from(outputs.get(link.output)?.subarray(0, 4) ?? [])
-    return isExecutable && isElf(head) && outputs.size === this.#action.outputs.length
-  }
-
   /** The same call with the compiler, response files and inputs as they are now. */
   async #again(): Promise<LinkAction | undefined> {
     const { call } = this.#job
@@ -176,5 +168,3 @@ class LinkCaching implements CachingPlan {
     return toolchain && link && linkAction(this.#components, this.#links.inputs, call, toolchain, link)
   }
 }
-
-const NO_CLOCK = { usesDate: false, usesTime: false, usesTimestamp: false } as const

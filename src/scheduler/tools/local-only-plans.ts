@@ -1,5 +1,7 @@
 import { actionKey } from '../../cache/action-key.ts'
+import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
+import { randomNamesOf } from '../../compiler/calls/random-names.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import { absolutePath } from '../../compiler/includes/header-name.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
@@ -16,6 +18,9 @@ export interface LocalOnlyCall extends LocalInvocation {
   readonly localOnly: CompileInvocation
 }
 
+/** After this many misses in a row, a configure script is taken to be new, and its tests start without waiting for the lookup. */
+const PROBE_MISSES_MAX = 4
+
 /** Plans a configure test, a dependency list or a module scan. Most end before a peer could answer, but the next build repeats them. */
 export async function planLocalOnly(
   components: ToolComponents,
@@ -25,8 +30,12 @@ export async function planLocalOnly(
   /** Set for one of many lists, which may go to a peer. */
   siblings?: Siblings,
 ): Promise<Planned | Untouched> {
-  const { localOnlyLookups, lastProbe: lastTest } = components
+  const { localOnlyLookups, recentProbes } = components
   const isProbe = local.reason === 'configure-test'
+  // The order in which the preprocessor's text and its messages arrive in one file cannot be repeated.
+  if (isProbe && local.localOnly.output === STDOUT_NAME && !call.hello.streamsAreSeparate) return untouched(call, local)
+  if (isProbe && recentProbes.build !== call.options.build)
+    Object.assign(recentProbes, { build: call.options.build, misses: 0 })
   // A private call tells nothing about what the mesh has.
   const asksMesh = components.privacy.ofJob({ call }) === undefined && localOnlyLookups.asks()
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
@@ -34,13 +43,13 @@ export async function planLocalOnly(
   const onOutcome = (outcome: Outcome) => {
     if (outcome.kind !== 'finished' || outcome.lookup === undefined) return
     const { lookup, place, exitCode } = outcome
-    if (isProbe) lastTest.wasKnown = lookup.found
+    if (isProbe) recentProbes.misses = lookup.found ? 0 : recentProbes.misses + 1
     if (place.at === 'cache' && place.name !== 'local') localOnlyLookups.note(true)
     // Failures are not shared, so the mesh could not have had them.
     else if (asksMesh && !lookup.found && place.at === 'local' && exitCode === 0) localOnlyLookups.note(false)
   }
 
-  if (isProbe && !asksMesh && !lastTest.wasKnown) {
+  if (isProbe && !asksMesh && recentProbes.misses >= PROBE_MISSES_MAX) {
     const identify = async () => compile.action(await compile.scan()).identity
     const isValid = compile.isValid.bind(compile)
     return { ...plan(compile.action(undefined), cache), caching: { isValid, identify }, onOutcome }
@@ -107,7 +116,8 @@ function localOnlyCall(components: ToolComponents, call: Call, local: LocalOnlyC
   // A linker checks for a terminal by itself.
   const asksLinker = invocation.mode === 'link' && call.hello.stderrIsTerminal
   const reader = asksLinker ? readerWithUnknownFormat(call) : readerOf(components, call, toolchain, invocation.args)
-  const compile = new CompilerCall(components, { call, invocation, toolchain, reader, extent: 'whole' })
+  const randomNames = reason === 'configure-test' ? randomNamesOf(call.hello) : undefined
+  const compile = new CompilerCall(components, { call, invocation, toolchain, reader, extent: 'whole', randomNames })
   const plan = (action: Action, cache: CachePolicy): Planned => {
     if (action.inputs !== undefined) call.times.treeMs = components.clock.now() - call.began.now
     const { subject, isCompile } = untouched(call, local)

@@ -8,9 +8,10 @@ import type { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
 import { siteOf } from '../../cache/relocated-result.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import { isModuleInterface } from '../../compiler/calls/module-map.ts'
+import type { RandomNames } from '../../compiler/calls/random-names.ts'
 import { type DiagnosticsFormat, formatName } from '../../compiler/diagnostics/format.ts'
 import type { ChangeTimes } from '../../compiler/includes/sync-files.ts'
-import { movableRoot } from '../../compiler/movable.ts'
+import { movableRoot, recordsNamesLiterally } from '../../compiler/movable.ts'
 import type { Site } from '../../compiler/moved-dependencies.ts'
 import { isOfMachine } from '../../compiler/sandbox/shown-paths.ts'
 import { epochToSend, honoursEpoch, isStamped } from '../../compiler/source-date-epoch.ts'
@@ -46,6 +47,7 @@ export interface PackedTree extends Packed {
   readonly distributable: boolean
   /** The project's directory, if the result may be shared with other worktrees. */
   readonly site?: Site | undefined
+  readonly randomNames?: RandomNames | undefined
 }
 
 /** The name that input trees use for a driver, and when that was checked. */
@@ -70,6 +72,8 @@ export interface TreeJob {
   readonly movable?: boolean
   /** Lets the parts of one call share their file checks. */
   readonly look?: Look | undefined
+  /** For a configure test: the names that its next run will not have. */
+  readonly randomNames?: RandomNames | undefined
 }
 
 /** Builds the input trees of compiles, so that sources and headers can be sent without running a preprocessor. */
@@ -92,14 +96,15 @@ export class TreePacker {
   }
 
   /**
-   * Like `pack`, for a local-only action including its link. Also undefined if the linker's inputs are not all known.
+   * Like `pack`, for a local-only action including its link. Also undefined if the linker's inputs are not all known,
+   * or if the result is of no use under other random names.
    */
   packLocalOnly(job: TreeJob): Promise<PackedTree | undefined> {
     return this.#pack(job, localOnlyArguments(job.invocation), 'whole')
   }
 
   async #pack(
-    { hello, invocation, toolchain, env, shippedEnv, format, movable, look }: TreeJob,
+    { hello, invocation, toolchain, env, shippedEnv, format, movable, look, randomNames }: TreeJob,
     { args, outputs }: TreeArguments,
     extent: 'apart' | 'whole',
   ): Promise<PackedTree | undefined> {
@@ -118,6 +123,7 @@ export class TreePacker {
       sourceOfPrecompiled: (digest) => this.#components.precompiled.sourceOf(digest),
     })
     if (built.kind === 'unfit') return undefined
+    if (randomNames?.length && !recordsNamesLiterally(invocation, built)) return undefined
     const { precompiled, sharesDebugInfo = false } = this.#components
     // A local-only action may itself be making a precompiled header, and would then wait for itself.
     const tree = await (localOnly ? precompiled.marked(built.tree) : precompiled.markedInTime(built.tree))
@@ -138,6 +144,7 @@ export class TreePacker {
     return {
       request: { ...request, ...formatField(format), ...(root && { root }) },
       site: site && { ...site, sharesDebugInfo },
+      randomNames,
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
@@ -194,12 +201,24 @@ function formatField(format: DiagnosticsFormat | undefined): { readonly format?:
 
 /** Everything that goes into the action key. Undefined if the result depends on more, such as the time. */
 export function actionOf(
-  { request, shipment, clocks }: PackedTree,
+  { request, shipment, clocks, randomNames }: PackedTree,
   { wallTime }: Moment,
 ): ActionDescription | undefined {
   if (whyNotLookedUp(clocks) !== undefined) return undefined
   const { toolchain, cwd, args, env, root, outputs } = request
   const { compiler, tree } = shipment
   const date = clocks.usesDate ? localDate(wallTime) : undefined
-  return { toolchain, compiler, cwd, args, env, tree, date, usesTimestamp: clocks.usesTimestamp, root, outputs }
+  return {
+    toolchain,
+    compiler,
+    cwd,
+    args,
+    env,
+    tree,
+    date,
+    usesTimestamp: clocks.usesTimestamp,
+    root,
+    outputs,
+    ...(randomNames && { randomNames }),
+  }
 }

@@ -13,6 +13,9 @@ const KEPT: Readonly<Record<string, { readonly mode: CompileInvocation['mode']; 
   'conftest.c': { mode: 'link', output: 'a.out' },
   '-shared -fPIC conftest.c -o conftest.so': { mode: 'link', output: 'conftest.so' },
   '-o conftest conftest.c other.o': { mode: 'link', output: 'conftest' },
+  '-c /b/CMakeFiles/CMakeScratch/TryCompile-a1b2c3/src.c': { mode: 'object', output: 'src.o' },
+  '-E conftest.c': { mode: 'dependencies', output: '-' },
+  '/tmp/tmpio61kre0/testfile.c -E -P': { mode: 'dependencies', output: '-' },
   '-MM a.c': { mode: 'dependencies', output: '-' },
   '-MM a.c -o a.d': { mode: 'dependencies', output: 'a.d' },
   '-M -MT a.o -MP -Iinc a.c -o out/a.d': { mode: 'dependencies', output: 'out/a.d' },
@@ -20,13 +23,13 @@ const KEPT: Readonly<Record<string, { readonly mode: CompileInvocation['mode']; 
 
 /** Calls that would be the same to nobody, or do more than can be kept. */
 const NOT_KEPT: Readonly<Record<string, string>> = {
-  'a name that the next run does not use': '-c tmp.conftest.c',
-  'a folder that the next run does not use': '-c /b/CMakeFiles/CMakeScratch/TryCompile-a1/src.c',
   'two tests at once': '-o conftest conftest.c conftest.cc',
   'a refused option': '-fplugin=x.so -c conftest.c',
   'a link that also lists dependencies': '-MD -o conftest conftest.c',
   'a link that writes further files': '-gsplit-dwarf -o conftest conftest.c',
-  'a test that is only preprocessed': '-E conftest.c',
+  'a test whose macros are listed': '-E -dM conftest.c',
+  'a preprocessed test that also lists dependencies': '-E -MD conftest.c',
+  'a source that is only preprocessed': '-E a.c',
   'dependencies of several sources': '-MM a.c b.c -o ab.d',
   'dependencies to a file of another name': '-MM a.c -MF a.d',
   'dependencies that may be missing': '-MM -MG a.c -o a.d',

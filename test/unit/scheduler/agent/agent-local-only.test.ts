@@ -203,10 +203,11 @@ test('tests that end well and nobody knew are reason to ask it less', async () =
   assert.equal(cache.looked.filter((where) => where === 'mesh').length, 4)
 })
 
-test('where the last test was unknown, the compiler does not wait until this one is looked up', async () => {
+test('where the last tests were unknown, the compiler does not wait until this one is looked up', async () => {
   const { agent, cache, launcher } = await unknown()
   Object.assign(launcher.hello, { env: [...launcher.hello.env, 'HG_REMOTE=off'] })
-  const { treePacker } = agent.components
+  const { treePacker, recentProbes } = agent.components
+  recentProbes.misses = 4
   const packLocalOnly = treePacker.packLocalOnly.bind(treePacker)
   Object.assign(treePacker, {
     packLocalOnly: (job: TreeJob) => {
@@ -219,16 +220,20 @@ test('where the last test was unknown, the compiler does not wait until this one
   assert.deepEqual(cache.kept, [{ ...PROGRAM, costMs: 1, isPrivate: true }])
 })
 
-test('once a test was known, the next ones are looked up first, as long as they are known', async () => {
+test('once a test was known, or a build begins, the next tests are looked up first', async () => {
   const cache = cacheWith(PROGRAM)
   const agent = agentBench({ tree: treeOf(), cache })
-  const ask = async () => {
-    const launcher = new FakeLauncher(LINK, ['HG_REMOTE=off', 'HG_QUIET=1'])
+  const { recentProbes } = agent.components
+  recentProbes.misses = 4
+  const ask = async (...env: readonly string[]) => {
+    const launcher = new FakeLauncher(LINK, ['HG_REMOTE=off', 'HG_QUIET=1', ...env])
     await agent.serve(launcher)
     return launcher.verbs[0]
   }
   assert.deepEqual([await ask(), await ask()], [`run /usr/bin/gcc ${LINK.join(' ')}`, 'write conftest PROGRAM'])
+  recentProbes.misses = 4
+  assert.equal(await ask('HG_BUILD=next'), 'write conftest PROGRAM')
   Object.assign(agent.components.cache, { look: async () => undefined })
-  await ask()
-  assert.equal(agent.components.lastProbe.wasKnown, false)
+  await ask('HG_BUILD=next')
+  assert.equal(recentProbes.misses, 1)
 })

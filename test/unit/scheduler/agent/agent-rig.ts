@@ -179,7 +179,7 @@ export function agentBench({
     programFiles: { gather: () => ({ files: [], folders: [] }) },
     previousActions: new PreviousActions(),
     localOnlyLookups: new LookupThrottle(),
-    lastProbe: { wasKnown: false },
+    recentProbes: { build: undefined, misses: 0 },
     compileLookups,
     quiet: new QuietTimes({ clock }),
     buildObserver: NO_BUILD_OBSERVER,

@@ -52,7 +52,7 @@ test('a test that failed for its source says the same the next time', async () =
     const launcher = new FakeLauncher(['conftest.c'], ['LANG=C'])
     assert.equal(await cachedFailure(components, launcher, CALL, NEVER), undefined)
     await failureSaver(components, launcher, CALL, ended(said))?.()
-    assert.equal(Buffer.from((await cachedFailure(components, launcher, CALL, NEVER)) ?? []).toString(), said)
+    assert.equal(Buffer.from((await cachedFailure(components, launcher, CALL, NEVER))?.stderr ?? []).toString(), said)
     const french = new FakeLauncher(['conftest.c'], ['LANG=fr_FR.UTF-8'])
     assert.equal(
       await cachedFailure(components, french, CALL, NEVER),

@@ -1,0 +1,51 @@
+/**
+ * The names that a configure tool made up for one test, such as `TryCompile-jLwOcv`. The next run repeats the test
+ * under other names of the same length, so the cache knows it with placeholders instead.
+ */
+export type RandomNames = readonly RandomName[]
+
+interface RandomName {
+  readonly name: string
+  /** As long as the name, so that no offset, column or line break depends on which of the two is used. */
+  readonly placeholder: string
+}
+
+/** Each has its fixed prefix as the only group. */
+const PATTERNS = [
+  /(?<=\/CMakeScratch\/)(TryCompile-)[A-Za-z0-9]{6}\b/g,
+  /\b(cmTC_)[0-9a-f]{5}\b/g,
+  // Meson's directories come from Python's `tempfile`.
+  /(?<=\/)(tmp)[a-z0-9_]{8}(?=\/testfile\.\w+$)/g,
+  /(?<=\/)(cg)[A-Za-z0-9]{6}(?=\/dummy\.c$)/g,
+]
+
+const FILLER = '?'
+
+/** The random names in a configure test's directory and arguments. */
+export function randomNamesOf({ cwd, args }: { readonly cwd: string; readonly args: readonly string[] }): RandomNames {
+  const texts = [cwd, ...args]
+  const matches = PATTERNS.flatMap((pattern) => texts.flatMap((text) => [...text.matchAll(pattern)]))
+  const prefixes = new Map(matches.map(([name, prefix = '']) => [name, prefix]))
+  const names = [...prefixes].map(([name, prefix], at) => ({
+    name,
+    placeholder: prefix + String(at).padStart(name.length - prefix.length, FILLER),
+  }))
+  return texts.some((text) => hasPlaceholder(text, names)) ? [] : names
+}
+
+export function withPlaceholders(text: string, names: RandomNames): string {
+  return names.reduce((rest, { name, placeholder }) => rest.replaceAll(name, placeholder), text)
+}
+
+export function withNames(text: string, names: RandomNames): string {
+  return names.reduce((rest, { name, placeholder }) => rest.replaceAll(placeholder, name), text)
+}
+
+export function hasRandomName(text: string, names: RandomNames): boolean {
+  return names.some(({ name }) => text.includes(name))
+}
+
+/** Whether the text has a placeholder of its own, which `withNames` would replace as well. */
+export function hasPlaceholder(text: string, names: RandomNames): boolean {
+  return names.some(({ placeholder }) => text.includes(placeholder))
+}

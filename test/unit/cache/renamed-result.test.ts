@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { fromNamelessForm, toNamelessForm } from '../../../src/cache/renamed-result.ts'
+import { randomNamesOf } from '../../../src/compiler/calls/random-names.ts'
+import { isDamaged } from '../../../src/compiler/expected-outputs.ts'
+
+const namesIn = (folder: string) => randomNamesOf({ cwd: '/', args: [`/b/meson-private/${folder}/testfile.c`] })
+const [FIRST, SECOND] = [namesIn('tmpaaaaaaaa'), namesIn('tmpbbbbbbbb')]
+const printing = (text: string) => ({
+  outputs: new Map([['-', Buffer.from(text)]]),
+  stdout: Buffer.from(''),
+  stderr: Buffer.from(''),
+})
+
+test('a stored text gets the names of the call that finds it', () => {
+  const stored = toNamelessForm(FIRST, printing('# 1 "tmpaaaaaaaa/testfile.c"\n'))
+  assert.deepEqual(stored && fromNamelessForm(SECOND, stored), printing('# 1 "tmpbbbbbbbb/testfile.c"\n'))
+})
+
+test('an empty text is not stored as a damaged output', () => {
+  const stored = toNamelessForm(FIRST, printing(''))
+  assert.equal(isDamaged(stored?.outputs.get('-') ?? Buffer.from('')), false)
+  assert.deepEqual(stored && fromNamelessForm(SECOND, stored), printing(''))
+})
+
+test('a text that looks like a placeholder is not stored', () => {
+  assert.equal(toNamelessForm(FIRST, printing(`${FIRST[0]?.placeholder}\n`)), undefined)
+})
