@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { lstatSync, readFileSync } from 'node:fs'
 import type { Clock } from './clock.ts'
 import { errnoOf, messageOf } from './errors.ts'
 import type { Logger } from './log.ts'
@@ -18,7 +18,9 @@ export function systemStateFile(path: string): StateFile {
       try {
         return readFileSync(path)
       } catch (error) {
-        return errnoOf(error) === 'ENOENT' ? undefined : new Uint8Array()
+        // A broken link stands for a file that is out of reach, not for a missing one.
+        const isMissing = errnoOf(error) === 'ENOENT' && lstatSync(path, { throwIfNoEntry: false }) === undefined
+        return isMissing ? undefined : new Uint8Array()
       }
     },
     write: (bytes) => replaceFile(path, bytes),

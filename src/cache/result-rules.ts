@@ -32,6 +32,7 @@ export class ResultRules {
   #producers: ReadonlyMap<string, number> = new Map()
   /** Whether some producer's results are all refused. */
   #refusesProducer = false
+  #onlyProducer: string | undefined
   #epoch: number
 
   constructor(components: SavedStateComponents) {
@@ -84,7 +85,7 @@ export class ResultRules {
 
   /** Whether some result for the key might be refused. */
   restricts(key: ActionKey): boolean {
-    return this.#producers.size > 0 || this.hasRule(key)
+    return this.#onlyProducer !== undefined || this.#producers.size > 0 || this.hasRule(key)
   }
 
   /** Whether a rule requires a result other than this one. */
@@ -127,6 +128,11 @@ export class ResultRules {
     for (const listener of this.#listeners) listener()
   }
 
+  /** Refuses the results of all other producers, for when it is unknown which of them are distrusted. */
+  allowOnly(producer: string): void {
+    this.#onlyProducer = producer
+  }
+
   /** Calls `listener` when many results may have become invalid at once. */
   subscribe(listener: () => void): void {
     this.#listeners.add(listener)
@@ -138,8 +144,10 @@ export class ResultRules {
   }
 
   #allowsProducer(key: ActionKey, result: ActionResult): boolean {
-    if (this.#producers.size === 0) return true
     const { producer: signer, origin } = result
+    const only = this.#onlyProducer
+    if (only !== undefined) return signer === only && (origin?.id === only || (!origin && isEntry(key, result)))
+    if (this.#producers.size === 0) return true
     const isValidFrom = (id: string) => epochOf(result) >= (this.#producers.get(id) ?? 0)
     if (origin !== undefined) return isValidFrom(signer) && isValidFrom(origin.id)
     if (isEntry(key, result)) return this.#producers.get(signer) !== Number.POSITIVE_INFINITY

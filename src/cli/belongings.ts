@@ -69,6 +69,7 @@ const STATE = new Set([
   'machine',
   'mesh.key',
   'networks.json',
+  'private-mesh',
   'sampling.cbor',
   'serial-builds.json', // Written by versions up to 0.3.0.
   'service-variables.cjs',

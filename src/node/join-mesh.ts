@@ -9,11 +9,13 @@ import type { Inviter } from './make-inviter.ts'
 import { localTrust } from './networks/local-trust.ts'
 import type { NetworkTrust, Starter } from './networks/network-trust.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { keepMeshPrivate } from './settings/private-mesh.ts'
 import { identityFile } from './settings/state-owner.ts'
 
 /** Starts watching the networks that an open mesh is restricted to. Undefined with a mesh key, which holds anywhere. */
 export async function startTrust(basics: NodeBasics, starter: Starter): Promise<NetworkTrust | undefined> {
-  const { settings, stateDirectory, stops } = basics
+  const { log, settings, stateDirectory, stops } = basics
+  keepMeshPrivate(log, { stateDirectory, hasKey: settings.meshKey !== undefined, starter })
   if (settings.meshKey !== undefined) return undefined
   const trust = localTrust(basics, { stateDirectory, mdns: settings.mdns })
   stops.add(() => trust.stop())

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
-import { isPresent } from './settings/misnamed-file.ts'
+import { isPresent, misnamedFile } from './settings/misnamed-file.ts'
 import { decodeTextFile } from './settings/text-file.ts'
 
 export interface NodeSafetyInit {
@@ -24,13 +24,30 @@ export function nodeSafety(
 ): () => string | undefined {
   const blockList = join(stateDirectory, 'distrusted-peers.cbor')
   const isReplaced = meshKey === undefined ? undefined : keyWatch(keyFile, Buffer.from(meshKey).toString('hex'))
+  const misnamedKey = meshKey === undefined ? misnamedWatch(keyFile) : undefined
   return () => {
     if (distrusted.isUnreadable) {
       return `the list of blocked machines is damaged or from a newer version; remove ${blockList}, repeat each \`hg peer block\`, and restart the node: ${RESTART}`
     }
     if (isReplaced?.()) return `the mesh key in ${keyFile} has changed since the node started; restart it: ${RESTART}`
     const lacksKey = meshKey === undefined && isPresent(keyFile)
-    return lacksKey ? `the node was started without your mesh key; restart it: ${RESTART}` : undefined
+    if (lacksKey) return `the node was started without your mesh key; restart it: ${RESTART}`
+    const misnamed = misnamedKey?.()
+    return misnamed && `${misnamed} looks like a mesh key; rename it to mesh.key, and restart the node: ${RESTART}`
+  }
+}
+
+/** Lists the file's directory only after that has changed. */
+function misnamedWatch(file: string): () => string | undefined {
+  let last: { readonly changedAt: number; readonly found: string | undefined } | undefined
+  return () => {
+    try {
+      const changedAt = statSync(dirname(file)).ctimeMs
+      if (changedAt !== last?.changedAt) last = { changedAt, found: misnamedFile(file) }
+    } catch {
+      // The last answer stands.
+    }
+    return last?.found
   }
 }
 

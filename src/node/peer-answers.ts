@@ -1,3 +1,4 @@
+import { messageOf } from '../base/errors.ts'
 import { fields, text } from '../base/shape.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'
@@ -11,8 +12,11 @@ export function peerAnswers(provenance: Provenance, self: string): ReadonlyMap<s
   const change = async (args: unknown, among: readonly Producer[], apply: (peer: Producer) => Promise<void>) => {
     const named = among.filter(({ id, name }) => namesPeer(args) && (args.peer === id || args.peer === name))
     const matches = [...new Map(named.map(({ id, name }) => [id, { id, name }])).values()]
-    if (matches[0] !== undefined && matches.length === 1) await apply(matches[0])
-    return matches
+    if (matches[0] === undefined || matches.length > 1) return matches
+    return apply(matches[0]).then(
+      () => matches,
+      (error: unknown) => ({ notSaved: messageOf(error) }),
+    )
   }
   const others = () => [...distrustList(provenance), ...names.all()].filter(({ id }) => id !== self)
   // Also under the name that it had when it was blocked.

@@ -47,6 +47,20 @@ test('a build stays local if its key is configured after the node has started wi
   assertLocal(build())
 })
 
+test('after its key is lost, only the user can start a node, which is then open', (t) => {
+  const { home, run } = machine(t, (home) => ({ HG_HOME: home }))
+  const startAndStop = () => {
+    assert.equal(run('hg', 'node', 'start', '--detach').status, 0)
+    assert.equal(run('hg', 'node', 'stop').status, 0)
+  }
+  assert.equal(run('hg', 'mesh', 'key', 'new').status, 0)
+  startAndStop()
+  rmSync(join(home, 'mesh.key'))
+  assert.match(run('hgbuild', 'true').stderr, /no node could be started: .*last ran with a mesh key/)
+  startAndStop()
+  assert.doesNotMatch(run('hgbuild', 'true').stderr, /no node could be started/)
+})
+
 test('a state directory that its own user cannot reach is not taken for one without a key', {
   skip: process.getuid?.() !== 0 && 'only root can be somebody else',
 }, (t) => {

@@ -1,4 +1,6 @@
-import { isPresent } from '../../node/settings/misnamed-file.ts'
+import { messageOf } from '../../base/errors.ts'
+import { nearest } from '../../base/nearest.ts'
+import { isPresent, misnamedFile } from '../../node/settings/misnamed-file.ts'
 import { markersOver, systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import type { Context } from '../command.ts'
@@ -22,24 +24,27 @@ export async function unsafeNode(
   const isOld = isOlder(node.version, init.version) && isOlder(node.version, KEEPS_PRIVATE_SINCE)
   const variables = { HG_REMOTE: 'off', ...(isOld && { HG_CACHE: 'off' }) }
   if (node.unsafe) return { why: node.unsafe, variables }
-  if (node.meshOpen && (await isMeshKeyConfigured(init))) {
-    return {
-      why: 'the node was started without your mesh key; restart it: `hg node stop`, then `hg node start`',
-      variables,
-    }
-  }
+  const why = node.meshOpen ? await whyNotOpen(init) : undefined
+  if (why !== undefined) return { why, variables }
   if (isOld && (init.env.HG_REMOTE === 'off' || markersOver(systemMarkerFiles, init.cwd).length > 0)) {
     return { why: 'this build is private, and the node is too old to cache it privately', variables }
   }
   return undefined
 }
 
-/** Whether a node that started now would look for a mesh key, readable or not. */
-async function isMeshKeyConfigured(context: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>): Promise<boolean> {
+const LACKS_KEY = 'the node was started without your mesh key; restart it: `hg node stop`, then `hg node start`'
+
+/** Why a node that started now would not be open: it would look for a mesh key, or refuse settings that may name one. */
+async function whyNotOpen(context: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>): Promise<string | undefined> {
   const { stateDirectory, env } = context
-  if (env.HG_MESH_KEY || isPresent(meshKeyFile(stateDirectory))) return true
-  if (!isPresent(configFile(stateDirectory))) return false
+  if (env.HG_MESH_KEY || isPresent(meshKeyFile(stateDirectory))) return LACKS_KEY
+  const mistyped = Object.keys(env).find((name) => env[name] && nearest(name.toUpperCase(), ['HG_MESH_KEY']))
+  if (mistyped !== undefined) return `${mistyped} is not a known variable; did you mean HG_MESH_KEY?`
+  const config = configFile(stateDirectory)
+  if (!isPresent(config) && misnamedFile(config) === undefined) return undefined
   const { nodeSettings } = await import('../nodes/node-settings.ts') // Most builds need not load the parser.
-  const settings = await nodeSettings({}, context).catch(() => undefined) // The next start of a node reports it.
-  return settings?.meshKey !== undefined
+  return nodeSettings({}, context).then(
+    ({ meshKey }) => (meshKey === undefined ? undefined : LACKS_KEY),
+    (error: unknown) => `the settings, which may name a mesh key, cannot be read: ${messageOf(error).split('\n')[0]}`,
+  )
 }

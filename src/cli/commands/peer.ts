@@ -1,4 +1,5 @@
 import { printable } from '../../base/printable.ts'
+import { fields, text } from '../../base/shape.ts'
 import { isPeerMatches } from '../../status/distrust-listing.ts'
 import type { Call, Command, Context } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
@@ -34,13 +35,18 @@ const NO_MATCH = {
   unblock: (name: string) => `no machine named ${name} is blocked or quarantined`,
 } as const
 
+const isNotSaved = fields({ notSaved: text })
+const isAnswer = (value: unknown) => isPeerMatches(value) || isNotSaved(value)
+
 /** Has the node block or unblock the machine that the argument names. Resolves to its printable name. */
 async function changePeer(verb: keyof typeof NO_MATCH, { argument }: Call, { ask }: Context): Promise<string> {
   if (argument === undefined) {
     throw new CommandError(EXIT.usage, 'no machine was named', `name one, as in \`hg peer ${verb} pi\``)
   }
-  const matches = await ask(`${verb}-peer`, isPeerMatches, { peer: argument })
+  const matches = await ask(`${verb}-peer`, isAnswer, { peer: argument })
   if (matches === undefined) throw noNode()
+  if (isNotSaved(matches))
+    throw new CommandError(EXIT.failed, `the change was not saved: ${matches.notSaved}`, 'see `hg doctor`')
   const [match, ...others] = matches
   if (match === undefined)
     throw new CommandError(EXIT.failed, NO_MATCH[verb](argument), '`hg peers` lists the machines')

@@ -1,12 +1,14 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, parse } from 'node:path'
+import { nearest } from '../../base/nearest.ts'
 import { SettingsError } from './settings-error.ts'
 
 /** Notepad and TextEdit add these, and Explorer and Finder hide them. */
 const ADDED_EXTENSIONS = /(?:\.(?:txt|rtf))+$/
 
 /**
- * Finds a sibling of `path` that was meant to have its name: `mesh.key.txt`, `mesh.txt` or `Mesh.key` for `mesh.key`.
+ * Finds a sibling of `path` that was meant to have its name: `mesh.key.txt`, `mesh.txt`, `Mesh.key`, `mesh_key` or
+ * `mesh.kye` for `mesh.key`.
  */
 export function misnamedFile(path: string): string | undefined {
   const wanted = basename(path).toLowerCase()
@@ -14,7 +16,10 @@ export function misnamedFile(path: string): string | undefined {
   const found = names.find((name) => {
     const lower = name.toLowerCase()
     if (lower === wanted) return name !== basename(path) && !isPresent(path)
-    return [wanted, parse(wanted).name].includes(lower.replace(ADDED_EXTENSIONS, '')) && ADDED_EXTENSIONS.test(lower)
+    const bare = lower.replace(ADDED_EXTENSIONS, '')
+    if (bare !== lower && [wanted, parse(wanted).name].includes(bare)) return true
+    // `mesh2.key` is another key, and `mesh.key~` a backup.
+    return !/[\d~#]/.test(name) && nearest(lettersOf(bare), [lettersOf(wanted)], 1) !== undefined
   })
   return found && join(dirname(path), found)
 }
@@ -43,6 +48,10 @@ export function isPresent(path: string): boolean {
 export function brokenLink(path: string): string | undefined {
   if (isPresent(path)) return existsSync(path) ? undefined : path
   return dirname(path) === path ? undefined : brokenLink(dirname(path))
+}
+
+function lettersOf(name: string): string {
+  return name.replace(/[^a-z]/g, '')
 }
 
 function namesIn(folder: string): readonly string[] {

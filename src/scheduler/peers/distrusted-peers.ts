@@ -42,7 +42,7 @@ export class DistrustedPeers {
   }
 
   has(peer: string): boolean {
-    return this.#current(peer) !== undefined
+    return this.isUnreadable || this.#current(peer) !== undefined
   }
 
   /** Whether the user has blocked a peer, which then cannot use this node either. */
@@ -69,8 +69,6 @@ export class DistrustedPeers {
 
   /** Stops using a peer that has produced a wrong result, and tells the mesh to drop its results. */
   quarantine(producer: Producer, reason: string): Promise<void> {
-    // Saving would replace the damaged list behind the user's back, and no peer is used anyway.
-    if (this.isUnreadable) return Promise.resolve()
     return this.#set({ peer: this.#accused(producer, reason), blocked: this.isBlocked(producer.id), quarantined: true })
   }
 
@@ -98,6 +96,8 @@ export class DistrustedPeers {
   }
 
   #set(entry: DistrustEntry): Promise<void> {
+    // Saving would replace the damaged list, and so lift every other block at the next start.
+    if (this.isUnreadable) return Promise.reject(new Error('the list of blocked machines cannot be read'))
     this.#entries.delete(entry.peer.id)
     this.#entries.set(entry.peer.id, entry)
     if (this.#entries.size > ENTRIES_MAX) {

@@ -49,7 +49,7 @@ export function createProvenance(components: ProvenanceComponents): Provenance {
   const names = new PeerNames(saved('peer-names.cbor'))
   const ignores = (author: string) => distrusted.has(author)
   const board = new NoticeBoard({ ...saved('notices.cbor'), self: mesh.self, signatures, ignores })
-  const trustedPeers = () => (distrusted.isUnreadable ? [] : peers.alive().filter(({ id }) => !distrusted.has(id)))
+  const trustedPeers = () => peers.alive().filter(({ id }) => !distrusted.has(id))
   // A distrusted peer is told too, so that it stops serving its own results. What it says itself is ignored.
   const exchange = new NoticeExchange({
     ...{ clock, log, mesh, board, rules, ignores },
@@ -71,6 +71,7 @@ export function createProvenance(components: ProvenanceComponents): Provenance {
   const accuse = () =>
     board.accuse(distrusted.history().flatMap(({ peer, quarantined }) => (quarantined ? [peer] : [])))
 
+  if (distrusted.isUnreadable) rules.allowOnly(mesh.self)
   update()
   board.subscribe(update)
   distrusted.subscribe(({ quarantined }) => {

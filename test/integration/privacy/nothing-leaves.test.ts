@@ -163,3 +163,12 @@ test('a node whose block list is damaged sends nothing, and says so', async (t) 
   assert.match((await run('.', HG, 'doctor')).stdout, /sends nothing to other machines/)
   assert.deepEqual(peer.requests, [])
 })
+
+test('a damaged block list is not replaced by a new block, which would lift the others', async (t) => {
+  const { run, write, start, stop } = await recordedNode(t)
+  await stop()
+  write('state/distrusted-peers.cbor', 'damaged')
+  await start()
+  assert.match((await run('.', HG, 'peer', 'block', 'recorder')).stderr, /list of blocked machines cannot be read/)
+  assert.equal((await run('.', 'cat', 'state/distrusted-peers.cbor')).stdout, 'damaged')
+})

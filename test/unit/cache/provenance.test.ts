@@ -7,6 +7,7 @@ import { decodeActionResult, encodeActionResult } from '../../../src/cache/actio
 import { NoticeBoard } from '../../../src/cache/mesh/notice-board.ts'
 import { isSigned, signedResult } from '../../../src/cache/mesh/signatures.ts'
 import { ResultRules } from '../../../src/cache/result-rules.ts'
+import type { PeerId } from '../../../src/protocols/mesh.ts'
 import {
   EPOCH_MAX,
   NOTICE_FRAME_MAX_BYTES,
@@ -15,6 +16,8 @@ import {
   NOTICES_PER_AUTHOR_MAX,
   type SignedNotice,
 } from '../../../src/protocols/notices.ts'
+import { PeerTable } from '../../../src/scheduler/peers/peer-table.ts'
+import { createProvenance } from '../../../src/scheduler/peers/provenance.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { keyOf } from './actions.ts'
@@ -109,4 +112,26 @@ test('a damaged notice is ignored', async () => {
     assert.equal(await board.receive({ body: damaged, signature }), false, `round ${round}`)
   }
   assert.equal(await board.receive({ body, signature }), true)
+})
+
+test('with a damaged block list, only results that this node compiled itself are used', async () => {
+  const clock = new SimClock()
+  const result = await resultWithOrigin()
+  const { origin, ...ofUnknownOrigin } = result
+  assert.ok(origin)
+  const own = { ...result, origin: { ...origin, id: 'laptop' } }
+  const allowedWith = (list: Uint8Array | undefined) => {
+    const { rules } = nodeOf('laptop')
+    const unused = () => assert.fail('the mesh is not used')
+    const mesh = { self: 'laptop' as PeerId, open: unused, handle: () => {}, subscribe: () => () => {} }
+    const stateFile = (name: string) => ({
+      read: () => (name === 'distrusted-peers.cbor' ? list : undefined),
+      write: async () => {},
+    })
+    const peers = new PeerTable({ clock })
+    createProvenance({ clock, log: silentLog, mesh, peers, signatures: SIGNATURES, rules, stateFile })
+    return [own, result, ofUnknownOrigin, { ...own, producer: 'pi' }].map((each) => rules.allows(KEY, each))
+  }
+  assert.deepEqual(allowedWith(undefined), [true, true, true, true])
+  assert.deepEqual(allowedWith(new Uint8Array()), [true, false, false, false])
 })

@@ -34,3 +34,9 @@ test('a node of an open mesh is unsafe once there is a key', (t) => {
   writeFileSync(keyFile, KEY.toString('hex'))
   assert.match(whyUnsafe() ?? '', /started without your mesh key/)
 })
+
+test('a node of an open mesh is unsafe while a key has a wrong name', (t) => {
+  const { keyFile, whyUnsafe } = nodeWith(t, undefined)
+  writeFileSync(`${keyFile}.txt`, KEY.toString('hex'))
+  assert.match(whyUnsafe() ?? '', /mesh\.key\.txt looks like a mesh key/)
+})

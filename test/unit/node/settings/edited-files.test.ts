@@ -55,6 +55,11 @@ for (const name of [
   'mesh.key.rtf',
   'mesh.txt',
   'config.toml.txt',
+  'mesh_key',
+  'mesh.kye',
+  '.mesh.key',
+  'meshkey.txt',
+  'config.tml',
 ]) {
   test(`${name} is refused by its name`, async (t) => {
     const { home, settings } = stateWith(t, { [name]: KEY })
@@ -63,7 +68,12 @@ for (const name of [
 }
 
 test('a key that was moved away leaves the mesh open; a link that leads nowhere does not', async (t) => {
-  const { home, settings } = stateWith(t, { 'mesh.key.old': KEY })
+  const { home, settings } = stateWith(t, {
+    'mesh.key.old': KEY,
+    'mesh.key~': KEY,
+    'mesh2.key': KEY,
+    'config.yaml': '',
+  })
   assert.equal((await settings()).meshKey, undefined)
   symlinkSync(join(home, 'unmounted'), join(home, 'mesh.key'), 'junction')
   assert.equal((await settings()).meshKey, join(home, 'mesh.key'))
