@@ -2,6 +2,10 @@
 const KIB = 1024
 const MIB = 1024 * KIB
 
+/** Free space that the cache and shipped toolchains leave on their disk, so that builds and the node can still write. */
+export const DISK_RESERVE_BYTES = 256 * MIB
+/** On a small disk, the cache leaves this share free instead. */
+export const CACHE_RESERVE_SHARE_MAX = 0.1
 /** How often last-use times are saved to disk. A killed node loses only a little accuracy in its eviction order. */
 export const CACHE_USES_SAVE_MS = 60_000
 /** Last-use times saved per batch: about 30 ms of disk time. */

@@ -173,8 +173,11 @@ export class CacheFiles {
   async #write(area: StoreArea, name: Sha256Hex, bytes: Uint8Array): Promise<boolean> {
     await this.#removals.get(name)
     const size = bytesOnDisk(bytes.length)
-    if (size > this.#maxBytes && !this.index.isHeld(name)) return false
-    this.#makeRoom(size)
+    // On a disk that is nearly full, the cache stops growing: a new file takes the place of old ones.
+    const maxBytes =
+      size > this.#disk.spareBytes(this.#folder) ? Math.min(this.#maxBytes, this.index.bytes) : this.#maxBytes
+    if (size > maxBytes && !this.index.isHeld(name)) return false
+    this.#makeRoom(size, maxBytes)
     this.#temporary += 1
     const temporary = `${this.#folder}/${TEMPORARY_FOLDER}/${this.#run}-${this.#temporary}`
     const path = `${this.#folder}/${pathOf(area, name)}`
@@ -205,9 +208,9 @@ export class CacheFiles {
   }
 
   /** Evicts until `bytes` more fit or only held files remain. */
-  #makeRoom(bytes: number): void {
+  #makeRoom(bytes: number, maxBytes = this.#maxBytes): void {
     if (!this.#loaded) return // The LRU order is not known yet.
-    for (const file of this.index.excess(this.#maxBytes - bytes)) {
+    for (const file of this.index.excess(maxBytes - bytes)) {
       this.counts.evicted += 1
       this.#remove(file)
     }

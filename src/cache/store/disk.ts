@@ -23,6 +23,8 @@ export class DiskError extends HybridgridError<DiskFailure> {}
 export interface Disk {
   /** Synchronous: it takes about 2 µs. */
   stat(path: string): DiskStat | undefined
+  /** How much may be written below a directory before its disk is nearly full. Infinite if that is unknown. */
+  spareBytes(folder: string): number
   /** Reads a file synchronously, which for small ones is faster than a promise. Undefined if it exceeds `maxBytes`. */
   readNow(path: string, maxBytes: number): Uint8Array | undefined
   /** Reads a whole file. Undefined if it exceeds `maxBytes`. */

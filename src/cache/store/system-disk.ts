@@ -12,6 +12,7 @@ import {
   readSync,
   renameSync,
   rm,
+  statfsSync,
   statSync,
   utimes,
   write,
@@ -19,7 +20,7 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { CACHE_WRITE_NOW_MAX_BYTES } from '../../base/cache-limits.ts'
+import { CACHE_RESERVE_SHARE_MAX, CACHE_WRITE_NOW_MAX_BYTES, DISK_RESERVE_BYTES } from '../../base/cache-limits.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { type Disk, DiskError } from './disk.ts'
@@ -47,6 +48,15 @@ export const systemDisk: Disk = {
       return stat?.isFile() ? { bytes: stat.size, mtimeMs: stat.mtimeMs, ino: stat.ino } : undefined
     } catch {
       return undefined
+    }
+  },
+  spareBytes: (folder) => {
+    try {
+      const { bavail, bsize, blocks } = statfsSync(folder)
+      if (blocks === 0) return Number.POSITIVE_INFINITY // Some file systems report no size.
+      return bavail * bsize - Math.min(DISK_RESERVE_BYTES, CACHE_RESERVE_SHARE_MAX * blocks * bsize)
+    } catch {
+      return Number.POSITIVE_INFINITY
     }
   },
   readNow: (path, maxBytes) => {

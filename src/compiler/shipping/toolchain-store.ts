@@ -1,6 +1,7 @@
 import { constants } from 'node:fs'
 import { appendFile, chmod, copyFile, readdir, readFile, rename, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
+import { DISK_RESERVE_BYTES } from '../../base/cache-limits.ts'
 import { sha256 } from '../../base/digest.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
@@ -32,9 +33,6 @@ const FORMAT = FORMAT_VERSIONS['shipped-toolchains']
 const PARTIAL = '.part'
 /** The compile may run as another user, and nobody may change the file. */
 const FILE_MODE = 0o555
-
-/** Left free on the disk, so that the node and everything else on the machine can still write. */
-export const DISK_RESERVE_BYTES = 256 * 2 ** 20
 
 /** The disk cannot take a toolchain's file. Neither another source nor a resumed transfer would help. */
 export class DiskFullError extends HybridgridError<{ readonly code: 'TOOLCHAIN_DISK_FULL' }> {

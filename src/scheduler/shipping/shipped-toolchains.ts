@@ -1,4 +1,5 @@
 import { AgingMap } from '../../base/aging-map.ts'
+import { DISK_RESERVE_BYTES } from '../../base/cache-limits.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
@@ -11,12 +12,7 @@ import {
   type UsedToolchain,
 } from '../../compiler/shipping/manifest.ts'
 import { omitsAny, programsIn, withPrograms } from '../../compiler/shipping/optional-programs.ts'
-import {
-  DISK_RESERVE_BYTES,
-  DiskFullError,
-  type StoredToolchain,
-  type ToolchainStore,
-} from '../../compiler/shipping/toolchain-store.ts'
+import { DiskFullError, type StoredToolchain, type ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'

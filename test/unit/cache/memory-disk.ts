@@ -16,6 +16,8 @@ export class MemoryDisk implements Disk {
   readonly calls = { stat: 0, read: 0 }
   /** Asked before each operation that takes time. A write that does not end well leaves half of its bytes; a killed one never returns. */
   fate: (operation: Operation, path: string) => Fate = () => 'done'
+  /** The size at which the disk is nearly full. */
+  roomBytes = Number.POSITIVE_INFINITY
   /** Lets all that is late be done. */
   readonly release: () => void
   readonly #released: Promise<void>
@@ -33,6 +35,11 @@ export class MemoryDisk implements Disk {
     this.calls.stat += 1
     const file = this.files.get(path)
     return file && { bytes: file.bytes.length, mtimeMs: file.mtimeMs, ino: file.ino }
+  }
+
+  spareBytes(): number {
+    if (this.roomBytes === Number.POSITIVE_INFINITY) return this.roomBytes
+    return [...this.files.values()].reduce((spare, { bytes }) => spare - bytes.length, this.roomBytes)
   }
 
   readNow(path: string, maxBytes: number): Uint8Array | undefined {

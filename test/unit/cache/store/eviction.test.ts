@@ -36,6 +36,15 @@ test('the least recently used makes room, on disk too', async () => {
   assert.equal(bench.cache.stats().evicted, 1)
 })
 
+test('on a disk that is nearly full, new files take the place of old ones', async () => {
+  const bench = await CacheBench.started()
+  bench.disk.roomBytes = ROOM
+  const [a, b, c] = await threeOn(bench)
+  const d = await bench.store('d')
+  const large = await bench.store('large', 2 * ROOM)
+  assert.equal(present(bench, a, b, c, d, large), '-xxx-')
+})
+
 test('a use counts in the next life as well', async () => {
   const bench = await CacheBench.started(ROOM)
   const [a, b, c] = await threeOn(bench)
