@@ -26,6 +26,7 @@ enum {
   /* How long a compiler gets to remove its files after SIGTERM. */
   GRACE_ROUNDS = 1000,
   GRACE_ROUND_MS = 2,
+  GROUP_GRACE_ROUNDS = 250,
   /* Even SIGKILL needs CPU time on a busy machine. A process that takes longer is stuck in the kernel. */
   KILLED_ROUNDS = 5000
 };
@@ -166,11 +167,15 @@ void adopt_orphans(bool yes) {
 #endif
 }
 
-/* Kills what a killed driver left running, and waits for it: the next compiler may write the same files. */
+/*
+ * Kills what a killed driver left running, and waits for it: the next compiler may write the same files. It has had
+ * SIGTERM too, and first gets a moment to clean up. The launchers within a link have children and files of their own.
+ */
 static void kill_group(pid_t leader) {
   struct timespec round = {.tv_nsec = GRACE_ROUND_MS * 1000 * 1000};
-  for (int rounds = 0; kill(-leader, SIGKILL) == 0 && rounds < KILLED_ROUNDS; rounds++) {
+  for (int rounds = 0; rounds < GROUP_GRACE_ROUNDS + KILLED_ROUNDS; rounds++) {
     while (waitpid(-leader, NULL, WNOHANG) > 0) continue;
+    if (kill(-leader, rounds < GROUP_GRACE_ROUNDS ? 0 : SIGKILL) != 0) return;
     nanosleep(&round, NULL);
   }
 }

@@ -1,5 +1,6 @@
 #include "files.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -137,6 +138,17 @@ bool add_temporary(char *path) {
   return true;
 }
 
+/* Removes a file, or a directory with the files in it. */
+static void remove_temporary(const char *path) {
+  if (unlink(path) == 0) return;
+  int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+  DIR *folder = fd < 0 ? NULL : fdopendir(fd);
+  if (folder == NULL) return;
+  for (struct dirent *entry; (entry = readdir(folder)) != NULL;) unlinkat(fd, entry->d_name, 0);
+  closedir(folder);
+  rmdir(path);
+}
+
 void remove_temporaries(void) {
-  while (temporary_count > 0) unlink(temporaries[--temporary_count]);
+  while (temporary_count > 0) remove_temporary(temporaries[--temporary_count]);
 }

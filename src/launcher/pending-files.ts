@@ -81,7 +81,7 @@ export class PendingFiles {
   }
 
   removeTemporaries(): void {
-    for (const path of this.#temporaries) rmSync(path, { force: true })
+    for (const path of this.#temporaries) rmSync(path, { force: true, recursive: true })
     this.#temporaries = []
   }
 

@@ -104,7 +104,7 @@ export type ToLauncher =
   | { readonly type: 'copy'; readonly path: string; readonly crc32: number }
   /** Renames all pending files to their final names. */
   | { readonly type: 'commit' }
-  /** Removes this file, such as an intermediate object, when the launcher exits. */
+  /** Removes this file, such as an intermediate object, or this directory of files, when the launcher exits. */
   | { readonly type: 'temporary'; readonly path: string }
   /** Printed at `exit`, or before a child inherits the streams. */
   | { readonly type: 'print'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }

@@ -46,7 +46,7 @@ export interface LauncherConnection {
    */
   write(path: string, mode: number, bytes: Uint8Array, from?: CheckableFile): Promise<void>
   commit(): void
-  /** Names a file to be removed when the launcher ends. */
+  /** Names a file, or a directory of files, to be removed when the launcher ends. */
   temporary(path: string): void
   print(stream: 'stdout' | 'stderr', text: string | Uint8Array): void
   /**

@@ -95,7 +95,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   }
 
   temporary(path: string): void {
-    this.#send({ type: 'temporary', path })
+    if (!this.#became) this.#send({ type: 'temporary', path })
   }
 
   print(stream: 'stdout' | 'stderr', text: string | Uint8Array): void {

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
-import { rename, rm } from 'node:fs/promises'
+import { copyFile, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import type { Clock } from '../../base/clock.ts'
-import { messageOf } from '../../base/errors.ts'
+import { errnoOf, messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { ChildResult } from '../agent/launcher-connection.ts'
@@ -17,7 +17,7 @@ import type { LauncherCall, RunJob } from './split-link.ts'
 export interface BatchJob {
   /** The arguments with which the local compiler writes `staged`. */
   readonly args: readonly string[]
-  /** Where the output is until it is complete, on the same file system. The link must never see a part of it. */
+  /** Where the output is until it is complete, in the batch's directory. */
   readonly staged: string
   /** The absolute path at which the link expects it. */
   readonly output: string
@@ -34,6 +34,12 @@ export interface BatchComponents {
   readonly peerSlots: () => number
 }
 
+export interface BatchInit {
+  readonly jobs: readonly BatchJob[]
+  /** A temporary directory for the jobs' files. The batch removes it, or its first stand-in if the node is lost. */
+  readonly folder: string
+}
+
 export type Printed = Pick<ChildResult, 'stdout' | 'stderr'>
 
 /** One job in each slot and one waiting for it. The rest wait here, so that a moment without peers does not make all local. */
@@ -46,19 +52,21 @@ const ENDED = new Error('the link has ended')
 export class Batch {
   readonly #components: BatchComponents
   readonly #jobs: readonly BatchJob[]
+  readonly #folder: string
   readonly #isSmall: boolean
   readonly #cancelled = new AbortController()
   readonly #lanes = new Lanes(() => this.#wake())
-  /** The jobs that have succeeded, by output. Those that printed something are still staged. */
-  readonly #done = new Map<string, Printed & { readonly staged: string }>()
+  /** The jobs that have succeeded, by output. The object of one that printed something waits for its stand-in. */
+  readonly #done = new Map<string, Printed & { readonly object: Uint8Array | undefined }>()
   #running: Promise<void> | undefined
   #unfinished = 0
   /** The size of the jobs that have not started. */
   #backlogBytes: number
   #wake = () => {}
 
-  constructor(components: BatchComponents, jobs: readonly BatchJob[]) {
+  constructor(components: BatchComponents, { jobs, folder }: BatchInit) {
     this.#components = components
+    this.#folder = folder
     this.#jobs = jobs.toSorted((a, b) => b.bytes - a.bytes)
     this.#backlogBytes = jobs.reduce((sum, { bytes }) => sum + bytes, 0)
     this.#isSmall = this.#backlogBytes < SMALL_BYTES
@@ -83,7 +91,7 @@ export class Batch {
   /** Puts a job's output in place and returns what it printed. Undefined if the stand-in has to run that job itself. */
   async collect(output: string): Promise<Printed | undefined> {
     const done = this.#done.get(output)
-    if (done !== undefined && printed(done)) await rename(done.staged, output)
+    if (done?.object !== undefined) await writeFile(output, done.object, { flag: 'wx' })
     return done
   }
 
@@ -91,13 +99,14 @@ export class Batch {
   async end(): Promise<void> {
     this.#cancelled.abort(ENDED)
     await this.#running
-    const paths = this.#jobs.flatMap(({ staged, output }) => [staged, output])
-    await Promise.allSettled(paths.map((path) => rm(path, { force: true })))
+    const paths = [this.#folder, ...this.#jobs.map(({ output }) => output)]
+    await Promise.allSettled(paths.map((path) => rm(path, { force: true, recursive: true })))
   }
 
   /** Never rejects. */
   async #runAll(standIn: LauncherCall): Promise<void> {
     const { signal } = this.#cancelled
+    standIn.launcher.temporary(this.#folder)
     const started: Promise<void>[] = []
     for (const job of this.#jobs) {
       while (this.#unfinished > 0 && !this.#hasRoom()) await new Promise<void>((resolve) => (this.#wake = resolve))
@@ -109,6 +118,7 @@ export class Batch {
       if (planned !== undefined) started.push(this.#run(job, call, this.#withBacklog(job, planned)))
     }
     await Promise.all(started)
+    await rm(this.#folder, { force: true, recursive: true }).catch(() => undefined) // `end` tries again.
   }
 
   #hasRoom(): boolean {
@@ -152,8 +162,9 @@ export class Batch {
       const { success } = call.launcher
       if (success === undefined) return
       // make skips a partition whose object exists. That keeps finished work if the node is lost, but would drop a warning.
-      if (!printed(success)) await rename(staged, output)
-      this.#done.set(output, { ...success, staged })
+      const object = printed(success) ? await readFile(staged) : undefined
+      if (object === undefined) await move(staged, output)
+      this.#done.set(output, { ...success, object })
     } catch (error) {
       this.#noteError(error)
     } finally {
@@ -166,4 +177,12 @@ export class Batch {
     if (this.#cancelled.signal.aborted) return
     this.#components.log.warn('a part of a link was left to the local compiler', { why: messageOf(error) })
   }
+}
+
+/** gcc's files are staged beside their outputs, so make never sees a part of one. lld waits until all are complete. */
+function move(from: string, to: string): Promise<void> {
+  return rename(from, to).catch((error: unknown) => {
+    if (errnoOf(error) !== 'EXDEV') throw error
+    return copyFile(from, to)
+  })
 }

@@ -12,7 +12,7 @@ import { driverCommands } from '../../compiler/toolchain/driver-commands.ts'
 import { majorVersion } from '../../compiler/toolchain/toolchain.ts'
 import { printed } from '../remote/remote-result.ts'
 import { backendPeers, planBackend } from './backend-plan.ts'
-import { Batch, type BatchJob } from './batch.ts'
+import { Batch, type BatchInit, type BatchJob } from './batch.ts'
 import type { LauncherCall, LinkComponents, LinkInit, RunJob, SplitLink } from './split-link.ts'
 import { archiveFiles, ThinModule } from './thin-modules.ts'
 
@@ -110,9 +110,9 @@ class ClangLink implements SplitLink {
   async #runBackends(standIn: LauncherCall, run: RunJob): Promise<boolean> {
     const components = this.#components
     const { toolchain, slot } = this.#init
-    const jobs = await this.#jobs(standIn)
+    const { jobs, folder } = await this.#jobs(standIn)
     const peerSlots = () => components.dispatcher.slotsFor(toolchain.id)
-    const batch = new Batch({ ...components, run, peerSlots }, jobs)
+    const batch = new Batch({ ...components, run, peerSlots }, { jobs, folder })
     this.#batch = batch
     slot.release()
     await batch.join({ ...standIn, hello: { ...standIn.hello, compiler: toolchain.driver } }, localLanes())
@@ -120,7 +120,7 @@ class ClangLink implements SplitLink {
     return results.every((result) => result !== undefined && !printed(result))
   }
 
-  async #jobs({ hello: { args, cwd } }: LauncherCall): Promise<readonly BatchJob[]> {
+  async #jobs({ hello: { args, cwd } }: LauncherCall): Promise<BatchInit> {
     const { toolchain } = this.#init
     const asked = parseDistributorJobs(await readFile(inFolder(cwd, args.at(-1) ?? ''), 'utf8'))
     if (asked === undefined) throw new Error('lld asks for unknown options')
@@ -133,6 +133,7 @@ class ClangLink implements SplitLink {
     // Local runs need names in the right order too.
     const folder = await mkdtemp(join(this.#components.temporaryFolder, 'hg-thin-lto-'))
     this.#folder = folder
+    this.#init.call.launcher?.temporary(folder) // If the node is lost, it may kill the link with its stand-in.
     const pathOf = ({ rank }: ThinModule) => join(folder, moduleName(rank))
     const jobs: BatchJob[] = []
     for (const job of asked.jobs) {
@@ -140,7 +141,7 @@ class ClangLink implements SplitLink {
       if (module === undefined) continue
       await symlink(module.path, pathOf(module))
       const output = inFolder(cwd, job.output)
-      const local = { index: `${pathOf(module)}.index`, output: `${output}.hg`, pathOf }
+      const local = { index: `${pathOf(module)}.index`, output: `${pathOf(module)}.native`, pathOf }
       const init = { toolchain, options, module, modules, index: inFolder(cwd, job.index), local }
       jobs.push({
         args: backendArgs(options, { ...local, module: pathOf(module) }),
@@ -150,6 +151,6 @@ class ClangLink implements SplitLink {
         plan: (call) => planBackend(this.#components, call, init),
       })
     }
-    return jobs
+    return { jobs, folder }
   }
 }

@@ -1,3 +1,5 @@
+import { mkdtempSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import {
@@ -10,7 +12,7 @@ import {
 import { isNameOf } from '../../compiler/toolchain/toolchain-driver.ts'
 import { printAll } from '../agent/launcher-connection.ts'
 import { slotFor } from '../agent/suspension.ts'
-import { Batch, type BatchJob } from './batch.ts'
+import { Batch, type BatchInit, type BatchJob } from './batch.ts'
 import { planPartition } from './partition-plan.ts'
 import type { LauncherCall, LinkComponents, LinkInit, RunJob, SplitLink } from './split-link.ts'
 
@@ -90,15 +92,17 @@ class GccLink implements SplitLink {
   }
 
   /** All partitions have been written when lto-wrapper asks for the first. */
-  #jobs({ hello: { cwd } }: LauncherCall, ltrans: LtransCall): readonly BatchJob[] {
+  #jobs({ hello: { cwd } }: LauncherCall, ltrans: LtransCall): BatchInit {
     const { options, prefix } = ltrans
     const { toolchain } = this.#init
+    const folder = mkdtempSync(join(dirname(inFolder(cwd, prefix)), 'hg-lto-'))
+    this.#init.call.launcher?.temporary(folder) // If the node is lost, it may kill the link with its stand-ins.
     const jobs: BatchJob[] = []
     for (let number = 0; ; number += 1) {
       const { input, output } = partitionFiles(inFolder(cwd, prefix), number)
       const found = this.#components.treeFiles.stat(input)
-      if (typeof found !== 'object') return jobs
-      const staged = `${output}.hg.o`
+      if (typeof found !== 'object') return { jobs, folder }
+      const staged = join(folder, `${number}.o`)
       const subject = subjectOf(ltrans, number)
       jobs.push({
         args: ltransArgs(options, { input, output: staged }),

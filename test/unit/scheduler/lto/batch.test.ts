@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
@@ -16,6 +16,8 @@ type Ending = { readonly exitCode?: number; readonly warning?: string }
 function batchOf(t: TestContext, sizes: readonly number[], peerSlots = 0) {
   const folder = mkdtempSync(join(tmpdir(), 'hg-batch-'))
   t.after(() => rmSync(folder, { recursive: true }))
+  const staging = join(folder, 'staging')
+  mkdirSync(staging)
   const running = new Map<string, (ending: Ending) => void>()
   const run: RunJob = (call, { subject }) => {
     const { launcher } = call
@@ -24,7 +26,7 @@ function batchOf(t: TestContext, sizes: readonly number[], peerSlots = 0) {
       const { exitCode = 0, warning = '' } = await untilAborted(ended, launcher.closed).finally(() =>
         running.delete(subject),
       )
-      await launcher.write(join(folder, `${subject}.staged`), 0o666, Buffer.from(subject))
+      await launcher.write(join(staging, subject), 0o666, Buffer.from(subject))
       launcher.print('stderr', warning)
       await launcher.exit(exitCode)
     }
@@ -32,15 +34,21 @@ function batchOf(t: TestContext, sizes: readonly number[], peerSlots = 0) {
   }
   const jobs = sizes.map((size) => ({
     args: [],
-    staged: join(folder, `${size}.staged`),
+    staged: join(staging, `${size}`),
     output: join(folder, `${size}.o`),
     bytes: size * 1e6,
     plan: async () =>
       ({ kind: 'untouched', subject: `${size}`, isCompile: true, reason: 'no-peers', light: false }) as const,
   }))
-  const batch = new Batch({ clock: systemClock, log: silentLog, run, peerSlots: () => peerSlots }, jobs)
+  const batch = new Batch(
+    { clock: systemClock, log: silentLog, run, peerSlots: () => peerSlots },
+    { jobs, folder: staging },
+  )
   const enter = (closed = new AbortController().signal) =>
-    batch.join({ hello: { umask: 0 }, launcher: { closed } } as LauncherCall, 1)
+    batch.join(
+      { hello: { umask: 0 }, launcher: { closed, temporary: (path) => assert.equal(path, staging) } } as LauncherCall,
+      1,
+    )
   const runs = (...wanted: readonly number[]) =>
     eventually(`${wanted} run`, 5_000, () => [...running.keys()].join() === wanted.join(), 1)
   const end = (size: number, ending: Ending = {}) => running.get(`${size}`)?.(ending)
