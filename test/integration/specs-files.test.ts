@@ -115,6 +115,16 @@ suite('specs files', { skip: programsMissing('avr-gcc'), concurrency: 4 }, () =>
       write(`${LAST}/optional.specs`, adding('-DREV=3'))
       await cachedAfterEdit()
     })
+
+    test(`that ${how} are followed to the files that they test for`, async () => {
+      const { at, write, cachedAfterEdit } = newProject(...options)
+      const specs = at(options.length === 0 ? `${FIRST}/${DEVICE_SPECS}` : 'own.specs')
+      appendFileSync(specs, adding(`-isystem %:if-exists-else(${at('new')} ${at('old')})`))
+      write('old/board.h', '#define REV 2\n')
+      await cachedAfterEdit()
+      write('new/board.h', '#define REV 3\n')
+      await cachedAfterEdit()
+    })
   }
 
   test('that differ on a worker keep the compile local', { skip: labMissing() }, async (t) => {

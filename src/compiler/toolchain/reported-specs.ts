@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { inFolder } from '../calls/file-name.ts'
 import { isSettled } from '../includes/settled.ts'
@@ -8,7 +9,7 @@ import { areUnchanged, type FileStamp, isAbsent, stampFile, stampTimes } from '.
 export interface ReportedSpecs {
   /** The files that it read, in order, including those of `%include`. */
   readonly read: readonly string[]
-  /** Where it would have found another file first, or one that an `%include_noerr` asked for in vain. */
+  /** Where it would have found another file first, one that an `%include_noerr` asked for in vain, or one that a spec tests for. */
   readonly passed: readonly string[]
 }
 
@@ -44,8 +45,23 @@ export function reportedSpecs(printed: string, searched: string, cwd: string): R
     ...named(NOT_FOUND).flatMap(places),
   ]
   const read = named(READ).map((path) => inFolder(cwd, path))
-  const others = passed.map((path) => inFolder(cwd, path)).filter((path) => !read.includes(path))
+  const others = [...passed, ...read.flatMap(testedPaths)]
+    .map((path) => inFolder(cwd, path))
+    .filter((path) => !read.includes(path))
   return { read, passed: [...new Set(others)] }
+}
+
+/**
+ * The paths that a specs file tests with `%:if-exists` and its variants. The driver does not report these, and only
+ * takes absolute ones: https://gcc.gnu.org/onlinedocs/gcc/Spec-Files.html
+ */
+function testedPaths(file: string): readonly string[] {
+  try {
+    const tests = readFileSync(file, 'utf8').matchAll(/%:if-exists[\w-]*\(\s*([^\s%)]+)[\s)]/g)
+    return Array.from(tests, ([, path = '']) => path).filter((path) => isAbsolute(path))
+  } catch {
+    return [] // `specsState` notices a file that is gone.
+  }
 }
 
 /** Looks at the files that a driver has reported. It was started at the wall time `begun`. */
@@ -58,5 +74,6 @@ export function specsState(specs: ReportedSpecs, begun: number): SpecsState {
 
 /** Whether the driver would surely read the same specs again. */
 export function areSpecsUnchanged(state: SpecsState): boolean {
-  return state.isSettled && areUnchanged(state.stamps) && state.absent.every(isAbsent)
+  const isAsBefore = (path: string) => isAbsent(path) === state.absent.includes(path) // A directory has no stamp.
+  return state.isSettled && areUnchanged(state.stamps) && state.passed.every(isAsBefore)
 }

@@ -33,7 +33,7 @@ export class SelectedSpecs {
     if (paths.length === 0) return invocation
     const added = driverCommands(run.answer.stderr).flatMap((command) => command.slice(1))
     if (added.some((arg) => READS_MORE.test(arg) && !options.includes(arg))) return undefined
-    const state = JSON.stringify([run.stamps, run.isSettled || this.#components.clock.now()])
+    const state = JSON.stringify([run.stamps, run.absent, run.isSettled || this.#components.clock.now()])
     // Preprocessed source would be compiled with the worker's own specs files.
     return { ...invocation, specs: { paths, state }, needsTree: invocation.needsTree ?? 'extra-input' }
   }
