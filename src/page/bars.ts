@@ -9,6 +9,8 @@ export interface Bar {
   readonly from: number
   readonly to: number
   readonly outcome: Outcome
+  /** Whether it ran for another machine. Its times are then the client's, and include some waiting. */
+  readonly isRemote: boolean
   readonly label: string
   /** The link to the compile's page; undefined while it runs. */
   readonly link: string | undefined
@@ -29,13 +31,14 @@ export function linkOf(node: string, { id }: JobStatus): string {
 
 /** The bar of a finished job, on the machine that did the work. */
 export function endedBar({ id, name }: Pick<NodeActivity, 'id' | 'name'>, job: JobStatus): Bar {
-  const { totalMs = 0, remoteMs, localMs } = job.phases
+  const { totalMs = 0, remoteMs, queueMs = 0, localMs } = job.phases
   const to = job.startedAt + totalMs
   return {
     machine: job.peer ?? name,
-    from: to - (remoteMs ?? localMs ?? totalMs),
+    from: to - (remoteMs === undefined ? (localMs ?? totalMs) : remoteMs - queueMs),
     to,
     outcome: outcomeOf(job),
+    isRemote: job.peer !== null,
     label: job.subject,
     link: linkOf(id, job),
     count: 1,
@@ -47,7 +50,7 @@ export function runningBars({ name, running, now }: NodeActivity): readonly Bar[
   return running
     .filter(({ runs }) => runs)
     .map(({ startedAt, runsMs = now - startedAt, subject, peer }) => {
-      const place = { machine: peer ?? name, from: now - Math.max(0, runsMs), to: now }
+      const place = { machine: peer ?? name, from: now - Math.max(0, runsMs), to: now, isRemote: peer !== null }
       return { ...place, outcome: 'running', label: subject, link: undefined, count: 1 }
     })
 }

@@ -7,6 +7,11 @@ export interface PlacedBar extends Bar {
   readonly row: number
 }
 
+export interface Machine {
+  readonly name: string
+  readonly slots: number
+}
+
 /** Tolerance for clock differences: bars that overlap by less count as consecutive. */
 const SLACK_MS = 3
 
@@ -20,9 +25,13 @@ export class Lanes {
   #running: readonly PlacedBar[] = []
   /** The id of the last job placed, by node. */
   readonly #last = new Map<string, number>()
+  /** The most slots that each machine has offered. */
+  readonly #slots = new Map<string, number>()
 
   /** Places the new and running jobs. */
-  add(activity: Iterable<NodeActivity>, now: number): void {
+  add(activity: Iterable<NodeActivity>, now: number, machines: readonly Machine[] = []): void {
+    for (const [name, slots] of slotsByName(machines))
+      this.#slots.set(name, Math.max(slots, this.#slots.get(name) ?? 0))
     const nodes = [...activity]
     const earlier = [...this.#running]
     /** The row that a compile had in the previous update. */
@@ -33,9 +42,12 @@ export class Lanes {
     const running = nodes.flatMap(runningBars).map((bar) => ({ bar, row: rowBefore(bar) }))
     this.#running = running.flatMap(({ bar, row }) => (row === undefined ? [] : { ...bar, row }))
     const ended = nodes.flatMap((node) => this.#newlyEnded(node)).sort((a, b) => a.from - b.from)
-    for (const bar of ended) this.#keep({ ...bar, row: this.#freeRow(bar, rowBefore(bar)) })
-    for (const { bar, row } of running) {
-      if (row === undefined) this.#running = [...this.#running, { ...bar, row: this.#freeRow(bar) }]
+    for (const bar of ended) this.#keep(this.#place(bar, rowBefore(bar)))
+    this.#running = this.#running.map((bar) => this.#afterEnded(bar))
+    for (const { bar } of running.filter(({ row }) => row === undefined)) {
+      const placed = this.#place(bar)
+      // A compile that finds every slot in use is still in the peer's queue.
+      if (!this.#isRunningIn(placed.row, placed)) this.#running = [...this.#running, placed]
     }
     this.#forget(now - ACTIVITY_SPAN_MS)
   }
@@ -53,11 +65,34 @@ export class Lanes {
     return node.jobs.slice(first).map((job) => endedBar(node, job))
   }
 
+  /** A worker runs one compile per slot, so a bar that fits no slot's row was waiting until one became free. */
+  #place(bar: Bar, wished?: number): PlacedBar {
+    const row = this.#freeRow(bar, wished)
+    const slots = this.#slots.get(bar.machine) ?? 0
+    if (!bar.isRemote || slots === 0 || row < slots) return { ...bar, row }
+    const rows = this.#machines.get(bar.machine) ?? []
+    const others = [...rows.flatMap((each) => each.at(-1) ?? []), ...this.#running]
+    // The machine's own compiles take rows but no slots.
+    if (others.some((each) => each.machine === bar.machine && !each.isRemote && each.to > bar.from))
+      return { ...bar, row }
+    const choices = Array.from({ length: slots }, (_, slot) => this.#afterEnded({ ...bar, row: slot }))
+    const idle = choices.filter((each) => !this.#isRunningIn(each.row, each))
+    return (idle.length > 0 ? idle : choices).reduce((best, each) => (each.from < best.from ? each : best))
+  }
+
+  /** The part of a bar that follows the finished bars of its row. */
+  #afterEnded(bar: PlacedBar): PlacedBar {
+    const before = this.#machines.get(bar.machine)?.[bar.row]?.findLast(({ from }) => from < bar.to)
+    return before === undefined ? bar : { ...bar, from: Math.min(bar.to, Math.max(bar.from, before.to)) }
+  }
+
+  #isRunningIn(row: number, { machine, to }: Bar): boolean {
+    return this.#running.some((each) => each.machine === machine && each.row === row && each.from + SLACK_MS < to)
+  }
+
   #freeRow(bar: Bar, wished?: number): number {
     const rows = this.#machines.get(bar.machine) ?? []
-    const isFree = (row: number) =>
-      !overlaps(rows[row] ?? [], bar) &&
-      !this.#running.some((each) => each.machine === bar.machine && each.row === row && each.from + SLACK_MS < bar.to)
+    const isFree = (row: number) => !overlaps(rows[row] ?? [], bar) && !this.#isRunningIn(row, bar)
     if (wished !== undefined && isFree(wished)) return wished
     let row = 0
     while (!isFree(row)) row++
@@ -133,15 +168,18 @@ export interface RowLayout {
 }
 
 /** Gives each machine a row per slot, or per compile that it ran at once, and enough rows for its name to fit beside them. */
-export function rowLayout(
-  nodes: readonly { readonly name: string; readonly slots: number }[],
-  bars: readonly Pick<PlacedBar, 'machine' | 'row'>[],
-): RowLayout {
-  const rows = new Map<string, number>()
-  for (const { name, slots } of nodes) rows.set(name, (rows.get(name) ?? 0) + Math.max(1, slots)) // Names may repeat.
+export function rowLayout(nodes: readonly Machine[], bars: readonly Pick<PlacedBar, 'machine' | 'row'>[]): RowLayout {
+  const rows = slotsByName(nodes.map(({ name, slots }) => ({ name, slots: Math.max(1, slots) })))
   for (const { machine, row } of bars) rows.set(machine, Math.max(rows.get(machine) ?? 0, row + 1))
   const total = [...rows.values()].reduce((sum, count) => sum + count, 0)
   const rowHeight = Math.min(ROW_MAX, Math.max(ROW_MIN, Math.floor(ROWS_HEIGHT / Math.max(1, total))))
   const least = Math.ceil(NAME_HEIGHT / rowHeight)
   return { rowHeight, rows: new Map([...rows].map(([name, count]) => [name, Math.max(least, count)])) }
+}
+
+/** Names may repeat. */
+function slotsByName(machines: readonly Machine[]): Map<string, number> {
+  const sums = new Map<string, number>()
+  for (const { name, slots } of machines) sums.set(name, (sums.get(name) ?? 0) + slots)
+  return sums
 }

@@ -41,7 +41,7 @@ export function Timeline({ mesh }: { readonly mesh: Mesh }) {
   const holder = useRef<HTMLDivElement>(null)
   const chart = useRef<ECharts | undefined>(undefined)
   const known = useMemo(() => new Lanes(), [])
-  useMemo(() => known.add(mesh.activity.values(), mesh.now), [mesh])
+  useMemo(() => known.add(mesh.activity.values(), mesh.now, mesh.nodes), [mesh])
   const [{ rangeMs, until }, setSection] = useState<Section>(() => {
     return { rangeMs: rangeWithBars(known, mesh.now), until: undefined }
   })

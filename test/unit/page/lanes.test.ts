@@ -65,6 +65,20 @@ test('a compile stays in its row when it ends, whatever ended before it', () => 
   assert.deepEqual(placesOf(lanes.between(0, 3_000)), ['long.c pi 0', '9.c pi 1'])
 })
 
+test('compiles that wait at a worker take no more rows than it has slots', () => {
+  const lanes = new Lanes()
+  const machines = [{ name: 'pi', slots: 2 }]
+  const running = [1, 2, 3, 4, 5].map((id) => atWork(`${id}.c`, 50))
+  lanes.add([activity(50, [], running)], 50, machines)
+  assert.deepEqual(placesOf(lanes.between(0, 50)), ['1.c pi 0', '2.c pi 1'])
+  const ended = [job(1, 0, 100), job(2, 0, 110), job(3, 0, 200), job(4, 0, 210)]
+  lanes.add([activity(250, ended, [atWork('5.c', 250)])], 250, machines)
+  assert.deepEqual(
+    lanes.between(0, 250).map(({ label, row, from }) => `${label} ${row} ${from}`),
+    ['1.c 0 0', '3.c 0 100', '2.c 1 0', '4.c 1 110', '5.c 0 200'],
+  )
+})
+
 test('an hour of a thousand short compiles a minute has no more bars than pixels, and is forgotten', () => {
   const many = Array.from({ length: 60_000 }, (_, index) => job(index + 1, index * 60, index * 60 + 50))
   const lanes = new Lanes()
