@@ -55,6 +55,8 @@ export function encodeCompileRequest(request: CompileRequest): Uint8Array {
 /** Encodes the first frame of a reply. Throws if it is longer than a client accepts. */
 export function encodeCompileReply(reply: CompileReply): Uint8Array {
   if (reply.status === 'lacking') return bounded(encode({ ...reply, files: encodeNumbers(reply.files) }))
+  if (reply.status === 'refused' && reply.code === 'inexact')
+    return encode({ ...reply, code: 'too-large', inexact: true })
   return bounded(encode(Object.fromEntries(Object.entries(reply).filter(([, value]) => value !== undefined))))
 }
 
@@ -124,7 +126,8 @@ export function decodeContentsHeader(frame: Uint8Array, maxBytes: number): Conte
 /** Decodes a reply, ignoring unknown fields. Throws only `CompileCodecError`, whatever the input. */
 export function decodeCompileReply(frame: Uint8Array): CompileReply {
   const fields = asFields(parse(frame), 'reply')
-  if (fields.get('status') === 'refused') return { status: 'refused', code: field(fields, 'code', isRefusal) }
+  if (fields.get('status') === 'refused')
+    return { status: 'refused', code: fields.get('inexact') === true ? 'inexact' : field(fields, 'code', isRefusal) }
   if (fields.get('status') === 'lacking') {
     const files = decodeNumbers(fields.get('files'))
     if (files === undefined || files.length === 0) throw bad('files')

@@ -93,6 +93,8 @@ export const WORKER_REFUSALS = [
   /** The worker cannot recreate the tree: its compiler path or its own files differ. Preprocessed mode may work. */
   'tree-refused',
   'too-large',
+  /** An equivalent toolchain would write other debug information. Sent as `too-large`, which older clients do not hold against the worker. */
+  'inexact',
   'malformed',
   'sandbox-failed',
   'time-limit',

@@ -154,6 +154,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     counted: 'too slow on another machine',
     remedy: '`hg peers` shows which machines are overloaded.',
   },
+  'peers-unable': {
+    brief: 'declined by peers',
+    remedy:
+      'Some compiles, such as those with modules, need a peer with the same platform, compiler and hybridgrid version.',
+  },
   'peers-lost': {
     brief: 'declined or lost by peers',
     remedy: '`hg node logs` says which machines declined or were lost, and why.',

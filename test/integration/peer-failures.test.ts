@@ -16,21 +16,22 @@ test('hg doctor shows a compile that fails only on a peer, and none that fails e
   const mesh = await startOracleMesh('text')
   t.after(() => mesh.stop().then(() => rmSync(cwd, { recursive: true })))
   writeFileSync(join(cwd, 'data'), 'x')
-  writeFileSync(join(cwd, 'hidden.c'), '__asm__("\\056\\151nc\\142in \\"data\\"");\n')
+  writeFileSync(join(cwd, 'hidden.c'), '__asm__("\\056\\151nc\\142in \\"data\\"");\nint main(void) { return 0; }\n')
   writeFileSync(join(cwd, 'wrong.c'), 'int wrong = missing;\n')
   const run = (program: string, ...args: readonly string[]) =>
     runCommand([join(BIN, program), ...args], { cwd, env: { ...machineEnvironment(), ...mesh.env, HG_MDNS: 'off' } })
-  const failsOnPeer = (source: string, exitCode: number) =>
+  const failsOnPeer = (source: string, exitCode: number, ...options: readonly string[]) =>
     eventually(`${source} fails on the worker`, WITHIN_MS, async () => {
-      const ended = await run('hgbuild', '-v', '--no-cache', 'gcc', '-c', source, '-o', 'a.o')
+      const ended = await run('hgbuild', '-v', '--no-cache', 'gcc', source, ...options)
       assert.match(ended.stderr, /^\[local remote-failed\]/)
       return ended.exitCode === exitCode
     })
 
+  await failsOnPeer('hidden.c', 0, '-c', '-o', 'a.o')
   await failsOnPeer('hidden.c', 0)
-  await failsOnPeer('wrong.c', 1)
+  await failsOnPeer('wrong.c', 1, '-c', '-o', 'a.o')
   const shown =
-    /^ *warn remote compiles: 1 compile with \S+ failed on worker but succeeded locally, most recently \S+hidden\.c; worker said: .*Error: file not found: data$/m
+    /^ *warn remote compiles: 2 compiles with \S+ failed on worker but succeeded locally, most recently \S+hidden\.c; worker said: .*Error: file not found: data$/m
   assert.match((await run('hg', 'doctor')).stdout, shown)
   assert.match((await run('hg', 'doctor', '--report')).stdout, shown)
 })

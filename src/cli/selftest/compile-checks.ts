@@ -2,7 +2,7 @@ import { HybridgridError } from '../../base/errors.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { elapsed } from '../terminal/wording.ts'
 import { binaryPlatform, fitsPlatform, sameObject } from './binary-format.ts'
-import { defect, nativeTargets, noCompiler, notCached, notCompiledThere } from './explanations.ts'
+import { defect, nativeTargets, noCompiler, notBuiltThere, notCached, notCompiledThere } from './explanations.ts'
 import { type LocalCompiler, linkAndRun } from './local-compiler.ts'
 import { type Cell, fail, median, type Problem, pass, platformName } from './report.ts'
 import { failureLine } from './run-program.ts'
@@ -112,10 +112,7 @@ export async function checkTarget({ workspace, peer, prefix, marker, signal }: P
     )
     const failed = results.find(({ exitCode }) => exitCode !== 0)
     if (failed !== undefined) {
-      firstProblem ??= {
-        reason: `${name} did not build a program for ${target}: ${failureLine(failed)}`,
-        remedy: `check that \`cc hello.c\` works on ${name}, and run \`hg doctor\` there`,
-      }
+      firstProblem ??= notBuiltThere(name, target, failed)
       continue
     }
     if (summary.byPlace[name] !== 1) return fail(defect(`the program for ${target} was not built on ${name}`))

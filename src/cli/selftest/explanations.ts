@@ -8,6 +8,7 @@ import { installClang } from '../compatible-hints.ts'
 import { byteSize } from '../terminal/wording.ts'
 import { compilerName, installCompiler, type LocalCompiler } from './local-compiler.ts'
 import { type Cell, fail, type Problem, platformName, skip } from './report.ts'
+import { failureLine, type ProgramResult } from './run-program.ts'
 
 /** The triples for which a peer's compilers build programs that run on that peer. */
 export function nativeTargets(peer: WorkerStatus): readonly string[] {
@@ -88,10 +89,10 @@ function mismatchRemedy(peer: WorkerStatus, self: WorkerStatus, { family, versio
 /** Why a compile that was meant for a peer did not run there, from the reason code in the job log. */
 export function notCompiledThere(name: string, code: string): Problem {
   if (code === 'no-peers') return { reason: `${name} stopped answering`, remedy: `run \`hg doctor\` on both machines` }
-  if (code === 'peers-lost' || code === 'remote-failed') {
+  if (code === 'peers-lost' || code === 'peers-unable' || code === 'remote-failed') {
     return {
       reason:
-        code === 'peers-lost'
+        code !== 'remote-failed'
           ? `${name} refused the compile or dropped the connection`
           : `a valid source failed to compile on ${name}`,
       remedy: `see \`hg node logs\` on both machines, and run \`hg doctor\` on ${name}`,
@@ -99,6 +100,17 @@ export function notCompiledThere(name: string, code: string): Problem {
   }
   const { why, remedy } = localReason(code) ?? { why: code, remedy: 'see `hg node logs`' }
   return { reason: `the compile did not run on ${name}: ${why} (${code})`, remedy }
+}
+
+/** Why a `--target` build failed. The peer is not at fault for an error of `hgbuild` that does not name it. */
+export function notBuiltThere(name: string, target: string, failed: ProgramResult): Problem {
+  const [, error, hint] = /^hgbuild: error: (.*)\r?\n +hint: (.*)/m.exec(failed.output) ?? []
+  if (error !== undefined && hint !== undefined && !error.includes(`: ${name} `))
+    return { reason: `this machine could not have a program built for ${target}: ${error}`, remedy: hint }
+  return {
+    reason: `${name} did not build a program for ${target}: ${failureLine(failed)}`,
+    remedy: `check that \`cc hello.c\` works on ${name}, and run \`hg doctor\` there`,
+  }
 }
 
 /** Why the second compile of an unchanged source ran again, from its entry in the job log. */

@@ -45,7 +45,8 @@ export const LOCAL_REASONS = {
   'remote-failed': 'it failed on another machine and was retried locally',
   'remote-printed': 'it printed diagnostics on another machine and was rerun locally to show them exactly',
   overdue: 'another machine took far longer than expected, and the local compile finished first',
-  'peers-lost': 'the other machines declined it or were disconnected',
+  'peers-unable': 'the other machines declined it, because their compilers might not give the same result',
+  'peers-lost': 'the other machines were disconnected, had a fault, or do not serve this one',
   'write-failed': 'its output could not be written',
   internal: 'an internal error in hybridgrid; see `hg node logs`',
 } as const

@@ -54,9 +54,9 @@ export class PeerFailures {
     return outcome
   }
 
-  #outputState({ action, call: { hello } }: Job): string | undefined {
+  #outputState({ action, comparison, call: { hello } }: Job): string | undefined {
     const named = hello.args.findLast((_, at) => hello.args[at - 1] === '-o')
-    const output = action.localOutputs?.[0] ?? named ?? action.command.outputs[0]
+    const output = action.localOutputs?.[0] ?? named ?? (comparison?.links ? 'a.out' : action.command.outputs[0])
     const stat = output === undefined ? undefined : this.#components.treeFiles.stat(inFolder(hello.cwd, output))
     return typeof stat === 'object' && stat.size > 0 ? `${stat.ino} ${stat.ctimeMs}` : undefined
   }

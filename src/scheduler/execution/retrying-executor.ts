@@ -1,5 +1,6 @@
 import { ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../agent/suspension.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
@@ -16,11 +17,11 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const tried = new Set<PeerId>()
       const failures = new Map<PeerId, string>()
       const declined = (reason: LocalReason): Declined => ({ kind: 'declined', reason, failures })
-      /** Peers that are only busy are not reported as lost. Other jobs than a build's are retried by their owners. */
-      const unanswered = (): Declined => {
-        const wereBusy = failures.size > 0 && [...failures.values()].every((why) => why === 'busy')
-        return declined(wereBusy && policy.priority === 'build' && policy.where === 'any' ? 'peers-busy' : 'peers-lost')
-      }
+      /** Peers that have answered are not reported as lost. Other jobs than a build's are retried by their owners. */
+      const unanswered = (): Declined =>
+        declined(
+          policy.priority === 'build' && policy.where === 'any' ? reasonOf([...failures.values()]) : 'peers-lost',
+        )
       /** A build's job that is meant for certain peers waits while these are busy. */
       const waitsForBusy = policy.priority === 'build' && placementOf(components, job).remoteOnly === true
 
@@ -63,6 +64,15 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
     },
   }
 }
+
+/** Sums up why the peers that were tried gave no result. */
+function reasonOf(failures: readonly string[]): LocalReason {
+  if (failures.length === 0 || !failures.every((why) => why === 'busy' || UNABLE.has(why))) return 'peers-lost'
+  return failures.includes('busy') ? 'peers-busy' : 'peers-unable'
+}
+
+/** The refusals of a healthy worker whose compiler does not suit a compile. */
+const UNABLE: ReadonlySet<string> = new Set<WorkerRefusal>(['arguments-refused', 'tree-refused', 'toolchain-missing'])
 
 /** What the dispatcher needs to know to place a job. */
 export function placementOf(

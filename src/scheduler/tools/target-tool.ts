@@ -109,7 +109,10 @@ function readCall(components: ToolComponents, call: Call, target: Target) {
   const isWindows = isOnDrive(hello.cwd)
   const cwd = isWindows ? amongDrives('', hello.cwd).replace(/\/$/, '') : hello.cwd
   if (hasOtherView(components, call)) {
-    throw new ImpossibleError(`nothing was built: ${LOCAL_REASONS['other-files']}`, 'run `hg node start` beside it')
+    throw new ImpossibleError(
+      `nothing was built: ${LOCAL_REASONS['other-files']}`,
+      'run `hg node start` where the build runs',
+    )
   }
   const privateReason = components.privacy.ofJob({ call })
   if (privateReason !== undefined) throw notBuilt(components, target, { kind: 'declined', reason: privateReason })

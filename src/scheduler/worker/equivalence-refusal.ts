@@ -30,7 +30,7 @@ export function equivalentToolchainRefusal(
   }
   // Preprocessed source gives other debug information. This refusal makes the client compile locally without blame.
   const isAffected = family === 'clang' || args.includes('-fpreprocessed')
-  return isAffected && args.some((arg) => DEBUG_INFO.test(arg)) ? 'too-large' : undefined
+  return isAffected && args.some((arg) => DEBUG_INFO.test(arg)) ? 'inexact' : undefined
 }
 
 const OTHER_TARGET = /^--?target\b|^-arch$|^--sysroot|^-isysroot|^--gcc-toolchain|^-[fg]record-/

@@ -97,6 +97,24 @@ const LOCAL_CASES: readonly {
     mesh: { peers: [PI, BOX], compileOn: async () => Promise.reject(refusal('busy')) },
   },
   {
+    why: 'an equivalent compiler would write other debug information',
+    reason: 'peers-unable',
+    mesh: { compileOn: async () => Promise.reject(refusal('inexact')) },
+  },
+  {
+    why: 'every peer refuses the arguments',
+    reason: 'peers-unable',
+    mesh: { peers: [PI, BOX], compileOn: async () => Promise.reject(refusal('arguments-refused')) },
+  },
+  {
+    why: 'the only peer that could take it is busy',
+    reason: 'peers-busy',
+    mesh: {
+      peers: [PI, BOX],
+      compileOn: async (peer) => Promise.reject(refusal(peer === PI ? 'toolchain-missing' : 'busy')),
+    },
+  },
+  {
     why: 'every peer is lost',
     reason: 'peers-lost',
     mesh: { peers: [PI, BOX], compileOn: async (peer) => Promise.reject(lost(peer)) },

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { decode } from 'cborg'
 import { sha256 } from '../../../../src/base/digest.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
+import { decodeCompileReply, encodeCompileReply } from '../../../../src/protocols/compile-codec.ts'
 import { equivalentToolchainRefusal } from '../../../../src/scheduler/worker/equivalence-refusal.ts'
 
 const TREE = { kind: 'tree', compiler: '/usr/bin/clang', restart: false, defined: [], used: [] } as const
@@ -34,10 +36,10 @@ const rows: readonly Row[] = [
   ],
   ['gcc has headers of its own for each target', 'gcc', '-c a.c', TREE, FILES, 'tree-refused'],
   ['a text of C++ does as well', 'clang', '-O2 -c -x c++ a.cc', TEXT, [], undefined],
-  ['but not for debug information', 'clang', '-O2 -g -c -x c++ a.cc', TEXT, [], 'too-large'],
+  ['but not for debug information', 'clang', '-O2 -g -c -x c++ a.cc', TEXT, [], 'inexact'],
   ['which is not asked for by -g0', 'clang', '-g0 -c -x c++ a.cc', TEXT, [], undefined],
   ['gcc’s text stands for its source', 'gcc', '-g -c -x c a.c', TEXT, [], undefined],
-  ['unless it is told to be one', 'gcc', '-g -fpreprocessed -c -x c a.c', TEXT, [], 'too-large'],
+  ['unless it is told to be one', 'gcc', '-g -fpreprocessed -c -x c a.c', TEXT, [], 'inexact'],
   ['another target was not tried out', 'clang', '--target=riscv64-linux-gnu -c a.c', TREE, FILES, 'arguments-refused'],
 ]
 test('C++ is not shipped as files where its headers are not found by way of a known gcc', () => {
@@ -81,4 +83,10 @@ test('an equivalent clang refuses fast math, whose code depends on the target’
     equivalentToolchainRefusal(request, { family: 'clang' }, { files: FILES, folders: GCC }),
     'arguments-refused',
   )
+})
+
+test('a refusal for debug information travels with a code that older clients know', () => {
+  const frame = encodeCompileReply({ status: 'refused', code: 'inexact' })
+  assert.equal(decode(frame).code, 'too-large')
+  assert.deepEqual(decodeCompileReply(frame), { status: 'refused', code: 'inexact' })
 })
