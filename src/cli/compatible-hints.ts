@@ -1,7 +1,8 @@
-import { isClang } from '../scheduler/compatible/qualifications.ts'
-import { isProbeListing, type ProbeStatus } from '../status/probe-listing.ts'
+import { isClang } from '../scheduler/compatible/offered-version.ts'
+import { isProbeListing, type OwnClang, type ProbeListing, type ProbeStatus } from '../status/probe-listing.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 import type { AskAgent } from './agent-client.ts'
+import { installClang } from './install-clang.ts'
 import { listed } from './terminal/wording.ts'
 
 /** Why peers without this machine's compiler do not help, and what would change that. */
@@ -17,52 +18,73 @@ export interface CompatibleView {
   /** Peers that lack this machine's compiler. */
   readonly peers: readonly Machine[]
   readonly probes: readonly ProbeStatus[]
+  /** The clang that was used. Without it, the hints are for the first that this machine has. */
+  readonly clang?: OwnClang | undefined
   readonly isOptedIn: boolean
 }
 
-const INSTALL_CLANG: ReadonlyMap<string, string> = new Map([
-  ['darwin', 'xcode-select --install'],
-  ['win32', 'winget install --id LLVM.LLVM --exact'],
-])
-/** Nodes do not announce their distribution, but the target of its gcc names it. */
-const INSTALL_BY_VENDOR: readonly (readonly [vendor: string, command: string])[] = [
-  ['-redhat-', 'sudo dnf install clang'],
-  ['-suse-', 'sudo zypper install clang'],
-  ['-alpine-', 'apk add clang'],
-  ['-pc-linux-', 'sudo pacman -S clang'],
-]
-
-/** The command that installs clang where a node finds it. */
-export function installClang({ os, toolchains }: Omit<Machine, 'name'>): string {
-  const byVendor = INSTALL_BY_VENDOR.find(([vendor]) => toolchains.some(({ target }) => target.includes(vendor)))
-  return INSTALL_CLANG.get(os) ?? byVendor?.[1] ?? 'sudo apt install clang'
+/** The probes for a build's compilers, or all. They are null if the build did not ask for any, or the node is older. */
+export async function probesOf(ask: AskAgent, build?: string): Promise<ProbeListing> {
+  return (await ask('compatible-probes', isProbeListing, { build }).catch(() => undefined)) ?? { probes: null }
 }
 
-/** The probes for a build's compilers, or all. Null if the build did not ask for any, or the node is older. */
-export async function probesOf(ask: AskAgent, build?: string): Promise<readonly ProbeStatus[] | null> {
-  return (await ask('compatible-probes', isProbeListing, { build }).catch(() => undefined))?.probes ?? null
+/** Whether a machine has a clang that may qualify for clients with that major version of LLVM. */
+export function hasClang({ toolchains }: Pick<Machine, 'toolchains'>, major: number | undefined): boolean {
+  return major !== undefined && toolchains.some(({ llvmMajor }) => llvmMajor === major)
+}
+
+/** Why no compiler is compatible with a clang whose version of LLVM is not known. */
+export function unknownVersionHint(version: string): CompatibleHint {
+  return {
+    problem: `no compatible compiler qualifies: hybridgrid does not know which version of LLVM this machine’s ${version} is based on`,
+    hint: 'update hybridgrid, or build with a clang that has LLVM’s own version numbers, such as Homebrew’s',
+  }
 }
 
 /** What the user has to install and to switch on, so that the peers can help. */
-export function setupHint({ self, peers, probes, isOptedIn }: CompatibleView): CompatibleHint | undefined {
-  const lacking = peers.filter(({ toolchains }) => !toolchains.some(isClang))
-  const able = peers.filter((peer) => !lacking.includes(peer) && !hasFailedAll(peer, probes))
-  const concerned = isOptedIn ? lacking : peers.filter((peer) => lacking.includes(peer) || able.includes(peer))
-  if (concerned.length === 0) return undefined
-  const installs = [...Map.groupBy(lacking, installClang)].map(([command, at]) => `\`${command}\` on ${namesOf(at)}`)
+function setupHint({
+  self,
+  peers,
+  probes,
+  isOptedIn,
+  clang = firstClang(self),
+}: CompatibleView): CompatibleHint | undefined {
   // A node lists no compilers before it has identified them.
-  if (self.toolchains.length > 0 && !self.toolchains.some(isClang)) installs.push(`\`${installClang(self)}\` here`)
+  if (peers.length === 0 || (clang === undefined && self.toolchains.length === 0)) return undefined
+  // A machine without a clang can adopt a peer's version.
+  const major = clang ? clang.llvmMajor : peers.map((peer) => firstClang(peer)?.llvmMajor).find(Boolean)
+  if (clang !== undefined && major === undefined) return unknownVersionHint(clang.version)
+  const lacking = peers.filter((peer) => !hasClang(peer, major))
+  const concerned = peers.filter((peer) => lacking.includes(peer) || (!isOptedIn && !hasFailedAll(peer, probes)))
+  if (concerned.length === 0) return undefined
   // On a Mac, cc and gcc are clang.
   const option = self.os === 'darwin' ? '`hgbuild --compatible`' : 'clang and `hgbuild --compatible`'
   const steps = [
-    ...(installs.length === 0 ? [] : [`run ${installs.join(' and ')}`]),
+    ...installSteps(lacking, clang ? undefined : self, major),
     ...(isOptedIn ? [] : [`build with ${option} (objects are then valid, but not byte-equal)`]),
   ]
   const lack = concerned.length === 1 ? 'lacks' : 'lack'
   return {
-    problem: `${namesOf(concerned)} ${lack} this machine’s compiler, but could help with another clang`,
+    problem: `${namesOf(concerned)} ${lack} this machine’s compiler, but could help with clang${major ? ` ${major}` : ''}`,
     hint: steps.join(', then '),
   }
+}
+
+/** `self` is set if this machine needs clang too. */
+function installSteps(
+  peers: readonly Machine[],
+  self: Machine | undefined,
+  major: number | undefined,
+): readonly string[] {
+  if (major === undefined) return [`install the same major version of clang here and on ${namesOf(peers)}`]
+  const byCommand = Map.groupBy(peers, (peer) => installClang(peer, major))
+  const installs = [...byCommand].map(([command, at]) => `\`${command}\` on ${namesOf(at)}`)
+  if (self !== undefined) installs.push(`\`${installClang(self, major)}\` here`)
+  return installs.length === 0 ? [] : [`run ${installs.join(' and ')}`]
+}
+
+function firstClang({ toolchains }: Machine): OwnClang | undefined {
+  return toolchains.find(({ llvmMajor }) => llvmMajor !== undefined) ?? toolchains.find(isClang)
 }
 
 /** Why the peer's compilers have not qualified: one hint for each kind of compile that none of them may do. */
@@ -86,7 +108,7 @@ export function failureHints(peer: Machine, probes: readonly ProbeStatus[]): rea
       problem: `${compiler} does not qualify for ${kind}: the test program ${probe.why}`,
       hint:
         probe.lto === 'none'
-          ? `install a clang on ${name} whose version is closer to this machine’s, and not older`
+          ? `install another build of that version of clang on ${name}`
           : `build without \`-flto\`, or install a clang on ${name} whose bitcode this machine’s linker reads`,
     }
   })

@@ -4,6 +4,7 @@ import { pause } from '../base/repeat.ts'
 import { allHomes } from '../base/user-home.ts'
 import { LtoCompilers } from '../compiler/lto/lto-compilers.ts'
 import { condaFolders } from '../compiler/toolchain/conda-folders.ts'
+import { versionedLlvmFolders } from '../compiler/toolchain/llvm-folders.ts'
 import { toolchainProcessesUntil } from '../compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../compiler/toolchain/toolchain-registry.ts'
 import { ToolchainWatch } from '../compiler/toolchain/toolchain-watch.ts'
@@ -27,7 +28,8 @@ export function makeCompilers(
 ) {
   const probing = new AbortController()
   const processes = toolchainProcessesUntil(probing.signal)
-  const init = { cacheFile: join(stateDirectory, 'toolchains.json'), moreFolders: () => condaFolders(allHomes()) }
+  const moreFolders = () => [...versionedLlvmFolders(), ...condaFolders(allHomes())]
+  const init = { cacheFile: join(stateDirectory, 'toolchains.json'), moreFolders }
   const leisure = async (stopping: AbortSignal | undefined) => {
     if (!isBusy() && !isGathering()) return
     changed() // Announce the compilers identified so far.

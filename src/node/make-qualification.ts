@@ -1,11 +1,12 @@
 import { AgingMap } from '../base/aging-map.ts'
 import { fields, text } from '../base/shape.ts'
 import { DriverQueries } from '../compiler/compatible/driver-queries.ts'
+import { llvmMajorOf } from '../compiler/toolchain/llvm-version.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import { toolchainProcessesUntil } from '../compiler/toolchain/toolchain-process.ts'
 import { Qualifications, type QualificationsComponents } from '../scheduler/compatible/qualifications.ts'
 import { type ProbeRunnerComponents, probeRunner } from '../scheduler/compatible/run-probe.ts'
-import { probeStatus } from '../status/probe-listing.ts'
+import { type ProbeListing, probeStatus } from '../status/probe-listing.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { stateFile } from './settings/state-files.ts'
 
@@ -45,9 +46,14 @@ export function qualificationAnswers(
   qualifications: Qualifications,
 ): readonly (readonly [string, (args: unknown) => unknown])[] {
   const shown = new AgingMap<string, true>(HINTS_MAX)
-  const probes = (args: unknown) => ({
-    probes: qualifications.states(namesBuild(args) ? args.build : undefined)?.map(probeStatus) ?? null,
-  })
+  const probes = (args: unknown): ProbeListing => {
+    const build = namesBuild(args) ? args.build : undefined
+    const used = qualifications.usedClang(build)
+    return {
+      probes: qualifications.states(build)?.map(probeStatus) ?? null,
+      clang: used && { version: used.version, llvmMajor: llvmMajorOf(used) },
+    }
+  }
   const showHint = (args: unknown) => {
     const isNew = namesHint(args) && shown.get(args.hint) === undefined
     if (isNew) shown.set(args.hint, true)

@@ -8,8 +8,10 @@ import type { CompilerRunner } from '../compiler/runner.ts'
 import { sandboxProof } from '../compiler/sandbox/sandbox-proof.ts'
 import { createSandboxRunner } from '../compiler/sandbox/sandbox-runner.ts'
 import { servesLto } from '../compiler/shipping/optional-programs.ts'
+import { llvmMajorOf } from '../compiler/toolchain/llvm-version.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import type { AnnouncedToolchain } from '../protocols/announcement.ts'
+import { isClang } from '../scheduler/compatible/offered-version.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { ToolchainDescriptions } from '../scheduler/peers/toolchain-descriptions.ts'
@@ -113,11 +115,14 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     // An equivalent toolchain generates no code for links.
     const shipped = all.flatMap(({ id }) => shipping.shipped?.withId(id) ?? []).map(({ manifest }) => manifest)
     const withLto = new Set([...fitness.offered(), ...shipped.filter(servesLto)].map(({ id }) => id))
+    // Only installed compilers serve as compatible ones: an equivalent toolchain refuses other targets.
+    const llvmMajors = new Map(fitness.offered().map((toolchain) => [toolchain.id, llvmMajorOf(toolchain)]))
     const announced = all.map(({ id, version, target }) => ({
       id,
       version,
       target,
       ...(withLto.has(id) && { compilesPartitions: true }),
+      ...(isClang({ version }) && { llvmMajor: llvmMajors.get(id) ?? 0 }),
     }))
     return [...new Map(announced.map((toolchain) => [toolchain.id, toolchain])).values()]
   }

@@ -58,11 +58,18 @@ function wireFields(announcement: Announcement): Readonly<Record<string, unknown
 }
 
 const hasValidTarget = ({ target }: AnnouncedToolchain): boolean => isMachineWord(target)
-const withPrintableVersion = ({ id, version, target, compilesPartitions }: AnnouncedToolchain): AnnouncedToolchain => ({
+const withPrintableVersion = ({
+  id,
+  version,
+  target,
+  compilesPartitions,
+  llvmMajor,
+}: AnnouncedToolchain): AnnouncedToolchain => ({
   id,
   version: printable(version, VERSION_TEXT_MAX_LENGTH),
   target,
   ...(compilesPartitions && { compilesPartitions }),
+  ...(llvmMajor !== undefined && { llvmMajor }),
 })
 
 /**
@@ -121,11 +128,13 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
 
 function decodeToolchain(value: unknown): AnnouncedToolchain {
   const fields = asFields(value, 'toolchains')
+  const llvmMajor = field(fields, 'llvmMajor', added(count))
   return {
     id: field(fields, 'id', isToolchainId),
     version: field(fields, 'version', isVersion),
     target: field(fields, 'target', isMachineWord),
     ...(field(fields, 'compilesPartitions', added(flag)) && { compilesPartitions: true }),
+    ...(llvmMajor !== undefined && { llvmMajor }),
   }
 }
 

@@ -15,6 +15,11 @@ export interface AnnouncedToolchain {
   readonly target: string
   /** Whether the node compiles gcc's LTO partitions or clang's ThinLTO backends with it. Earlier versions do not. */
   readonly compilesPartitions?: boolean
+  /**
+   * For a clang, the major version of LLVM for which it is a compatible compiler. It is 0 if that is not known, or the
+   * compiler is not installed on the node. Versions before 0.4 do not send it.
+   */
+  readonly llvmMajor?: number
 }
 
 /** Toolchains that one node offers for shipping, and the length of a driver's path, which keep an announcement small. */

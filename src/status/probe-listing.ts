@@ -1,4 +1,4 @@
-import { fields, list, nullable, type Shaped, text } from '../base/shape.ts'
+import { added, fields, list, nullable, number, type Shaped, text } from '../base/shape.ts'
 import type { ProbeState } from '../scheduler/compatible/qualifications.ts'
 import { VERDICTS_MAX } from '../scheduler/compatible/verdicts.ts'
 
@@ -16,8 +16,17 @@ const isProbeStatus = fields({
 })
 export type ProbeStatus = Shaped<typeof isProbeStatus>
 
-/** `probes` is null for a build that has not asked for compatible compilers. Some probes have no verdict yet. */
-export const isProbeListing = fields({ probes: nullable(list(isProbeStatus, 2 * VERDICTS_MAX)) })
+/** A clang of this machine. `llvmMajor` is absent if its version of LLVM is not known. */
+const isOwnClang = fields({ version: text, llvmMajor: added(number) })
+export type OwnClang = Shaped<typeof isOwnClang>
+
+export const isProbeListing = fields({
+  /** Null for a build that has not asked for compatible compilers. Some probes have no verdict yet. */
+  probes: nullable(list(isProbeStatus, 2 * VERDICTS_MAX)),
+  /** The clang that the build used, or that was used last. */
+  clang: added(isOwnClang),
+})
+export type ProbeListing = Shaped<typeof isProbeListing>
 
 export function probeStatus({ theirs, language, lto, state, failure }: ProbeState): ProbeStatus {
   return { toolchain: theirs.id, language, lto, state, fault: failure?.fault ?? null, why: failure?.why ?? null }

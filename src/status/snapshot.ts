@@ -2,6 +2,7 @@ import { PEERS_MAX, TOOLCHAINS_MAX } from '../base/limits.ts'
 import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
 import type { LocalReason } from '../compiler/calls/local-reason.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
+import { offeredLlvmMajor } from '../scheduler/compatible/offered-version.ts'
 
 // The data that `hg` and the HTTP service show. Each shape validates a reply and, through `Shaped`, defines its type.
 // Absent values are null, so that every field appears in the JSON.
@@ -24,7 +25,8 @@ const isWorkerStatus = fields({
   /** Cores in use by anything but our compiles. */
   load: number,
   freeMemoryBytes: number,
-  toolchains: list(fields({ id: text, version: text, target: text }), TOOLCHAINS_MAX),
+  /** `llvmMajor` is set for a clang that can serve as a compatible compiler. */
+  toolchains: list(fields({ id: text, version: text, target: text, llvmMajor: added(number) }), TOOLCHAINS_MAX),
   /** How much of a peer's compiler that it is fetching has arrived; null if it fetches none. */
   fetchedPercent: added(nullable(number)),
   /** Its current role; `coordinatorRole` is the configured preference. */
@@ -164,7 +166,11 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
     queued: node.announcement.queued,
     load: round(node.announcement.loadByOthers, 2),
     freeMemoryBytes: node.announcement.freeMemoryBytes,
-    toolchains: node.announcement.toolchains.map(({ id, version, target }) => ({ id, version, target })),
+    toolchains: node.announcement.toolchains.map((toolchain) => {
+      const { id, version, target } = toolchain
+      const llvmMajor = offeredLlvmMajor(toolchain)
+      return { id, version, target, ...(llvmMajor !== undefined && { llvmMajor }) }
+    }),
     fetchedPercent: node.announcement.fetchedPercent ?? null,
     role: node.id === coordinator ? 'coordinator' : 'worker',
     coordinator: node.id === coordinator,

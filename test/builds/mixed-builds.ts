@@ -1,13 +1,16 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { debianMachinesMissing } from '../../scripts/debian-machines.ts'
 import { describeResult } from '../lab/command.ts'
+import { compilerSeen } from '../lab/compiler-seen.ts'
+import { DebianHost } from '../lab/debian-host.ts'
 import { createLab } from '../lab/lab.ts'
 import { launchNode } from '../lab/mesh.ts'
-import { compilerSeen, launchWithOlderClang } from '../lab/older-clang.ts'
+import { programsMissing } from '../lab/support.ts'
 import { copyTree, debianSource } from '../lan/builds/debian-source.ts'
 import type { FullBuild } from './full-builds.ts'
 
-/** A project that two versions of clang build together. Its objects equal no plain build's, so its own tests judge them. */
+/** A project that two builds of one clang version compile together. Its objects equal no plain build's, so its own tests judge them. */
 export interface MixedBuild extends Pick<FullBuild, 'source' | 'steps'> {
   /** The objects that are counted by compiler. */
   readonly objects: string
@@ -45,21 +48,29 @@ export const MIXED_BUILDS: Readonly<Record<string, MixedBuild>> = {
   },
 }
 
+const PROJECT = join(import.meta.dirname, '../..')
 const START_MAX_MS = 120_000
 const STEP_MAX_MS = 1_200_000
 /** Of the objects, each compiler must have made at least this share. */
 const SHARE_MIN = 0.1
 
-/** Builds a project with clang 19 and a peer that has only clang 14, runs its tests, and returns a report. Rejects if it fails. */
+/** Why they cannot run here; false if they can. */
+export function mixedBuildsMissing(): string | false {
+  return programsMissing('clang-19') || debianMachinesMissing()
+}
+
+/** Builds a project with this machine's clang 19 and a peer that has Debian 13's, runs its tests, and returns a report. Rejects if it fails. */
 export async function buildMixed({ source, steps, objects, tests: [command, passed] }: MixedBuild): Promise<string> {
   const pristine = await debianSource(...source)
   const lab = createLab({ hosts: 3 })
   try {
-    const [client, older, alike] = [lab.host(1), lab.host(2), lab.host(3)]
+    const [client, alike] = [lab.host(1), lab.host(3)]
     launchNode(client)
     launchNode(alike, '--slots', '1') // It comes first, and would otherwise take every compile.
-    await launchWithOlderClang(older)
-    await compilerSeen(client, older.name, 'clang 14', START_MAX_MS)
+    const timeoutMs = (steps.length + 1) * STEP_MAX_MS
+    const other = await DebianHost.boot(lab.host(2), { machine: 'amd64', program: PROJECT, timeoutMs })
+    other.startNode('other')
+    await compilerSeen(client, 'other', 'clang 19', START_MAX_MS)
     await compilerSeen(client, alike.name, 'clang 19', START_MAX_MS)
     const cwd = join(client.folder, 'project')
     await copyTree(pristine, cwd)
@@ -74,8 +85,12 @@ export async function buildMixed({ source, steps, objects, tests: [command, pass
       lines.push(...stderr.split('\n').filter((line) => line.startsWith('hybridgrid: ')))
     }
     const made = globSync(objects, { cwd }).map((name) => readFileSync(join(cwd, name)))
-    const counts = [14, 19].map((major) => made.filter((bytes) => bytes.includes(`clang version ${major}.`)).length)
-    lines.push(`${objects}: ${counts[0]} by clang 14, ${counts[1]} by clang 19`)
+    // An object names its compiler as the first line of `--version` does, with the package's revision.
+    const versions = [await run(['clang-19', '--version']), await other.run('clang-19 --version')]
+    const makers = versions.map(({ stdout }) => stdout.split('\n')[0] ?? '')
+    if (makers[0] === makers[1]) throw new Error(`this machine has the peer's build of clang: ${makers[0]}`)
+    const counts = makers.map((maker) => made.filter((bytes) => bytes.includes(maker)).length)
+    lines.push(`${objects}: ${makers.map((maker, at) => `${counts[at]} by ${maker}`).join(', ')}`)
     if (Math.min(...counts) <= SHARE_MIN * made.length) throw new Error(`the build is no mix:\n${lines.join('\n')}`)
     const tested = await run(['sh', '-c', command])
     const [verdict] = passed.exec(tested.stdout) ?? []

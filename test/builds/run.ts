@@ -1,11 +1,10 @@
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { olderClangMissing } from '../lab/older-clang.ts'
 import { labMissing } from '../lab/support.ts'
 import { debianSourceMissing } from '../lan/builds/debian-source.ts'
 import { buildRounds, type Round } from './build-rounds.ts'
 import { FULL_BUILDS } from './full-builds.ts'
-import { buildMixed, MIXED_BUILDS } from './mixed-builds.ts'
+import { buildMixed, MIXED_BUILDS, mixedBuildsMissing } from './mixed-builds.ts'
 import { buildModules, MODULE_BUILDS } from './module-builds.ts'
 import { percent, type Verdict, verdict } from './verdict.ts'
 
@@ -39,7 +38,7 @@ async function main(): Promise<number> {
     }
     const mixed = MIXED_BUILDS[name]
     if (mixed !== undefined) {
-      console.log(`${name}\n  ${olderClangMissing() || (await buildMixed(mixed))}`)
+      console.log(`${name}\n  ${mixedBuildsMissing() || (await buildMixed(mixed))}`)
       continue
     }
     const project = FULL_BUILDS[name]

@@ -19,45 +19,38 @@ import type { RemoteCompile } from '../../src/scheduler/remote/remote-compile.ts
 import { programsMissing } from '../lab/support.ts'
 
 interface Case extends Partial<CompileNeeds> {
-  readonly client: string
-  /** The major version of the peer's clang. */
-  readonly peer: number
+  readonly client?: string
   /** Options that make the peer's compiler behave differently. */
   readonly quirk?: readonly string[]
 }
 
-const [OLD, NEW] = ['/usr/bin/clang-14', '/usr/bin/clang-19']
+const CLANG = '/usr/bin/clang-19'
 const MAC = join(MAC_TOOLS, 'bin/cc')
 
 const CASES: readonly (readonly [what: string, probe: Case, result: RegExp])[] = [
-  ['an older clang passes for C', { client: NEW, peer: 14 }, /^passed$/],
-  ['a newer clang passes for C++', { client: OLD, peer: 19, language: 'c++' }, /^passed$/],
-  ['an older clang is not tried for C++', { client: NEW, peer: 14, language: 'c++' }, /^peer: needs clang 19/],
-  ['another struct layout', { client: NEW, peer: 14, quirk: ['-fshort-enums'] }, /^peer: .* of struct layout$/],
-  ['other bit-fields', { client: NEW, peer: 14, quirk: ['-mms-bitfields'] }, /^peer: .* of bit-fields$/],
-  ['other thread-local storage', { client: NEW, peer: 14, quirk: ['-femulated-tls'] }, /^peer: does not link: \S/],
-  [
-    'another class layout',
-    { client: OLD, peer: 19, language: 'c++', quirk: ['-fclang-abi-compat=latest'] },
-    /^peer: .* of class layout$/,
-  ],
+  ['the same behaviour passes for C', {}, /^passed$/],
+  ['the same behaviour passes for C++', { language: 'c++' }, /^passed$/],
+  ['another struct layout', { quirk: ['-fshort-enums'] }, /^peer: .* of struct layout$/],
+  ['other bit-fields', { quirk: ['-mms-bitfields'] }, /^peer: .* of bit-fields$/],
+  ['other thread-local storage', { quirk: ['-femulated-tls'] }, /^peer: does not link: \S/],
+  ['another class layout', { language: 'c++', quirk: ['-fclang-abi-compat=14'] }, /^peer: .* of class layout$/],
   [
     'destructors that do not run for an exception',
-    { client: OLD, peer: 19, language: 'c++', quirk: ['-fignore-exceptions'] },
+    { language: 'c++', quirk: ['-fignore-exceptions'] },
     /^peer: (?:does not run|.* of exceptions)$/,
   ],
-  ['a compiler that fails', { client: NEW, peer: 14, quirk: ['-mno-such'] }, /^peer: does not compile: .*-mno-such/],
-  ['bitcode that the linker reads', { client: OLD, peer: 14, lto: 'thin' }, /^passed$/],
-  ['bitcode that is too new for the linker', { client: OLD, peer: 19, lto: 'full' }, /^peer: does not link/],
-  ['a target whose programs cannot run here', { client: MAC, peer: 14 }, /^client: does not run$/],
-  ['a client without a C++ library', { client: MAC, peer: 19, language: 'c++' }, /^client: does not compile/],
+  ['a compiler that fails', { quirk: ['-mno-such'] }, /^peer: does not compile: .*-mno-such/],
+  ['bitcode that the linker reads', { lto: 'thin' }, /^passed$/],
+  ['bitcode that the linker cannot read', { lto: 'full', quirk: ['-S'] }, /^peer: does not link/],
+  ['a target whose programs cannot run here', { client: MAC }, /^client: does not run$/],
+  ['a client without a C++ library', { client: MAC, language: 'c++' }, /^client: does not compile/],
 ]
 
-suite('probes of a compatible compiler', { skip: programsMissing('clang-14', 'clang-19') || macToolsMissing() }, () => {
+suite('probes of a compatible compiler', { skip: programsMissing('clang-19') || macToolsMissing() }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'hg-probes-'))
   after(() => rmSync(folder, { recursive: true, force: true }))
 
-  for (const [what, { client, peer, quirk = [], language = 'c', lto = 'none' }, expected] of CASES) {
+  for (const [what, { client = CLANG, quirk = [], language = 'c', lto = 'none' }, expected] of CASES) {
     test(what, async () => {
       const scratchParent = mkdtempSync(join(folder, 'client-'))
       const runProbe = probeRunner({
@@ -66,14 +59,14 @@ suite('probes of a compatible compiler', { skip: programsMissing('clang-14', 'cl
         files: localFiles,
         driverQueries: new DriverQueries({ clock, processes }),
         privacy: { marksFiles: () => false },
-        compileOn: worker(mkdtempSync(join(folder, 'worker-')), `clang-${peer}`, quirk),
+        compileOn: worker(mkdtempSync(join(folder, 'worker-')), CLANG, quirk),
         scratchParent,
       })
-      const theirs = { id: sha256('theirs') as ToolchainId, version: `clang ${peer}.0.0`, target: 'x86_64-linux-gnu' }
+      const theirs = { id: sha256('theirs') as ToolchainId, version: 'clang 19.1.7', target: 'x86_64-linux-gnu' }
       const toolchain = { ...theirs, id: sha256(client) as ToolchainId, family: 'clang', driver: client } as const
       const env = new Map([['PATH', '/usr/bin:/bin']])
       const own = { toolchain, compiler: client, targetArgs: [], cwd: folder, env }
-      const probe = { client: own, peer: 'peer' as PeerId, theirs, language, lto }
+      const probe = { client: own, peer: 'peer' as PeerId, theirs, llvmMajor: 19, language, lto }
       const failure = await runProbe(probe, new AbortController().signal)
       assert.match(failure === undefined ? 'passed' : `${failure.fault}: ${failure.why}`, expected)
       assert.deepEqual(readdirSync(scratchParent), [])

@@ -3,16 +3,19 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { amongNewestCompilers } from '../../scripts/newest-compilers.ts'
+import { debianMachinesMissing, onDebian } from '../../scripts/debian-machines.ts'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isJobList, type JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, mustRun, type Running, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { programsMissing } from '../lab/support.ts'
 import { PAUSE, pausedBuild } from './ahead/paused-build.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
-const BIN = join(import.meta.dirname, '../../bin')
+const PROJECT = join(import.meta.dirname, '../..')
+const BIN = join(PROJECT, 'bin')
+const CLANG = 'clang-19'
 const PATIENCE_MS = 60_000
 const FLAGS = ['-g', '-O2', '-Wall', '-pedantic', '-MMD']
 
@@ -24,14 +27,13 @@ const SOURCES = {
     '#include <stdio.h>\n#include "a.h"\nint main(void) { return printf("%d", version(0) == __clang_major__) < 0; }\n',
   'warns.c': '#warning from the preprocessor\nint f(void) { int unused; return 0; }\n',
   'broken.c': 'int f(void) { return missing; }\n',
-  'old.c': 'int f(void) { return undeclared(); }\n',
-  Makefile: `a.o: a.c ; clang ${FLAGS.join(' ')} -c -Werror a.c\n`,
+  'strict.c': '#pragma clang diagnostic error "-Wparentheses-equality"\n#include "a.c"\n',
+  Makefile: `a.o: a.c ; ${CLANG} ${FLAGS.join(' ')} -c -Werror a.c\n`,
 }
 
-const inNewest = amongNewestCompilers([])
-const skip = inNewest === undefined && 'the newest clang is not installed; `npm test` installs it'
+const skip = programsMissing(CLANG) || debianMachinesMissing()
 
-suite('a worker that has only a newer clang', { skip }, () => {
+suite('a worker that has another build of the same clang version', { skip }, () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-compatible-')))
   let client: LoopbackNode
   let worker: Running
@@ -46,19 +48,22 @@ suite('a worker that has only a newer clang', { skip }, () => {
   /** `--no-fallback` sends a job to the worker however small it is. */
   const compile = async (options: string, ...args: string[]) => {
     const since = systemClock.wallTime()
-    const result = await hgbuild(...options.split(' '), 'clang', ...FLAGS, '-c', ...args)
+    const result = await hgbuild(...options.split(' '), CLANG, ...FLAGS, '-c', ...args)
     return { ...result, job: await lastJob(since) }
   }
-  const plain = (...args: string[]) => runCommand(['clang', ...FLAGS, '-c', ...args], { cwd, env: client.env })
+  const plain = (...args: string[]) => runCommand([CLANG, ...FLAGS, '-c', ...args], { cwd, env: client.env })
   const REMOTELY = '--compatible --no-fallback'
 
   before(async () => {
     for (const [name, text] of Object.entries(SOURCES)) writeFileSync(join(cwd, name), text)
     mkdirSync(join(cwd, 'nodes'))
     client = await startLoopbackNode(join(cwd, 'nodes'), 'client')
-    const start = [join(BIN, 'hg'), 'node', 'start', '--name', 'newer', '--peer', `127.0.0.1:${client.status.port}`]
+    const start = ['hg', 'node', 'start', '--name', 'other', '--peer', `127.0.0.1:${client.status.port}`]
     const env = { ...client.env, HG_HOME: '/tmp/state' }
-    worker = startCommand([...(inNewest ?? []), ...start], { env, timeoutMs: 20 * PATIENCE_MS })
+    worker = startCommand(onDebian('amd64', start, { home: join(cwd, 'nodes'), program: PROJECT }), {
+      env,
+      timeoutMs: 20 * PATIENCE_MS,
+    })
     await eventually('its clang qualifies', PATIENCE_MS, async () => (await compile(REMOTELY, 'main.c')).job.compatible)
   })
 
@@ -73,7 +78,7 @@ suite('a worker that has only a newer clang', { skip }, () => {
     mkdirSync(folder)
     for (const name of ['one', 'two', 'three']) writeFileSync(join(folder, `${name}.c`), `int ${name};\n`)
     writeFileSync(join(folder, 'Makefile'), `CFLAGS = -MMD\nall: one.o pause two.o three.o\npause: ; ${PAUSE}\n`)
-    const make = ['make', 'CC=clang']
+    const make = ['make', `CC=${CLANG}`]
     const init = { cwd: folder, env: client.env }
     const ours = await pausedBuild([join(BIN, 'hgbuild'), ...REMOTELY.split(' '), ...make], { ...init, guesses: 2 })
     const { files } = (await pausedBuild(make, init)).ending
@@ -88,19 +93,19 @@ suite('a worker that has only a newer clang', { skip }, () => {
     const { job, ...result } = await compile(REMOTELY, '-Werror', 'a.c')
     assert.deepEqual(
       [result.stderr, job.peer, job.compatible?.split(' ')[0]],
-      ['', 'newer', 'clang'],
+      ['', 'other', 'clang'],
       describeResult(result),
     )
     assert.notDeepEqual(read('a.o'), object)
     assert.deepEqual(read('a.d'), dependencies)
     assert.ok(read('a.o').includes(`${cwd}\0`), "debug information names the client's directory")
-    await mustRun(['clang', 'main.o', 'a.o', '-o', 'program'], { cwd, env: client.env })
+    await mustRun([CLANG, 'main.o', 'a.o', '-o', 'program'], { cwd, env: client.env })
     assert.equal(await mustRun([join(cwd, 'program')]), '1')
   })
 
   test("prints the local compiler's warnings and errors", async () => {
     for (const [source, peer] of [
-      ['warns.c', 'newer'],
+      ['warns.c', 'other'],
       ['broken.c', null],
     ] as const) {
       const { stderr, job } = await compile(REMOTELY, source)
@@ -109,19 +114,19 @@ suite('a worker that has only a newer clang', { skip }, () => {
   })
 
   test('leaves what only it rejects to the local compiler', async () => {
-    const { stderr, job } = await compile(REMOTELY, 'old.c')
-    assert.deepEqual([stderr, job.reason], [(await plain('old.c')).stderr, 'remote-failed'])
+    const { stderr, job } = await compile(REMOTELY, 'strict.c')
+    assert.deepEqual([stderr, job.reason], [(await plain('strict.c')).stderr, 'remote-failed'])
   })
 
   test('does not put its objects into the cache of ccache', async () => {
     const env = { ...client.env, CCACHE_DIR: join(cwd, 'ccache') }
     writeFileSync(join(cwd, 'b.c'), 'int b;\n')
-    writeFileSync(join(cwd, 'ccache.mk'), 'b.o: b.c ; ccache clang -c b.c\n')
+    writeFileSync(join(cwd, 'ccache.mk'), `b.o: b.c ; ccache ${CLANG} -c b.c\n`)
     const build = async (...command: readonly string[]) => {
       await mustRun([join(BIN, 'hgbuild'), ...command, '-Bf', 'ccache.mk'], { cwd, env })
       return read('b.o')
     }
-    await mustRun(['clang', '-c', 'b.c'], { cwd, env })
+    await mustRun([CLANG, '-c', 'b.c'], { cwd, env })
     const exact = read('b.o')
     assert.notDeepEqual(await build(...REMOTELY.split(' '), 'make'), exact)
     // As with the node's setting, nothing tells ccache here. The compatible result is in the node's cache by now.

@@ -8,11 +8,11 @@ import { PACKAGE_TARGETS } from '../../scripts/packages/package-targets.ts'
 import { type Report, ROWS } from '../../src/cli/selftest/report.ts'
 import { WindowsMachine, windowsMissing } from '../integration/windows/wine.ts'
 import { describeResult } from '../lab/command.ts'
+import { compilerSeen } from '../lab/compiler-seen.ts'
 import { DebianHost } from '../lab/debian-host.ts'
 import { eventually } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf, workersSeenBy } from '../lab/mesh.ts'
-import { compilerSeen, launchWithOlderClang, olderClangMissing } from '../lab/older-clang.ts'
 import { MACH_O_ARM64, macMissing, ROWS_WITHOUT_PROGRAMS } from '../lab/simulated-mac.ts'
 import { labMissing } from '../lab/support.ts'
 import { debianSourceMissing } from './builds/debian-source.ts'
@@ -53,7 +53,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
   let pc: WindowsMachine
 
   before(async () => {
-    lab = createLab({ hosts: 5, macs: macMissing() ? [] : [4] })
+    lab = createLab({ hosts: 4, macs: macMissing() ? [] : [4] })
     const program = join(lab.host(2).folder, 'package')
     const target = PACKAGE_TARGETS['linux-arm64']
     if (target !== undefined) await fillPackage(PROJECT, program, target)
@@ -130,13 +130,14 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
     }
   })
 
-  test('a Mac builds lua with the clang of the Pi, and an older one on a Linux PC', {
-    skip: macMissing() || olderClangMissing() || debianSourceMissing(),
+  // The desk and the Pi also announce equivalents of each other's clang, which cannot compile for a Mac.
+  test('a Mac builds lua with other builds of its clang version, on the Pi and on the desk', {
+    skip: macMissing() || debianSourceMissing(),
   }, async (t) => {
-    const [mac, linux] = [lab.host(4), lab.host(5)]
-    lab.host(1).powerOff()
+    const mac = lab.host(4)
     launchNode(mac)
     await compilerSeen(mac, 'pi', 'clang 19', PATIENCE_MS)
+    await compilerSeen(mac, 'desk', 'clang 19', PATIENCE_MS)
     await compilerSeen(mac, 'pc', 'gcc', PATIENCE_MS)
     await bringLua(mac.folder)
     const cwd = join(mac.folder, 'lua/src')
@@ -146,16 +147,14 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
       assert.equal(result.exitCode, 0, describeResult(result))
       return result.stderr
     }
-    const hint = /`winget install [^`]+` on pc, then build with `hgbuild --compatible`/
+    const hint = /`winget install [^`]+ --version 19\.[^`]+` on pc, then build with `hgbuild --compatible`/
     assert.match(await build(...MAKE, 'lzio.o'), hint)
     assert.doesNotMatch(await build(...MAKE, 'lopcodes.o'), hint)
     assert.match((await run('hg', 'doctor')).stdout, hint)
 
     // The Pi is so slow, and the machine may be so busy, that placement would leave a worker out. Each is given a file.
-    await launchWithOlderClang(linux)
-    await compilerSeen(mac, linux.name, 'clang 14', PATIENCE_MS)
     const peers = await peersOf(mac)
-    for (const [name, object] of Object.entries({ pi: 'lctype.o', h5: 'lvm.o' })) {
+    for (const [name, object] of Object.entries({ pi: 'lctype.o', desk: 'lvm.o' })) {
       const peer = `HG_PEER=${peers.find((each) => each.name === name)?.id}`
       const compile = async () => {
         const { exitCode, stderr } = await run('env', peer, 'hgbuild', '--compatible', '--no-fallback', ...MAKE, object)
@@ -169,7 +168,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
     if (!WHOLE) return
 
     const report: Report = JSON.parse((await run('hg', 'selftest', '--json')).stdout)
-    for (const name of ['h5', 'pi']) {
+    for (const name of ['desk', 'pi']) {
       const checks = report.peers.find((peer) => peer.name === name)?.checks ?? assert.fail(`${name} has no column`)
       const passed = ROWS.filter((row) => checks[row].status === 'pass')
       assert.deepEqual(passed, ROWS_WITHOUT_PROGRAMS, JSON.stringify(checks))

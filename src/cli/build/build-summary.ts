@@ -66,7 +66,8 @@ export async function printSummary(
   if (missed !== undefined) report(missed)
   const shipping = counts === undefined ? [] : await shippingLines(ask, counts.localReasons)
   // Sending the compiler keeps the objects byte-equal, so that advice comes first.
-  const hints = counts === undefined || shipping.length > 0 ? shipping : await compatibleLines(ask, build, counts)
+  const hints =
+    counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
   for (const line of hints) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
   return counts

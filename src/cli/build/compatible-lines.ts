@@ -10,15 +10,19 @@ export async function compatibleLines(
   ask: AskAgent,
   build: string,
   { localReasons }: BuildSummary,
+  shippingLines: readonly string[],
 ): Promise<readonly string[]> {
   if ((localReasons['no-toolchain'] ?? 0) === 0) return []
   const workers = (await ask('peers', isWorkerList).catch(() => undefined)) ?? []
   const self = workers.find((worker) => worker.self)
   if (self === undefined) return []
-  const probes = await probesOf(ask, build)
+  const { probes, clang } = await probesOf(ask, build)
+  // Sending the compiler gives identical objects, so that advice is enough for whoever has not opted in.
+  if (probes === null && shippingLines.length > 0) return []
   const peers = workers.filter((worker) => !worker.self && worker.slots > 0)
   const lines: string[] = []
-  for (const { problem, hint } of compatibleHints({ self, peers, probes: probes ?? [], isOptedIn: probes !== null })) {
+  const view = { self, peers, probes: probes ?? [], clang, isOptedIn: probes !== null }
+  for (const { problem, hint } of compatibleHints(view)) {
     const line = `${problem}; ${hint}`
     const answer = await ask('show-hint', isShowAnswer, { hint: line }).catch(() => undefined)
     if (answer?.isNew) lines.push(line)

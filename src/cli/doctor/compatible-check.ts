@@ -8,12 +8,14 @@ export async function checkCompatible({ ask, settings }: CheckContext): Promise<
   const workers = (await ask('peers', isWorkerList).catch(() => undefined)) ?? []
   const self = workers.find((worker) => worker.self)
   if (self === undefined) return []
-  const probes = (await probesOf(ask)) ?? []
+  const listing = await probesOf(ask)
+  const probes = listing.probes ?? []
   const others = workers.filter((worker) => !worker.self && worker.slots > 0)
   const peers = others.filter((peer) => probesAt(peer, probes).length > 0 || !mayUseSameCompiler(peer, self))
   const qualified = peers.filter((peer) => probesAt(peer, probes).some(({ state }) => state === 'passed'))
   // Whoever has had a compiler qualified knows the option.
-  const hints = compatibleHints({ self, peers, probes, isOptedIn: settings.compatible || qualified.length > 0 })
+  const isOptedIn = settings.compatible || qualified.length > 0
+  const hints = compatibleHints({ self, peers, probes, clang: listing.clang, isOptedIn })
   const names = listed(qualified.map(({ name }) => name))
   return [
     ...(qualified.length === 0 ? [] : [{ verdict: 'ok', found: `${names} qualified for \`--compatible\`` } as const]),

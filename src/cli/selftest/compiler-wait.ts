@@ -1,6 +1,5 @@
-import { isClang } from '../../scheduler/compatible/qualifications.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
-import { failureHints, probesAt } from '../compatible-hints.ts'
+import { failureHints, hasClang, probesAt } from '../compatible-hints.ts'
 import type { LocalCompile } from './compile-checks.ts'
 import { compilerMismatch, sameVersion } from './explanations.ts'
 import { compilerName, type LocalCompiler } from './local-compiler.ts'
@@ -55,7 +54,7 @@ export class CompilerWait {
       if (this.#awaitsTransfer(peer)) return 'again'
       if (typeof peer.fetchedPercent === 'number') return stalled(peer, compiler)
     }
-    const mayBeCompatible = compiler.family.endsWith('clang') && peer.toolchains.some(isClang)
+    const mayBeCompatible = hasClang(peer, compiler.llvmMajor)
     if ((isAlike || !mayBeCompatible) && this.#isSettling(peer, compiler)) return 'again'
     if (mayBeCompatible) return 'compatible'
     const { reason, remedy } = compilerMismatch(peer, this.#self, compiler)

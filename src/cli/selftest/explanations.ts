@@ -1,10 +1,10 @@
 import { readTarget, runsOn } from '../../compiler/targets.ts'
 import { offeredSlots } from '../../node/machine/load.ts'
-import { isClang } from '../../scheduler/compatible/qualifications.ts'
 import type { JobStatus } from '../../status/job-listing.ts'
 import { localReason } from '../../status/reasons.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
-import { installClang } from '../compatible-hints.ts'
+import { hasClang, unknownVersionHint } from '../compatible-hints.ts'
+import { installClang } from '../install-clang.ts'
 import { byteSize } from '../terminal/wording.ts'
 import { compilerName, installCompiler, type LocalCompiler } from './local-compiler.ts'
 import { type Cell, fail, type Problem, platformName, skip } from './report.ts'
@@ -38,7 +38,7 @@ export function unavailable({ name, slots, failing, freeMemoryBytes: freeBytes }
 export function noCompiler(peer: WorkerStatus): Problem {
   const { name, os, toolchains } = peer
   const what = toolchains.length === 0 ? 'no C compiler' : `no compiler for its own platform, ${platformName(peer)}`
-  return { reason: `${name} has ${what}`, remedy: `on ${name}, ${installCompiler(os)}; then restart its node` }
+  return { reason: `${name} has ${what}`, remedy: `on ${name}, ${installCompiler(os)}` }
 }
 
 /** A peer's compilers of the same family and version, which may still be other builds or for other targets. */
@@ -68,13 +68,21 @@ export function compilerMismatch(peer: WorkerStatus, self: WorkerStatus, compile
 
 const OTHER_COMPILER = 'or choose a compiler that both have: `hg selftest --compiler NAME`'
 
-function mismatchRemedy(peer: WorkerStatus, self: WorkerStatus, { family, version, target }: LocalCompiler): string {
+function mismatchRemedy(
+  peer: WorkerStatus,
+  self: WorkerStatus,
+  { family, version, target, llvmMajor }: LocalCompiler,
+): string {
   const { name } = peer
-  if (family.endsWith('clang') && !peer.toolchains.some(isClang))
-    return `run \`${installClang(peer)}\` on ${name}; it then helps builds with \`hgbuild --compatible\``
+  if (llvmMajor !== undefined && !hasClang(peer, llvmMajor))
+    return `run \`${installClang(peer, llvmMajor)}\` on ${name}; it then helps builds with \`hgbuild --compatible\``
+  if (peer.os !== self.os && family.endsWith('clang') && llvmMajor === undefined) {
+    const { problem, hint } = unknownVersionHint(`${family} ${version}`)
+    return `${problem}; ${hint}`
+  }
   if (peer.os !== self.os) {
     const [native] = nativeTargets(peer)
-    const helper = `only a ${platformName(self)} machine with the same compiler can share this machine's builds, unless both have clang (\`hg selftest --compiler clang\`)`
+    const helper = `only a ${platformName(self)} machine with the same compiler can share this machine's builds, unless both have the same major version of clang (\`hg selftest --compiler clang\`)`
     if (native === undefined) return helper
     return `${helper}. ${name} can build programs for ${platformName(peer)}: \`hgbuild --target=${native} cc hello.c\``
   }

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { llvmMajorOf, versionSchemeOf } from '../../compiler/toolchain/llvm-version.ts'
 import type { Problem } from './report.ts'
 import { failureLine } from './run-program.ts'
 import { helloSource, type TestProgram } from './sources.ts'
@@ -11,6 +12,8 @@ export interface LocalCompiler {
   readonly family: string
   readonly version: string
   readonly target: string
+  /** For a clang, the major version of LLVM that it is based on, if that is known. */
+  readonly llvmMajor: number | undefined
 }
 
 type Runner = Pick<Workspace, 'directory' | 'write' | 'plain'>
@@ -56,7 +59,9 @@ export async function findLocalCompiler(
 function describeCompiler(output: string): Omit<LocalCompiler, 'command'> {
   const [, family = 'an unknown compiler', version = ''] =
     /(Apple clang|clang|^gcc) version ([\w.+-]+)/m.exec(output) ?? []
-  return { family, version, target: /^Target: (\S+)/m.exec(output)?.[1] ?? 'unknown target' }
+  const clang = { version: `clang ${version}`, versionScheme: versionSchemeOf(output) }
+  const llvmMajor = family.endsWith('clang') ? llvmMajorOf(clang) : undefined
+  return { family, version, target: /^Target: (\S+)/m.exec(output)?.[1] ?? 'unknown target', llvmMajor }
 }
 
 /** `gcc 12.2.0 (x86_64-linux-gnu)`. */

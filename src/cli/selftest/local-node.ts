@@ -63,7 +63,7 @@ export function localNode(
     search: () => query('look-for-peers', isUnreachedList),
     summary: (build) => query('build-summary', isBuildSummary, { build }),
     jobs: (build) => query('build-jobs', isJobList, { build }),
-    probes: async (build) => (await probesOf(ask, build)) ?? [],
+    probes: async (build) => (await probesOf(ask, build)).probes ?? [],
   }
 }
 

@@ -64,7 +64,8 @@ function forOtherCaches(env: BuildCommand['env']): BuildCommand['env'] {
   const choice = parseSwitch(env['HG_COMPATIBLE'])
   if (choice === undefined) return {}
   // Without either option the node's setting decides, so `--no-compatible` needs entries of its own too.
-  const SCCACHE_C_CUSTOM_CACHE_BUSTER = `${env['SCCACHE_C_CUSTOM_CACHE_BUSTER'] ?? ''}compatible-${choice ? 'on' : 'off'}`
+  // Version 0.3 stored objects of other versions of LLVM under `compatible-on`.
+  const SCCACHE_C_CUSTOM_CACHE_BUSTER = `${env['SCCACHE_C_CUSTOM_CACHE_BUSTER'] ?? ''}compatible-${choice ? 'same-llvm' : 'off'}`
   return { SCCACHE_C_CUSTOM_CACHE_BUSTER, ...(choice && { CCACHE_READONLY: '1' }) }
 }
 

@@ -1,6 +1,5 @@
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { majorVersion, type Toolchain } from '../toolchain/toolchain.ts'
-import { type DriverDefaults, UNIQUE_VTABLES_SINCE } from './driver-defaults.ts'
+import type { DriverDefaults } from './driver-defaults.ts'
 import { compileOptions, selectsTarget } from './options.ts'
 
 /** Makes the client's compiler expand a source completely to stdout, and write the compile's dependency file. */
@@ -31,11 +30,11 @@ export interface WorkerCommand {
   readonly inputPath: string
 }
 
-/** The command with which the compiler `peer` compiles the result of `compatibleText`. `cwd` is the client's. */
+/** The command with which a clang of that major version of LLVM compiles the result of `compatibleText`. `cwd` is the client's. */
 export function workerCommand(
   invocation: CompileInvocation,
   defaults: DriverDefaults,
-  peer: Pick<Toolchain, 'version'>,
+  llvmMajor: number,
   cwd: string,
 ): WorkerCommand {
   const language = invocation.language === 'c' ? 'cpp-output' : 'c++-cpp-output'
@@ -44,7 +43,7 @@ export function workerCommand(
   const args = [
     '-c',
     `--target=${defaults.triple}`,
-    ...versionArgs(defaults, majorVersion(peer)),
+    ...(llvmMajor >= DEFAULT_CONFIG_SINCE ? ['--no-default-config'] : []),
     `-fdebug-compilation-dir=${cwd}`,
     ...[...defaults.args, ...own.flat()].flatMap(withoutErrors),
     ...FIXED_ARGS,
@@ -59,6 +58,8 @@ export function textPath({ language }: Pick<CompileInvocation, 'language'>): str
 }
 
 const OUTPUT = 'output.o'
+/** Since this version, clang reads configuration files unasked. The worker's must not apply. */
+const DEFAULT_CONFIG_SINCE = 16
 /** The standard is among the defaults. The client reads the worker's diagnostics, so their format is fixed. */
 const REPLACED =
   /^(?:--?std=|-ansi$|--no-default-config$|-f(?:no-)?(?:color-)?diagnostics|-fmessage-length=|-Wfatal-errors$)/
@@ -76,39 +77,4 @@ const FIXED_ARGS = [
 function withoutErrors(arg: string): readonly string[] {
   if (arg === '-Werror') return []
   return [arg === '-pedantic-errors' ? '-pedantic' : arg.replace(/^-Werror[=-]/, '-W')]
-}
-
-/** Makes a newer compiler behave like the client's. Apple's version numbers are never above those of their LLVM. */
-function versionArgs(
-  { llvmVersion, assumesUniqueVtables, args }: DriverDefaults,
-  peerVersion: number,
-): readonly string[] {
-  const isStricter = peerVersion >= STRICTER_POINTERS_SINCE && llvmVersion < STRICTER_POINTERS_SINCE
-  return [
-    ...(peerVersion >= DEFAULT_CONFIG_SINCE ? ['--no-default-config'] : []),
-    ...(peerVersion >= llvmVersion ? [`-fclang-abi-compat=${llvmVersion}`] : []),
-    ...(peerVersion >= UNIQUE_VTABLES_SINCE && !assumesUniqueVtables ? ['-fno-assume-unique-vtables'] : []),
-    ...(isStricter ? ['-fno-pointer-tbaa'] : []),
-    ...(isStricter && args.includes('-fwrapv') ? ['-fwrapv-pointer'] : []),
-  ]
-}
-
-const DEFAULT_CONFIG_SINCE = 16
-/** Since this version, pointers of different types do not alias, and `-fwrapv` does not cover pointers. */
-const STRICTER_POINTERS_SINCE = 20
-
-/** Whether `peer` can follow the client's ABI. That of C++ changes in most releases, and only a newer clang knows the older one. */
-export function knowsAbi(
-  { language }: Pick<CompileInvocation, 'language'>,
-  { llvmVersion }: DriverDefaults,
-  peer: Pick<Toolchain, 'version'>,
-): boolean {
-  return language === 'c' || majorVersion(peer) >= llvmVersion
-}
-
-/** Whether both compilers pass 128-bit integers alike. LLVM 18 changed that for x86-64, and no option restores it. */
-export function agreesOnInt128({ triple, llvmVersion }: DriverDefaults, peer: Pick<Toolchain, 'version'>): boolean {
-  const peerVersion = majorVersion(peer)
-  // Apple's version 17 is LLVM 19, and its announcement does not name the vendor.
-  return !triple.startsWith('x86_64') || (peerVersion !== 17 && peerVersion >= 18 === llvmVersion >= 18)
 }

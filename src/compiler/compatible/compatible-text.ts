@@ -17,17 +17,3 @@ const MACRO_PRAGMAS = ['#pragma pack', '#pragma weak', '#pragma redefine_extname
 const NAMES_MACRO = /^[ \t]*#pragma (?:pack\b.*\b(?!(?:push|pop|show)\b)[A-Za-z_]|weak\b|redefine_extname\b)/m
 /** Nearly every header of MinGW has this, and defines the macro as 8. */
 const MINGW_PACKING = /#pragma pack\(push, ?_CRT_PACKING\)/g
-
-/** Whether expanded source names a 128-bit integer outside system headers, most of which declare some. */
-export function usesInt128(text: Uint8Array): boolean {
-  const bytes = Buffer.from(text.buffer, text.byteOffset, text.byteLength)
-  for (const name of ['int128', '__s128', '__u128', '_BitInt']) {
-    for (let at = bytes.indexOf(name); at !== -1; at = bytes.indexOf(name, at + 1)) {
-      const marker = bytes.lastIndexOf('\n# ', at) + 1
-      if (!IN_SYSTEM_HEADER.test(bytes.toString('latin1', marker, bytes.indexOf('\n', marker)))) return true
-    }
-  }
-  return false
-}
-
-const IN_SYSTEM_HEADER = /^# \d+ ".*"(?: [12])? 3(?: 4)?\r?$/

@@ -1,18 +1,14 @@
-/** What the client's driver decides for a compile, in a form that any clang understands. */
+/** What the client's driver decides for a compile, in a form that other vendors' builds of it understand. */
 export interface DriverDefaults {
   /** The target, with its deployment version. */
   readonly triple: string
-  /** The major version of LLVM that the compiler is based on. */
-  readonly llvmVersion: number
-  /** Whether `dynamic_cast` may compare the addresses of vtables. Apple's clang does not. */
-  readonly assumesUniqueVtables: boolean
   /** Driver options that reproduce the decisions. The user's own options follow them. */
   readonly args: readonly string[]
 }
 
 /**
- * Translates the client's `-cc1` command and predefined macros (`-dM`) into driver options. Those are stable across versions
- * and vendors, unlike `-cc1` options and feature names. Undefined for a target whose defaults are not all known.
+ * Translates the client's `-cc1` command and predefined macros (`-dM`) into driver options. Those are the same for all
+ * vendors, unlike `-cc1` options and feature names. Undefined for a target whose defaults are not all known.
  */
 export function driverDefaults(cc1: readonly string[], macroText: string): DriverDefaults | undefined {
   const macros = new Map([...macroText.matchAll(/^#define (\w+) (.*?)\r?$/gm)].map(([, name, text]) => [name, text]))
@@ -26,8 +22,7 @@ export function driverDefaults(cc1: readonly string[], macroText: string): Drive
   const cpuOption = CPU_OPTIONS.find(([architecture]) => architecture.test(triple))?.[1]
   const cpu = answer.after('-target-cpu')
   const standard = standardOf(answer)
-  const llvmVersion = llvmVersionOf(answer)
-  if (cpuOption === undefined || cpu === undefined || standard === undefined || llvmVersion === 0) return undefined
+  if (cpuOption === undefined || cpu === undefined || standard === undefined) return undefined
   const args = [
     // Naming the generic CPU would enable features that it lacks by default.
     ...(cpu === 'generic' ? [] : [`${cpuOption}${cpu}`]),
@@ -37,11 +32,8 @@ export function driverDefaults(cc1: readonly string[], macroText: string): Drive
     ...SWITCHES.flatMap(([arg, present, absent]) => (answer.has(arg) ? present : absent) ?? []),
     ...cc1.filter((arg) => SAME_SPELLING.test(arg)),
   ]
-  const assumesUniqueVtables = llvmVersion >= UNIQUE_VTABLES_SINCE && !answer.has('-fno-assume-unique-vtables')
-  return { triple, llvmVersion, assumesUniqueVtables, args }
+  return { triple, args }
 }
-
-export const UNIQUE_VTABLES_SINCE = 17
 
 interface DriverAnswer {
   has(arg: string): boolean
@@ -68,12 +60,13 @@ const SWITCHES: readonly (readonly [arg: string, present: string | undefined, ab
   ['-faddrsig', '-faddrsig', '-fno-addrsig'],
   ['-fexceptions', '-fexceptions', '-fno-exceptions'],
   ['-relaxed-aliasing', '-fno-strict-aliasing'],
+  ['-no-pointer-tbaa', '-fno-pointer-tbaa'],
   ['-fregister-global-dtors-with-atexit', '-fregister-global-dtors-with-atexit'],
 ]
 
-/** Options that the driver passes on unchanged. Apple's adds `-fno-strict-return` and turns some warnings off. */
+/** Options that the driver passes on unchanged. Apple's turns some optimizations and warnings off. */
 const SAME_SPELLING =
-  /^-(?:W(?:no-|error=)[\w+-]+$|f(?:no-strict-return|wrapv|stack-clash-protection|emulated-tls|ms-extensions|ms-compatibility|delayed-template-parsing|no-rtti|no-use-cxa-atexit|no-use-init-array|no-plt|function-sections|data-sections|visibility-inlines-hidden-static-local-var)$|f(?:cf-protection|max-type-align|ms-compatibility-version|trivial-auto-var-init)=|mbranch-protection=)/
+  /^-(?:W(?:no-|error=)[\w+-]+$|f(?:no-strict-return|no-assume-unique-vtables|wrapv|wrapv-pointer|stack-clash-protection|emulated-tls|ms-extensions|ms-compatibility|delayed-template-parsing|no-rtti|no-use-cxa-atexit|no-use-init-array|no-plt|function-sections|data-sections|visibility-inlines-hidden-static-local-var)$|f(?:cf-protection|max-type-align|ms-compatibility-version|trivial-auto-var-init)=|mbranch-protection=)/
 
 const STACK_PROTECTORS = [
   '-fno-stack-protector',
@@ -123,13 +116,11 @@ function relocationModel({ has, after }: DriverAnswer): string {
 
 /** The default standard is not on the command line, and differs: Apple's clang 15 compiles C++98. */
 function standardOf({ joined, macro }: DriverAnswer): string | undefined {
-  const named = joined('-std=')?.replace(/(?:\+\+)?2[36]$/, (year) => DRAFT_NAMES[year] ?? year)
+  const named = joined('-std=')
   if (named !== undefined) return named
   return macro('__cplusplus') > 0 ? CXX_STANDARDS[macro('__cplusplus')] : C_STANDARDS[macro('__STDC_VERSION__')]
 }
 
-/** Every version that knows a standard accepts the name of its draft. */
-const DRAFT_NAMES: Readonly<Record<string, string>> = { '23': '2x', '++23': '++2b', '++26': '++2c' }
 const C_STANDARDS: Readonly<Record<number, string>> = {
   199901: 'gnu99',
   201112: 'gnu11',
@@ -143,13 +134,3 @@ const CXX_STANDARDS: Readonly<Record<number, string>> = {
   201703: 'gnu++17',
   202002: 'gnu++20',
 }
-
-/** Apple numbers its compilers differently. Since its version 21 the numbers agree. */
-function llvmVersionOf({ macro }: DriverAnswer): number {
-  const major = macro('__clang_major__')
-  if (macro('__apple_build_version__') === 0) return major
-  if (major === 14 && macro('__clang_patchlevel__') >= 3) return 15
-  return APPLE_TO_LLVM[major] ?? major
-}
-
-const APPLE_TO_LLVM: Readonly<Record<number, number>> = { 12: 10, 13: 12, 15: 16, 16: 17, 17: 19 }

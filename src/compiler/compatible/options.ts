@@ -12,7 +12,7 @@ export interface CompileNeeds {
 export function compileNeeds(invocation: CompileInvocation): CompileNeeds | undefined {
   const { family, language, mode, needsTree, extraOutputs, extraInputs, options } = invocation
   if (!FAMILIES[family].driver.isCrossCompiler || (language !== 'c' && language !== 'c++')) return undefined
-  // The local assembler may reject another version's assembly.
+  // The local assembler may reject another vendor's assembly.
   if (mode !== 'object' && mode !== 'link') return undefined
   if (needsTree !== undefined || extraOutputs.length + extraInputs.length > 0) return undefined
   const names = options.map(({ words: [name = ''] }) => name)
@@ -21,7 +21,7 @@ export function compileNeeds(invocation: CompileInvocation): CompileNeeds | unde
   return { language, lto: lto === '-fno-lto' ? 'none' : lto === '-flto=thin' ? 'thin' : 'full' }
 }
 
-/** Options that need a runtime library of the same version, have no stable ABI, or need the macros themselves. */
+/** Options that need the compiler's own runtime library, have no stable ABI, or need the macros themselves. */
 const IDENTICAL_ONLY =
   /^-(?:f(?:sanitize|xray|openmp|ptrauth|experimental-|debug-macro|profile|coverage-mapping|whole-program-vtables|randomize-layout)|Xclang$|pg?$|traditional-cpp$)/
 

@@ -1,6 +1,8 @@
+import { symbolNames } from '../symbol-names.ts'
+
 /**
  * What a compatible compiler's diagnostics mean for its object. Most `warnings` only arise because macros were expanded or the
- * version differs, and leave the object right. It is `doubtful` if the compiler may have ignored part of the source.
+ * vendor differs, and leave the object right. It is `doubtful` if the compiler may have ignored part of the source.
  */
 export function diagnosticsVerdict(stderr: Uint8Array): 'silent' | 'warnings' | 'doubtful' {
   if (stderr.length === 0) return 'silent'
@@ -19,10 +21,9 @@ const DOUBTFUL =
   /unknown|unsupported|ignored-(?!qualifiers)|-ignored|pragma|attribute|implicit-(?:function|int$)|backend|frame-larger|pass-failed|asm|atomic-alignment/
 
 /**
- * Whether an object calls a builtin that its compiler does not know. In a system header, clang silently takes that for an
- * ordinary function, and the link would fail. Debug information names `va_list`, and assertions quote whole calls.
+ * Whether an object calls a builtin that its compiler does not know, such as one that only Apple has. In a system header,
+ * clang silently takes that for an ordinary function, and the link would fail.
  */
 export function callsUnknownBuiltin(object: Uint8Array): boolean {
-  const bytes = Buffer.from(object.buffer, object.byteOffset, object.byteLength)
-  return bytes.includes('__builtin_') && /__builtin_(?!(?:ms_)?va_list)\w+(?![\w (])/.test(bytes.toString('latin1'))
+  return symbolNames(object).some((names) => names.includes('__builtin_'))
 }

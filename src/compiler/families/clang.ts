@@ -20,6 +20,7 @@ export const CLANG: Family = {
     versionLine: /^(?:[\w-]+ )*clang version ([\w.+-]+)/m,
     programs: ['clang'],
     isSelfContained: true,
+    isBasedOnLlvm: true,
     // The name of `-cc1as`, which is always in the driver's own file; all else may be in libraries.
     driverSignature: () => 'Clang Integrated Assembler',
   },

@@ -49,6 +49,8 @@ interface IdentityTraits {
   readonly programs: readonly string[]
   /** Whether the driver and its shared libraries do all the work, so that it searches for no other program. */
   readonly isSelfContained: boolean
+  /** Whether it has a version of LLVM, which decides what is compatible with it. */
+  readonly isBasedOnLlvm: boolean
   /** Text that the real driver's own file contains, and a program that merely starts it does not. */
   readonly driverSignature: (versionOutput: string) => string | undefined
 }

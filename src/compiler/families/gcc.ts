@@ -20,6 +20,7 @@ export const GCC: Family = {
     versionLine: /^gcc version ([\w.+-]+)/m,
     programs: ['cc1', 'cc1plus', 'as', 'objcopy'],
     isSelfContained: false,
+    isBasedOnLlvm: false,
     driverSignature: (versionOutput) => /^Configured with: (.+?)\s*$/m.exec(versionOutput)?.[1],
   },
   shipping: {

@@ -4,7 +4,7 @@ import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import { replaceFile } from '../../base/replace-file.ts'
 import { added, fields, flag, list, number, type Shape, text, word } from '../../base/shape.ts'
-import { FAMILY_NAMES } from '../families/families.ts'
+import { FAMILIES, FAMILY_NAMES } from '../families/families.ts'
 import type { ConfigFolder } from './config-folders.ts'
 import type { Toolchain, ToolchainId } from './toolchain.ts'
 import type { FileStamp } from './toolchain-files.ts'
@@ -25,7 +25,12 @@ export async function readToolchainCache(file: string): Promise<readonly KnownTo
   if (content?.version !== CACHE_VERSION || !isListOfAny(content.known)) return []
   // Version 0.1 also saved programs that it could not identify.
   const known = content.known.filter((each) => !isUnidentified(each))
-  return known.every(isKnown) ? known.slice(0, TOOLCHAIN_PATHS_MAX) : []
+  return known.every(isKnown) ? known.filter(hasVersionScheme).slice(0, TOOLCHAIN_PATHS_MAX) : []
+}
+
+/** Versions before 0.4 did not record it, so their clangs are identified again. */
+function hasVersionScheme({ toolchain: { family, versionScheme } }: KnownToolchain): boolean {
+  return versionScheme !== undefined || !FAMILIES[family].identity.isBasedOnLlvm
 }
 
 /** Saves the toolchains. Returns false without writing if the file belongs to a later version, which still needs it. */
@@ -57,6 +62,7 @@ const isToolchain: Shape<Toolchain> = fields({
   id: (value): value is ToolchainId => isSha256(value),
   family: word(...FAMILY_NAMES),
   version: text,
+  versionScheme: added(word('llvm', 'apple', 'swift')),
   target: text,
   driver: text,
   assemblerFolder: added(text),

@@ -5,6 +5,7 @@ import { FAMILIES, FAMILY_NAMES } from '../families/families.ts'
 import { isCxxDriver } from './compiler-names.ts'
 import type { ConfigFolder } from './config-folders.ts'
 import { askDriverMode } from './driver-mode.ts'
+import { versionSchemeOf } from './llvm-version.ts'
 import type { Toolchain, ToolchainId } from './toolchain.ts'
 import { isBinary } from './toolchain-driver.ts'
 import { absentPart, type FileDigests, type FileStamp, hasText, stampFile } from './toolchain-files.ts'
@@ -95,8 +96,9 @@ export async function identifyToolchain(
   const identity = lines.join('\n')
   const id = sha256(identity) as ToolchainId
   const version = `${detected.family} ${detected.version}`
+  const scheme = FAMILIES[detected.family].identity.isBasedOnLlvm && { versionScheme: versionSchemeOf(text) }
   return {
-    toolchain: { id, family: detected.family, version, target, driver, cxx, configurable },
+    toolchain: { id, family: detected.family, version, ...scheme, target, driver, cxx, configurable },
     identity,
     files: [...files.values()],
     absent: [...absent],

@@ -4,11 +4,16 @@ import type { CompilerFamily } from '../calls/invocation.ts'
 /** A compiler identified by its behaviour and content, not its name. */
 export type ToolchainId = Sha256Hex & { readonly __toolchain: true }
 
+/** Whose version numbers a clang reports: those of LLVM, of Xcode, or of a Swift toolchain. */
+export type VersionScheme = 'llvm' | 'apple' | 'swift'
+
 export interface Toolchain {
   readonly id: ToolchainId
   readonly family: CompilerFamily
   /** Display name and version, such as `gcc 12.2.0`. */
   readonly version: string
+  /** For clang, whose numbers `version` has. */
+  readonly versionScheme?: VersionScheme | undefined
   /** The target triple, such as `x86_64-linux-gnu`. */
   readonly target: string
   /** Absolute path of the driver on this machine, with symlinks resolved. */

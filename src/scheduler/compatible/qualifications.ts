@@ -3,13 +3,15 @@ import { messageOf } from '../../base/errors.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
 import type { SavedStateComponents } from '../../base/saved-state.ts'
 import type { CompileNeeds } from '../../compiler/compatible/options.ts'
-import { majorVersion } from '../../compiler/toolchain/toolchain.ts'
+import { llvmMajorOf } from '../../compiler/toolchain/llvm-version.ts'
+import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 import type { CompatibleClient, QualifiedCompilers } from '../tools/qualified-compilers.ts'
+import { isClang, offeredLlvmMajor } from './offered-version.ts'
 import { clientKey, probeClient } from './probe-client.ts'
-import type { ProbeFailure, RunProbe } from './run-probe.ts'
+import type { Probe, ProbeFailure, RunProbe } from './run-probe.ts'
 import { type Subject, subjectKey, type Verdict, Verdicts } from './verdicts.ts'
 
 export interface QualificationsComponents extends SavedStateComponents {
@@ -23,6 +25,8 @@ export interface ProbeState extends Subject {
   readonly state: 'running' | 'passed' | 'failed' | 'unanswered'
   readonly failure?: ProbeFailure | undefined
 }
+
+type Pair = Pick<Probe, 'client' | 'peer' | 'llvmMajor'>
 
 interface Unanswered {
   readonly subject: Subject
@@ -46,12 +50,10 @@ const RETRY = {
   unanswered: { firstMs: 1_000, maxMs: 600_000 },
 } as const
 
-/** Whether a peer's compiler can be a compatible one. */
-export function isClang({ version }: { readonly version: string }): boolean {
-  return version.startsWith('clang ')
-}
-
-/** Decides by probes which compilers of peers may compile for the client's. Only a compile that asks starts a probe. */
+/**
+ * Decides which compilers of peers may compile for the client's: those of the same major version of LLVM that pass the
+ * probes. Only a compile that asks starts a probe.
+ */
 export class Qualifications implements QualifiedCompilers {
   readonly #components: QualificationsComponents
   readonly #verdicts: Verdicts
@@ -60,6 +62,9 @@ export class Qualifications implements QualifiedCompilers {
   readonly #unanswered = new AgingMap<string, Unanswered>(REMEMBERED_MAX)
   /** The client keys that each recent build has asked about. */
   readonly #builds = new AgingMap<string, ReadonlySet<string>>(REMEMBERED_MAX)
+  /** The clang that each recent build used last, with or without compatible compilers. */
+  readonly #clangs = new AgingMap<string, Toolchain>(REMEMBERED_MAX)
+  #lastClang: Toolchain | undefined
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
   #answers = newAnswers()
@@ -67,6 +72,17 @@ export class Qualifications implements QualifiedCompilers {
   constructor(components: QualificationsComponents) {
     this.#components = components
     this.#verdicts = new Verdicts(components)
+  }
+
+  noteUse(toolchain: Toolchain, build: string | undefined): void {
+    if (!isClang(toolchain)) return
+    this.#lastClang = toolchain
+    if (build !== undefined) this.#clangs.set(build, toolchain)
+  }
+
+  /** The clang that a build used last, or that any build did. */
+  usedClang(build?: string): Toolchain | undefined {
+    return build === undefined ? this.#lastClang : this.#clangs.get(build)
   }
 
   qualified(client: CompatibleClient, needs: CompileNeeds): readonly AnnouncedToolchain[] {
@@ -112,18 +128,21 @@ export class Qualifications implements QualifiedCompilers {
     await this.#verdicts.flush()
   }
 
-  /** A peer needs one qualified compiler, so its next older one is probed only when the newer has failed. */
+  /** A peer needs one qualified compiler, so another of that version is probed only when the first has not passed. */
   #probePeer(
     client: CompatibleClient,
     key: string,
     needs: CompileNeeds,
     { id: peer, announcement: { slots, toolchains } }: Pick<KnownPeer, 'id' | 'announcement'>,
   ): void {
-    if (slots === 0 || toolchains.some(({ id }) => id === client.toolchain.id)) return
-    for (const theirs of toolchains.filter(isClang).sort((a, b) => majorVersion(b) - majorVersion(a))) {
+    const llvmMajor = llvmMajorOf(client.toolchain)
+    if (llvmMajor === undefined || slots === 0 || toolchains.some(({ id }) => id === client.toolchain.id)) return
+    const hasNotPassed = (subject: Subject) =>
+      this.#verdicts.of(subject)?.failure || this.#unanswered.get(`${subjectKey(subject)} ${peer}`)
+    for (const theirs of toolchains.filter((each) => offeredLlvmMajor(each) === llvmMajor)) {
       const subjects = subjectsOf(key, theirs, needs)
-      for (const subject of subjects) if (this.#isDue(subject, peer)) this.#start(subject, client, peer)
-      if (!subjects.some((subject) => this.#verdicts.of(subject)?.failure)) return
+      for (const subject of subjects) if (this.#isDue(subject, peer)) this.#start(subject, { client, peer, llvmMajor })
+      if (!subjects.some(hasNotPassed)) return
     }
   }
 
@@ -138,10 +157,10 @@ export class Qualifications implements QualifiedCompilers {
     return verdict === undefined || Math.abs(clock.wallTime() - verdict.at) >= lifetimeMs(verdict)
   }
 
-  #start(subject: Subject, client: CompatibleClient, peer: PeerId): void {
+  #start(subject: Subject, pair: Pair): void {
     const key = subjectKey(subject)
     this.#running.set(key, subject)
-    const probing = this.#probe(subject, probeClient(client), peer).finally(() => {
+    const probing = this.#probe(subject, { ...pair, client: probeClient(pair.client) }).finally(() => {
       this.#running.delete(key)
       this.#answers = newAnswers()
     })
@@ -149,13 +168,13 @@ export class Qualifications implements QualifiedCompilers {
   }
 
   /** Never rejects. */
-  async #probe(subject: Subject, client: CompatibleClient, peer: PeerId): Promise<void> {
+  async #probe(subject: Subject, pair: Pair): Promise<void> {
     const { clock, log, runProbe } = this.#components
     const { theirs, language, lto } = subject
     const about = { compiler: theirs.version, language, lto }
-    const attempt = `${subjectKey(subject)} ${peer}`
+    const attempt = `${subjectKey(subject)} ${pair.peer}`
     try {
-      const failure = await runProbe({ client, peer, theirs, language, lto }, this.#stopping.signal)
+      const failure = await runProbe({ ...pair, theirs, language, lto }, this.#stopping.signal)
       if (this.#stopping.signal.aborted) return // Its processes were killed.
       const inARow = (this.#verdicts.of(subject)?.failure?.inARow ?? 0) + 1
       this.#verdicts.add({ ...subject, failure: failure ? { ...failure, inARow } : null, at: clock.wallTime() })

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { type FileReader, parseInvocation } from '../../compiler/calls/parse-invocation.ts'
-import { knowsAbi, preprocessArgs, workerCommand } from '../../compiler/compatible/commands.ts'
+import { preprocessArgs, workerCommand } from '../../compiler/compatible/commands.ts'
 import { compatibleText } from '../../compiler/compatible/compatible-text.ts'
 import type { DriverQueries } from '../../compiler/compatible/driver-queries.ts'
 import type { CompileNeeds } from '../../compiler/compatible/options.ts'
@@ -23,6 +23,8 @@ export interface Probe extends CompileNeeds {
   readonly client: CompatibleClient
   readonly peer: PeerId
   readonly theirs: AnnouncedToolchain
+  /** The major version of LLVM that both compilers have. */
+  readonly llvmMajor: number
 }
 
 /** `why` continues "the test program …". With the fault `client`, it fails even without the peer. */
@@ -107,7 +109,7 @@ class ProbeRun {
   /** Takes the path of a build's compile, and writes the peer's object. */
   async #compileOnPeer(object: string): Promise<ProbeFailure | undefined> {
     const { clock, files, driverQueries, privacy, compileOn } = this.#components
-    const { client, peer, theirs } = this.#probe
+    const { client, peer, theirs, llvmMajor } = this.#probe
     const { toolchain, compiler, env } = client
     const cwd = this.#cwd
     const call = { family: toolchain.family, toolchain, tool: compiler, cwd, env }
@@ -115,8 +117,6 @@ class ProbeRun {
     if (invocation.kind !== 'compile') return UNSERVED
     const defaults = await driverQueries.defaults({ toolchain, compiler, invocation, cwd, env })
     if (defaults === undefined) return UNSERVED
-    if (!knowsAbi(invocation, defaults, theirs))
-      return { fault: 'peer', why: `needs clang ${defaults.llvmVersion} or later` }
 
     const expanded = await this.#drive([...preprocessArgs(invocation), '-o', 'expanded'])
     const bytes = expanded?.exitCode === 0 ? await readFile(join(cwd, 'expanded')) : undefined
@@ -124,7 +124,7 @@ class ProbeRun {
     if (text?.kind !== 'text' || privacy.marksFiles(cwd, preprocessedFiles(text.bytes)))
       return { fault: 'client', why: 'includes system headers that cannot be sent' }
 
-    const { inputPath, ...command } = workerCommand(invocation, defaults, theirs, cwd)
+    const { inputPath, ...command } = workerCommand(invocation, defaults, llvmMajor, cwd)
     const shipment = await textShipment(inputPath, text.bytes)
     const { exitCode, stderr, outputs } = await withDeadline(clock, PEER_MAX_MS, this.#signal, (deadline) =>
       compileOn(peer, { toolchain: theirs.id, ...command }, shipment, deadline),

@@ -95,7 +95,7 @@ export interface Plan {
   readonly caching?: CachingPlan | undefined
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
-  /** The compatible compilers whose cached results will do if there is no exact one, the preferred one first. */
+  /** The compatible compilers whose cached results will do if there is no exact one. */
   readonly compatible?: readonly AnnouncedToolchain[] | undefined
   /** Ends the launcher with a result, and prints `note`. False if the outputs could not be written: nothing was printed then. */
   deliver(

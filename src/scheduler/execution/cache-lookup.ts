@@ -96,7 +96,8 @@ export async function lookUpCompatible(
 
 /** How the cache knows a compatible compiler's result: by both compilers, so that no exact lookup finds it. */
 export function compatibleIdentity(identity: ActionIdentity, { id }: AnnouncedToolchain): ActionIdentity {
-  const toolchain = sha256(`compatible ${identity.description.toolchain} ${id}`) as ToolchainId
+  // Version 0.3 paired different versions of LLVM. It used another prefix, so none of its results is found.
+  const toolchain = sha256(`same-llvm ${identity.description.toolchain} ${id}`) as ToolchainId
   const description = { ...identity.description, toolchain, root: undefined }
   return { ...identity, key: actionKey(description), description, site: undefined }
 }

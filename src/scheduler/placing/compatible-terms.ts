@@ -1,5 +1,12 @@
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 
+/** The toolchains that a peer offers. */
+export interface PeerToolchains {
+  readonly toolchains: ReadonlySet<ToolchainId>
+  /** Those of them that cannot serve as compatible compilers, such as equivalent ones. */
+  readonly exactOnly?: ReadonlySet<ToolchainId>
+}
+
 /** On what terms a job may go to a peer that has only a compatible compiler. */
 export interface CompatibleTerms {
   readonly toolchains: readonly ToolchainId[]
@@ -13,8 +20,8 @@ export interface CompatibleTerms {
 const GAIN_MIN = 1.5
 
 /** Whether a peer has one of the compatible compilers. */
-export function hasCompatible(toolchains: ReadonlySet<ToolchainId>, terms: CompatibleTerms | undefined): boolean {
-  return terms?.toolchains.some((id) => toolchains.has(id)) === true
+export function hasCompatible({ toolchains, exactOnly }: PeerToolchains, terms: CompatibleTerms | undefined): boolean {
+  return terms?.toolchains.some((id) => toolchains.has(id) && !exactOnly?.has(id)) === true
 }
 
 /** Whether sending a job saves the client enough, and the peer finishes it in time. Speeds are relative ones. */

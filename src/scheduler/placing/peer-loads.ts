@@ -1,9 +1,10 @@
 import type { Clock } from '../../base/clock.ts'
 import { PEER_QUIET_MS } from '../../base/limits.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import { offeredLlvmMajor } from '../compatible/offered-version.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
+import type { PeerToolchains } from './compatible-terms.ts'
 import type { JobCosts } from './job-costs.ts'
 import type { PlacementPeer } from './placement.ts'
 import type { RelativeSpeeds } from './relative-speeds.ts'
@@ -44,7 +45,7 @@ export class PeerLoads {
   readonly #ended = new Map<PeerId, readonly number[]>()
   readonly #aheadEnded = new Map<PeerId, readonly number[]>()
   /** Cached by the announced list, which stays the same object until it changes. */
-  readonly #toolchainIds = new WeakMap<readonly AnnouncedToolchain[], ReadonlySet<ToolchainId>>()
+  readonly #toolchainIds = new WeakMap<readonly AnnouncedToolchain[], PeerToolchains>()
 
   constructor(components: PeerLoadsComponents) {
     this.#components = components
@@ -78,7 +79,7 @@ export class PeerLoads {
     const ahead = this.#ahead.get(id)?.size ?? 0
     return {
       id,
-      toolchains: this.#idsOf(toolchains),
+      ...this.#idsOf(toolchains),
       slots,
       running: running + ahead,
       queued,
@@ -95,10 +96,14 @@ export class PeerLoads {
     }
   }
 
-  #idsOf(toolchains: readonly AnnouncedToolchain[]): ReadonlySet<ToolchainId> {
+  #idsOf(toolchains: readonly AnnouncedToolchain[]): PeerToolchains {
     const known = this.#toolchainIds.get(toolchains)
     if (known !== undefined) return known
-    const ids = new Set(toolchains.map(({ id }) => id))
+    const exactOnly = toolchains.filter((toolchain) => offeredLlvmMajor(toolchain) === undefined)
+    const ids = {
+      toolchains: new Set(toolchains.map(({ id }) => id)),
+      exactOnly: new Set(exactOnly.map(({ id }) => id)),
+    }
     this.#toolchainIds.set(toolchains, ids)
     return ids
   }

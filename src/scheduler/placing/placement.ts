@@ -2,12 +2,11 @@ import { PEER_QUIET_MS, QUEUED_MAX } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
+import { type CompatibleTerms, hasCompatible, type PeerToolchains, paysOff } from './compatible-terms.ts'
 
 /** What placement knows of a peer. */
-export interface PlacementPeer {
+export interface PlacementPeer extends PeerToolchains {
   readonly id: PeerId
-  readonly toolchains: ReadonlySet<ToolchainId>
   readonly slots: number
   /** The compiles that it announced as running, including ours. */
   readonly running: number
@@ -168,10 +167,10 @@ export function placeIdle(
 
 /** Whether a peer has the job's toolchain or a compatible one. */
 export function hasCompiler(
-  { toolchains }: PlacementPeer,
+  peer: PlacementPeer,
   { toolchain, compatible }: Pick<PlacementJob, 'toolchain' | 'compatible'>,
 ): boolean {
-  return toolchains.has(toolchain) || hasCompatible(toolchains, compatible)
+  return peer.toolchains.has(toolchain) || hasCompatible(peer, compatible)
 }
 
 /** The room that a peer has for a guess: an idle slot, or a place behind one that will be idle soon. */
@@ -196,13 +195,13 @@ export function takesGuess(
 
 /** Whether a peer has the job's toolchain, or a compatible one that is worth using. */
 function suits(
-  { toolchains, relativeSpeed }: PlacementPeer,
+  peer: PlacementPeer,
   { toolchain, compatible, costMs }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'costMs'>,
   local: Pick<PlacementLocal, 'relativeSpeed'>,
 ): boolean {
-  if (toolchains.has(toolchain)) return true
-  if (compatible === undefined || !hasCompatible(toolchains, compatible)) return false
-  return paysOff(compatible, costMs, { peer: relativeSpeed, local: local.relativeSpeed })
+  if (peer.toolchains.has(toolchain)) return true
+  if (compatible === undefined || !hasCompatible(peer, compatible)) return false
+  return paysOff(compatible, costMs, { peer: peer.relativeSpeed, local: local.relativeSpeed })
 }
 
 /** The peers with the job's own toolchain, or all if none has it. */

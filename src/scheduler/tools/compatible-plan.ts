@@ -1,12 +1,14 @@
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
-import { agreesOnInt128, knowsAbi, workerCommand } from '../../compiler/compatible/commands.ts'
+import { workerCommand } from '../../compiler/compatible/commands.ts'
 import type { DriverDefaults } from '../../compiler/compatible/driver-defaults.ts'
 import { compileNeeds, targetArgs } from '../../compiler/compatible/options.ts'
 import { callsUnknownBuiltin, diagnosticsVerdict } from '../../compiler/compatible/worker-output.ts'
-import { majorVersion, type Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import { llvmMajorOf } from '../../compiler/toolchain/llvm-version.ts'
+import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import { offeredLlvmMajor } from '../compatible/offered-version.ts'
 import type { Accepted, Action, RemotePlan } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
@@ -29,6 +31,7 @@ export async function withCompatible(
   const { compatible, privacy } = components
   const { options, hello, env } = call
   const { invocation, action } = plan
+  compatible?.compilers.noteUse(toolchain, options.build)
   if (compatible === undefined || !(options.compatible ?? compatible.byDefault)) return plan
   // `--verify` asks for the local compiler's bytes.
   if (!canRunCompiler(call) || options.verify || hasOtherView(components, call)) return plan
@@ -37,15 +40,12 @@ export async function withCompatible(
   if (needs === undefined || privacy.ofJob({ call, action }) !== undefined) return plan
 
   const client = { toolchain, compiler: hello.compiler, cwd: hello.cwd, env }
-  const qualified = compatible.compilers.qualified({ ...client, targetArgs: targetArgs(invocation) }, needs)
-  const defaults = qualified.length === 0 ? undefined : await compatible.drivers.defaults({ ...client, invocation })
+  const compilers = compatible.compilers.qualified({ ...client, targetArgs: targetArgs(invocation) }, needs)
+  const llvmMajor = llvmMajorOf(toolchain)
+  if (compilers.length === 0 || llvmMajor === undefined) return plan
+  const defaults = await compatible.drivers.defaults({ ...client, invocation })
   if (defaults === undefined) return plan
-  const distance = (other: AnnouncedToolchain) => Math.abs(majorVersion(other) - defaults.llvmVersion)
-  const compilers = qualified
-    .filter((other) => other.id !== toolchain.id && knowsAbi(invocation, defaults, other))
-    .toSorted((a, b) => distance(a) - distance(b))
-  if (compilers.length === 0) return plan
-  const remote = compatibleRemote(components, compatible.ledger, { call, plan, defaults, compilers })
+  const remote = compatibleRemote(components, compatible.ledger, { call, plan, defaults, llvmMajor, compilers })
   return { ...plan, remote, compatible: compilers }
 }
 
@@ -58,7 +58,7 @@ interface CompatibleJob {
   readonly call: Call
   readonly plan: CompilePlan
   readonly defaults: DriverDefaults
-  /** The preferred one first. */
+  readonly llvmMajor: number
   readonly compilers: readonly AnnouncedToolchain[]
 }
 
@@ -66,7 +66,7 @@ interface CompatibleJob {
 function compatibleRemote(
   components: ToolComponents,
   ledger: CompatibleLedger,
-  { call, plan, defaults, compilers }: CompatibleJob,
+  { call, plan, defaults, llvmMajor, compilers }: CompatibleJob,
 ): RemotePlan {
   const { clock, peers } = components
   const { invocation, remote: exact, reader } = plan
@@ -79,15 +79,13 @@ function compatibleRemote(
   let source: ExpandedSource | LocalReason | undefined
 
   const usable = () => compilers.filter((compiler) => isForced || !ledger.isPaused(keyOf(compiler)))
-  const offers = (offered: readonly AnnouncedToolchain[], id: string) => offered.some((each) => each.id === id)
   /** Undefined for a peer that gets exact compiles. One that was paused meanwhile keeps a job that it was given. */
   const compilerAt = (peer: PeerId) => {
     const offered = peers().find(({ id }) => id === peer)?.announcement.toolchains ?? []
-    return offers(offered, own) ? undefined : [...usable(), ...compilers].find(({ id }) => offers(offered, id))
+    if (offered.some(({ id }) => id === own)) return undefined
+    const ids = offered.filter((each) => offeredLlvmMajor(each) === llvmMajor).map(({ id }) => id)
+    return [...usable(), ...compilers].find(({ id }) => ids.includes(id))
   }
-
-  const fits = ({ usesInt128 }: ExpandedSource, compiler: AnnouncedToolchain) =>
-    !usesInt128 || agreesOnInt128(defaults, compiler)
 
   async function judge(answer: RemoteResult, { outputs }: Action, expanded: ExpandedSource): Promise<Accepted> {
     const object = answer.outputs.get(outputs[0]?.path ?? '')
@@ -122,15 +120,14 @@ function compatibleRemote(
         source = await expandSource(components, call, invocation, others)
         call.times.preprocessMs = clock.now() - begun
       }
-      if (typeof source === 'string') return source
-      return fits(source, compatible) ? undefined : 'text-unfit'
+      return typeof source === 'string' ? source : undefined
     },
 
     actionFor(action, peer) {
       const compatible = compilerAt(peer)
       if (compatible === undefined) return exact.actionFor(action, peer)
-      if (typeof source !== 'object' || !fits(source, compatible)) return undefined
-      const { inputPath: _, ...command } = workerCommand(invocation, defaults, compatible, call.hello.cwd)
+      if (typeof source !== 'object') return undefined
+      const { inputPath: _, ...command } = workerCommand(invocation, defaults, llvmMajor, call.hello.cwd)
       return {
         command: { ...command, toolchain: compatible.id },
         inputs: source.shipment,

@@ -2,7 +2,7 @@ import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../../compiler/compatible/commands.ts'
-import { compatibleText, usesInt128 } from '../../compiler/compatible/compatible-text.ts'
+import { compatibleText } from '../../compiler/compatible/compatible-text.ts'
 import type { DiagnosticsReader } from '../execution/action.ts'
 import type { Call } from '../execution/call.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
@@ -17,7 +17,6 @@ export interface ExpandedSource {
   readonly written: ReadonlyMap<string, Uint8Array> | undefined
   /** Whether the preprocessor or the driver printed a warning. */
   readonly warned: boolean
-  readonly usesInt128: boolean
   readonly cpuMs: number
 }
 
@@ -38,7 +37,7 @@ export async function expandSource(
   const text = compatibleText(child.stdout)
   if (text.kind === 'local') return text.reason
   const shipment = await textShipment(textPath(invocation), text.bytes)
-  return { shipment, written, warned: child.stderr.length > 0, usesInt128: usesInt128(text.bytes), cpuMs: child.cpuMs }
+  return { shipment, written, warned: child.stderr.length > 0, cpuMs: child.cpuMs }
 }
 
 /** The local compiler's own diagnostics, at a fraction of a compile's cost. Undefined if only a compile can report them. */

@@ -15,6 +15,8 @@ export interface CompatibleClient {
 
 /** Knows which compilers of peers make objects that work with the client's. */
 export interface QualifiedCompilers {
-  /** Those that have qualified, even if their peers are off now. Starts to probe the others in the background. */
+  /** Records which compiler a build uses, so that hints can name the version that peers need. */
+  noteUse(toolchain: Toolchain, build: string | undefined): void
+  /** Those of the client's major version of LLVM that have qualified, even if their peers are off now. Starts to probe the others in the background. */
   qualified(client: CompatibleClient, needs: CompileNeeds): readonly AnnouncedToolchain[]
 }

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { type CompatibleView, compatibleHints, installClang } from '../../../src/cli/compatible-hints.ts'
+import { type CompatibleView, compatibleHints } from '../../../src/cli/compatible-hints.ts'
+import { installClang } from '../../../src/cli/install-clang.ts'
 import type { ProbeStatus } from '../../../src/status/probe-listing.ts'
 
+const LLVM_MAJORS: Readonly<Record<string, number>> = { 'clang 17.0.0': 19, 'clang 19.1.7': 19, 'clang 22.1.0': 22 }
+
 function machine(name: string, os: string, version: string, target = 'aarch64-linux-gnu') {
-  return { name, os, toolchains: [{ id: version, version, target }] }
+  const llvmMajor = LLVM_MAJORS[version]
+  return { name, os, toolchains: [{ id: version, version, target, llvmMajor }] }
 }
 
 function probe(facts: Partial<ProbeStatus>): ProbeStatus {
@@ -22,10 +26,33 @@ const WITH_GCC = [machine('pi', 'linux', 'gcc 14.2.0'), machine('pc', 'win32', '
 suite('hints about compatible compilers', () => {
   test('name the command for each platform, and the option', () => {
     assert.deepEqual(lines({ peers: WITH_GCC, isOptedIn: false }), [
-      'pi and pc lack this machine’s compiler, but could help with another clang; run `sudo apt install clang` on pi and ' +
-        '`winget install --id LLVM.LLVM --exact` on pc, then build with `hgbuild --compatible` (objects are then valid, but not byte-equal)',
+      'pi and pc lack this machine’s compiler, but could help with clang 19; ' +
+        'run `sudo apt install clang-19 || wget -qO- https://apt.llvm.org/llvm.sh | sudo bash -s 19` on pi and ' +
+        '`winget install --id LLVM.LLVM --exact --force --version 19.1.7` on pc, ' +
+        'then build with `hgbuild --compatible` (objects are then valid, but not byte-equal)',
     ])
-    assert.equal(installClang(machine('', 'linux', 'gcc 15.1.1', 'x86_64-redhat-linux')), 'sudo dnf install clang')
+    const commands = [
+      ['linux', 'gcc 15.1.1', 'x86_64-redhat-linux', /^sudo dnf install 'clang\(major\) = 22'$/],
+      ['linux', 'gcc 15.1.1', 'x86_64-pc-linux-gnu', /^sudo pacman -S clang22 /],
+      ['linux', 'clang 19.1.7', 'x86_64-pc-linux-gnu', /^sudo apt install clang-22 /],
+      ['darwin', 'clang 17.0.0', 'arm64-apple-darwin24.5.0', /^brew install llvm@22$/],
+      ['win32', 'clang 19.1.7', 'x86_64-pc-windows-msvc', /--version 22\.1\.0$/],
+    ] as const
+    for (const [os, version, target, command] of commands)
+      assert.match(installClang(machine('', os, version, target), 22), command)
+  })
+
+  test('ask for the version of the clang that was used, also from a peer that has another', () => {
+    assert.match(lines({ peers: [machine('pc', 'win32', 'clang 22.1.0')] }).join(), /--version 19\.1\.7` on pc$/)
+    assert.match(lines({ clang: { version: 'clang 21.1.8', llvmMajor: 21 } }).join(), /install clang-21 .* on pi$/)
+  })
+
+  test('recommend no version if that of this machine is not known', () => {
+    for (const view of [{ self: machine('mac', 'darwin', 'clang 99.0.0') }, { clang: { version: 'clang 99.0.0' } }])
+      assert.match(
+        lines(view).join('\n'),
+        /^[^`\n]+which version of LLVM this machine’s clang 99\.0\.0 is based on[^`\n]+$/,
+      )
   })
 
   test('leave out what the user has done already', () => {
@@ -36,7 +63,11 @@ suite('hints about compatible compilers', () => {
 
   test('tell a user of gcc to install clang, too', () => {
     const self = machine('desk', 'linux', 'gcc 12.2.0')
-    assert.match(lines({ self, isOptedIn: false }).join(), /`sudo apt install clang` here, then build with clang and /)
+    assert.match(
+      lines({ self, isOptedIn: false }).join(),
+      /`sudo apt install clang-19 [^`]+` here, then build with clang and /,
+    )
+    assert.match(lines({ self, peers: WITH_GCC }).join(), /same major version of clang here and on pi and pc$/)
   })
 
   test('say why a compiler did not qualify, and do not recommend it', () => {

@@ -60,7 +60,7 @@ suite('a compiler that is named by its path', () => {
 test('sccache keeps separate entries for builds with and without compatible compilers', () => {
   const choices: readonly Environment[] = [{}, { HG_COMPATIBLE: 'on' }, { HG_COMPATIBLE: 'off' }]
   const busters = choices.map((choice) => route('make', choice).env['SCCACHE_C_CUSTOM_CACHE_BUSTER'])
-  assert.deepEqual(busters, [undefined, 'compatible-on', 'compatible-off'])
+  assert.deepEqual(busters, [undefined, 'compatible-same-llvm', 'compatible-off'])
 })
 
 suite('a state directory whose path needs quoting', () => {

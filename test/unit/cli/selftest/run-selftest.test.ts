@@ -195,7 +195,7 @@ suite('hg selftest in a mesh', () => {
 })
 
 suite('hg selftest on a Mac, with a Pi that has clang', () => {
-  const toolchains = [{ id: 'clang', version: 'clang 19.1.7', target: 'aarch64-linux-gnu' }]
+  const toolchains = [{ id: 'clang', version: 'clang 19.1.7', target: 'aarch64-linux-gnu', llvmMajor: 19 }]
   const withProbe = (probe: FakeProbe) =>
     selftestIn({ ...OWNERS_DESK, peers: [{ name: 'pi', fault: NEVER, toolchains, probe }] })
 
@@ -203,6 +203,17 @@ suite('hg selftest on a Mac, with a Pi that has clang', () => {
     const report = await withProbe({ ms: 40_000 })
     assert.equal(column(report), '..........')
     assert.match(reportText(report, PLAIN, 100), /^simple C file +ok +20 ms, compatible clang 19\.1\.7$/m)
+  })
+
+  test('names the version to install if the Pi has another, and says when that is not known', async () => {
+    const withApple = (version: string) =>
+      selftestIn({
+        ...OWNERS_DESK,
+        compiler: `Apple clang version ${version}\nTarget: arm64-apple-darwin25.0.0\n`,
+        peers: [{ name: 'pi', toolchains, fault: { lacksCompilerMs: Number.POSITIVE_INFINITY } }],
+      })
+    assert.match(explanation(await withApple('21.0.0'), 'simple'), /`sudo apt install clang-21 /)
+    assert.match(explanation(await withApple('99.0.0'), 'simple'), /does not know which version of LLVM/)
   })
 
   test('says why its clang did not qualify', async () => {
@@ -234,7 +245,9 @@ latency             FAIL [1]
 
 [1] pi does not have this machine's compiler, Apple clang 17.0.0 (arm64-apple-darwin24.5.0); it has
     gcc 12.2.0 (aarch64-linux-gnu)
-    hint: run \`sudo apt install clang\` on pi; it then helps builds with \`hgbuild --compatible\`
+    hint: run
+    \`sudo apt install clang-19 || wget -qO- https://apt.llvm.org/llvm.sh | sudo bash -s 19\` on pi;
+    it then helps builds with \`hgbuild --compatible\`
 
 Self-test failed: 3 passed, 7 failed (1 peer, 4.2 s)
 `,

@@ -3,16 +3,11 @@ import { suite, test } from 'node:test'
 import { withDeploymentTarget } from '../../../../src/compiler/calls/deployment-target.ts'
 import { localFiles } from '../../../../src/compiler/calls/local-files.ts'
 import { parseInvocation } from '../../../../src/compiler/calls/parse-invocation.ts'
-import {
-  agreesOnInt128,
-  knowsAbi,
-  preprocessArgs,
-  workerCommand,
-} from '../../../../src/compiler/compatible/commands.ts'
-import { compatibleText, usesInt128 } from '../../../../src/compiler/compatible/compatible-text.ts'
+import { preprocessArgs, workerCommand } from '../../../../src/compiler/compatible/commands.ts'
+import { compatibleText } from '../../../../src/compiler/compatible/compatible-text.ts'
 import { driverDefaults } from '../../../../src/compiler/compatible/driver-defaults.ts'
 import { compileNeeds } from '../../../../src/compiler/compatible/options.ts'
-import { callsUnknownBuiltin, diagnosticsVerdict } from '../../../../src/compiler/compatible/worker-output.ts'
+import { diagnosticsVerdict } from '../../../../src/compiler/compatible/worker-output.ts'
 import { checkRemoteArguments } from '../../../../src/compiler/preprocessed/text-arguments.ts'
 import { plainArguments } from '../../../../src/compiler/sandbox/plain-arguments.ts'
 
@@ -28,9 +23,8 @@ const APPLE_CC1 =
 -debug-info-kind=standalone -dwarf-version=4 -Wno-elaborated-enum-base -stack-protector 1 -fstack-check
 -mdarwin-stkchk-strong-link -fblocks -fgnuc-version=4.2.1 -fmax-type-align=16 -fcommon
 -clang-vendor-feature=+thisNoAlignAttr -mllvm -disable-aligned-alloc-awareness=1`.split(/\s+/)
-const APPLE_MACROS = '#define __apple_build_version__ 16000026\n#define __clang_major__ 16\n'
-const C = `${APPLE_MACROS}#define __STDC_VERSION__ 201710L\n`
-const CXX = `${APPLE_MACROS}#define __cplusplus 199711L\n`
+const C = '#define __STDC_VERSION__ 201710L\n'
+const CXX = '#define __cplusplus 199711L\n'
 
 function compile(line: string) {
   const invocation = parseInvocation({ ...MAC, args: line.split(' '), env: new Map() }, FILES)
@@ -44,15 +38,15 @@ function defaultsOf(macros: string, ...more: string[]) {
 
 const LINE =
   '-arch arm64 -isysroot /SDK -mmacosx-version-min=15 -Iinc -DX -g -O3 -Wall -Werror -pedantic-errors -MMD -c a.c'
-const commandFor = (version: string, line = LINE, defaults = defaultsOf(C)) =>
-  workerCommand(compile(line), defaults, { version }, CWD)
+const commandFor = (llvmMajor: number, line = LINE, defaults = defaultsOf(C)) =>
+  workerCommand(compile(line), defaults, llvmMajor, CWD)
 
 suite("the worker's command for Apple's clang", () => {
   test('has the target and the defaults that upstream clang lacks', () => {
-    const { args } = commandFor('clang 19.1.7')
+    const { args } = commandFor(17)
     const wanted =
       `--target=arm64-apple-macosx15.0.0 -mcpu=apple-m1 -std=gnu17 -fPIC -fcommon -fno-strict-return -fsigned-char
-      -fstack-protector -fdebug-default-version=4 -fdebug-compilation-dir=${CWD} -fclang-abi-compat=17 --no-default-config
+      -fstack-protector -fdebug-default-version=4 -fdebug-compilation-dir=${CWD} --no-default-config
       -Wno-elaborated-enum-base -undef -g -O3 -Wall -pedantic`.split(/\s+/)
     assert.deepEqual(
       wanted.filter((arg) => !args.includes(arg)),
@@ -64,28 +58,19 @@ suite("the worker's command for Apple's clang", () => {
     const unwanted =
       /^-(?:arch|isysroot|mmacosx|I|D|MMD|Werror|pedantic-errors|fstack-check|mdarwin|clang-vendor|mllvm)/
     assert.deepEqual(
-      commandFor('clang 19.1.7').args.filter((arg) => unwanted.test(arg)),
+      commandFor(17).args.filter((arg) => unwanted.test(arg)),
       [],
     )
   })
 
-  test('gives an older clang no option that it lacks', () => {
-    const { args } = commandFor('clang 14.0.6', '-std=c23 -c a.c', defaultsOf(C, '-std=c23'))
-    assert.deepEqual(
-      args.filter((arg) => /config|abi-compat|vtables|tbaa|std=/.test(arg)),
-      ['-std=c2x'],
-    )
+  test('has no option that its version of LLVM lacks', () => {
+    assert.ok(!commandFor(15).args.includes('--no-default-config'))
   })
 
-  test("keeps a newer clang from assuming more than the client's", () => {
-    const { args } = commandFor('clang 22.1.0', '-c a.cc', defaultsOf(CXX, '-fwrapv', '-fno-assume-unique-vtables'))
-    const wanted = [
-      '-std=gnu++98',
-      '-fno-sized-deallocation',
-      '-fno-pointer-tbaa',
-      '-fwrapv-pointer',
-      '-fno-assume-unique-vtables',
-    ]
+  test("keeps another vendor's clang from assuming more than the client's", () => {
+    const defaults = defaultsOf(CXX, '-fno-assume-unique-vtables', '-no-pointer-tbaa')
+    const { args } = commandFor(21, '-c a.cc', defaults)
+    const wanted = ['-std=gnu++98', '-fno-sized-deallocation', '-fno-pointer-tbaa', '-fno-assume-unique-vtables']
     assert.deepEqual(
       wanted.filter((arg) => !args.includes(arg)),
       [],
@@ -93,7 +78,7 @@ suite("the worker's command for Apple's clang", () => {
   })
 
   test('passes the allowlist, and runs unchanged without a sandbox', () => {
-    for (const version of ['clang 14.0.6', 'clang 19.1.7', 'clang 22.1.0']) {
+    for (const version of [14, 19, 22]) {
       const { inputPath, ...command } = commandFor(version, `${LINE} -ffile-prefix-map=${CWD}=.`)
       assert.deepEqual(checkRemoteArguments('clang', command.args), { ok: true, inputPath, output: command.outputs[0] })
       const files = [{ path: inputPath, bytes: new Uint8Array() }]
@@ -107,28 +92,6 @@ test('the client preprocesses with all its options, and writes the dependency fi
   assert.deepEqual(
     ['-E', '-MMD', 'a.d', '/SDK', '-DX', '-Werror'].filter((arg) => !args.includes(arg)),
     [],
-  )
-})
-
-test('an older clang compiles C but not C++', () => {
-  const knows = (line: string, version: string) => knowsAbi(compile(line), defaultsOf(C), { version })
-  assert.deepEqual(
-    [knows('-c a.c', 'clang 14.0.6'), knows('-c a.cc', 'clang 16.0.6'), knows('-c a.cc', 'clang 17.0.1')],
-    [true, false, true],
-  )
-})
-
-test('128-bit integers do not cross LLVM 18 on x86-64', () => {
-  const x86 = defaultsOf(C, '-triple', 'x86_64-apple-macosx15.0.0')
-  const agrees = (defaults: typeof x86, version: string) => agreesOnInt128(defaults, { version })
-  assert.deepEqual(
-    [agrees(x86, 'clang 14'), agrees(x86, 'clang 19'), agrees(defaultsOf(C), 'clang 19')],
-    [true, false, true],
-  )
-  const header = '# 1 "a.c"\n# 1 "/usr/include/types.h" 1 3 4\ntypedef __int128 __s128;\n# 2 "a.c" 2\n'
-  assert.deepEqual(
-    [header, `${header}__s128 f(void);\n`].map((text) => usesInt128(Buffer.from(text))),
-    [false, true],
   )
 })
 
@@ -173,11 +136,6 @@ test('an object is doubtful if its compiler ignored something', () => {
     "'+x' is not a recognized feature for this target (ignoring feature)\n",
   ].map((text) => diagnosticsVerdict(Buffer.from(text)))
   assert.deepEqual(verdicts, ['silent', 'warnings', 'doubtful', 'doubtful'])
-  const calls = ['\0___builtin_new_thing\0', '\0__builtin_va_list\0', '\0__builtin_expect(x, 0)\0']
-  assert.deepEqual(
-    calls.map((text) => callsUnknownBuiltin(Buffer.from(text))),
-    [true, false, false],
-  )
 })
 
 test('MACOSX_DEPLOYMENT_TARGET becomes an option, unless one overrides it', () => {

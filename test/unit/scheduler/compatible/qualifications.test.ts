@@ -5,7 +5,9 @@ import { decode, encode } from 'cborg'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import type { CompileNeeds } from '../../../../src/compiler/compatible/options.ts'
+import { llvmMajorOf } from '../../../../src/compiler/toolchain/llvm-version.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
+import type { AnnouncedToolchain } from '../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { PROBES_AT_ONCE, Qualifications } from '../../../../src/scheduler/compatible/qualifications.ts'
 import type { Probe, ProbeFailure } from '../../../../src/scheduler/compatible/run-probe.ts'
@@ -18,10 +20,17 @@ const C: CompileNeeds = { language: 'c', lto: 'none' }
 const WRONG: ProbeFailure = { fault: 'peer', why: 'fails its check of varargs' }
 const [PROBE_MS, MINUTE_MS, DAY_MS] = [500, 60_000, 86_400_000]
 
-const compiler = (version: string) => ({ id: sha256(version) as ToolchainId, version, target: 'aarch64-linux-gnu' })
+/** As a node announces it. Versions that end in 0.0 are Apple's. */
+function compiler(version: string): AnnouncedToolchain {
+  const versionScheme = version.endsWith('.0.0') ? 'apple' : 'llvm'
+  const llvmMajor = version.includes('equivalent') ? 0 : (llvmMajorOf({ version, versionScheme }) ?? 0)
+  const id = sha256(version) as ToolchainId
+  return { id, version, target: 'aarch64-linux-gnu', ...(version.startsWith('clang') && { llvmMajor }) }
+}
 
+/** Its version of LLVM is 19. */
 const CLIENT: CompatibleClient = {
-  toolchain: { ...compiler('clang 17.0.0'), family: 'clang', driver: '/usr/bin/clang' },
+  toolchain: { ...compiler('clang 17.0.0'), versionScheme: 'apple', family: 'clang', driver: '/usr/bin/clang' },
   compiler: '/usr/bin/cc',
   targetArgs: [],
   cwd: '/project',
@@ -103,7 +112,7 @@ suite('the qualification of compatible compilers', () => {
     const others: readonly Partial<CompatibleClient>[] = [
       { targetArgs: ['-arch', 'x86_64'] },
       { env: new Map([['SDKROOT', '/iPhoneOS.sdk']]) },
-      { toolchain: { ...CLIENT.toolchain, ...compiler('clang 18.0.0') } },
+      { toolchain: { ...CLIENT.toolchain, id: sha256('another build') as ToolchainId } },
     ]
     for (const other of others) assert.deepEqual(ask(C, { ...CLIENT, ...other }), [])
     assert.deepEqual(ask(C, { ...CLIENT, cwd: '/elsewhere', env: new Map() }), ['clang 19.1.7'])
@@ -118,11 +127,41 @@ suite('the qualification of compatible compilers', () => {
     assert.deepEqual([...given.keys()], ['PATH'])
   })
 
-  test('a peer’s older compiler is probed when its newer one has failed', async () => {
-    const { settle } = mesh({ pc: ['clang 19.1.7', 'clang 22.1.0'] }, ({ theirs }) =>
-      theirs.version === 'clang 22.1.0' ? WRONG : undefined,
-    )
-    assert.deepEqual([await settle(), await settle()], [[], ['clang 19.1.7']])
+  test('only the client’s major version of LLVM is probed, whatever else a peer has', async () => {
+    const { probes, settle } = mesh({
+      pc: ['clang 22.1.0', 'clang 17.0.6', 'clang 19.1.0', 'clang 14.0.6'],
+      pi: ['clang 18.1.8', 'clang 20.1.8'],
+      mac: ['clang 16.0.0', 'clang 19.0.0'],
+    })
+    assert.deepEqual([await settle(), await settle(), probes.length], [['clang 19.1.0'], ['clang 19.1.0'], 1])
+  })
+
+  test('Apple’s version is translated on both sides', async () => {
+    const { settle } = mesh({ mac: ['clang 17.0.0'], old: ['clang 16.0.0'] })
+    const upstream = (version: string) =>
+      ({ ...CLIENT, toolchain: { ...CLIENT.toolchain, ...compiler(version), versionScheme: 'llvm' } }) as const
+    assert.deepEqual(await settle(C, upstream('clang 19.1.7')), ['clang 17.0.0'])
+    assert.deepEqual(await settle(C, upstream('clang 17.0.6')), ['clang 16.0.0'])
+  })
+
+  test('nothing is probed for a version of Apple’s that is not known', async () => {
+    const { probes, settle } = mesh({ pi: ['clang 99.1.0'], mac: ['clang 98.0.0'] })
+    const client = { ...CLIENT, toolchain: { ...CLIENT.toolchain, ...compiler('clang 99.0.0') } }
+    assert.deepEqual([await settle(C, client), probes], [[], []])
+  })
+
+  test('a peer’s equivalent of another machine’s compiler is not probed', async () => {
+    const { settle } = mesh({ pc: ['clang 19.1.7 equivalent', 'clang 19.1.7'] })
+    assert.deepEqual(await settle(), ['clang 19.1.7'])
+  })
+
+  test('a peer’s second build of the version is probed when the first has failed or is refused', async () => {
+    for (const fail of [() => WRONG, () => assert.fail('the peer refused')]) {
+      const { settle } = mesh({ pc: ['clang 19.1.0', 'clang 19.1.7'] }, ({ theirs }) =>
+        theirs.version === 'clang 19.1.0' ? fail() : undefined,
+      )
+      assert.deepEqual([await settle(), await settle()], [[], ['clang 19.1.7']])
+    }
   })
 
   test('a failure is retried after growing pauses, also across a restart', async () => {
@@ -163,6 +202,8 @@ suite('the qualification of compatible compilers', () => {
     const changes = [
       (bytes: Uint8Array) => bytes.slice(0, -3),
       (bytes: Uint8Array) => encode({ ...decode(bytes), format: 99 }),
+      // Version 0.3 qualified other versions of LLVM.
+      (bytes: Uint8Array) => encode({ ...decode(bytes), format: 1 }),
     ]
     for (const change of changes) {
       assert.deepEqual(await settle(), ['clang 19.1.7'])
@@ -172,7 +213,7 @@ suite('the qualification of compatible compilers', () => {
   })
 
   test('running probes and stored verdicts are bounded', async () => {
-    const names = Array.from({ length: VERDICTS_MAX + 8 }, (_, index) => `clang 19.0.${index}`)
+    const names = Array.from({ length: VERDICTS_MAX + 8 }, (_, index) => `clang 19.1.${index}`)
     const { probes, ask, settle, restart, states } = mesh(Object.fromEntries(names.map((name) => [name, [name]])))
     ask()
     assert.equal(probes.length, PROBES_AT_ONCE)

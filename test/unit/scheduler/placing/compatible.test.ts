@@ -39,6 +39,10 @@ suite('placement on compatible compilers', () => {
     )
   })
 
+  test('leaves out a peer that has only an equivalent of the compiler', () => {
+    assert.equal(where(job(500), [{ ...PC, exactOnly: new Set([DEBIAN]) }]), 'no-toolchain')
+  })
+
   test('prefers the identical toolchain at equal speed, even if that peer has more to do', () => {
     assert.equal(where(job(5_000), [PC, { ...MAC, running: 2 }]), 'mac')
     assert.equal(where(job(5_000), [PC, peer('old mac', APPLE, 0.5)]), 'pc')
