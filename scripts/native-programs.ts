@@ -45,7 +45,7 @@ const NATIVE: readonly NativeProgram[] = [
     sources: (platform) => {
       if (platform === 'linux') return ['src/compiler/sandbox/*.c']
       if (platform !== 'win32') return ['src/compiler/sandbox/elsewhere/*.c']
-      const parts = ['command-line', 'exec', 'fatal', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
+      const parts = ['command-line', 'fatal', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
       return ['src/compiler/sandbox/windows/*.c', ...parts, 'src/launcher/printable.c', 'src/launcher/text.c']
     },
     without: 'this node then confines no compiles of its peers',

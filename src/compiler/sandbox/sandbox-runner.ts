@@ -15,10 +15,11 @@ import { plainArguments } from './plain-arguments.ts'
 import { RUN_LIMITS, type RunLimits } from './run-limits.ts'
 import type { SandboxEnd, Sandboxes, ShippedRoot } from './sandboxes.ts'
 import { headerFolder, holdsMore, isBelowAny, isShown, type ShownFolders, toolchainFolder } from './shown-paths.ts'
-import { type SpawnedSandboxesInit, spawnedSandboxes } from './spawned-sandboxes.ts'
+import { type Confinement, spawnedSandboxes } from './spawned-sandboxes.ts'
 import { supervisedSandboxes } from './supervised-sandboxes.ts'
 import { encodeStrings } from './supervisor-messages.ts'
 import { treeList } from './tree-list.ts'
+import { windowsConfinement } from './windows-job.ts'
 
 export interface SandboxRunnerComponents {
   readonly clock: Clock
@@ -90,15 +91,14 @@ async function platformConfinement(
   folder: string,
   helper: string,
   limits: RunLimits,
-): Promise<Pick<SpawnedSandboxesInit, 'why' | 'commandPrefix'> | undefined> {
+): Promise<Confinement | undefined> {
   if (process.platform === 'darwin' && (await confinesOnMac(toolchainProcesses, folder)))
     return { why: ON_MAC, commandPrefix: confinedOnMac }
   if (process.platform !== 'win32' || !existsSync(helper)) return undefined
-  return { why: ON_WINDOWS, commandPrefix: () => [helper, `${limits.memoryBytes}`, `${limits.processes}`] }
+  return windowsConfinement(toolchainProcesses, helper, folder, limits)
 }
 
 const ON_MAC = 'on macOS they cannot use the network or read home directories, but can read other files'
-const ON_WINDOWS = 'on Windows only time, memory and processes are limited'
 const NOT_BUILT = 'the native sandbox was not built: no C compiler was found'
 
 interface RunnerInit extends Required<Pick<SandboxRunnerInit, 'workFolder' | 'limits' | 'shownFolders'>> {

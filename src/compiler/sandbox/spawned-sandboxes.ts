@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { type SpawnOptions, spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join } from 'node:path'
@@ -11,13 +11,19 @@ import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxCommand, SandboxEnd, Sandboxes } from './sandboxes.ts'
 import { notStarted } from './supervised-sandbox.ts'
 
-export interface SpawnedSandboxesInit {
-  readonly folder: string
-  readonly limits: RunLimits
+/** What restricts compiles that are plain child processes. */
+export interface Confinement {
   /** Why they are not confined. */
   readonly why: string
   /** A command prefix that restricts the compiler: our helper on Windows, sandbox-exec on macOS. */
   readonly commandPrefix?: (sandbox: string, compiler: string) => readonly string[]
+  /** Whether that prefix writes the compile's user and system time, in milliseconds, to descriptor 3. */
+  readonly reportsUsage?: boolean
+}
+
+export interface SpawnedSandboxesInit extends Confinement {
+  readonly folder: string
+  readonly limits: RunLimits
 }
 
 /**
@@ -26,7 +32,7 @@ export interface SpawnedSandboxesInit {
  */
 export function spawnedSandboxes(
   { clock }: { readonly clock: Clock },
-  { folder, limits, why, commandPrefix = () => [] }: SpawnedSandboxesInit,
+  { folder, limits, why, commandPrefix = () => [], reportsUsage = false }: SpawnedSandboxesInit,
 ): Sandboxes {
   const stopping = new AbortController()
   const running = new RunningTasks()
@@ -39,7 +45,11 @@ export function spawnedSandboxes(
     return {
       root,
       run: async (command, signal) => {
-        const bounded = { ...command, argv: [...commandPrefix(root, command.argv[0] ?? ''), ...command.argv] }
+        const bounded = {
+          ...command,
+          reportsUsage,
+          argv: [...commandPrefix(root, command.argv[0] ?? ''), ...command.argv],
+        }
         return running.track(runChild(clock, limits, root, bounded, AbortSignal.any([signal, stopping.signal])))
       },
       discard: () => rmSync(root, { recursive: true, force: true, maxRetries: 3 }),
@@ -63,7 +73,7 @@ async function runChild(
   clock: Clock,
   limits: RunLimits,
   root: string,
-  { cwd, argv, env }: SandboxCommand,
+  { cwd, argv, env, reportsUsage }: SandboxCommand & Pick<Confinement, 'reportsUsage'>,
   signal: AbortSignal,
 ): Promise<SandboxEnd> {
   signal.throwIfAborted()
@@ -74,6 +84,7 @@ async function runChild(
     cwd: join(root, cwd),
     env: Object.fromEntries(env.map((variable) => variable.split(/=(.*)/s, 2))),
     detached: !windows, // Its own process group, so that descendants can be killed too.
+    stdio: ['ignore', 'pipe', 'pipe', ...(reportsUsage ? (['pipe'] as const) : [])],
   })
   lowerPriority(child.pid)
   let why: unknown
@@ -92,17 +103,18 @@ async function runChild(
     () => kill(new RunnerError({ code: 'RUNNER_TIME_LIMIT' }, 'the compile took too long')),
     () => undefined, // It ended in time.
   )
-  const printed = { stdout: gather(child.stdout, limits, kill), stderr: gather(child.stderr, limits, kill) }
+  const [, stdout = [], stderr = [], report = []] = child.stdio.map((stream) =>
+    stream ? gather(stream, limits, kill) : [],
+  )
   try {
     const { code, signal: endedBy } = await ended(child)
     if (why !== undefined) throw why
     return {
       exitCode: code ?? undefined,
       signal: endedBy === null ? undefined : constants.signals[endedBy],
-      stdout: Buffer.concat(printed.stdout),
-      stderr: Buffer.concat(printed.stderr),
-      // Node does not report a child's resource usage, so wall time is the best estimate of CPU time.
-      usage: { wallMs: clock.now() - begun, userMs: clock.now() - begun, systemMs: 0, maxRssBytes: 0 },
+      stdout: Buffer.concat(stdout),
+      stderr: Buffer.concat(stderr),
+      usage: usageOf(Buffer.concat(report).toString(), clock.now() - begun),
     }
   } finally {
     signal.removeEventListener('abort', onAbort)
@@ -111,14 +123,16 @@ async function runChild(
   }
 }
 
+/** Node does not report a child's resource usage. Without a report, wall time is the best estimate of CPU time. */
+function usageOf(report: string, wallMs: number): SandboxEnd['usage'] {
+  const [, userMs = 0, systemMs = 0] = /^(\d{1,9}) (\d{1,9})$/.exec(report)?.map(Number) ?? []
+  return { wallMs, userMs: userMs + systemMs > 0 ? userMs : wallMs, systemMs, maxRssBytes: 0 }
+}
+
 /** `spawn` throws some failures, such as too many arguments, and reports others with an 'error' event. */
-function startChild(
-  compiler: string,
-  args: readonly string[],
-  options: { readonly cwd: string; readonly env: Record<string, string>; readonly detached: boolean },
-) {
+function startChild(compiler: string, args: readonly string[], options: SpawnOptions) {
   try {
-    return spawn(compiler, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], windowsHide: true })
+    return spawn(compiler, args, { ...options, windowsHide: true })
   } catch (error) {
     throw notStartedFor(error)
   }
@@ -136,7 +150,7 @@ function notStartedFor(error: unknown): RunnerError {
   return notStarted({ step: 'starting the compiler', errno: Math.abs(errno) }, error)
 }
 
-function gather(stream: NodeJS.ReadableStream, limits: RunLimits, kill: (reason: unknown) => void): Buffer[] {
+function gather(stream: NodeJS.EventEmitter, limits: RunLimits, kill: (reason: unknown) => void): Buffer[] {
   const chunks: Buffer[] = []
   let total = 0
   stream.on('data', (chunk: Buffer) => {
