@@ -2,6 +2,7 @@ import { arch, platform } from 'node:os'
 import { fields, text } from '../base/shape.ts'
 import { scratchCompiler } from '../compiler/scratch-compile.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
+import { toolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import {
@@ -14,7 +15,7 @@ import { faultyPeers } from '../status/faulty-peers.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX } from '../status/job-listing.ts'
 import type { BuildChecks } from '../status/verification.ts'
-import { onBattery } from './machine/battery.ts'
+import { batteryWatch } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { stateFile } from './settings/state-files.ts'
@@ -46,6 +47,7 @@ export function startVerification(
     const other = peers.get(peer)?.announcement
     return other?.version === version && other.arch === arch() && other.os === platform()
   }
+  const onBattery = batteryWatch({ clock: client.clock, processes: toolchainProcesses })
   const verification = createVerification(
     {
       ...client,

@@ -1,9 +1,33 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Clock } from '../../base/clock.ts'
+import type { ToolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
 
 const SUPPLIES = '/sys/class/power_supply'
 
-/** Whether this machine is running on battery. False if unknown. */
+/** How long an answer of `pmset` is used. */
+const PMSET_FRESH_MS = 30_000
+
+/** Returns a function that tells whether this machine is running on battery. On macOS it gives the last answer, and asks again in the background. */
+export function batteryWatch(
+  { clock, processes }: { readonly clock: Pick<Clock, 'now'>; readonly processes: ToolchainProcesses },
+  platform: NodeJS.Platform = process.platform,
+): () => boolean {
+  if (platform !== 'darwin') return () => onBattery()
+  let isOnBattery = false
+  let askedAt = Number.NEGATIVE_INFINITY
+  return () => {
+    if (clock.now() - askedAt >= PMSET_FRESH_MS) {
+      askedAt = clock.now()
+      void processes.ask(['/usr/bin/pmset', '-g', 'batt'], { cwd: '/', env: {} }).then((answer) => {
+        isOnBattery = answer?.stdout.includes("drawing from 'Battery Power'") === true
+      })
+    }
+    return isOnBattery
+  }
+}
+
+/** Whether this Linux machine is running on battery. False if unknown. */
 export function onBattery(folder = SUPPLIES): boolean {
   const supplies = namesIn(folder).map((name) => ({
     type: fact(folder, name, 'type'),

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { onBattery } from '../../../../src/node/machine/battery.ts'
+import { batteryWatch, onBattery } from '../../../../src/node/machine/battery.ts'
 
 /** As Linux tells of what feeds a machine. */
 function supplies(context: TestContext, all: Readonly<Record<string, Readonly<Record<string, string>>>>): string {
@@ -28,4 +28,17 @@ test('the battery of a mouse feeds no machine, and a desktop has none', (context
   assert.equal(onBattery(supplies(context, { mouse: { ...BATTERY, scope: 'Device' } })), false)
   assert.equal(onBattery(supplies(context, {})), false)
   assert.equal(onBattery('/no/such/folder'), false)
+})
+
+test('a Mac asks pmset, at most twice a minute', async () => {
+  const sources = ['Battery Power', 'AC Power']
+  let now = 0
+  const ask = async () => ({ exitCode: 0, stdout: `Now drawing from '${sources.shift()}'\n`, stderr: '' })
+  const isOnBattery = batteryWatch({ clock: { now: () => now }, processes: { ask } }, 'darwin')
+  const answers: boolean[] = []
+  for (now of [0, 1_000, 29_000, 30_000, 31_000]) {
+    answers.push(isOnBattery())
+    await Promise.resolve()
+  }
+  assert.deepEqual(answers, [false, true, true, true, false])
 })
