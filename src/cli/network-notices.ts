@@ -1,5 +1,5 @@
 import { nullable } from '../base/shape.ts'
-import { isNetworkList, type NetworkStatus, untrustedNetworks } from '../status/networks.ts'
+import { isNetworkList, type NetworkStatus, untrustedAdvice, untrustedNetworks } from '../status/networks.ts'
 import type { AskAgent } from './agent-client.ts'
 
 /** What to tell the user about a network, and what to do about it. */
@@ -21,7 +21,7 @@ export function untrustedNotice(networks: readonly NetworkStatus[]): NetworkNoti
   const names = namesOf(untrusted)
   return {
     problem: `this network${names && ` (${names})`} is not trusted, so only known peers are used`,
-    hint: 'if you trust every machine on it, run `hg network trust`',
+    hint: untrustedAdvice(networks),
   }
 }
 

@@ -1,7 +1,13 @@
 import { silentLog } from '../../base/log.ts'
 import { nullable, type Shape } from '../../base/shape.ts'
 import type { NetworkTrust } from '../../node/networks/network-trust.ts'
-import { isNetworkChange, isNetworkList, type NetworkChange, type NetworkStatus } from '../../status/networks.ts'
+import {
+  isNetworkChange,
+  isNetworkList,
+  type NetworkChange,
+  type NetworkStatus,
+  USE_MESH_KEY,
+} from '../../status/networks.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -26,13 +32,14 @@ export const networkTrust: Command = {
     const { networks, hasNode } = await change(context, 'trust', name)
     const lasting = networks.filter(({ identified }) => identified)
     if (!hasNode && lasting.length === 0) {
-      const hint = 'a node that you start with `hg node start` trusts it for as long as it runs'
-      throw new CommandError(EXIT.failed, 'this network cannot be identified, so it cannot be remembered', hint)
+      throw new CommandError(EXIT.failed, 'this network cannot be identified, so it cannot be remembered', USE_MESH_KEY)
     }
     context.terminal.err(`${openMeshLine(hasNode ? networks : lasting)}\n`)
     for (const network of hasNode ? networks : []) {
       if (network.identified || network.subnets.length === 0) continue
-      context.terminal.err(`${networkName(network)} cannot be identified, so it is trusted only until the node stops\n`)
+      context.terminal.err(
+        `${networkName(network)} cannot be identified, so it is trusted only until the node stops; ${USE_MESH_KEY}\n`,
+      )
     }
     return EXIT.ok
   },

@@ -13,6 +13,7 @@ import type { Signatures } from '../../cache/mesh/signatures.ts'
 import type { Mesh, MeshListener, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { FoundBy } from '../../status/snapshot.ts'
 import type { UnreachedPeer } from '../../status/unreached.ts'
+import type { NetworkTrust } from '../networks/network-trust.ts'
 import { type DiscoveryState, logDiscoveryFault } from './discovery.ts'
 import { announcedAddresses, dialableAddresses, parsePeerAddress, withoutPeer } from './discovery-addresses.ts'
 import { Dialer } from './discovery-dialer.ts'
@@ -38,7 +39,7 @@ export interface Libp2pMeshComponents {
   readonly random: Random
   readonly log: Logger
   /** Restricts an open mesh to trusted networks and known peers. */
-  readonly trust?: MeshTrust | undefined
+  readonly trust?: (MeshTrust & Pick<NetworkTrust, 'list'>) | undefined
 }
 
 export interface Libp2pMeshInit extends Pick<Libp2pSettings, 'meshKey' | 'serveJoiner'> {
@@ -150,7 +151,12 @@ class MeshOverLibp2p implements Libp2pMesh {
     this.#roundTrips = new RoundTrips(components)
     this.#surroundings = memoizeFor(components.clock, NETWORKS_CACHE_MS, () => [this.addresses(), ownNetworks()])
     const { about, meshKey } = init
-    const local = () => ({ ...about, port: this.#port(), hasKey: meshKey !== undefined })
+    const local = () => ({
+      ...about,
+      port: this.#port(),
+      hasKey: meshKey !== undefined,
+      networks: components.trust?.list(),
+    })
     this.#unreached = new UnreachedPeers({ ...components, local })
     const connector = new PeerConnector({ ...components, node, unreached: this.#unreached })
     this.#dialer = new Dialer({

@@ -1,3 +1,4 @@
+import { type NetworkStatus, untrustedAdvice } from '../../status/networks.ts'
 import { DEAF, KEPT_OUT, type UnreachedPeer, type UnreachedReason } from '../../status/unreached.ts'
 import { type Firewall, mdnsAdvice, peerPortAdvice, portAdvice } from '../machine/firewall.ts'
 import { DISCOVERY_FAULTS, type DiscoveryState } from './discovery.ts'
@@ -22,6 +23,8 @@ export interface LocalNodeInfo {
   readonly port: number
   readonly firewall: Firewall
   readonly hasKey: boolean
+  /** Absent if every network is trusted. */
+  readonly networks?: readonly NetworkStatus[] | undefined
 }
 
 /** Explains why a peer cannot be reached, and what to do about it. */
@@ -107,9 +110,9 @@ const EXPLANATIONS: { readonly [Reason in UnreachedReason]: Explain } = {
       ? 'to join the two, run `hg mesh invite` on this machine and `hg mesh join CODE` on the other, or copy `mesh.key` to it'
       : 'to join it, run `hg mesh invite` on that machine and `hg mesh join CODE` on this one, or copy its `mesh.key`',
   }),
-  'untrusted-network': (who) => ({
+  'untrusted-network': (who, _candidate, { networks = [] }) => ({
     problem: `${who} is ignored, because it is on a network that this node does not trust`,
-    hint: 'if you trust every machine on that network, run `hg network trust`',
+    hint: untrustedAdvice(networks),
   }),
   'same-identity': (who) => ({
     problem: `${who} has the same identity as this node: a disk or a state directory was copied`,
