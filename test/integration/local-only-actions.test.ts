@@ -262,6 +262,7 @@ describe('what a link reads is what its linker says that it read:', () => {
       '-static-libgcc -lm',
       '-pg',
       '-lz',
+      '-Wl,-z,relro -lm',
       '-fopenmp',
     ]) {
       test(`${tool} ${words}`, async (t) => {

@@ -14,7 +14,7 @@ const REJOINED_MS = 10_000
 
 /** Without the cache: what was compiled once would not be compiled again. */
 const ANEW = ['hgbuild', '--no-cache']
-/** Part of a repeated build's compiles that must come from the cache; the tests of a configure script stay out of it. */
+/** Part of a repeated build's compiles that must come from the cache; a few tests of the configure step always run. */
 const CACHED_SHARE_MIN = 0.8
 
 const skip = labMissing() || debianSourceMissing() || programsMissing('cmake', 'ninja', 'g++')

@@ -82,8 +82,11 @@ const UNSUPPORTED_VARIABLES = [
 /** Excludes `-static-libgcc`, which applies only to that library. */
 const STATIC = /^--?static(?:-pie)?$/
 
-/** Options that take a separate value or make the order matter. With one of these, no argument is removed. */
-const VERBATIM = /^(?:-Wl,|-Xlinker$|-l$|-l:|-L$|-T|-u$|-z$|-e$|-h$|-D$|-I$|-U$)/
+/**
+ * Options that take a separate value or make the order matter. With one of these, the libraries stay in the query.
+ * `-Wl,-z,relro` does neither, and distributions add it to every link.
+ */
+const VERBATIM = /^(?:-Wl,(?!-z,[\w=-]+$)|-Xlinker$|-l$|-l:|-L$|-T|-u$|-z$|-e$|-h$|-D$|-I$|-U$)/
 
 /** Arguments that surely take no separate value. */
 const MAY_PRECEDE = /^(?:$|-[DUIOW].|-g|-f[\w-]+(?:=|$)|-std=)/

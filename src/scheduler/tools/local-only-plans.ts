@@ -37,7 +37,7 @@ export async function planLocalOnly(
   if (isProbe && recentProbes.build !== call.options.build)
     Object.assign(recentProbes, { build: call.options.build, misses: 0 })
   // A private call tells nothing about what the mesh has.
-  const asksMesh = components.privacy.ofJob({ call }) === undefined && localOnlyLookups.asks()
+  const asksMesh = localOnlyLookups.asks() && components.privacy.ofJob({ call }) === undefined
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
   const cache = { lookup: asksMesh ? 'mesh' : 'local', store: 'later', isProbe } as const
   const onOutcome = (outcome: Outcome) => {
