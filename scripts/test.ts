@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { installTestPackages } from './install-test-packages.ts'
+import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
 import { type Command, heaviestFirst, LEVELS, type Level } from './test-levels.ts'
 
 /** Commands that run at once. One more than there are cores: tests of whole programs wait for a good part of their time. */
@@ -45,10 +46,23 @@ async function main(): Promise<number> {
     return 1
   }
   const levels = LEVELS.filter(({ name }) => asked.length === 0 || asked.includes(name))
+  const missing = ownNetworkMissing()
+  if (missing) console.error(`warning: tests share this machine's network, with mDNS off: ${missing}`)
   const begun = performance.now()
-  const results = await runLevels(levels)
+  const results = await runLevels(missing ? levels : levels.map(isolated))
   conclude(levels, results, secondsSince(begun))
   return results.every(({ ok }) => ok) ? 0 : 1
+}
+
+function isolated(level: Level): Level {
+  const commands = level.commands.map(({ title, argv }) => ({
+    title,
+    argv: () => {
+      const command = argv()
+      return command && inOwnNetwork(command)
+    },
+  }))
+  return { ...level, commands }
 }
 
 /** Runs all commands of some levels, several at once: one runner has what takes all cores, and the others have what mostly waits. */
@@ -87,7 +101,7 @@ function conclude(levels: readonly Level[], results: readonly Result[], seconds:
   }
   console.log('\n=== all')
   for (const level of levels) {
-    const own = results.filter((result) => result.level === level)
+    const own = results.filter((result) => result.level.name === level.name)
     const mark = own.every(({ ok }) => ok) ? '✔' : '✖'
     const spent = `${sumOf(own, 'seconds').padStart(7)} s, CPU ${sumOf(own, 'cpuSeconds').padStart(7)} s`
     console.log(`${mark} ${level.name.padEnd(12)} ${spent}  ${level.what}`)
@@ -109,7 +123,7 @@ interface Ending {
 /** Runs a command to its end, with all that it prints. */
 function saidBy(command: readonly string[]): Promise<Ending> {
   const shared = { HG_TEST_COMPILERS: SHARED, NODE_COMPILE_CACHE: join(SHARED, 'code') }
-  // Outside the namespaces of the LAN tests no test may speak to the machine's own network.
+  // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
   const env = { ...process.env, ...shared, HG_MDNS: 'off', FORCE_COLOR: '0' }
   const child = spawn('sh', ['-c', TIMED, 'sh', ...command], { stdio: ['ignore', 'pipe', 'pipe', 'pipe'], env })
   const [said, times]: readonly [Buffer[], Buffer[]] = [[], []]

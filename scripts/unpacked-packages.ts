@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { downloading } from './own-network.ts'
 
 export interface WantedPackages {
   /** A release of Debian: `sid`. */
@@ -17,7 +18,8 @@ export interface WantedPackages {
 export function unpackPackages(folder: string, { suite, packages, architecture }: WantedPackages): void {
   const mirror = debianMirror()
   if (mirror === undefined) throw new Error('this machine has no Debian mirror')
-  const apt = (tool: string, ...args: string[]) => run(folder, [tool, ...optionsFor(folder, architecture), ...args])
+  const apt = (tool: string, ...args: string[]) =>
+    run(folder, downloading([tool, ...optionsFor(folder, architecture), ...args]))
   for (const each of ['lists/partial', 'cache/archives/partial', 'root'])
     mkdirSync(join(folder, each), { recursive: true })
   writeFileSync(join(folder, 'sources.list'), `deb ${mirror} ${suite} main\n`)

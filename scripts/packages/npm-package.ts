@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { downloading } from '../own-network.ts'
 import { keepFolder } from './keep-folder.ts'
 import { run } from './run.ts'
 
@@ -38,7 +39,7 @@ export function unpackedPackage({ name, version, integrity }: NpmPackage, only?:
 
 /** The archive of a package, put into an empty folder. */
 export function downloadedPackage({ name, version, integrity }: NpmPackage, folder: string): string {
-  run(['npm', 'pack', '--silent', `${name}@${version}`], folder)
+  run(downloading(['npm', 'pack', '--silent', `${name}@${version}`]), folder)
   const archive = join(folder, readdirSync(folder)[0] ?? '')
   const digest = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`
   if (digest !== integrity) throw new Error(`${name}@${version} is another package than it was: ${digest}`)

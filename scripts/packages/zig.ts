@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { downloading } from '../own-network.ts'
 import { keepFolder } from './keep-folder.ts'
 import { PACKAGES_CACHE } from './npm-package.ts'
 import { run } from './run.ts'
@@ -47,7 +48,7 @@ function zigProgram(): string {
   mkdirSync(fresh, { recursive: true })
   try {
     const places = ['--root-prefix', join(fresh, 'downloaded'), '--prefix', join(fresh, 'zig')]
-    run(['micromamba', 'create', '--yes', '--quiet', ...places, ...ONLY_CONDA_FORGE, ZIG_PACKAGE], fresh)
+    run(downloading(['micromamba', 'create', '--yes', '--quiet', ...places, ...ONLY_CONDA_FORGE, ZIG_PACKAGE]), fresh)
     keepFolder(join(fresh, 'zig'), UNPACKED)
     return join(UNPACKED, 'bin/zig')
   } finally {

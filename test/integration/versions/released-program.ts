@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { downloading } from '../../../scripts/own-network.ts'
 import { mustRun } from '../../lab/command.ts'
 
 /** The commits of the versions that people have: what they said, wrote and kept goes on to be understood. */
@@ -28,7 +29,7 @@ export async function buildReleased(commit: string = RELEASES['0.1.0']): Promise
     await mustRun(['git', '-C', ROOT, 'archive', '--output', archive, commit])
     await mustRun(['tar', '-xf', archive, '-C', folder])
     if (needsWhatWeHave(folder)) symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
-    else await mustRun(['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: folder })
+    else await mustRun(downloading(['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund']), { cwd: folder })
     await mustRun([process.execPath, join(folder, 'scripts/build.ts')], { cwd: folder })
     return folder
   } catch (error) {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { homedir, tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { downloading } from '../../../scripts/own-network.ts'
 import { debianMirror } from '../../../scripts/unpacked-packages.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
 
@@ -59,7 +60,7 @@ async function fetch(name: string, folder: string, suite: string | undefined): P
   try {
     const options = await sourcesOnly(apt, suite)
     const run = (...args: string[]) =>
-      runCommand(['apt-get', ...options, ...args], { cwd: folder, timeoutMs: FETCH_MAX_MS })
+      runCommand(downloading(['apt-get', ...options, ...args]), { cwd: folder, timeoutMs: FETCH_MAX_MS })
     const update = await run('update') // A source that has no deb-src makes it fail; the package may come from another.
     const source = ['source', '--download-only', ...(suite === undefined ? [] : ['--tar-only'])]
     let download = await run(...source, name)
