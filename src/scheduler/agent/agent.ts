@@ -151,8 +151,8 @@ async function runParts(
 
 /** Adds a finished call to the job log, and remembers a compile so that it can be repeated ahead of the next build. */
 function record(
-  { clock, costs, jobs, buildObserver }: AgentComponents,
-  { hello, options, began, times }: Call,
+  { clock, costs, jobs, log, buildObserver }: AgentComponents,
+  { hello, launcher, options, began, times }: LauncherCall,
   planned: (Planned | Untouched) & { readonly isPrivate: boolean },
   { place, miss, exitCode, lookup }: Finished,
 ): void {
@@ -189,5 +189,9 @@ function record(
     ...(planned.isLink && { link: true }),
   }
   const output = planned.kind === 'action' ? planned.invocation?.output : undefined
-  jobs.add(job, { cwd: hello.cwd, command: [hello.compiler, ...hello.args], output, costMs, isPrivate })
+  const command = [hello.compiler, ...hello.args]
+  jobs.add(job, { cwd: hello.cwd, command, output, costMs, isPrivate })
+  const reason = place.at === 'local' ? place.reason : undefined
+  const details = isPrivate ? {} : { subject, miss, command }
+  log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
 }

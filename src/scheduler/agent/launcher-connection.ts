@@ -32,6 +32,8 @@ export interface LauncherConnection {
   readonly hello: LauncherHello
   /** Aborted when the launcher has exited, was interrupted, or has fallen back to the local compiler by itself. */
   readonly closed: AbortSignal
+  /** Undefined for launchers up to 0.3.0, and on Windows. */
+  readonly pid?: number | undefined
   /** Undefined if the launcher cannot be watched. */
   readonly suspension?: Suspension | undefined
   /** Runs a child of the launcher. Undefined when it could not be started. */

@@ -79,6 +79,7 @@ type Written = readonly [path: string, mode: number, bytes: Uint8Array]
 class PartLauncher implements LauncherConnection {
   readonly hello: LauncherHello
   readonly closed: AbortSignal
+  readonly pid: LauncherConnection['pid']
   readonly suspension: LauncherConnection['suspension']
   readonly #launcher: LauncherConnection
   readonly #children: LocalLimit
@@ -96,6 +97,7 @@ class PartLauncher implements LauncherConnection {
   ) {
     this.#launcher = launcher
     this.#children = children
+    this.pid = launcher.pid
     this.suspension = launcher.suspension
     this.#giveUp = giveUp
     this.hello = { ...launcher.hello, args: [...args] }

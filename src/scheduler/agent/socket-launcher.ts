@@ -27,7 +27,6 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hasScreen: boolean
   readonly closed: AbortSignal
   readonly suspension = new Suspension()
-  /** Undefined for launchers up to 0.3.0, and on Windows. */
   readonly pid: number | undefined
   readonly #socket: Socket
   readonly #coalesce: () => void

@@ -1,0 +1,89 @@
+import type { Conditions, Trial } from './trial.ts'
+
+const USUAL: Conditions = { suite: 'trixie', compiler: 'gcc', lto: false, jobs: 4, asUser: true, bareWorker: false }
+
+/** Packages chosen for variety and weight. Of those whose packaging builds many variants, one part is built. */
+export const CHOSEN: readonly Trial[] = (
+  [
+    // Large C projects
+    {
+      name: 'git',
+      bareWorker: true,
+      part: {
+        needs: ['zlib1g-dev'],
+        command: 'make -j$JOBS git NO_CURL=1 NO_OPENSSL=1 NO_EXPAT=1 NO_GETTEXT=1 NO_TCLTK=1',
+        products: 'git',
+      },
+    },
+    {
+      name: 'openssl',
+      suite: 'bookworm',
+      part: {
+        needs: ['perl'],
+        command: './Configure no-shared no-tests no-legacy; make -j$JOBS build_libs',
+        products: 'libcrypto.a libssl.a',
+      },
+    },
+    {
+      name: 'sqlite3',
+      compiler: 'clang',
+      asUser: false,
+      part: { needs: ['tcl-dev'], command: './configure --disable-tcl; make -j$JOBS sqlite3', products: 'sqlite3' },
+    },
+    {
+      name: 'linux',
+      suite: 'bookworm',
+      bareWorker: true,
+      part: {
+        needs: ['bc', 'bison', 'flex', 'libelf-dev'],
+        command: 'export KBUILD_BUILD_TIMESTAMP=@0; make tinyconfig; make -j$JOBS bzImage',
+        products: 'vmlinux arch/x86/boot/bzImage',
+      },
+    },
+    // C++
+    {
+      name: 'llvm-toolchain-14',
+      suite: 'bookworm',
+      compiler: 'clang',
+      part: {
+        needs: ['ninja-build', 'python3'],
+        unpack: ['*/llvm', '*/cmake', '*/third-party'],
+        command: [
+          'cmake -S llvm -B out -G Ninja -DCMAKE_BUILD_TYPE=Release -DLLVM_TARGETS_TO_BUILD= -DLLVM_INCLUDE_TESTS=OFF',
+          'ninja -C out -j$JOBS LLVMDemangle LLVMTableGen',
+        ].join('; '),
+        products: 'out/lib/*.a',
+      },
+    },
+    { name: 'libquazip', suite: 'bookworm', bareWorker: true }, // Qt, with moc
+    { name: 'innoextract', lto: true }, // Boost
+    { name: 're2', suite: 'bookworm', compiler: 'clang', bareWorker: true },
+    // Firmware, with cross compilers and freestanding code
+    { name: 'opensbi', bareWorker: true, asUser: false },
+    {
+      name: 'arduino-core-avr',
+      suite: 'bookworm',
+      part: {
+        needs: ['gcc-avr', 'avr-libc'],
+        command: [
+          'cd cores/arduino; for mcu in atmega328p atmega168; do mkdir $mcu; for file in *.c *.cpp *.S',
+          'do avr-gcc -mmcu=$mcu -DF_CPU=16000000L -Os -g -I. -I../../variants/standard -c $file -o $mcu/$file.o; done',
+          'avr-ar rcD $mcu.a $mcu/*.o; done',
+        ].join('; '),
+        products: 'cores/arduino/*.a',
+      },
+    },
+    { name: 'crust-firmware', jobs: 1 },
+    // Extensions of other languages
+    { name: 'python-bitarray', bareWorker: true },
+    { name: 'libhtml-parser-perl', suite: 'bookworm', jobs: 1, asUser: false },
+    // Other build systems and kinds of sources
+    { name: 'fuse3', compiler: 'clang' }, // Meson
+    { name: 'libinih', lto: true, jobs: 1 }, // Meson
+    { name: 'libuv1', suite: 'bookworm', bareWorker: true, asUser: false }, // CMake
+    { name: 'libffi', jobs: 1, bareWorker: true }, // libtool, with assembly
+    { name: 'zlib', asUser: false }, // its own configure script, and -m32
+    { name: 'lua5.4', suite: 'bookworm', lto: true, bareWorker: true }, // the same sources as C and as C++
+    { name: 'jq', suite: 'bookworm', compiler: 'clang', jobs: 1 },
+  ] satisfies readonly (Partial<Trial> & Pick<Trial, 'name'>)[]
+).map((trial) => ({ ...USUAL, ...trial }))

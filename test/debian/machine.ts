@@ -1,0 +1,132 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type CommandOptions, type CommandResult, describeResult, type Running, startCommand } from '../lab/command.ts'
+import { eventually } from '../lab/eventually.ts'
+import { USER } from './base-systems.ts'
+
+/** Whose network a machine has: this machine's, to reach the mirror; only a loopback of its own; or another machine's. */
+export type Network = 'host' | 'loopback' | Machine
+
+export interface MachineInit {
+  /** An empty directory for what the machine writes. */
+  readonly folder: string
+  /** Its files: directories that lie over each other, the topmost first. They are never written. */
+  readonly layers: readonly string[]
+  readonly network: Network
+  /** Directories of this machine, by their path on that one. */
+  readonly mounts?: Readonly<Record<string, string>>
+}
+
+export interface MachineCommand extends CommandOptions {
+  readonly asUser?: boolean
+}
+
+const BOOT_MAX_MS = 30_000
+const UP_MAX_MS = 86_400_000
+/** Where the kernel records every process that ends. */
+const ACCOUNTING = '/var/log/processes'
+
+/**
+ * Runs as the first process of new namespaces, in the machine's folder. $1 is the list of layers, then come pairs to
+ * bind-mount. It pivots instead of using chroot, in which a worker's sandbox could not create its user namespace.
+ */
+const BOOT = `
+set -e
+mount -t overlay overlay -o "lowerdir=$1,upperdir=upper,workdir=work,volatile" root
+shift
+mount --rbind /dev root/dev
+mount --rbind /sys root/sys
+mount -t proc proc root/proc
+while [ $# -gt 0 ]; do mkdir -p "root$1" && mount --bind "$2" "root$1"; shift 2; done
+cp /etc/resolv.conf root/etc/resolv.conf
+echo '127.0.0.1 localhost debian' >root/etc/hosts
+hostname debian
+cd root
+mkdir -p old
+pivot_root . old
+umount -l /old
+: >${ACCOUNTING}
+accton ${ACCOUNTING} >/dev/null
+exec bash -c ': >/run/booted; while :; do sleep 3600 & wait; done'`
+
+/** A Debian system with files, processes and a host name of its own, which records the CPU time of every process. */
+export class Machine {
+  /** The directory that has every file written since the boot. */
+  readonly written: string
+  readonly #unshare: Running
+
+  private constructor(written: string, unshare: Running) {
+    this.written = written
+    this.#unshare = unshare
+  }
+
+  static async boot({ folder, layers, network, mounts = {} }: MachineInit): Promise<Machine> {
+    for (const name of ['upper', 'work', 'root']) mkdirSync(join(folder, name), { recursive: true })
+    const namespaces = ['unshare', '--mount', '--propagation=private', '--uts', '--pid', '--kill-child']
+    const inNetwork =
+      network === 'host'
+        ? []
+        : network === 'loopback'
+          ? ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
+          : ['nsenter', '--net', '--target', String(network.#unshare.pid)]
+    const script = ['sh', '-c', BOOT, 'sh', layers.join(':'), ...Object.entries(mounts).flat()]
+    const unshare = startCommand([...inNetwork, ...namespaces, ...script], { cwd: folder, timeoutMs: UP_MAX_MS })
+    const machine = new Machine(join(folder, 'upper'), unshare)
+    await eventually(
+      'the machine is up',
+      BOOT_MAX_MS,
+      () => !unshare.alive() || existsSync(machine.path('/run/booted')),
+    )
+    if (!unshare.alive()) throw new Error(describeResult(await unshare.ended))
+    return machine
+  }
+
+  /** Where a file that the machine has written, or will only read, lies on this machine. */
+  path(there: string): string {
+    return join(this.written, there)
+  }
+
+  /** The kernel's records of all processes that have ended. */
+  accounting(): Buffer {
+    return readFileSync(this.path(ACCOUNTING))
+  }
+
+  /** Starts a shell command, with nothing of this machine's environment. */
+  spawn(line: string, { asUser = false, cwd = '/', env = {}, ...options }: MachineCommand = {}): Running {
+    const { pid } = this.#unshare
+    const enter = [
+      'nsenter',
+      '--target',
+      String(pid),
+      '--mount',
+      '--uts',
+      '--net',
+      `--pid=/proc/${pid}/ns/pid_for_children`,
+    ]
+    const become = asUser ? ['setpriv', `--reuid=${USER.id}`, `--regid=${USER.id}`, '--clear-groups'] : []
+    const variables = Object.entries({
+      PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+      HOME: asUser ? `/home/${USER.name}` : '/root',
+      LANG: 'C.UTF-8',
+      ...env,
+    }).map(([name, value]) => `${name}=${value}`)
+    return startCommand([...enter, ...become, 'env', '-i', `--chdir=${cwd}`, ...variables, 'sh', '-ec', line], options)
+  }
+
+  run(line: string, options?: MachineCommand): Promise<CommandResult> {
+    return this.spawn(line, options).ended
+  }
+
+  /** Runs a command that must succeed, and returns what it printed on stdout. */
+  async mustRun(line: string, options?: MachineCommand): Promise<string> {
+    const result = await this.run(line, options)
+    if (result.exitCode !== 0) throw new Error(describeResult({ ...result, argv: [line] }))
+    return result.stdout
+  }
+
+  /** Ends all its processes, and with them its mounts. */
+  async stop(): Promise<void> {
+    this.#unshare.kill('SIGKILL')
+    await this.#unshare.ended
+  }
+}

@@ -1,0 +1,62 @@
+import { randomBytes } from 'node:crypto'
+import { cpSync, existsSync, linkSync, mkdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { eventually } from '../lab/eventually.ts'
+import type { LoggedCall } from './compile-time.ts'
+import type { Machine } from './machine.ts'
+import type { BuildInit } from './package-build.ts'
+import type { Trial } from './trial.ts'
+
+const PROJECT = join(import.meta.dirname, '../..')
+/** Where hybridgrid is installed on the machines, and their state directory. */
+export const PROGRAM = '/opt/hybridgrid'
+export const STATE = '/var/tmp/hybridgrid'
+
+const ENV = { HG_HOME: STATE, HG_MDNS: 'off' }
+const WORKER_PORT = 9001
+const READY_MS = 60_000
+
+export const UNDER_HGBUILD: NonNullable<BuildInit['under']> = { command: `${PROGRAM}/bin/hgbuild`, env: ENV }
+
+/** Copies the built project into a directory, so that it can be rebuilt while packages are. */
+export function copyProgram(folder: string): void {
+  for (const name of ['bin', 'dist', 'package.json'])
+    cpSync(join(PROJECT, name), join(folder, name), { recursive: true })
+  const node = join(folder, 'node_modules/node/bin/node')
+  mkdirSync(dirname(node), { recursive: true })
+  try {
+    linkSync(process.execPath, node)
+  } catch {
+    cpSync(process.execPath, node) // It is on another disk.
+  }
+}
+
+/** Starts a node on each machine, and waits until the worker compiles C and C++ for the client. */
+export async function startMesh(client: Machine, worker: Machine, { asUser, compiler }: Trial): Promise<void> {
+  const key = randomBytes(32).toString('hex')
+  await Promise.all([
+    startNode(worker, true, `--name worker --port ${WORKER_PORT} --slots 4`, key),
+    startNode(client, asUser, `--name client --peer 127.0.0.1:${WORKER_PORT} --log-level debug`, key),
+  ])
+  const compile = `${UNDER_HGBUILD.command} --no-cache --no-fallback`
+  const [cc, cxx] = compiler === 'gcc' ? ['gcc', 'g++'] : ['clang', 'clang++']
+  const both = `echo 'int one;' >one.c; ${compile} ${cc} -c one.c; ${compile} ${cxx} -x c++ -c one.c`
+  const compileBoth = () => client.mustRun(both, { asUser, env: ENV, cwd: '/var/tmp' })
+  await eventually('the worker compiles', READY_MS, compileBoth, 500)
+}
+
+/** Starts a node with an empty state directory. */
+export async function startNode(machine: Machine, asUser: boolean, options: string, key?: string): Promise<void> {
+  const writeKey = key === undefined ? '' : `(umask 077; echo ${key} >${STATE}/mesh.key);`
+  const start = `${PROGRAM}/bin/hg node start --detach --http-port 0 ${options}`
+  await machine.mustRun(`mkdir -p ${STATE}; ${writeKey} ${start}`, { asUser, env: ENV })
+}
+
+/** The calls in the log of a client's node. */
+export function loggedCalls(client: Machine): readonly LoggedCall[] {
+  return ['node.log.1', 'node.log']
+    .map((name) => client.path(join(STATE, 'logs', name)))
+    .flatMap((path) => (existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []))
+    .filter((line) => line.endsWith('"msg":"a call has ended"}'))
+    .map((line) => JSON.parse(line) as LoggedCall)
+}

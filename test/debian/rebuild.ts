@@ -1,0 +1,106 @@
+import { cpSync, mkdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { bareSystem, buildSystem } from './base-systems.ts'
+import { differences, messages, type Oracle, oracleOf } from './compare-builds.ts'
+import { compilers, type LocalTime, type LoggedCall, localTimes } from './compile-time.ts'
+import { Machine } from './machine.ts'
+import { copyProgram, loggedCalls, PROGRAM, STATE, startMesh, UNDER_HGBUILD } from './nodes.ts'
+import { buildPackage, type PackageBuild } from './package-build.ts'
+import { PassedOver, prepare } from './prepare.ts'
+import { endedProcesses, totalSeconds } from './process-accounting.ts'
+import type { Trial } from './trial.ts'
+
+/** Where the compilers of a build under hgbuild used CPU time. */
+export interface BuildTimes {
+  readonly workerSeconds: number
+  /** On the client, by reason. */
+  readonly local: Readonly<Record<string, LocalTime>>
+}
+
+/** The three builds of a package. */
+export interface Rebuilt {
+  /** Of the plain build. */
+  readonly exitCode: number | undefined
+  readonly compileSeconds: number
+  readonly compared: { readonly packages: number; readonly objects: number; readonly messages: number }
+  readonly oracle: Oracle
+  /** Without those that two plain builds have too. */
+  readonly differences: readonly string[]
+  readonly mesh: BuildTimes
+  readonly cache: BuildTimes
+}
+
+export interface RebuildFolders {
+  /** An empty directory for the machines. */
+  readonly work: string
+  /** Gets the output of each build and the logs of the nodes. */
+  readonly logs: string
+}
+
+/** A package whose compilers take less compiles nothing of its own. */
+const COMPILE_MIN_SECONDS = 0.2
+const DIFFERENCES_KEPT = 40
+
+/** Builds a package plainly, on a mesh of two machines, and once more from the cache. */
+export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Promise<Rebuilt> {
+  const layers = await prepare(trial, work)
+  const mounts = { [PROGRAM]: join(work, 'program') }
+  copyProgram(join(work, 'program'))
+  rmSync(logs, { recursive: true, force: true })
+  mkdirSync(logs, { recursive: true })
+  const client = await Machine.boot({ folder: join(work, 'client'), layers, network: 'loopback', mounts })
+  let worker: Machine | undefined
+  try {
+    const { cpuMaxSeconds } = trial
+    const plain = await buildPackage(client, trial, { log: join(logs, 'plain.log'), cpuMaxSeconds })
+    const compileSeconds = totalSeconds(compilers(plain.processes))
+    if (compileSeconds < COMPILE_MIN_SECONDS) throw new PassedOver('it compiles no C or C++')
+
+    const system = await (trial.bareWorker ? bareSystem() : buildSystem(trial.suite))
+    worker = await Machine.boot({ folder: join(work, 'worker'), layers: [system], network: client, mounts })
+    await startMesh(client, worker, trial)
+    const mesh = await buildOnMesh(client, worker, trial, join(logs, 'mesh.log'), ({ reason }) => reason ?? '')
+    const cache = await buildOnMesh(client, worker, trial, join(logs, 'cache.log'), whyNotCached)
+
+    const against = (build: PackageBuild) => differences(plain, build, trial.jobs > 1)
+    const found = { mesh: against(mesh.build), cache: against(cache.build) }
+    const unreproducible =
+      found.mesh.length + found.cache.length === 0
+        ? []
+        : against(await buildPackage(client, trial, { log: join(logs, 'plain-again.log') }))
+    const ours = Object.entries(found).flatMap(([build, lines]) =>
+      lines.filter((line) => !unreproducible.includes(line)).map((line) => `${build}: ${line}`),
+    )
+    return {
+      exitCode: plain.exitCode,
+      compileSeconds,
+      compared: { packages: plain.products.size, objects: plain.objects.size, messages: messages(plain).length },
+      oracle: oracleOf(plain, unreproducible),
+      differences: ours.slice(0, DIFFERENCES_KEPT),
+      mesh: mesh.times,
+      cache: cache.times,
+    }
+  } finally {
+    for (const [name, machine] of Object.entries({ client, worker })) {
+      await machine?.stop()
+      if (machine && worker) cpSync(machine.path(join(STATE, 'logs/node.log')), join(logs, `${name}-node.log`))
+    }
+  }
+}
+
+async function buildOnMesh(
+  client: Machine,
+  worker: Machine,
+  trial: Trial,
+  log: string,
+  reasonOf: (call: LoggedCall) => string,
+): Promise<{ readonly build: PackageBuild; readonly times: BuildTimes }> {
+  const start = worker.accounting().length
+  const build = await buildPackage(client, trial, { log, under: UNDER_HGBUILD })
+  const workerSeconds = totalSeconds(compilers(endedProcesses(worker.accounting(), start)))
+  return { build, times: { workerSeconds, local: localTimes(build.processes, loggedCalls(client), reasonOf) } }
+}
+
+function whyNotCached({ reason, miss }: LoggedCall): string {
+  return miss === undefined ? (reason ?? '') : `${reason}, ${miss.code}`
+}

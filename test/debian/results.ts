@@ -1,0 +1,28 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { DEBIAN_FOLDER } from './base-systems.ts'
+import type { Rebuilt } from './rebuild.ts'
+import { describeConditions, type Trial } from './trial.ts'
+
+/** How a trial ended, with the revision of hybridgrid that it tried. */
+export type Result = { readonly trial: Trial; readonly revision: string } & (
+  | { readonly rebuilt: Rebuilt }
+  | { readonly passedOver: string }
+)
+
+/** The directory with a trial's result and logs. */
+export function resultFolder(trial: Trial): string {
+  return join(DEBIAN_FOLDER, 'results', `${trial.name}_${describeConditions(trial).replace(/\W+/g, '-')}`)
+}
+
+export function storedResult(trial: Trial): Result | undefined {
+  const path = join(resultFolder(trial), 'result.json')
+  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : undefined
+}
+
+export function storeResult(result: Result): void {
+  const path = join(resultFolder(result.trial), 'result.json')
+  mkdirSync(dirname(path), { recursive: true })
+  writeFileSync(`${path}.new`, JSON.stringify(result, undefined, 2))
+  renameSync(`${path}.new`, path)
+}
