@@ -2,8 +2,8 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildSystem, type Suite } from './base-systems.ts'
 
-/** Larger programs take far more than a minute to build, and are not even tried. */
-const INSTALLED_MAX_KIB = 4_000
+/** Larger packages often take more than a minute to build, and are not even tried. */
+const INSTALLED_MAX_KIB = 1_000
 const SOURCE_MAX_BYTES = 10_000_000
 
 /** Packages that are built with these are written in other languages. */

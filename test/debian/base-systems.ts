@@ -42,7 +42,7 @@ export function buildSystem(suite: Suite): Promise<string> {
 
 /** The root directory of a system without compiler, assembler or headers. Made once. */
 export function bareSystem(): Promise<string> {
-  return bootstrap('bare', 'bookworm', ['--variant=apt', '--include=acct,passwd'])
+  return bootstrap('bare', 'bookworm', ['--variant=apt', '--include=acct,mount,passwd'])
 }
 
 async function bootstrap(name: string, suite: Suite, options: readonly string[]): Promise<string> {

@@ -1,18 +1,23 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CommandOptions, type CommandResult, describeResult, type Running, startCommand } from '../lab/command.ts'
+import {
+  type CommandOptions,
+  type CommandResult,
+  describeResult,
+  mustRun,
+  type Running,
+  startCommand,
+} from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { USER } from './base-systems.ts'
-
-/** Whose network a machine has: this machine's, to reach the mirror; only a loopback of its own; or another machine's. */
-export type Network = 'host' | 'loopback' | Machine
 
 export interface MachineInit {
   /** An empty directory for what the machine writes. */
   readonly folder: string
   /** Its files: directories that lie over each other, the topmost first. They are never written. */
   readonly layers: readonly string[]
-  readonly network: Network
+  /** This machine's, to reach the mirror, or one of its own that leads nowhere until it is connected. */
+  readonly network: 'host' | 'own'
   /** Directories of this machine, by their path on that one. */
   readonly mounts?: Readonly<Record<string, string>>
 }
@@ -21,8 +26,11 @@ export interface MachineCommand extends CommandOptions {
   readonly asUser?: boolean
 }
 
+const [NEAR_ADDRESS, FAR_ADDRESS] = ['10.0.0.1', '10.0.0.2']
 const BOOT_MAX_MS = 30_000
 const UP_MAX_MS = 86_400_000
+/** An interrupted run leaves no machine behind. */
+const WITH_THIS_PROCESS = ['setpriv', '--pdeathsig', 'KILL']
 /** Where the kernel records every process that ends. */
 const ACCOUNTING = '/var/log/processes'
 
@@ -63,14 +71,12 @@ export class Machine {
   static async boot({ folder, layers, network, mounts = {} }: MachineInit): Promise<Machine> {
     for (const name of ['upper', 'work', 'root']) mkdirSync(join(folder, name), { recursive: true })
     const namespaces = ['unshare', '--mount', '--propagation=private', '--uts', '--pid', '--kill-child']
-    const inNetwork =
-      network === 'host'
-        ? []
-        : network === 'loopback'
-          ? ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
-          : ['nsenter', '--net', '--target', String(network.#unshare.pid)]
+    const inNetwork = network === 'own' ? ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'] : []
     const script = ['sh', '-c', BOOT, 'sh', layers.join(':'), ...Object.entries(mounts).flat()]
-    const unshare = startCommand([...inNetwork, ...namespaces, ...script], { cwd: folder, timeoutMs: UP_MAX_MS })
+    const unshare = startCommand([...WITH_THIS_PROCESS, ...inNetwork, ...namespaces, ...script], {
+      cwd: folder,
+      timeoutMs: UP_MAX_MS,
+    })
     const machine = new Machine(join(folder, 'upper'), unshare)
     await eventually(
       'the machine is up',
@@ -79,6 +85,35 @@ export class Machine {
     )
     if (!unshare.alive()) throw new Error(describeResult(await unshare.ended))
     return machine
+  }
+
+  /** Joins two machines by a cable. Returns the other's address. */
+  async connect(other: Machine): Promise<string> {
+    const [near, far] = [String(this.#unshare.pid), String(other.#unshare.pid)]
+    await mustRun([
+      'nsenter',
+      '--net',
+      '--target',
+      near,
+      'ip',
+      'link',
+      'add',
+      'eth0',
+      'type',
+      'veth',
+      'peer',
+      'eth0',
+      'netns',
+      far,
+    ])
+    for (const [pid, address] of [
+      [near, NEAR_ADDRESS],
+      [far, FAR_ADDRESS],
+    ] as const) {
+      const setUp = `ip address add ${address}/24 dev eth0 && ip link set eth0 up`
+      await mustRun(['nsenter', '--net', '--target', pid, 'sh', '-c', setUp])
+    }
+    return FAR_ADDRESS
   }
 
   /** Where a file that the machine has written, or will only read, lies on this machine. */

@@ -13,8 +13,7 @@ export const PROGRAM = '/opt/hybridgrid'
 export const STATE = '/var/tmp/hybridgrid'
 
 const ENV = { HG_HOME: STATE, HG_MDNS: 'off' }
-const WORKER_PORT = 9001
-const READY_MS = 60_000
+const READY_MS = 20_000
 
 export const UNDER_HGBUILD: NonNullable<BuildInit['under']> = { command: `${PROGRAM}/bin/hgbuild`, env: ENV }
 
@@ -34,10 +33,9 @@ export function copyProgram(folder: string): void {
 /** Starts a node on each machine, and waits until the worker compiles C and C++ for the client. */
 export async function startMesh(client: Machine, worker: Machine, { asUser, compiler }: Trial): Promise<void> {
   const key = randomBytes(32).toString('hex')
-  await Promise.all([
-    startNode(worker, true, `--name worker --port ${WORKER_PORT} --slots 4`, key),
-    startNode(client, asUser, `--name client --peer 127.0.0.1:${WORKER_PORT} --log-level debug`, key),
-  ])
+  const address = await client.connect(worker)
+  await startNode(worker, true, '--name worker --slots 4', key)
+  await startNode(client, asUser, `--name client --peer ${address}:9000 --log-level debug`, key)
   const compile = `${UNDER_HGBUILD.command} --no-cache --no-fallback`
   const [cc, cxx] = compiler === 'gcc' ? ['gcc', 'g++'] : ['clang', 'clang++']
   const both = `echo 'int one;' >one.c; ${compile} ${cc} -c one.c; ${compile} ${cxx} -x c++ -c one.c`
@@ -45,8 +43,18 @@ export async function startMesh(client: Machine, worker: Machine, { asUser, comp
   await eventually('the worker compiles', READY_MS, compileBoth, 500)
 }
 
-/** Starts a node with an empty state directory. */
-export async function startNode(machine: Machine, asUser: boolean, options: string, key?: string): Promise<void> {
+/** Starts a node without peers. Returns a function that stops it and empties its cache. */
+export async function startAlone(machine: Machine, { asUser }: Trial): Promise<() => Promise<unknown>> {
+  const hg = (line: string) => machine.mustRun(line.replaceAll('hg ', `${PROGRAM}/bin/hg `), { asUser, env: ENV })
+  await startNode(machine, asUser, '')
+  // A node identifies the machine's compilers once, which is no part of a build.
+  await eventually('the node knows its compilers', READY_MS, async () =>
+    /gcc.*clang|clang.*gcc/.test(await hg('hg peers')),
+  )
+  return () => hg('hg cache clear; hg node stop')
+}
+
+async function startNode(machine: Machine, asUser: boolean, options: string, key?: string): Promise<void> {
   const writeKey = key === undefined ? '' : `(umask 077; echo ${key} >${STATE}/mesh.key);`
   const start = `${PROGRAM}/bin/hg node start --detach --http-port 0 ${options}`
   await machine.mustRun(`mkdir -p ${STATE}; ${writeKey} ${start}`, { asUser, env: ENV })

@@ -48,7 +48,7 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
   copyProgram(join(work, 'program'))
   rmSync(logs, { recursive: true, force: true })
   mkdirSync(logs, { recursive: true })
-  const client = await Machine.boot({ folder: join(work, 'client'), layers, network: 'loopback', mounts })
+  const client = await Machine.boot({ folder: join(work, 'client'), layers, network: 'own', mounts })
   let worker: Machine | undefined
   try {
     const { cpuMaxSeconds } = trial
@@ -57,7 +57,7 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
     if (compileSeconds < COMPILE_MIN_SECONDS) throw new PassedOver('it compiles no C or C++')
 
     const system = await (trial.bareWorker ? bareSystem() : buildSystem(trial.suite))
-    worker = await Machine.boot({ folder: join(work, 'worker'), layers: [system], network: client, mounts })
+    worker = await Machine.boot({ folder: join(work, 'worker'), layers: [system], network: 'own', mounts })
     await startMesh(client, worker, trial)
     const mesh = await buildOnMesh(client, worker, trial, join(logs, 'mesh.log'), ({ reason }) => reason ?? '')
     const cache = await buildOnMesh(client, worker, trial, join(logs, 'cache.log'), whyNotCached)

@@ -1,8 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mustRun } from '../lab/command.ts'
+import { type AloneSeconds, timeAlone } from './alone.ts'
 import { bareSystem, DEBIAN_FOLDER, rebuildingMissing } from './base-systems.ts'
 import { CHOSEN } from './chosen.ts'
 import { PassedOver } from './prepare.ts'
@@ -22,6 +24,7 @@ const { values, positionals: names } = parseArgs({
     seed: { type: 'string', default: String(DEFAULT_SAMPLE.seed) },
     minutes: { type: 'string', default: 'Infinity' },
     'at-once': { type: 'string', default: String(availableParallelism()) },
+    alone: { type: 'boolean', default: false },
     again: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
@@ -41,11 +44,28 @@ async function main(): Promise<number> {
   const size = names.length > 0 ? 0 : Number(values.sample ?? DEFAULT_SAMPLE.size)
   const others = drawn.filter(({ name }) => !CHOSEN.some((trial) => trial.name === name))
   const results = [...(await runTrials(others, size)), ...(await runTrials(chosen, chosen.length))]
+  if (values.alone) return reportAlone(results)
   console.log(`\n${describeTotals(results)}`)
   const builds = results.flatMap((result) => ('rebuilt' in result ? result.rebuilt : []))
   const left = size + chosen.length - builds.length
   if (left > 0) console.log(`\n${left} packages are left; the same command goes on with them.`)
   return left === 0 && meetsGoals(builds) ? 0 : 1
+}
+
+/** Times the packages that build, one at a time, on a machine without peers. */
+async function reportAlone(results: readonly Result[]): Promise<number> {
+  const total = { plain: 0, alone: 0 }
+  const ratio = ({ plain, alone }: AloneSeconds) =>
+    `${alone.toFixed(1)} s alone, ${plain.toFixed(1)} s plain: ${(alone / plain).toFixed(3)}`
+  for (const { trial } of results.filter((result) => 'rebuilt' in result && result.rebuilt.exitCode === 0)) {
+    if (performance.now() > lastStart) break
+    const seconds = await inWorkFolder(trial, (work) => timeAlone(trial, work))
+    console.log(`${trial.name}: ${ratio(seconds)}`)
+    total.plain += seconds.plain
+    total.alone += seconds.alone
+  }
+  console.log(`in total: ${ratio(total)}`)
+  return 0
 }
 
 function unknown(name: string): never {
@@ -77,10 +97,8 @@ async function runTrials(trials: readonly Trial[], wanted: number): Promise<read
 /** Undefined after an error, which is printed. The trial is then repeated by the next run. */
 async function runTrial(trial: Trial): Promise<Result | undefined> {
   const revision = (await mustRun(['git', 'describe', '--always', '--dirty', '--exclude=*'])).trim()
-  mkdirSync(join(DEBIAN_FOLDER, 'work'), { recursive: true })
-  const work = mkdtempSync(join(DEBIAN_FOLDER, 'work', `${trial.name.replace(/\W/g, '-')}-`))
   try {
-    const outcome = await rebuild(trial, { work, logs: resultFolder(trial) }).then(
+    const outcome = await inWorkFolder(trial, (work) => rebuild(trial, { work, logs: resultFolder(trial) })).then(
       (rebuilt) => ({ rebuilt }),
       (error: unknown) => {
         if (!(error instanceof PassedOver) || trial.cpuMaxSeconds === undefined) throw error
@@ -93,9 +111,17 @@ async function runTrial(trial: Trial): Promise<Result | undefined> {
   } catch (error) {
     console.error(`${trial.name}:`, error)
     return undefined
+  }
+}
+
+async function inWorkFolder<T>({ name }: Trial, use: (work: string) => Promise<T>): Promise<T> {
+  mkdirSync(join(DEBIAN_FOLDER, 'work'), { recursive: true })
+  const work = mkdtempSync(join(DEBIAN_FOLDER, 'work', `${name.replace(/\W/g, '-')}-`))
+  try {
+    return await use(work)
   } finally {
-    if (values.keep) console.log(`The machines of ${trial.name} are in ${work}`)
-    else rmSync(work, { recursive: true, force: true })
+    if (values.keep) console.log(`The machines of ${name} are in ${work}`)
+    else await rm(work, { recursive: true, force: true })
   }
 }
 

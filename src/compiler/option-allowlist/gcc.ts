@@ -11,6 +11,8 @@ const GCC_ROWS: readonly OptionRow[] = [
   { value: 'none', names: '-gstabs3 -gxcoff3 -gvms3', means: { stage: 'both', trait: 'macro-debug' } },
   { value: 'none', names: '-gtoggle', means: { local: 'host-specific' } },
   { value: 'glued', names: '-fdisable- -fenable-', means: { stage: 'both', plain: true } },
+  // Only recorded, for the link. The driver itself gives it to the LTO partitions of a program that links libm.
+  { value: 'glued', names: '-foffload-options=', means: { stage: 'both', trait: 'one-call', plain: true } },
 
   { value: 'none', names: '-fcallgraph-info -fcallgraph-info=su', means: { stage: 'compile', writes: '.ci' } },
   {

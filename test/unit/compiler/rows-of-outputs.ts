@@ -96,5 +96,6 @@ export const OUTPUT_ROWS = commandTable(`
   counters of vtables                        | g++ | -fvtable-verify=std -fvtv-counts -c a.cpp | heavy extra-output
   paths behind links                         | gcc | -fcanon-prefix-map -ffile-prefix-map=/a=/b -c a.c | heavy host-specific
   offloading                                 | gcc clang | -fopenmp -foffload=nvptx-none -c a.c | heavy several-architectures
+  options for an offload compiler            | gcc | -foffload-options=-l_GCC_m -c a.c | remote a.o
   warnings as errors                         | gcc clang | -Wall -Wextra -Werror -pedantic -c a.c | remote a.o
 `)
