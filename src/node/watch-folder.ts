@@ -17,6 +17,10 @@ export const watchFolder: WatchFolder = (folder, changed, lost) => {
 
 /** Includes the creation time, because a new directory often reuses the inode of a deleted one. */
 function identityOf(folder: string): string | undefined {
-  const found = statSync(folder, { bigint: true, throwIfNoEntry: false })
-  return found && `${found.dev} ${found.ino} ${found.birthtimeNs}`
+  try {
+    const { dev, ino, birthtimeNs } = statSync(folder, { bigint: true })
+    return `${dev} ${ino} ${birthtimeNs}`
+  } catch {
+    return undefined // It is gone, or this user may no longer reach it.
+  }
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -37,4 +37,16 @@ test('files that are written or replaced are heard of, and when the folder goes'
       ),
     { code: 'ENOENT' },
   )
+})
+
+test('a folder whose path can no longer be followed is lost, and does not end the process', async (context) => {
+  const scratch = mkdtempSync(join(tmpdir(), 'watched-'))
+  context.after(() => rmSync(scratch, { recursive: true }))
+  const folder = join(scratch, 'src')
+  mkdirSync(folder)
+  const lost = context.mock.fn()
+  context.after(watchFolder(folder, () => undefined, lost))
+  renameSync(folder, join(scratch, 'moved'))
+  symlinkSync('src', folder) // A loop, since root has every permission.
+  await eventually('it is lost', 5_000, () => lost.mock.callCount() > 0)
 })
