@@ -122,8 +122,15 @@ export interface LocalInvocation {
   readonly localOnly?: CompileInvocation
   /** For a dependency listing of several sources: one call per source, whose concatenated output is the same. */
   readonly lists?: readonly CompileInvocation[]
-  /** For a compile of several sources: equivalent command lines with one source each. */
-  readonly separate?: readonly (readonly string[])[]
+  readonly separate?: SeparateCalls
+}
+
+/** Command lines that together do the same as one call. */
+export interface SeparateCalls {
+  /** One for each source. */
+  readonly compiles: readonly (readonly string[])[]
+  /** The link of their objects, which are temporary and whose names begin with `prefix`. */
+  readonly link?: { readonly args: readonly string[]; readonly objects: readonly string[]; readonly prefix: string }
 }
 
 export type Invocation = CompileInvocation | LocalInvocation

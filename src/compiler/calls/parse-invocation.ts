@@ -3,6 +3,7 @@ import { FAMILIES } from '../families/families.ts'
 import { isGuarded, NOTHING_MORE } from '../sandbox/shown-paths.ts'
 import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
 import { type CommandLine, parseCommandLine } from './command-line.ts'
+import { warnsInLink } from './compile-and-link.ts'
 import { isConfigureTest } from './configure-test.ts'
 import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
 import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
@@ -16,7 +17,7 @@ import { hasReproducibleInterfaces } from './module-options.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from './refused-environment.ts'
 import { expandResponseFiles } from './response-file.ts'
-import { separateCompiles } from './separate-compiles.ts'
+import { separateCalls } from './separate-compiles.ts'
 import { isPreprocessed } from './source-language.ts'
 import { treeNeed } from './tree-needs.ts'
 
@@ -207,9 +208,12 @@ function severalCompiles(
   args: readonly string[],
   words: CommandLine,
 ): LocalInvocation | undefined {
-  if (words.sources.length < 2 || args !== call.args) return undefined
-  const separate = separateCompiles(call, files, words, (one) => parseInvocation(one, files))
-  return separate && { ...local('several-sources', 'heavy'), separate }
+  const isSeveral = words.sources.length > 1
+  // Other calls that link one source are compiles of the mode `link`.
+  const isLink = words.mode === 'link' && (isSeveral || words.options.some(({ trait }) => trait === 'one-call'))
+  if (!(isSeveral || isLink) || args !== call.args || (isLink && writesDsym(call, words))) return undefined
+  const separate = separateCalls(call, files, words, (one) => parseInvocation(one, files))
+  return separate && { ...local(isSeveral ? 'several-sources' : 'not-a-compile', 'heavy'), separate }
 }
 
 /** Finds a reason to run locally in the arguments or the environment. */
@@ -350,7 +354,7 @@ function removesCoverage(
 
 /** A call that compiles and links can be split only if the compile writes nothing but its object. */
 function linkObjection(
-  { args: given }: CompilerCall,
+  { args: given, family }: CompilerCall,
   args: readonly string[],
   source: string,
   { options, suffixes, namedOutputs, dependencies, architectures }: CommandLine,
@@ -360,6 +364,7 @@ function linkObjection(
     architectures > 0 ||
     dependencies.headers !== undefined ||
     options.some(({ trait }) => trait === 'one-call') ||
+    warnsInLink(family, options) ||
     args !== given || // The expanded `@file` may be too long for a command line.
     args.includes('--') || // The link command may need `-x none`, which cannot follow `--`.
     args.indexOf(source) !== args.lastIndexOf(source)

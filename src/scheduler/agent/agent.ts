@@ -20,6 +20,7 @@ import type { BuildObserver } from './build-observer.ts'
 import type { FollowedWrappers } from './followed-wrappers.ts'
 import type { JobLog } from './job-log.ts'
 import type { LauncherConnection } from './launcher-connection.ts'
+import { serveCompilesAndLink } from './separate-link.ts'
 import { LISTS, serveParts } from './separate-parts.ts'
 
 export type AgentComponents = ExecutorComponents &
@@ -49,10 +50,7 @@ export async function serveLauncher(
     if (isStandIn) return await splitLinks?.serve(call, (part, plan) => runPartOfLink(components, part, plan))
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
     const planned = await tool.plan(call)
-    const compiles = planned.kind === 'untouched' ? planned.compiles : undefined
-    const servePart = (part: LauncherConnection, _at: number, limit: LocalLimit) =>
-      serveLauncher(components, part, limit)
-    if (compiles !== undefined && (await serveParts(launcher, compiles, servePart))) return
+    if (planned.kind === 'untouched' && (await serveSeparately(components, call, planned))) return
     const isUnknown = planned.kind === 'untouched' && planned.reason === 'unknown-compiler'
     const followed = isUnknown ? await wrappers?.follow(call, launcher) : undefined
     if (followed === 'handed-over') return
@@ -62,6 +60,21 @@ export async function serveLauncher(
   } finally {
     leave()
   }
+}
+
+/** Serves a call as the separate calls that do the same. False if there are none, or it has to run as one after all. */
+async function serveSeparately(
+  components: AgentComponents,
+  call: LauncherCall,
+  { separate }: Untouched,
+): Promise<boolean> {
+  if (separate === undefined) return false
+  const { compiles, link } = separate
+  const serve = (part: LauncherConnection, limit?: LocalLimit) => serveLauncher(components, part, limit)
+  if (link === undefined) return serveParts(call.launcher, compiles, (part, _at, limit) => serve(part, limit))
+  // The link would no longer name the private sources, so its LTO partitions could leave the machine.
+  if (call.options.remote && components.privacy.ofJob({ call }) !== undefined) return false
+  return serveCompilesAndLink(components.pendingOutputs, call.launcher, { compiles, link }, serve)
 }
 
 /** Runs and records one code generation job of a link. Like the link, it may run locally even with `--no-fallback`. */

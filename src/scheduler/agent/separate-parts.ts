@@ -30,11 +30,27 @@ export const LISTS: PartsBounds = { atOnce: 8, inAll: Number.POSITIVE_INFINITY }
 export async function serveParts(
   launcher: LauncherConnection,
   lines: readonly (readonly string[])[],
-  serve: (part: LauncherConnection, at: number, localLimit: LocalLimit) => Promise<unknown>,
-  { atOnce, inAll }: PartsBounds = COMPILES,
+  serve: ServePart,
+  bounds: PartsBounds = COMPILES,
   announce: () => void = () => undefined,
 ): Promise<boolean> {
-  if (lines.length > inAll) return false
+  const parts = await runParts(launcher, lines, serve, bounds)
+  if (parts === undefined) return false
+  announce()
+  for (const part of parts) await part.flush()
+  return launcher.exit(Math.max(...parts.map(({ exitCode = 0 }) => exitCode)))
+}
+
+type ServePart = (part: LauncherConnection, at: number, localLimit: LocalLimit) => Promise<unknown>
+
+/** Runs the parts of a call, and returns them with their files and output held back. Undefined if the call has to run as one. */
+export async function runParts(
+  launcher: LauncherConnection,
+  lines: readonly (readonly string[])[],
+  serve: ServePart,
+  { atOnce, inAll }: PartsBounds = COMPILES,
+): Promise<readonly Pick<PartLauncher, 'exitCode' | 'flush'>[] | undefined> {
+  if (lines.length > inAll) return undefined
   const cancelled = new AbortController()
   const signal = AbortSignal.any([launcher.closed, cancelled.signal])
   const giveUp = () => cancelled.abort(new Error('it has to be one call'))
@@ -48,13 +64,9 @@ export async function serveParts(
   }
   await Promise.all(Array.from({ length: atOnce }, serveSome))
   launcher.closed.throwIfAborted()
-  const codes = parts.flatMap(({ exitCode }) => exitCode ?? [])
   // The driver would print its own messages once, not once for each part.
-  if (signal.aborted || codes.length < parts.length || parts.some(({ hasDriverMessage: heardDriver }) => heardDriver))
-    return false
-  announce()
-  for (const part of parts) await part.flush()
-  return launcher.exit(Math.max(...codes))
+  const isWhole = parts.every(({ exitCode, hasDriverMessage }) => exitCode !== undefined && !hasDriverMessage)
+  return isWhole && !signal.aborted ? parts : undefined
 }
 
 function oneAtATime(): LocalLimit {

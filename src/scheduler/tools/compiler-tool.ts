@@ -49,7 +49,7 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
   const usesCache = call.options.cache || call.options.recache
   if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
   const mayGain = usesCache || localOnly?.modules?.kind === 'scan' // A module scan can also go to a peer.
-  if (!mayGain || localOnly === undefined) return { ...untouched(call, invocation), compiles: separate }
+  if (!mayGain || localOnly === undefined) return { ...untouched(call, invocation), separate }
   return (localOnly.mode === 'precompile' ? planPrecompiledHeader : planLocalOnly)(
     components,
     call,

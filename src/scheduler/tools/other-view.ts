@@ -31,7 +31,13 @@ export function seenFromElsewhere(invocation: Invocation, given: readonly string
   if (invocation.kind === 'compile') return invocation
   const { reason, light, separate, localOnly } = invocation
   const isLink = localOnly === undefined || localOnly.mode === 'link'
-  return { kind: 'local', reason, light, ...(separate && { separate }), ...(!isLink && { localOnly }) }
+  return {
+    kind: 'local',
+    reason,
+    light,
+    ...(separate && !separate.link && { separate }),
+    ...(!isLink && { localOnly }),
+  }
 }
 
 /** The directories of translations and locales, which decide how diagnostics look. */

@@ -1,7 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import type { LinkResults } from '../../cache/link-results.ts'
 import type { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
-import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
+import type { CompileInvocation, SeparateCalls } from '../../compiler/calls/invocation.ts'
 import type { FileReader } from '../../compiler/calls/local-files.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { DriverQueries } from '../../compiler/compatible/driver-queries.ts'
@@ -63,8 +63,8 @@ export interface Untouched extends Described {
   readonly kind: 'untouched'
   readonly reason: LocalReason
   readonly light: boolean
-  /** Command lines that together do the same, one source each. They are tried first, and each counts as a call. */
-  readonly compiles?: readonly (readonly string[])[] | undefined
+  /** They are tried first, and each counts as a call. */
+  readonly separate?: SeparateCalls | undefined
   /** The same for parts that count as one call together. */
   readonly parts?: readonly { readonly args: readonly string[]; plan(call: Call): Promise<Planned | Untouched> }[]
 }

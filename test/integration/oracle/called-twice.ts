@@ -124,8 +124,10 @@ function stdinFrom(folder: string, file: string): string {
 async function jobsOf(mesh: OracleMesh, build: string, place: Place): Promise<readonly JobStatus[]> {
   if (place.at === 'local' && place.reason === 'not-utf8') return mesh.jobsOf(build, JOBS_RECENT)
   return eventually('the agent noted the call', JOB_NOTED_MAX_MS, async () => {
-    // A row names the place of the call itself. The LTO partitions of a link are jobs of their own.
-    const noted = (await mesh.jobsOf(build, JOBS_RECENT)).filter(({ subject }) => !subject.includes('(LTO partition'))
+    // A row names the place of the call's compiles. LTO partitions, and the link of a split call, are jobs of their own.
+    const isOwn = ({ subject, reason }: JobStatus) =>
+      !subject.includes('(LTO partition') && (place.at === 'local' || reason !== 'not-a-compile')
+    const noted = (await mesh.jobsOf(build, JOBS_RECENT)).filter(isOwn)
     return noted.length > 0 && noted
   })
 }

@@ -31,7 +31,10 @@ export const CALL_ROWS = oracleTable(`
   two sources to two objects             | gcc clang | -O2 bare.c second.c -c | tree
   three sources, their headers told    | gcc clang | -MD -c main.c bare.c second.c | tree
   two sources of one name              | gcc clang | -c bare.c sub/../bare.c | several-sources
-  two sources linked                     | gcc | main.c second.c -o out/program | several-sources
+  two sources linked                     | gcc clang | main.c second.c -o out/program | tree
+  two sources whose link fails           | gcc | bare.c second.c -o out/program | tree
+  a source linked into a library         | gcc clang | -shared -fPIC -O2 bare.c -o out/bare.so | tree
+  linked with an option of the assembler | clang | -Werror -Wa,--noexecstack main.c -o out/program | not-a-compile
   a compile and link, -lm                | gcc | -O2 main.c -lm | tree
   a compile and link with an object      | gcc clang | main.c second.o -o out/program | tree | | before: gcc -c second.c
   a compile with a name for a library    | gcc<16 | -herror_on_warning -c main.c | tree

@@ -5,7 +5,9 @@ import { parseInvocation } from '../../../../src/compiler/calls/parse-invocation
 function separate(family: 'gcc' | 'clang', line: string): readonly string[] | undefined {
   const files = { read: () => undefined, mayBeReplaced: () => true, exists: (path: string) => !path.includes('absent') }
   const invocation = parseInvocation({ family, tool: family, args: line.split(' '), cwd: '/w', env: new Map() }, files)
-  return invocation.kind === 'local' ? invocation.separate?.map((args) => args.join(' ')) : undefined
+  const calls = invocation.kind === 'local' ? invocation.separate : undefined
+  const lines = calls && [...calls.compiles, ...(calls.link ? [calls.link.args] : [])]
+  return lines?.map((args) => args.join(' ').replace(/\.hg-\w{12}-/g, 'OBJECT'))
 }
 
 describe('a compile of several sources', () => {
@@ -17,7 +19,6 @@ describe('a compile of several sources', () => {
   }
 
   for (const [why, line] of [
-    ['it links', 'a.c b.c -o program'],
     ['both would be one file', '-c a.c sub/a.c'],
     ['both would be one file, too', '-c a.c a.cc'],
     ['both go into one dependency file', '-MD -MF x.d -c a.c b.c'],
@@ -31,5 +32,33 @@ describe('a compile of several sources', () => {
     ['one is a header', '-c a.c b.h'],
   ] as const) {
     test(`is one call where ${why}: ${line}`, () => assert.equal(separate('gcc', line), undefined))
+  }
+})
+
+describe('a call that compiles and links', () => {
+  test('is a compile for each source, and a link with the objects in their places', () => {
+    assert.deepEqual(separate('gcc', '-O2 a.c -lm sub/a.c c.o -Wl,-z,now -o out/program'), [
+      '-c -O2 a.c -o out/OBJECT0',
+      '-c -O2 sub/a.c -o out/OBJECT1',
+      '-O2 out/OBJECT0 -lm out/OBJECT1 c.o -Wl,-z,now -o out/program',
+    ])
+  })
+
+  test('gives -shared to the compiles of gcc, but not of clang', () => {
+    assert.equal(separate('gcc', '-shared -flto a.c')?.[0], '-c -shared -flto a.c -o OBJECT0')
+    assert.equal(separate('clang', '-shared -flto a.c')?.[0], '-c -flto a.c -o OBJECT0')
+  })
+
+  for (const [why, family, line] of [
+    ['files are named after the output', 'gcc', '--coverage a.c b.c'],
+    ['dependencies are written', 'gcc', '-MD a.c b.c'],
+    ['a language is named', 'gcc', 'a.c -x c++ b.c'],
+    ['the output is a device', 'gcc', 'a.c b.c -o /dev/null'],
+    ['a source is not there', 'gcc', 'a.c absent.c'],
+    ['one is a header', 'gcc', 'a.c b.h'],
+    ['the link alone would warn', 'clang', '-Wa,--noexecstack a.c b.c'],
+    ['dsymutil runs', 'clang', '--target=arm64-apple-macosx14 -g a.c b.c'],
+  ] as const) {
+    test(`is one call where ${why}: ${line}`, () => assert.equal(separate(family, line), undefined))
   }
 })

@@ -1,0 +1,64 @@
+import { sha256 } from '../../base/digest.ts'
+import { FAMILIES } from '../families/families.ts'
+import type { CommandLine } from './command-line.ts'
+import { baseName, inFolder, isDevice, isFileName } from './file-name.ts'
+import type { ClassifiedOption, CompilerCall, CompilerFamily, SeparateCalls } from './invocation.ts'
+import type { FileReader } from './local-files.ts'
+
+/** The options that clang ignores silently in a call that only links. It warns that others, such as `-Wa,`, are unused. */
+const SILENT_IN_LINKS =
+  /^-(?:[fgDUIOG]|m(?!llvm)|W(?!a,)|-?std=|i(?:system|quote|dirafter|nclude|macros|sysroot)|-?(?:target|sysroot|param)|stdlib=|nostd\w*inc|pedantic|(?:ansi|pg|pipe|pthread|w)$)/
+
+/** Whether the driver would warn about one of these options if the call only linked, which it does not when it also compiles. */
+export function warnsInLink(family: CompilerFamily, options: readonly ClassifiedOption[]): boolean {
+  const mayWarn = ({ stage, words: [option = ''] }: ClassifiedOption) =>
+    stage !== 'link' && !SILENT_IN_LINKS.test(option)
+  return FAMILIES[family].driver.warnsOfUnusedOptions && options.some(mayWarn)
+}
+
+/**
+ * Splits a call that compiles and links into one compile for each source and a link, if these do the same. The objects
+ * are hidden files beside the output. Their names are part of cache keys, so they are the same in every build.
+ */
+export function compilesAndLink(
+  { args, cwd, family }: CompilerCall,
+  files: Pick<FileReader, 'exists'>,
+  words: CommandLine,
+): SeparateCalls | undefined {
+  const { sources, output = 'a.out', options, dependencies, refusal, suffixes, namedOutputs, architectures } = words
+  const names = sources.map(({ name }) => name)
+  if (refusal !== undefined || suffixes.length + namedOutputs.length + architectures > 0) return undefined
+  if (dependencies.headers !== undefined || args.some((word) => word === '--' || word.startsWith('-x')))
+    return undefined
+  if (options.some(needsOneCall) || warnsInLink(family, options)) return undefined
+  if (![output, ...names].every((name) => isFileName(name) && !isDevice(name))) return undefined
+  // The driver reports missing files first. A source that is named twice may be the value of an option.
+  const isPlainSource = (name: string) =>
+    args.indexOf(name) === args.lastIndexOf(name) && files.exists(inFolder(cwd, name))
+  if (!names.every(isPlainSource)) return undefined
+
+  const prefix = `${output.slice(0, -baseName(output).length)}.hg-${sha256([output, ...names].join('\0')).slice(0, 12)}`
+  const objects = new Map(names.map((name, index) => [name, `${prefix}-${index}`]))
+  // gcc's specs may let a flag like -shared or -static change the compile. clang would call it unused.
+  const keepsFlags = !FAMILIES[family].driver.warnsOfUnusedOptions
+  const read = options.filter(
+    ({ stage, words: [option = ''] }) => stage !== 'link' || (keepsFlags && LINK_FLAG.test(option)),
+  )
+  return {
+    compiles: [...objects].map(([name, object]) => [
+      '-c',
+      ...read.flatMap((option) => option.words),
+      name,
+      '-o',
+      object,
+    ]),
+    link: { args: args.map((word) => objects.get(word) ?? word), objects: [...objects.values()], prefix },
+  }
+}
+
+const LINK_FLAG = /^-(?:shared|static|(?:no-?|static-)?pie|r)$/
+
+/** Such options record the command line, or name files after the call's output. */
+export function needsOneCall({ trait, stage, words: [option = ''] }: ClassifiedOption): boolean {
+  return trait === 'one-call' && stage !== 'link' && !option.startsWith('-flto')
+}
