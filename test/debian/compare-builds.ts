@@ -8,6 +8,8 @@ export type Oracle = 'packages' | 'objects' | 'nothing'
 
 /** A compiler's or linker's message, or the source line or caret below one. */
 const MESSAGE = /\b(?:warning|error|note): |^ *\d* \| |^ *~*\^~*$|^In file included from |: In function /
+/** Ours, and those of Debian's packaging tools, some of which name an example at random. */
+const OTHER_PROGRAM = /^(?:hybridgrid|hgbuild|dpkg-[\w-]+|dh_\w+): /
 const TEMPORARY_FILE = /\/tmp\/[\w./-]+/g
 
 /** How a build differs from the plain one. Each difference names its file or line. */
@@ -31,7 +33,7 @@ export function oracleOf({ objects }: Compared, unreproducible: readonly string[
 
 export function messages({ output }: Pick<Compared, 'output'>): readonly string[] {
   return linesOf(output)
-    .filter((line) => MESSAGE.test(line) && !/^(?:hybridgrid|hgbuild): /.test(line))
+    .filter((line) => MESSAGE.test(line) && !OTHER_PROGRAM.test(line))
     .map((line) => line.replace(TEMPORARY_FILE, '/tmp/FILE'))
 }
 

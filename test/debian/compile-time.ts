@@ -21,6 +21,9 @@ export interface LocalTime {
 export const NOT_INTERCEPTED = 'not-intercepted'
 /** The preprocessor that ran for a call whose result came from elsewhere. */
 export const PREPROCESSING = 'preprocessing'
+/** `clang --version` and the like, which the kernel's records cannot tell from a compile. */
+export const QUERY = 'query'
+const QUERIES = ['not-a-compile', 'no-source']
 
 /** Compilers proper and assemblers. `lto1-wpa`, which divides a program into partitions, belongs to the link. */
 const COMPILER = /^(?:cc1(?:plus|obj)?|lto1(?:-ltrans)?|(?:.*-)?as|clang(?:\+\+)?(?:-\d+)?)$/
@@ -47,17 +50,26 @@ export function localTimes(
   const ranked = calls.toSorted((one, other) => rank(one) - rank(other))
   const byPid = new Map(ranked.map((call) => [call.pid, call]))
   const secondsByCall = new Map<LoggedCall | undefined, number>()
-  for (const { pid, cpuSeconds } of compilers(processes)) {
+  const queries = new Set<LoggedCall>()
+  for (const { pid, name, cpuSeconds } of compilers(processes)) {
     let ancestor = pid
     while (!byPid.has(ancestor) && parents.has(ancestor)) ancestor = parents.get(ancestor) ?? 0
     // The build's first process has no parent on the machine. Any other chain ends at the node, which is still running.
     if (ancestor !== 0 && !byPid.has(ancestor)) continue
     const call = byPid.get(ancestor)
+    if (pid === call?.pid && name.startsWith('clang') && QUERIES.includes(call.reason ?? '')) queries.add(call)
     secondsByCall.set(call, (secondsByCall.get(call) ?? 0) + cpuSeconds)
   }
   const times: Record<string, LocalTime> = {}
   for (const [call, seconds] of [...secondsByCall].sort(([, one], [, other]) => other - one)) {
-    const reason = call === undefined ? NOT_INTERCEPTED : call.at === 'local' ? reasonOf(call) : PREPROCESSING
+    const reason =
+      call === undefined
+        ? NOT_INTERCEPTED
+        : queries.has(call)
+          ? QUERY
+          : call.at === 'local'
+            ? reasonOf(call)
+            : PREPROCESSING
     const example = call?.command?.join(' ').slice(0, EXAMPLE_MAX_LENGTH)
     times[reason] = { ...(example && { example }), ...times[reason], seconds: (times[reason]?.seconds ?? 0) + seconds }
   }

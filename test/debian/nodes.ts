@@ -62,9 +62,18 @@ async function startNode(machine: Machine, asUser: boolean, options: string, key
 
 /** The calls in the log of a client's node. */
 export function loggedCalls(client: Machine): readonly LoggedCall[] {
-  return ['node.log.1', 'node.log']
-    .map((name) => client.path(join(STATE, 'logs', name)))
-    .flatMap((path) => (existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []))
+  return logLines(client)
     .filter((line) => line.endsWith('"msg":"a call has ended"}'))
     .map((line) => JSON.parse(line) as LoggedCall)
+}
+
+/** The lines in which a node has crashed or reported a bug. The fallback hides both from the build. */
+export function loggedBugs(machine: Machine): readonly string[] {
+  return logLines(machine).filter((line) => /^\w*Error: |report this bug|after an error|"reason":"internal"/.test(line))
+}
+
+function logLines(machine: Machine): readonly string[] {
+  return ['node.log.1', 'node.log']
+    .map((name) => machine.path(join(STATE, 'logs', name)))
+    .flatMap((path) => (existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []))
 }

@@ -36,8 +36,10 @@ const CPU_CHECK_MS = 2_000
 export async function buildPackage(machine: Machine, trial: Trial, init: BuildInit): Promise<PackageBuild> {
   const { asUser, part } = trial
   const { log, under, cpuMaxSeconds = Number.POSITIVE_INFINITY } = init
-  const own = asUser ? `chown -hR ${USER.name}: /build` : ''
-  await machine.mustRun(`rm -rf /build; mkdir /build; cp -a ${SOURCE} ${TREE}; ${own}`)
+  const own = asUser ? `chown -hR ${USER.name}: /fresh` : 'true'
+  // The last tree is moved away whole. To a node, files that vanish and return are edits, which it would compile ahead.
+  const replace = 'if [ -e /build ]; then mv /build "$(mktemp -u /build.XXXXXX)"; fi; mv /fresh /build'
+  await machine.mustRun(`mkdir /fresh; cp -a ${SOURCE} /fresh/source; ${own}; ${replace}`)
 
   const command = part ? 'sh -ec "$COMMAND"' : 'dpkg-buildpackage --build=any --no-sign --no-check-builddeps'
   const env = { ...environmentOf(trial), ...under?.env }

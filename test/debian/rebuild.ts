@@ -4,7 +4,7 @@ import { bareSystem, buildSystem } from './base-systems.ts'
 import { differences, messages, type Oracle, oracleOf } from './compare-builds.ts'
 import { compilers, type LocalTime, type LoggedCall, localTimes } from './compile-time.ts'
 import { Machine } from './machine.ts'
-import { copyProgram, loggedCalls, PROGRAM, STATE, startMesh, UNDER_HGBUILD } from './nodes.ts'
+import { copyProgram, loggedBugs, loggedCalls, PROGRAM, STATE, startMesh, UNDER_HGBUILD } from './nodes.ts'
 import { buildPackage, type PackageBuild } from './package-build.ts'
 import { PassedOver, prepare } from './prepare.ts'
 import { endedProcesses, totalSeconds } from './process-accounting.ts'
@@ -24,7 +24,7 @@ export interface Rebuilt {
   readonly compileSeconds: number
   readonly compared: { readonly packages: number; readonly objects: number; readonly messages: number }
   readonly oracle: Oracle
-  /** Without those that two plain builds have too. */
+  /** Without those that two plain builds have too. A node's crash counts as one. */
   readonly differences: readonly string[]
   readonly mesh: BuildTimes
   readonly cache: BuildTimes
@@ -71,12 +71,13 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
     const ours = Object.entries(found).flatMap(([build, lines]) =>
       lines.filter((line) => !unreproducible.includes(line)).map((line) => `${build}: ${line}`),
     )
+    const bugs = [client, worker].flatMap(loggedBugs).map((line) => `node: ${line}`)
     return {
       exitCode: plain.exitCode,
       compileSeconds,
       compared: { packages: plain.products.size, objects: plain.objects.size, messages: messages(plain).length },
       oracle: oracleOf(plain, unreproducible),
-      differences: ours.slice(0, DIFFERENCES_KEPT),
+      differences: [...bugs, ...ours].slice(0, DIFFERENCES_KEPT),
       mesh: mesh.times,
       cache: cache.times,
     }

@@ -1,5 +1,5 @@
 import { percent } from '../builds/verdict.ts'
-import { PREPROCESSING } from './compile-time.ts'
+import { PREPROCESSING, QUERY } from './compile-time.ts'
 import type { BuildTimes, Rebuilt } from './rebuild.ts'
 import type { Result } from './results.ts'
 import { type Conditions, describeConditions } from './trial.ts'
@@ -24,12 +24,13 @@ export function sharesOf(builds: readonly Rebuilt[]): Shares {
   const local = ({ local: times }: BuildTimes, except: readonly string[]) =>
     Object.entries(times).reduce((total, [reason, { seconds }]) => total + (except.includes(reason) ? 0 : seconds), 0)
   const onWorker = sum(({ mesh }) => mesh.workerSeconds)
-  const all = onWorker + sum(({ mesh }) => local(mesh, [CONFIGURE_TEST])) || 1
-  const again = sum(({ cache }) => cache.workerSeconds + local(cache, []))
+  const all = onWorker + sum(({ mesh }) => local(mesh, [CONFIGURE_TEST, QUERY])) || 1
+  const again = sum(({ cache }) => cache.workerSeconds + local(cache, [QUERY]))
+  const plain = sum(({ compileSeconds, cache }) => compileSeconds - (cache.local[QUERY]?.seconds ?? 0))
   return {
     onWorker: onWorker / all,
-    distributable: 1 - sum(({ mesh }) => local(mesh, [CONFIGURE_TEST, ...DISTRIBUTABLE])) / all,
-    cached: Math.max(0, 1 - again / sum(({ compileSeconds }) => compileSeconds)),
+    distributable: 1 - sum(({ mesh }) => local(mesh, [CONFIGURE_TEST, QUERY, ...DISTRIBUTABLE])) / all,
+    cached: Math.max(0, 1 - again / plain),
   }
 }
 
@@ -107,6 +108,7 @@ function reasons(results: readonly Result[], build: 'mesh' | 'cache'): readonly 
     const { local, workerSeconds } = result.rebuilt[build]
     const all = Object.entries(build === 'cache' ? { ...local, 'on the worker': { seconds: workerSeconds } } : local)
     return all
+      .filter(([reason]) => reason !== QUERY)
       .filter(([reason]) => build === 'cache' || ![CONFIGURE_TEST, ...DISTRIBUTABLE].includes(reason))
       .map(([reason, { seconds }]) => ({ reason, seconds, most: result.trial.name }))
   })
