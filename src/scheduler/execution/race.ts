@@ -100,8 +100,7 @@ class Race<T> {
 
   start(runner: Runner<T>): void {
     const own = new AbortController()
-    const win = () => this.#callOff(own)
-    this.#running.set(own, this.#run(runner, own, win))
+    this.#running.set(own, this.#run(runner, own))
   }
 
   /** Starts `runner` and cancels all other attempts. */
@@ -120,12 +119,18 @@ class Race<T> {
     return undefined
   }
 
-  async #run(runner: Runner<T>, own: AbortController, win: () => void): Promise<void> {
+  async #run(runner: Runner<T>, own: AbortController): Promise<void> {
+    let hasWon = false
+    const win = () => {
+      hasWon = true
+      this.#callOff(own)
+    }
     const onAbort = () => own.abort(this.#signal.reason)
     this.#signal.addEventListener('abort', onAbort, { once: true })
     try {
       const value = await runner(own.signal, win)
-      if (value === undefined || own.signal.aborted) return
+      // A local winner ends its launcher, which aborts the whole job before its value arrives.
+      if (value === undefined || (own.signal.aborted && !hasWon)) return
       this.#won = { value }
       win()
     } catch (error) {

@@ -68,6 +68,17 @@ test('one that is overdue is done elsewhere, and called off where it hangs', asy
   assert.equal(track.clock.pending, 0)
 })
 
+test('a winner’s result counts although its launcher has ended before it returns', async () => {
+  const track = new Track()
+  await track.race(track.runner('hangs', NEVER_MS), async (_signal, win) => {
+    win()
+    track.user.abort(new Error('the launcher is gone'))
+    return 'local'
+  })
+  await track.clock.run(NEVER_MS)
+  assert.equal(track.end, 'local')
+})
+
 test('it may still be first, and the hedged request is cancelled', async () => {
   const track = new Track()
   await track.race(track.runner('slow', OVERDUE_MS + 300), track.runner('idle', 500))
