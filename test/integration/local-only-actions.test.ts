@@ -94,7 +94,13 @@ describe('a call that stays here is answered from the cache the second time, to 
     ['-o', 'conftest', 'conftest.c', '-Wall', '-Wextra', '-Wunused', '-DUNUSED', '-no-pie'],
   ]
   for (const tool of TOOLS) {
-    for (const args of [...links, ['-c', '-o', 'conftest', 'conftest.c'], ['-MM', '-o', 'conftest', 'conftest.c']]) {
+    const withLto = tool === 'gcc' ? [['-o', 'conftest', '-g', '-flto=auto', '-ffat-lto-objects', 'conftest.c']] : []
+    for (const args of [
+      ...links,
+      ...withLto,
+      ['-c', '-o', 'conftest', 'conftest.c'],
+      ['-MM', '-o', 'conftest', 'conftest.c'],
+    ]) {
       test([tool, ...args].join(' '), async () => {
         const folder = newFolder()
         const words = [tool, ...args]

@@ -271,6 +271,10 @@ class WordReader implements CommandLine {
     if (this.#moduleOptions.values.size > 0 || this.#moduleOptions.isInterface) this.#resolveModules()
     if (this.#listsUnknownSources()) this.refuse('extra-input')
     if (this.#innerOption !== undefined) this.refuse('unknown-option')
+    // It changes the default name of the output, and cannot be used in a link.
+    const emitsLlvm = this.options.some(({ words: [option] }) => option === '-emit-llvm')
+    if (emitsLlvm && (this.output === undefined || this.mode === 'link' || this.precompiles))
+      this.refuse('extra-output')
     if (this.#emitsPrecompiled && !this.precompiles) this.refuse('precompiled-header')
     // Compilers warn that an `-x` after the last input has no effect.
     if (this.#inputs > 0 && this.#inputsBeforeLanguage === this.#inputs) this.refuse('unknown-option')

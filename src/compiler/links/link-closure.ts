@@ -4,6 +4,8 @@ import { LINKER_ANSWERS_MAX } from '../../base/limits.ts'
 import { isElf } from '../elf-sections.ts'
 import type { FileEntry, KnownFiles } from '../includes/known-files.ts'
 import type { SyncFiles } from '../includes/sync-files.ts'
+import { readArchive } from './archive.ts'
+import { hasHiddenInputs } from './hidden-inputs.ts'
 import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
 import { type LinkLimits, LinkWalk } from './link-walk.ts'
 import { type LinkerAnswer, LinkerAnswers, type LinkerAnswersComponents } from './linker-answers.ts'
@@ -72,6 +74,7 @@ export class LinkClosures {
   readonly #disk: SyncFiles
   readonly #answers: LinkerAnswers
   readonly #parts = new AgingMap<Sha256Hex, LinkPart>(PARTS_MAX / 2)
+  readonly #hidesInputs = new AgingMap<Sha256Hex, boolean>(PARTS_MAX / 2)
   readonly #linkers = new AgingMap<Sha256Hex, LinkerKind | 'unknown'>(LINKER_ANSWERS_MAX / 2)
 
   constructor(components: LinkClosuresComponents) {
@@ -106,7 +109,24 @@ export class LinkClosures {
     )
     if (!walk.run()) return undefined
     const absentLinkers = answer.absentLinkers.map((path) => this.#files.lookup(path, epoch))
-    return { files: [...walk.files], missing: [...walk.missing], absentLinkers, answer, linker, linked: walk.linked }
+    const optimizes = isTest && invocation.args.some((arg) => arg.startsWith('-flto'))
+    const programs = optimizes ? this.#ltoPrograms(answer, walk.linked, epoch) : []
+    if (programs === undefined) return undefined
+    const files = [...walk.files, ...programs.filter(({ state }) => state !== 'absent')]
+    const missing = [...walk.missing, ...programs.filter(({ state }) => state === 'absent')]
+    return { files, missing, absentLinkers, answer, linker, linked: walk.linked }
+  }
+
+  /** Where gcc's programs for LTO are or would be. Undefined for another LTO, or if an object makes it use further files. */
+  #ltoPrograms(
+    { call, programs }: LinkerAnswer,
+    linked: FoundLink['linked'],
+    epoch: number,
+  ): readonly FileEntry[] | undefined {
+    const hides = (bytes: Buffer) => (readArchive(bytes)?.members ?? [bytes]).some(hasHiddenInputs)
+    if (!call.plugins.some((path) => path.endsWith('/liblto_plugin.so'))) return undefined
+    if ([...linked.keys()].some((entry) => this.#derived(this.#hidesInputs, entry, hides) !== false)) return undefined
+    return programs.filter((path) => /\/lto(?:1|-wrapper)$/.test(path)).map((path) => this.#files.lookup(path, epoch))
   }
 
   /** Recognizes a real linker. A wrapper could pass any arguments to the linker that it starts. */

@@ -59,8 +59,9 @@ export function linkEnvironment(env: ReadonlyMap<string, string>): string {
 /** These run other programs, read or write further files, or print measurements. */
 const UNSUPPORTED = /^(?:-B|-wrapper|-fplugin|-###|-fno-use-linker-plugin|-flto-(?:incremental|report))/
 
-/** The key of a configure test covers neither the compiler that LTO runs nor what that reads. */
-const UNSUPPORTED_IN_TESTS = /^(?:--?specs|-flto|-fwhole-program|-fuse-linker-plugin|-fuse-ld|--ld-path|-ffat-lto)/
+/** The key of a configure test covers no other linker, nor the jobserver that LTO looks for unless it is told its jobs. */
+const UNSUPPORTED_IN_TESTS =
+  /^(?:--?specs|-flto(?!=(?:auto|\d+)$)|-fwhole-program|-fuse-linker-plugin|-fuse-ld|--ld-path)/
 
 /** Unsupported variables that linkers read. Those of the compiler driver are rejected elsewhere. */
 const UNSUPPORTED_VARIABLES = [

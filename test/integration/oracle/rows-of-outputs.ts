@@ -82,8 +82,9 @@ export const OUTPUT_ROWS = oracleTable(`
   a record of optimizations            | clang | -O2 -fsave-optimization-record -c loops.c | tree | extra-output
   a record of optimizations by name    | clang | -O2 -foptimization-record-file=out/o.yaml -c loops.c | tree | extra-output
   a compilation database               | clang | -MJ out/db.json -c bare.c | extra-output
-  LLVM's own code                      | clang | -emit-llvm -c bare.c -o out/b.bc | extra-output
-  LLVM's own code, to read             | clang | -emit-llvm -S bare.c -o out/b.ll | extra-output
+  LLVM's own code                      | clang | -emit-llvm -c bare.c -o out/b.bc | tree | extra-output
+  LLVM's own code, without a name      | clang | -emit-llvm -c bare.c | extra-output
+  LLVM's own code, to read             | clang | -emit-llvm -S bare.c -o out/b.ll | tree | extra-output
   optimizing at link time              | gcc | -flto -frandom-seed=1 -O2 -c bare.c | tree
   optimizing at link time              | clang | -flto -O2 -c bare.c | tree
   optimizing at link time, fatly       | gcc | -flto=auto -ffat-lto-objects -frandom-seed=1 -O2 -c bare.c | tree

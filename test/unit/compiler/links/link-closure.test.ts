@@ -211,7 +211,7 @@ describe('what a link reads is not known', () => {
     'when a file of the driver’s own comes earlier than the one it took': [[], { '/gcc/crt1.o': OBJECT }],
     'when a script starts the linker': [[], { '/bin/ld': '#!/bin/sh\n# SEARCH_DIR("=/lib")\nexec ld "$@"\n' }],
     'when a program starts the linker': [[], { '/bin/ld': OBJECT }],
-    'when the whole program is optimized at the end': [['-flto']],
+    'when LTO may look for a jobserver': [['-flto']],
     'when another linker is asked for': [['-fuse-ld=gold']],
     'when the linker is told to read a missing script': [['-Wl,-Tx.ld']],
     'when a script changes the search path': [['-Wl,-Tx.ld'], { '/ws/x.ld': 'SEARCH_DIR(/opt)' }],
