@@ -98,8 +98,12 @@ async function buildOnMesh(
 ): Promise<{ readonly build: PackageBuild; readonly times: BuildTimes }> {
   const start = worker.accounting().length
   const build = await buildPackage(client, trial, { log, under: UNDER_HGBUILD })
-  const workerSeconds = totalSeconds(compilers(endedProcesses(worker.accounting(), start)))
-  return { build, times: { workerSeconds, local: localTimes(build.processes, loggedCalls(client), reasonOf) } }
+  const pids = new Set(build.processes.map(({ pid }) => pid))
+  const calls = loggedCalls(client).filter(({ pid }) => pids.has(pid))
+  // If no call got its result from the worker, all that ran there were unused guesses.
+  const used = calls.some(({ at }) => at === 'peer') ? endedProcesses(worker.accounting(), start) : []
+  const workerSeconds = totalSeconds(compilers(used))
+  return { build, times: { workerSeconds, local: localTimes(build.processes, calls, reasonOf) } }
 }
 
 function whyNotCached({ reason, miss }: LoggedCall): string {
