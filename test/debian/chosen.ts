@@ -2,7 +2,7 @@ import type { Conditions, Trial } from './trial.ts'
 
 const USUAL: Conditions = { suite: 'trixie', compiler: 'gcc', lto: false, jobs: 4, asUser: true, bareWorker: false }
 
-/** Packages chosen for variety and weight. Of those whose packaging builds many variants, one part is built. */
+/** Packages chosen for variety and weight. Of the largest, one part is built, with little optimization to save time. */
 export const CHOSEN: readonly Trial[] = (
   [
     // Large C projects
@@ -11,7 +11,7 @@ export const CHOSEN: readonly Trial[] = (
       bareWorker: true,
       part: {
         needs: ['zlib1g-dev'],
-        command: 'make -j$JOBS git NO_CURL=1 NO_OPENSSL=1 NO_EXPAT=1 NO_GETTEXT=1 NO_TCLTK=1',
+        command: 'make -j$JOBS git CFLAGS=-g NO_CURL=1 NO_OPENSSL=1 NO_EXPAT=1 NO_GETTEXT=1 NO_TCLTK=1',
         products: 'git',
       },
     },
@@ -20,7 +20,7 @@ export const CHOSEN: readonly Trial[] = (
       suite: 'bookworm',
       part: {
         needs: ['perl'],
-        command: './Configure no-shared no-tests no-legacy; make -j$JOBS build_libs',
+        command: './Configure --debug no-shared no-tests no-legacy; make -j$JOBS build_libs',
         products: 'libcrypto.a libssl.a',
       },
     },
@@ -28,7 +28,11 @@ export const CHOSEN: readonly Trial[] = (
       name: 'sqlite3',
       compiler: 'clang',
       asUser: false,
-      part: { needs: ['tcl-dev'], command: './configure --disable-tcl; make -j$JOBS sqlite3', products: 'sqlite3' },
+      part: {
+        needs: ['tcl-dev'],
+        command: './configure --disable-tcl CFLAGS=-O1; make -j$JOBS sqlite3',
+        products: 'sqlite3',
+      },
     },
     {
       name: 'linux',
@@ -49,7 +53,7 @@ export const CHOSEN: readonly Trial[] = (
         needs: ['ninja-build', 'python3'],
         unpack: ['*/llvm', '*/cmake', '*/third-party'],
         command: [
-          'cmake -S llvm -B out -G Ninja -DCMAKE_BUILD_TYPE=Release -DLLVM_TARGETS_TO_BUILD= -DLLVM_INCLUDE_TESTS=OFF',
+          'cmake -S llvm -B out -G Ninja -DCMAKE_BUILD_TYPE=Debug -DLLVM_TARGETS_TO_BUILD= -DLLVM_INCLUDE_TESTS=OFF',
           'ninja -C out -j$JOBS LLVMDemangle LLVMTableGen',
         ].join('; '),
         products: 'out/lib/*.a',

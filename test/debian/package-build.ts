@@ -41,7 +41,9 @@ export async function buildPackage(machine: Machine, trial: Trial, init: BuildIn
   const replace = 'if [ -e /build ]; then mv /build "$(mktemp -u /build.XXXXXX)"; fi; mv /fresh /build'
   await machine.mustRun(`mkdir /fresh; cp -a ${SOURCE} /fresh/source; ${own}; ${replace}`)
 
-  const command = part ? 'sh -ec "$COMMAND"' : 'dpkg-buildpackage --build=any --no-sign --no-check-builddeps'
+  const command = part
+    ? 'sh -ec "$COMMAND"'
+    : 'dpkg-buildpackage --build=any --no-sign --no-check-builddeps --no-pre-clean'
   const env = { ...environmentOf(trial), ...under?.env }
   const start = machine.accounting().length
   const processes = () => endedProcesses(machine.accounting(), start)

@@ -26,17 +26,17 @@ export async function prepare({ name, suite, part, cpuMaxSeconds }: Trial, folde
     const install = part
       ? `install ${part.needs.join(' ')}`
       : `build-dep --arch-only --only-source -P ${PROFILES.join(',')} ${name}`
-    if (cpuMaxSeconds !== undefined) {
-      const downloads = await step('its build dependencies cannot be installed', `apt-get -qq --print-uris ${install}`)
-      const bytes = downloads.split('\n').reduce((sum, line) => sum + (Number(line.split(' ')[2]) || 0), 0)
-      if (bytes > DEPENDENCIES_MAX_BYTES) throw new PassedOver('its build dependencies are too large')
-    }
     const patterns = part?.unpack?.map((pattern) => `'${pattern}'`).join(' ')
     const unpack = patterns
       ? `tar -xf *.orig.tar.?z --no-same-owner --strip-components=1 --one-top-level=source --wildcards ${patterns}`
       : 'dpkg-source --no-check -x *.dsc source'
     const download = `apt-get -qq source --only-source --download-only ${patterns ? '--tar-only' : ''} ${name}`
     await step('the mirror lacks its source', `mkdir package; cd package; ${download}; ${unpack}`)
+    if (cpuMaxSeconds !== undefined) {
+      const downloads = await step('its build dependencies cannot be installed', `apt-get -qq --print-uris ${install}`)
+      const bytes = downloads.split('\n').reduce((sum, line) => sum + (Number(line.split(' ')[2]) || 0), 0)
+      if (bytes > DEPENDENCIES_MAX_BYTES) throw new PassedOver('its build dependencies are too large')
+    }
     await step('its build dependencies cannot be installed', `apt-get -qq ${install}`)
     await machine.mustRun('rm /run/booted')
   } finally {

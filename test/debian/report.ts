@@ -15,8 +15,8 @@ export interface Shares {
 
 const SHARE_GOAL = 0.97
 const CONFIGURE_TEST = 'configure-test'
-/** The client compiled these because it had a free core, or did so for the worker. */
-const DISTRIBUTABLE = ['peers-busy', 'overdue', PREPROCESSING]
+/** The client compiled these because the worker was busy or still fetching a program, or did so for the worker. */
+const DISTRIBUTABLE = ['peers-busy', 'overdue', 'toolchain-in-transit', PREPROCESSING]
 const REASONS_SHOWN = 12
 
 export function sharesOf(builds: readonly Rebuilt[]): Shares {

@@ -25,6 +25,7 @@ const { values, positionals: names } = parseArgs({
     minutes: { type: 'string', default: 'Infinity' },
     'at-once': { type: 'string', default: String(availableParallelism()) },
     alone: { type: 'boolean', default: false },
+    chosen: { type: 'boolean', default: false },
     again: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
@@ -41,7 +42,7 @@ async function main(): Promise<number> {
   await bareSystem()
   const named = names.map((name) => [...CHOSEN, ...drawn].find((trial) => trial.name === name) ?? unknown(name))
   const chosen = names.length > 0 ? named : values.sample === undefined ? CHOSEN : []
-  const size = names.length > 0 ? 0 : Number(values.sample ?? DEFAULT_SAMPLE.size)
+  const size = names.length > 0 || values.chosen ? 0 : Number(values.sample ?? DEFAULT_SAMPLE.size)
   const others = drawn.filter(({ name }) => !CHOSEN.some((trial) => trial.name === name))
   const results = [...(await runTrials(others, size)), ...(await runTrials(chosen, chosen.length))]
   if (values.alone) return reportAlone(results)
