@@ -12,6 +12,7 @@ import type { SyncFiles } from '../compiler/includes/sync-files.ts'
 import { LinkInputs } from '../compiler/links/link-inputs.ts'
 import { ProgramFiles } from '../compiler/programs/program-inputs.ts'
 import { ImplicitOptions } from '../compiler/toolchain/implicit-options.ts'
+import { LinkedCompiles } from '../compiler/toolchain/linked-compiles.ts'
 import { NativeTuning } from '../compiler/toolchain/native-tuning.ts'
 import { readMemory, ScanCacheSaver } from '../compiler/trees/scan-cache-saver.ts'
 import { mayBeShown } from '../compiler/trees/shown-folders.ts'
@@ -215,6 +216,7 @@ function clientComponents(
     toolchains,
     toolchainsInUse,
     ltoCompilers: compilers.ltoCompilers,
+    linkedCompiles: new LinkedCompiles({ processes }),
     nativeTuning: new NativeTuning({ clock, processes }),
     implicitOptions: new ImplicitOptions({ clock, processes, files: localFiles }),
     localSlots,

@@ -52,7 +52,12 @@ export function compilesAndLink(
       '-o',
       object,
     ]),
-    link: { args: args.map((word) => objects.get(word) ?? word), objects: [...objects.values()], prefix },
+    link: {
+      args: args.map((word) => objects.get(word) ?? word),
+      sources: names,
+      objects: [...objects.values()],
+      prefix,
+    },
   }
 }
 

@@ -130,7 +130,12 @@ export interface SeparateCalls {
   /** One for each source. */
   readonly compiles: readonly (readonly string[])[]
   /** The link of their objects, which are temporary and whose names begin with `prefix`. */
-  readonly link?: { readonly args: readonly string[]; readonly objects: readonly string[]; readonly prefix: string }
+  readonly link?: {
+    readonly args: readonly string[]
+    readonly sources: readonly string[]
+    readonly objects: readonly string[]
+    readonly prefix: string
+  }
 }
 
 export type Invocation = CompileInvocation | LocalInvocation

@@ -48,7 +48,7 @@ export function parseLinkerCall(printed: string, source: string | undefined): Li
 }
 
 /** Splits a command as drivers quote it: in double quotes, with backslashes before `"`, `\` and `$`. */
-function splitCommand(line: string): readonly string[] {
+export function splitCommand(line: string): readonly string[] {
   return [...line.matchAll(/"((?:[^"\\]|\\.)*)"|([^\s"]+)/g)].map(([, quoted, bare]) =>
     quoted === undefined ? (bare ?? '') : quoted.replace(/\\(.)/g, '$1'),
   )

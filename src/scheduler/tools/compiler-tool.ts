@@ -3,6 +3,8 @@ import type { CompileInvocation, Invocation, LocalInvocation } from '../../compi
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { parseInvocation } from '../../compiler/calls/parse-invocation.ts'
 import type { ImplicitOptionsCall } from '../../compiler/toolchain/implicit-options.ts'
+import { type LinkingCall, withFlags } from '../../compiler/toolchain/linked-compiles.ts'
+import { treeArguments } from '../../compiler/trees/tree-arguments.ts'
 import type { Call } from '../execution/call.ts'
 import { planCompile } from './compile-plan.ts'
 import { concreteArgs, runsOtherPrograms, untouched } from './compiler-call.ts'
@@ -41,7 +43,8 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
     { ...hello, family: toolchain.family, toolchain, args, env },
     parsed,
   )
-  const invocation = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
+  const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
+  const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, seen)
   if (invocation.kind === 'compile') return planCompile(components, call, invocation, toolchain)
   const { localOnly, lists, separate, reason, light } = invocation
   const link = reason === 'not-a-compile' && !light ? await planLink(components, call, toolchain) : undefined
@@ -75,6 +78,31 @@ async function withDriverInputs(
     lists.push(list)
   }
   return { ...uncached, ...(localOnly && { localOnly }), ...(parts && { lists }) }
+}
+
+/** Gives the compiles of a call that also links what the driver adds to them. If that cannot be done, the call is not split. */
+async function withFlagsOfLink(
+  { linkedCompiles }: ToolComponents,
+  call: Omit<LinkingCall, 'compiles'>,
+  invocation: Invocation,
+): Promise<Invocation> {
+  if (invocation.kind === 'compile') {
+    if (invocation.mode !== 'link') return invocation
+    const compiles = [{ source: invocation.source, args: treeArguments(invocation).args }]
+    const added = await linkedCompiles.addedFlags({ ...call, compiles })
+    if (added === undefined) return local('not-a-compile')
+    const { options } = invocation
+    const at = options.findIndex(({ words }) => words[0] === added.before)
+    const flags = added.flags.map((flag) => ({ words: [flag], stage: 'compile' }) as const)
+    return { ...invocation, options: options.toSpliced(at < 0 ? options.length : at, 0, ...flags) }
+  }
+  const { separate, ...whole } = invocation
+  if (separate?.link === undefined) return invocation
+  const compiles = separate.compiles.map((args, at) => ({ source: separate.link?.sources[at] ?? '', args }))
+  const added = await linkedCompiles.addedFlags({ ...call, compiles })
+  return added
+    ? { ...whole, separate: { ...separate, compiles: compiles.map(({ args }) => withFlags(args, added)) } }
+    : whole
 }
 
 /** A call whose PATH leads to another assembler or linker than the toolchain's may do anything. */

@@ -10,6 +10,7 @@ import type { LinkInputs } from '../../compiler/links/link-inputs.ts'
 import type { LtoCompilers } from '../../compiler/lto/lto-compilers.ts'
 import type { ProgramFiles } from '../../compiler/programs/program-inputs.ts'
 import type { ImplicitOptions } from '../../compiler/toolchain/implicit-options.ts'
+import type { LinkedCompiles } from '../../compiler/toolchain/linked-compiles.ts'
 import type { NativeTuning } from '../../compiler/toolchain/native-tuning.ts'
 import type { ToolchainRegistry } from '../../compiler/toolchain/toolchain-registry.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -103,6 +104,7 @@ export interface ToolComponents
   /** Undefined unless this node ships its compilers to workers. */
   readonly toolchainsInUse?: Pick<ToolchainsInUse, 'note'> | undefined
   readonly compatible?: CompatibleComponents | undefined
+  readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
   readonly nativeTuning: Pick<NativeTuning, 'concrete'>
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>

@@ -91,6 +91,7 @@ export const OUTPUT_ROWS = oracleTable(`
   optimizing at link time, thinly      | clang | -flto=thin -O2 -c bare.c | tree
   optimizing at link time, in parts    | clang | -flto=thin -fthin-link-bitcode=out/thin.bc -O2 -c bare.c | extra-output
   an option that nobody knows          | gcc clang | -fno-such-thing -c bare.c | unknown-option
+  debug info of a call that links      | gcc | -g -lm -fPIC main.c -o out/program | tree
   optimizing and linking               | gcc | -flto -O2 bare.c main.c -o out/program | tree
   the whole program                    | gcc | -fwhole-program -O2 -c main.c | tree
   lists for sanitizers                 | clang | -fsanitize=address -fsanitize-ignorelist=list.txt -c bare.c | tree | extra-input

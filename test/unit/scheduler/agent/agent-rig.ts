@@ -120,6 +120,7 @@ export function agentBench({
     files: { read: () => undefined, mayBeReplaced: () => true, exists: () => false },
     fileView,
     toolchains: { byDriver: async () => GCC, runsOtherPrograms: () => false, placesOf: () => ['f 1 2 /usr/bin/gcc'] },
+    linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
     nativeTuning: { concrete: ({ args }) => args },
     implicitOptions: { plain: ({ args }) => args, withInputs: async (_call, invocation) => invocation },
     localSlots,
