@@ -63,7 +63,16 @@ export const CHOSEN: readonly Trial[] = (
     { name: 'innoextract', lto: true }, // Boost
     { name: 're2', suite: 'bookworm', compiler: 'clang', bareWorker: true },
     // Firmware, with cross compilers and freestanding code
-    { name: 'opensbi', bareWorker: true, asUser: false },
+    {
+      name: 'opensbi',
+      bareWorker: true,
+      asUser: false,
+      part: {
+        needs: ['gcc-riscv64-linux-gnu', 'python3'],
+        command: 'make -j$JOBS CROSS_COMPILE=riscv64-linux-gnu- PLATFORM=generic',
+        products: 'build/platform/generic/firmware/*.elf',
+      },
+    },
     {
       name: 'arduino-core-avr',
       suite: 'bookworm',
@@ -77,7 +86,15 @@ export const CHOSEN: readonly Trial[] = (
         products: 'cores/arduino/*.a',
       },
     },
-    { name: 'crust-firmware', jobs: 1 },
+    {
+      name: 'crust-firmware',
+      jobs: 1,
+      part: {
+        needs: ['gcc-or1k-elf', 'bison', 'flex'],
+        command: 'export CROSS_COMPILE=or1k-elf-; make pinephone_defconfig; make scp',
+        products: 'build/scp/scp.bin',
+      },
+    },
     // Extensions of other languages
     { name: 'python-bitarray', bareWorker: true },
     { name: 'libhtml-parser-perl', suite: 'bookworm', jobs: 1, asUser: false },
