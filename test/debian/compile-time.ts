@@ -6,6 +6,7 @@ export interface LoggedCall {
   readonly at: 'peer' | 'cache' | 'local'
   readonly reason?: string
   readonly link?: boolean
+  readonly subject?: string
   readonly miss?: { readonly code: string }
   readonly command?: readonly string[]
 }
@@ -50,13 +51,16 @@ export function localTimes(
   const ranked = calls.toSorted((one, other) => rank(one) - rank(other))
   const byPid = new Map(ranked.map((call) => [call.pid, call]))
   const secondsByCall = new Map<LoggedCall | undefined, number>()
+  const localPartition = calls.find(({ at, subject }) => at === 'local' && subject?.includes('(LTO partition'))
   const queries = new Set<LoggedCall>()
   for (const { pid, name, cpuSeconds } of compilers(processes)) {
     let ancestor = pid
     while (!byPid.has(ancestor) && parents.has(ancestor)) ancestor = parents.get(ancestor) ?? 0
     // The build's first process has no parent on the machine. Any other chain ends at the node, which is still running.
     if (ancestor !== 0 && !byPid.has(ancestor)) continue
-    const call = byPid.get(ancestor)
+    const owner = byPid.get(ancestor)
+    // Any launcher within a link may run any of its partitions, so they all get the reason of the first local one.
+    const call = name === 'lto1-ltrans' && owner?.reason !== 'configure-test' ? (localPartition ?? owner) : owner
     if (pid === call?.pid && name.startsWith('clang') && QUERIES.includes(call.reason ?? '')) queries.add(call)
     secondsByCall.set(call, (secondsByCall.get(call) ?? 0) + cpuSeconds)
   }

@@ -29,13 +29,19 @@ export function inertRanges(text: string): readonly InertRange[] | undefined {
 
 /** Whether `at` is in one of `ranges`. */
 export function isInert(ranges: readonly InertRange[], at: number): boolean {
+  return rangeStart(ranges, at) !== undefined
+}
+
+/** Where the range that contains `at` begins; undefined if none does. */
+export function rangeStart(ranges: readonly InertRange[], at: number): number | undefined {
   let [low, high] = [0, ranges.length]
   while (low < high) {
     const middle = (low + high) >> 1
     if ((ranges[middle]?.[1] ?? 0) <= at) low = middle + 1
     else high = middle
   }
-  return (ranges[low]?.[0] ?? Number.POSITIVE_INFINITY) <= at
+  const start = ranges[low]?.[0]
+  return start !== undefined && start <= at ? start : undefined
 }
 
 /**

@@ -23,9 +23,12 @@ export function scanAssembly(scanner: TextScanner, at: number): void {
   const { text, findings } = scanner
   const before = scanner.lineBefore(at)
   const inString = before === undefined || before.includes('"')
+  const giveUp = () => {
+    if (!scanner.isInBlockComment(at)) findings.opaque ??= 'assembler-include'
+  }
   const [directive = ''] = DIRECTIVE.exec(text.slice(at, at + 8)) ?? []
   if (directive === '') {
-    if (inString && mayBecomeDirective(before, text.slice(at, at + CUT_LENGTH))) findings.opaque ??= 'assembler-include'
+    if (inString && mayBecomeDirective(before, text.slice(at, at + CUT_LENGTH))) giveUp()
     return
   }
   const end = at + directive.length
@@ -36,7 +39,7 @@ export function scanAssembly(scanner: TextScanner, at: number): void {
     findings.request('assembler', /^.incl/i.test(directive) ? 'text' : 'presence', name)
     return
   }
-  if (inString ? mayNameInString(text, end) : mayName(text, at, end)) findings.opaque ??= 'assembler-include'
+  if (inString ? mayNameInString(text, end) : mayName(text, at, end)) giveUp()
 }
 
 const DIRECTIVE = /^\.inc(?:bin|lude)/i

@@ -14,6 +14,7 @@ import type { Lanes } from './lanes.ts'
 export class BatchLauncher implements LauncherConnection {
   readonly hello: LauncherHello
   readonly closed: AbortSignal
+  readonly pid: LauncherConnection['pid']
   readonly suspension: LauncherConnection['suspension']
   readonly #lanes: Pick<Lanes, 'run'>
   readonly #printed = { stdout: [] as Uint8Array[], stderr: [] as Uint8Array[] }
@@ -22,11 +23,12 @@ export class BatchLauncher implements LauncherConnection {
 
   constructor(
     lanes: Pick<Lanes, 'run'>,
-    { hello, suspension }: Pick<LauncherConnection, 'hello' | 'suspension'>,
+    { hello, pid, suspension }: Pick<LauncherConnection, 'hello' | 'pid' | 'suspension'>,
     cancelled: AbortSignal,
   ) {
     this.#lanes = lanes
     this.hello = hello
+    this.pid = pid
     this.suspension = suspension
     this.closed = cancelled
   }

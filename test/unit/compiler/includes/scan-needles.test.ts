@@ -300,3 +300,8 @@ describe('pragmas that read or rename files are unresolvable', () => {
     assert.equal(scanOf('#pragma GCC pch_preprocess "a.h.gch"\n').opaque, 'file-pragma')
   })
 })
+
+test('an assembler directive in a block comment is no obstacle, unless an assembler may see no comment there', () => {
+  assert.equal(scanOf('/*\n * Do not use asm(".include <asm/x.h>") here.\n */\n').opaque, undefined)
+  assert.equal(scanOf('nop # see /*\n.incbin NAME\n# */\n').opaque, 'assembler-include')
+})
