@@ -33,7 +33,6 @@ export const CALL_ROWS = oracleTable(`
   two sources of one name              | gcc clang | -c bare.c sub/../bare.c | several-sources
   two sources linked                     | gcc clang | main.c second.c -o out/program | tree
   two sources whose link fails           | gcc | bare.c second.c -o out/program | tree
-  a source linked into a library         | gcc clang | -shared -fPIC -O2 bare.c -o out/bare.so | tree
   linked with an option of the assembler | clang | -Werror -Wa,--noexecstack main.c -o out/program | not-a-compile
   a compile and link, -lm                | gcc | -O2 main.c -lm | tree
   a compile and link with an object      | gcc clang | main.c second.o -o out/program | tree | | before: gcc -c second.c
@@ -41,7 +40,7 @@ export const CALL_ROWS = oracleTable(`
   a link with a name for a library       | gcc | -h lib.so.1 main.c -o out/program | tree
   a compile and static link              | clang | -static main.c -o out/program | not-a-compile
   a compile and link in C++              | g++ clang++ | -O1 templates.cpp -o out/program | tree
-  a shared library                       | gcc clang | -shared -fPIC bare.c -o out/lib.so | not-a-compile
+  a shared library                       | gcc clang | -shared -fPIC bare.c -o out/lib.so | tree
   a link                                 | gcc | main.o -o out/program | not-a-compile | | before: gcc -c main.c
   a link that fails                      | gcc clang | bare.c -o out/program | tree
   preprocessing                          | gcc clang | -E main.c | preprocess-only
