@@ -80,7 +80,7 @@ export const CHOSEN: readonly Trial[] = (
         needs: ['gcc-avr', 'avr-libc'],
         command: [
           'cd cores/arduino; for mcu in atmega328p atmega168; do mkdir $mcu; for file in *.c *.cpp *.S',
-          'do avr-gcc -mmcu=$mcu -DF_CPU=16000000L -DDECIMAL_DIG=9 -Os -g -I. -I../../variants/standard -c $file -o $mcu/$file.o; done',
+          'do avr-gcc -mmcu=$mcu -DF_CPU=16000000L -DDECIMAL_DIG=9 -std=gnu++11 -Os -g -I. -I../../variants/standard -c $file -o $mcu/$file.o; done',
           'avr-ar rcD $mcu.a $mcu/*.o; done',
         ].join('; '),
         products: 'cores/arduino/*.a',

@@ -64,10 +64,11 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
 
     const against = (build: PackageBuild) => differences(plain, build, trial.jobs > 1)
     const found = { mesh: against(mesh.build), cache: against(cache.build) }
+    // With one job, because compilers that run at once may write into each other's lines.
     const unreproducible =
       found.mesh.length + found.cache.length === 0
         ? []
-        : against(await buildPackage(client, trial, { log: join(logs, 'plain-again.log') }))
+        : against(await buildPackage(client, { ...trial, jobs: 1 }, { log: join(logs, 'plain-again.log') }))
     const ours = Object.entries(found).flatMap(([build, lines]) =>
       lines.filter((line) => !unreproducible.includes(line)).map((line) => `${build}: ${line}`),
     )
