@@ -83,7 +83,7 @@ async function runTrials(trials: readonly Trial[], wanted: number): Promise<read
       const trial = waiting.next().value
       if (trial === undefined) return
       taken += 1
-      const stored = values.again || names.length > 0 ? undefined : storedResult(trial)
+      const stored = values.again || (names.length > 0 && !values.alone) ? undefined : storedResult(trial)
       const result = stored ?? (performance.now() < lastStart ? await runTrial(trial) : undefined)
       if (result === undefined) continue
       if ('passedOver' in result) taken -= 1
