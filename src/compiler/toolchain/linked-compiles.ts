@@ -23,8 +23,13 @@ export interface AddedFlags {
 }
 
 export function withFlags(args: readonly string[], { flags, before }: AddedFlags): readonly string[] {
-  const at = before === undefined ? -1 : args.indexOf(before)
-  return args.toSpliced(at < 0 ? args.length : at, 0, ...flags)
+  return args.toSpliced(placeOfFlags(args, before), 0, ...flags)
+}
+
+/** The index at which flags go among these options. */
+export function placeOfFlags(options: readonly string[], before: AddedFlags['before']): number {
+  const at = before === undefined ? -1 : options.indexOf(before)
+  return at < 0 ? options.length : at
 }
 
 type Command = readonly string[]

@@ -3,7 +3,7 @@ import type { CompileInvocation, Invocation, LocalInvocation } from '../../compi
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { parseInvocation } from '../../compiler/calls/parse-invocation.ts'
 import type { ImplicitOptionsCall } from '../../compiler/toolchain/implicit-options.ts'
-import { type LinkingCall, withFlags } from '../../compiler/toolchain/linked-compiles.ts'
+import { type LinkingCall, placeOfFlags, withFlags } from '../../compiler/toolchain/linked-compiles.ts'
 import { treeArguments } from '../../compiler/trees/tree-arguments.ts'
 import type { Call } from '../execution/call.ts'
 import { planCompile } from './compile-plan.ts'
@@ -92,9 +92,9 @@ async function withFlagsOfLink(
     const added = await linkedCompiles.addedFlags({ ...call, compiles })
     if (added === undefined) return local('not-a-compile')
     const { options } = invocation
-    const at = options.findIndex(({ words }) => words[0] === added.before)
+    const names = options.map(({ words: [name = ''] }) => name)
     const flags = added.flags.map((flag) => ({ words: [flag], stage: 'compile' }) as const)
-    return { ...invocation, options: options.toSpliced(at < 0 ? options.length : at, 0, ...flags) }
+    return { ...invocation, options: options.toSpliced(placeOfFlags(names, added.before), 0, ...flags) }
   }
   const { separate, ...whole } = invocation
   if (separate?.link === undefined) return invocation
