@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import {
   chmodSync,
   copyFileSync,
@@ -151,6 +152,16 @@ if (hasOwnMachine(import.meta.filename)) {
     assert.match(await everywhere(bench, `touch ${folder}/x`), /Read-only file system/)
     umount(folder)
     assert.equal(await everywhere(bench, `${folder}/say`), 'below\n')
+  })
+
+  test('a host that changes all the time still compiles', async (t) => {
+    const bench = await confinedBench(t)
+    if (bench === undefined) return
+    const changing = `const { utimesSync } = require('node:fs'); console.log(); for (;;) utimesSync('/usr/local', 1, 1)`
+    const host = spawn(process.execPath, ['-e', changing], { stdio: ['ignore', 'pipe', 'inherit'] })
+    undo(t, () => host.kill('SIGKILL'))
+    await once(host.stdout, 'data')
+    assert.equal(await everywhere(bench, 'echo fine'), 'fine\n')
   })
 
   test('a disk that the host unmounts does not stay busy', async (t) => {

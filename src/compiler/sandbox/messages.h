@@ -42,7 +42,8 @@ struct run_header {
   uint32_t envc;
   /* Whether the sandbox's root contains a tree list. */
   uint32_t placing;
-  uint32_t reserved;
+  /* Whether the sandbox was prepared before its compile arrived. Only then can it be outdated. */
+  uint32_t spare;
 };
 
 /* The tree list's path in the sandbox. It is removed before any file is placed. */

@@ -14,7 +14,7 @@ import { type JobPaths, jobPaths, pathRefused, plainJobPaths } from './job-paths
 import { confinedOnMac, confinesOnMac } from './mac-sandbox.ts'
 import { plainArguments } from './plain-arguments.ts'
 import { RUN_LIMITS, type RunLimits } from './run-limits.ts'
-import type { SandboxEnd, Sandboxes, ShippedRoot } from './sandboxes.ts'
+import type { Sandbox, SandboxEnd, Sandboxes, ShippedRoot } from './sandboxes.ts'
 import { headerFolder, holdsMore, isBelowAny, isShown, type ShownFolders, toolchainFolder } from './shown-paths.ts'
 import { type Confinement, spawnedSandboxes } from './spawned-sandboxes.ts'
 import { supervisedSandboxes } from './supervised-sandboxes.ts'
@@ -161,22 +161,21 @@ class SandboxRunner implements CompilerRunner {
     if (inputBytes > limits.inputBytes) throw tooLarge('input')
     const paths = this.#paths(request)
     const list = this.#list(request, paths)
-    for (let tried = 1; ; tried += 1) {
-      try {
-        return await this.#runInSandbox(request, paths, list, signal)
-      } catch (error) {
-        if (!isOutdated(error) || tried === SANDBOXES_TRIED_MAX) throw error
-      }
+    try {
+      return await this.#runIn(await this.#sandboxes.take(), request, paths, list, signal)
+    } catch (error) {
+      if (!isOutdated(error)) throw error
+      return this.#runIn(await this.#sandboxes.take('new'), request, paths, list, signal)
     }
   }
 
-  async #runInSandbox(
+  async #runIn(
+    sandbox: Sandbox,
     request: RunRequest,
     paths: JobPaths,
     list: Uint8Array | undefined,
     signal: AbortSignal,
   ): Promise<RunResult> {
-    const sandbox = await this.#sandboxes.take()
     try {
       if (request.tree !== undefined && request.tree.view !== this.view)
         throw new RunnerError({ code: 'RUNNER_VIEW_CHANGED' }, 'the exposed directories have changed')
@@ -257,9 +256,6 @@ class SandboxRunner implements CompilerRunner {
 
 /** Windows uses TMP and TEMP. */
 const TEMPORARY_IN_CWD = ['TMPDIR=.', ...(process.platform === 'win32' ? ['TMP=.', 'TEMP=.'] : [])]
-
-/** A sandbox is prepared in milliseconds, so the host is unlikely to change during this many attempts in a row. */
-const SANDBOXES_TRIED_MAX = 3
 
 /** The GCC directory of a target not installed on this machine, where clang looks for the client's headers. */
 function foreignGcc(path: string): string | undefined {

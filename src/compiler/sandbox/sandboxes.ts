@@ -45,8 +45,11 @@ export interface Sandboxes {
   readonly sandbox: SandboxLevel
   /** Whether the sandboxes can place input trees. */
   readonly takesTrees: boolean
-  /** Rejects with `RunnerError`. */
-  take(): Promise<Sandbox>
+  /**
+   * Rejects with `RunnerError`. A spare sandbox starts sooner, but its run rejects if the host has changed since it was
+   * prepared. That never happens to a new one.
+   */
+  take(which?: 'any' | 'new'): Promise<Sandbox>
   /** Exposes a host directory in all sandboxes taken from now on. */
   expose(folder: string): void
   /**

@@ -11,6 +11,8 @@ export interface SupervisedSandboxInit {
   readonly number: number
   /** The waiting sandbox process. */
   readonly pid: number
+  /** Whether it was prepared in advance. */
+  readonly spare: boolean
   readonly limits: RunLimits
   /** The parent directory of unconfined sandboxes; undefined if confined. */
   readonly folder: string | undefined
@@ -78,14 +80,14 @@ function plain(root: string): SandboxRoot {
 
 async function run(
   supervisor: Supervisor,
-  { number, limits }: SupervisedSandboxInit,
+  { number, spare, limits }: SupervisedSandboxInit,
   command: SandboxCommand,
   signal: AbortSignal,
 ): Promise<SandboxEnd> {
   signal.throwIfAborted()
   const kill = () => supervisor.kill(number)
   signal.addEventListener('abort', kill, { once: true })
-  const report = await supervisor.run(number, command, limits)
+  const report = await supervisor.run(number, { ...command, spare }, limits)
   signal.removeEventListener('abort', kill)
   signal.throwIfAborted()
   return endOf(report)

@@ -156,26 +156,26 @@ class SupervisedSandboxes implements Sandboxes {
     return true
   }
 
-  async take(): Promise<Sandbox> {
+  async take(which: 'any' | 'new' = 'any'): Promise<Sandbox> {
     for (let tried = 1; ; tried += 1) {
       try {
-        return await this.#take()
+        return await this.#take(which)
       } catch (error) {
         if (!isOutdated(error) || tried === PREPARE_ATTEMPTS_MAX) throw error
       }
     }
   }
 
-  async #take(): Promise<Sandbox> {
+  async #take(which: 'any' | 'new'): Promise<Sandbox> {
     const supervisor = await this.#liveSupervisor()
     const generation = this.#generation
-    for (let spare = this.#spare.shift(); spare !== undefined; spare = this.#spare.shift()) {
-      const waiting = await spare.catch(() => undefined)
+    while (which === 'any' && this.#spare.length > 0) {
+      const waiting = await this.#spare.shift()?.catch(() => undefined)
       if (waiting === undefined) continue
-      if (waiting.generation === generation && !supervisor.lost) return this.#sandbox(supervisor, waiting)
+      if (waiting.generation === generation && !supervisor.lost) return this.#sandbox(supervisor, waiting, true)
       this.#free.push(waiting.number)
     }
-    return this.#sandbox(supervisor, await this.#make())
+    return this.#sandbox(supervisor, await this.#make(), false)
   }
 
   async renew(): Promise<void> {
@@ -234,12 +234,13 @@ class SupervisedSandboxes implements Sandboxes {
     }
   }
 
-  #sandbox(supervisor: Supervisor, { number, pid }: Waiting): Sandbox {
+  #sandbox(supervisor: Supervisor, { number, pid }: Waiting, spare: boolean): Sandbox {
     const { limits, folder } = this.#init
     try {
       const sandbox = supervisedSandbox(supervisor, {
         number,
         pid,
+        spare,
         limits,
         folder,
         onFree: () => this.#giveBack(number),

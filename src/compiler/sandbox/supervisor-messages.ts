@@ -30,12 +30,17 @@ export function encodeStrings(strings: readonly string[]): Buffer {
   return Buffer.from(strings.length === 0 ? '' : `${strings.join('\0')}\0`)
 }
 
-export function encodeRun(sandbox: number, { cwd, argv, env, placing }: SandboxCommand, limits: RunLimits): Buffer {
+export interface RunCommand extends SandboxCommand {
+  /** Whether the sandbox was prepared before its compile arrived. Only then can it be outdated. */
+  readonly spare: boolean
+}
+
+export function encodeRun(sandbox: number, { cwd, argv, env, placing, spare }: RunCommand, limits: RunLimits): Buffer {
   const header = Buffer.alloc(RUN_HEADER_BYTES)
   header.writeBigUInt64LE(BigInt(limits.memoryBytes), 0)
   header.writeBigUInt64LE(BigInt(limits.fileBytes), 8)
   const { wallMs, cpuSeconds, processes, openFiles } = limits
-  const small = [wallMs, cpuSeconds, processes, openFiles, argv.length, env.length, placing ? 1 : 0]
+  const small = [wallMs, cpuSeconds, processes, openFiles, argv.length, env.length, Number(placing), Number(spare)]
   small.forEach((value, index) => {
     header.writeUInt32LE(value, 16 + 4 * index)
   })

@@ -184,11 +184,11 @@ static void start(const struct command_header *header, const char *text) {
   if (sandbox->state == EMPTY) return; /* Its loss has already been reported. */
   if (sandbox->state != WAITING || header->bytes < sizeof run) return reject_command(header, EBADMSG);
   sandbox->state = RUNNING;
-  if (confined && (!is_template_current() || sandbox->template != template_number)) {
+  memcpy(&run, text, sizeof run);
+  if (confined && run.spare && (!is_template_current() || sandbox->template != template_number)) {
     shared[header->sandbox].failure = (struct failure){.step = STEP_OUTDATED, .error = ESTALE};
     return end(sandbox);
   }
-  memcpy(&run, text, sizeof run);
   sandbox->started_micros = now_micros();
   sandbox->deadline_micros = sandbox->started_micros + (uint64_t)run.wall_ms * 1000;
   /* If the write fails, the sandbox was killed, and reaping it informs the node. */

@@ -4,13 +4,13 @@ import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { lowerPriority } from './lower-priority.ts'
 import type { RunLimits } from './run-limits.ts'
-import type { SandboxCommand } from './sandboxes.ts'
 import {
   type Capabilities,
   decodeReport,
   describeFailure,
   encodeCommand,
   encodeRun,
+  type RunCommand,
   type SupervisorReport,
 } from './supervisor-messages.ts'
 
@@ -21,7 +21,7 @@ export interface Supervisor extends Capabilities {
   readonly lost: boolean
   /** Resolves with the report, or undefined if the sandbox or the supervisor is lost. */
   prepare(sandbox: number): Promise<SandboxReport | undefined>
-  run(sandbox: number, command: SandboxCommand, limits: RunLimits): Promise<SandboxReport | undefined>
+  run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined>
   kill(sandbox: number): void
   expose(folder: string): void
   cede(folder: string): void
@@ -87,7 +87,7 @@ class SupervisorProcess implements Supervisor {
     return this.#ask(sandbox, encodeCommand('prepare', sandbox))
   }
 
-  run(sandbox: number, command: SandboxCommand, limits: RunLimits): Promise<SandboxReport | undefined> {
+  run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined> {
     if (this.#lostSandboxes.has(sandbox)) return Promise.resolve(undefined)
     return this.#ask(sandbox, encodeRun(sandbox, command, limits))
   }
