@@ -30,7 +30,9 @@ suite(`hgbuild make of ${PROJECTS.main.name}`, { skip: labMissing() || debianSou
       t.diagnostic(`${seconds(result.ms)} s, plain make ${seconds(bench.reference.ms)} s`)
       t.diagnostic(/^hybridgrid: .*$/m.exec(result.stderr)?.[0] ?? 'the build told no summary')
     })
-    assert.ok(counted.remote >= counted.compiles * REMOTE_SHARE_MIN, counted.told)
+    // The cache began empty, so a hit is the result of a guess that a peer compiled.
+    assert.ok(counted.remote > counted.cached, counted.told)
+    assert.ok(counted.remote + counted.cached >= counted.compiles * REMOTE_SHARE_MIN, counted.told)
   })
 
   test('a worker killed in the middle, then the own node: the build ends as if nothing had happened', async () => {
