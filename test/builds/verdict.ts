@@ -39,7 +39,9 @@ export function verdict({ from, files, linesUnlike, jobs }: Round): Verdict {
   const cached = own.filter((job) => job.cache !== null).length
   // Builds run more jobs than the peers have slots for, so the client takes its share.
   const planned = Math.min(remote, own.filter((job) => job.reason === 'peers-busy').length)
-  const share = (from === 'cache' ? cached : remote + planned) / own.length
+  // A first build finds in the cache what peers have compiled as guesses.
+  const guessed = Math.min(remote, cached)
+  const share = (from === 'cache' ? cached : remote + planned + guessed) / own.length
   const strange = files.different.filter(({ path }) => !OF_THE_RUN.some((pattern) => pattern.test(path)))
   const faults = [
     ...strange.map(({ path, how }) => `differs: ${path} (${how})`),

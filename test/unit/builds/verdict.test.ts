@@ -29,8 +29,11 @@ test('equal builds whose compiles ran elsewhere have no fault; tests of configur
 test('more than one compile of twenty elsewhere than expected is a fault', () => {
   const home = { ...JOB, ...AT_HOME, reason: 'remote-failed' }
   const known = { ...JOB, ...AT_HOME, cache: 'local' }
-  assert.deepEqual(verdict(round({ jobs: [...times(18, JOB), home, known] })).faults, [
+  assert.deepEqual(verdict(round({ jobs: [...times(17, JOB), home, home, known] })).faults, [
     'only 90.0 % of the compiles came from the peers',
+  ])
+  assert.deepEqual(verdict(round({ jobs: times(20, known) })).faults, [
+    'only 0.0 % of the compiles came from the peers',
   ])
   const { faults, strays } = verdict(round({ from: 'cache', jobs: [...times(19, known), JOB] }))
   assert.deepEqual([faults, [...strays]], [[], [['h2, first-time', ['a.c']]]])
