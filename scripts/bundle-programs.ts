@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
 import { basename, join } from 'node:path'
+import type { Plugin } from 'esbuild'
 
 /** Entry points of what people and builds start. */
 const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.ts']
@@ -31,6 +33,7 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     chunkNames: 'pieces/[name]-[hash]',
     bundle: true,
     external: ['esbuild'],
+    plugins: nameOf(program) === 'hg' ? [BUILTINS_BY_REQUIRE] : [],
     splitting: nameOf(program) === 'hg',
     format: 'esm',
     platform: 'node',
@@ -39,6 +42,22 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     banner: { js: REQUIRE },
     logLevel: 'warning',
   })
+}
+
+/**
+ * Loads Node's own modules with `require`. An `import` reads all of a module's exports, including those that Node loads
+ * only on demand: `node:http` alone then loads the whole `fetch` client.
+ */
+const BUILTINS_BY_REQUIRE: Plugin = {
+  name: 'builtins-by-require',
+  setup(build) {
+    build.onResolve({ filter: /^[a-z][a-z0-9_:/]*$/ }, ({ path, kind }) =>
+      isBuiltin(path) && kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    )
+    build.onLoad({ filter: /^/, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}')`,
+    }))
+  },
 }
 
 function nameOf(program: string): string {
