@@ -45,7 +45,7 @@ export const LEVELS: readonly Level[] = [
     name: 'compilers',
     what: 'command lines of the newest gcc and clang',
     commands: [
-      amongNewest(ORACLE, VERSION_MATTERS, [`HG_ORACLE_EVERY=${process.env['HG_ORACLE_EVERY'] ?? 3}`]),
+      amongNewest(ORACLE, VERSION_MATTERS, [`HG_ORACLE_EVERY=${process.env['HG_SLOW_TESTS'] === undefined ? 3 : 1}`]),
       amongNewest('test/integration/compiler-options.test.ts'),
       amongNewest('test/integration/lto-partitions.test.ts'),
       amongNewest('test/compilers/thin-lto.test.ts'),

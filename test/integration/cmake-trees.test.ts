@@ -4,6 +4,7 @@ import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
 import { sha256 } from '../../src/base/digest.ts'
+import { SLOW } from '../lab/slow-tests.ts'
 import { BuildFolder } from './build-folder.ts'
 import { startSccache } from './sccache-server.ts'
 import { undo } from './undo.ts'
@@ -28,7 +29,7 @@ for (const [generator, tool] of [
   ['Ninja', 'ninja'],
   ['Unix Makefiles', 'make'],
 ] as const) {
-  suite(`a build tree of CMake for ${tool}`, { skip: missing('cmake', tool) }, () => {
+  suite(`a build tree of CMake for ${tool}`, { skip: (tool === 'make' && SLOW) || missing('cmake', tool) }, () => {
     test('names the compilers that it would name without us, and compiles in the mesh', async (t) => {
       const project = new Project(t, generator)
       await project.run('cmake', '-S', '.', '-B', 'tree')

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { compilesDuring, meshComplete, startMesh } from '../lab/mesh.ts'
+import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 import { debianSourceMissing } from './builds/debian-source.ts'
 import { PROJECTS } from './builds/projects.ts'
@@ -45,7 +46,7 @@ suite('hgbuild of a C++ project with cmake and ninja', { skip }, () => {
     assert.ok(counted.cached >= counted.compiles * CACHED_SHARE_MIN, counted.told)
   })
 
-  test('a worker whose cable is pulled in the middle does not show in the result', async () => {
+  test('a worker whose cable is pulled in the middle does not show in the result', { skip: SLOW }, async () => {
     const build = await bench.start(ANEW)
     await bench.reached(build, 0.3)
     lab.host(2).cut()
@@ -54,7 +55,7 @@ suite('hgbuild of a C++ project with cmake and ninja', { skip }, () => {
     await meshComplete(lab.hosts, REJOINED_MS)
   })
 
-  test('a client whose own cable is pulled in the middle builds on alone', async () => {
+  test('a client whose own cable is pulled in the middle builds on alone', { skip: SLOW }, async () => {
     const build = await bench.start(ANEW)
     await bench.reached(build, 0.3)
     lab.host(1).cut()
@@ -63,7 +64,7 @@ suite('hgbuild of a C++ project with cmake and ninja', { skip }, () => {
     await meshComplete(lab.hosts, REJOINED_MS)
   })
 
-  test('a full disk under HG_HOME does not show in the result', async () => {
+  test('a full disk under HG_HOME does not show in the result', { skip: SLOW }, async () => {
     const build = await bench.start(ANEW)
     await bench.reached(build, 0.2)
     const filled = await lab.host(1).run(['sh', '-c', 'cat /dev/zero >"$HG_HOME/filler"'])

@@ -11,6 +11,7 @@ import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf, statsOf } from '../lab/mesh.ts'
 import { IDLE_CORES, macMissing } from '../lab/simulated-mac.ts'
+import { SLOW } from '../lab/slow-tests.ts'
 
 const PATIENCE_MS = 90_000
 /** Each look starts Node. */
@@ -126,7 +127,7 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
   })
 
   // With debug information, the other Mac's objects are not the local compiler's, so they cannot be cached.
-  test('Linux compiles a saved source only after a build with --compatible', async (context) => {
+  test('Linux compiles a saved source only after a build with --compatible', { skip: SLOW }, async (context) => {
     const { read, build, run, assertSameAsPlain, watch } = project('compatible', C, '-g')
     const peer = `HG_PEER=${(await peersOf(mac)).find(({ name }) => name === lab.host(LINUX).name)?.id}`
     const compileThere = () => run('env', peer, 'hgbuild', '--compatible', '--no-fallback', 'make', 'b.o')
@@ -145,7 +146,9 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
     assert.deepEqual(await build(['a.o'], '--compatible'), ['nobody'])
   })
 
-  test('with --ahead all the Mac compiles with debug information itself, but not on battery', async () => {
+  test('with --ahead all the Mac compiles with debug information itself, but not on battery', {
+    skip: SLOW,
+  }, async () => {
     node.kill('SIGTERM')
     await node.ended
     const [power, asked] = [join(mac.folder, 'power'), join(mac.folder, 'asked')]

@@ -9,6 +9,7 @@ import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, meshComplete, peersSeenBy, startMesh } from '../lab/mesh.ts'
 import { macMissing, ROWS_WITHOUT_PROGRAMS } from '../lab/simulated-mac.ts'
+import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const WAIT_MS = 30_000
@@ -77,7 +78,7 @@ suite('hg selftest in a mesh of three', {
     assert.deepEqual(readdirSync(temporary), [])
   })
 
-  test('Ctrl-C leaves no files and no processes', async () => {
+  test('Ctrl-C leaves no files and no processes', { skip: SLOW }, async () => {
     const { running, output } = await startUntil('100 files at once')
     await eventually('a launcher is running', WAIT_MS, () => launchers(client).length > 0)
     running.kill('SIGINT')
@@ -87,7 +88,7 @@ suite('hg selftest in a mesh of three', {
     assert.deepEqual(launchers(client), [])
   })
 
-  test('one peer lacks the compiler, and another is killed during the run', async () => {
+  test('one peer lacks the compiler, and another is killed during the run', { skip: SLOW }, async () => {
     const [killed, lacking] = [lab.host(2), lab.host(3)]
     lacking.powerOff()
     await eventually('h3 has left', WAIT_MS, async () => !(await peersSeenBy(client)).includes('h3'))
@@ -117,7 +118,7 @@ suite('hg selftest in a mesh of three', {
     )
   })
 
-  test('a peer behind a firewall has a column that says so', async () => {
+  test('a peer behind a firewall has a column that says so', { skip: SLOW }, async () => {
     for (const host of lab.hosts) host.powerOff()
     const walled = lab.host(2)
     await onHost(walled, FIREWALL)
@@ -136,7 +137,7 @@ suite('hg selftest in a mesh of three', {
 })
 
 test('on a Mac, a Linux peer with another clang passes every row that runs no program', {
-  skip: macMissing(),
+  skip: SLOW || macMissing(),
 }, async (t) => {
   const lab = createLab({ hosts: 2, macs: [2] })
   t.after(() => lab.destroy())

@@ -10,6 +10,7 @@ import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { meshComplete } from '../lab/mesh.ts'
+import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 // What keeps nodes apart, made in a LAN: either they meet all the same, or `hg peers`, `hg doctor` and the log name it.
@@ -17,7 +18,7 @@ import { labMissing, programsMissing } from '../lab/support.ts'
 /** On two cores that others use, too: two starts, and a call that goes unanswered. */
 const NOTICED_MS = 60_000
 
-suite('a LAN with a fault', { skip: labMissing() }, () => {
+suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
   let lab: Lab
   let one: Host
   let other: Host

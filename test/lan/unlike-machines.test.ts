@@ -14,6 +14,7 @@ import { eventually } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf, workersSeenBy } from '../lab/mesh.ts'
 import { MACH_O_ARM64, macMissing, ROWS_WITHOUT_PROGRAMS } from '../lab/simulated-mac.ts'
+import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing } from '../lab/support.ts'
 import { debianSourceMissing } from './builds/debian-source.ts'
 import { bringLua, COMPILERS, makeLua, objectsMade, recordedObjects } from './builds/lua-on-arm64.ts'
@@ -48,7 +49,7 @@ const OWN = `
 #endif
 `
 
-const missing = labMissing() || debianMachinesMissing() || windowsMissing()
+const missing = SLOW || labMissing() || debianMachinesMissing() || windowsMissing()
 
 suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, timeout: 3 * PATIENCE_MS }, () => {
   let lab: Lab

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
 import { mustRun } from '../../lab/command.ts'
+import { SLOW } from '../../lab/slow-tests.ts'
 import { undo } from '../undo.ts'
 import { linkedPackages } from './linked-packages.ts'
 import { type OrdinaryUser, ordinaryUser } from './ordinary-user.ts'
@@ -32,7 +33,7 @@ suite('installed by an ordinary user, hybridgrid builds, and leaves nothing when
   })
 
   for (const options of [[], ['--ignore-scripts']]) {
-    test(['from git', ...options].join(' '), async (t) => {
+    test(['from git', ...options].join(' '), { skip: SLOW }, async (t) => {
       const folder = folderOf(t)
       const user = ordinaryUser(folder)
       const source = copySources(join(folder, 'source'))

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { LocalReason } from '../../../src/compiler/calls/local-reason.ts'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
 import { calledTwice, JOB_NOTED_MAX_MS, type PlainCall, writeProject } from './called-twice.ts'
 import { CHAPTERS } from './chapters.ts'
 import { IS_SHIPPED, type OracleMesh, startOracleMesh, type Way } from './oracle-mesh.ts'
@@ -34,8 +35,11 @@ const SPLIT_AND_FAILING = oracleTable(`
 /** More than cores: a row waits for its processes most of the time. */
 const ROWS_AT_ONCE = 4
 
-/** Runs one in so many rows, and all that need a new compiler. */
-const EVERY = Number(process.env['HG_ORACLE_EVERY'] ?? 1)
+/** Each way runs one in so many rows, and all that need a new compiler. */
+const EVERY: Readonly<Record<Way, number>> = {
+  trees: Number(process.env['HG_ORACLE_EVERY'] ?? 1),
+  text: RUNS_SLOW_TESTS ? 1 : 3,
+}
 
 /** Major versions of the compilers that are there. */
 const versions = new Map(
@@ -61,7 +65,7 @@ for (const way of WAYS) {
     })
     for (const [chapter, rows] of Object.entries(CHAPTERS)) {
       suite(chapter, { concurrency: ROWS_AT_ONCE }, () => {
-        for (const row of rows.filter(isSampled)) {
+        for (const row of sampleOf(rows, EVERY[way])) {
           const place = way === 'trees' ? row.place : row.textPlace
           const ending = staysAtOnce(place) ? ', which stays here' : ''
           if (way === 'text' && ending && isDeepStrictEqual(place, row.place)) continue // As before, by the same steps.
@@ -92,9 +96,9 @@ for (const way of WAYS) {
   })
 }
 
-/** The gcc and clang rows of a command line are neighbours, so an odd `EVERY` takes from both. */
-function isSampled({ after }: OracleRow, index: number): boolean {
-  return after !== undefined || index % EVERY === 0
+/** The gcc and clang rows of a command line are neighbours, so an odd step takes from both. */
+function sampleOf(rows: readonly OracleRow[], step: number): readonly OracleRow[] {
+  return rows.filter(({ after }, index) => after !== undefined || index % step === 0)
 }
 
 function staysAtOnce(place: Place): boolean {

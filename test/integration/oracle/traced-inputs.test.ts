@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { promisify } from 'node:util'
 import { findInPath } from '../../../src/compiler/toolchain/toolchain-driver.ts'
+import { SLOW } from '../../lab/slow-tests.ts'
 import { writeProject } from './called-twice.ts'
 import { CHAPTERS } from './chapters.ts'
 import { isHarmless } from './harmless-files.ts'
@@ -56,6 +57,8 @@ const COMPILERS: Readonly<Record<string, readonly string[]>> = {
   'arm-none-eabi-gcc': ['gcc', 'arm-none-eabi-gcc'],
   'avr-gcc': ['avr-gcc'],
 }
+/** These are only another version or target of a compiler that is always traced. */
+const SLOW_COMPILERS: ReadonlySet<string> = new Set(['clang-19', 'clang++-19', 'aarch64-linux-gnu-gcc'])
 
 const CACHED_LOCALLY: ReadonlySet<string> = new Set(['configure-test', 'preprocess-only', 'precompiled-header'])
 /** Options whose values make no difference to which kinds of files are read. */
@@ -81,7 +84,8 @@ suite('a compiler touches no file that its action does not account for', { skip:
       ({ tool, after = 0 }) => tools.includes(tool) && (after === 0 || major(compiler) > after),
     )
     const rows = withNewOptions(offered, compiler === tools[0] ? MAY_READ : MAY_READ_MORE)
-    test(compiler, { skip: installed(compiler) === undefined && 'not installed' }, () => check(audit, compiler, rows))
+    const skip = (SLOW_COMPILERS.has(compiler) && SLOW) || (installed(compiler) === undefined && 'not installed')
+    test(compiler, { skip }, () => check(audit, compiler, rows))
   }
 
   const clang = installed('clang-19')
