@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { requirementsOf } from './install-test-packages.ts'
+import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
 import { CHECK_LEVELS, type Command, heaviestFirst, LEVELS, type Level } from './test-levels.ts'
 import { describeUnmet, failsRun, installRequirements, type Unmet } from './test-requirements.ts'
@@ -84,7 +85,7 @@ async function runLevels(levels: readonly Level[]): Promise<readonly Result[]> {
 async function run({ title, argv, level }: Command & { readonly level: Level }): Promise<Result> {
   const begun = performance.now()
   const command = argv()
-  const { exitCode, cpuSeconds, said } = command === undefined ? SKIPPED : await saidBy(command)
+  const { exitCode, cpuSeconds, said } = command === undefined ? SKIPPED : await withOwnCpuShare(command, saidBy)
   const seconds = secondsSince(begun)
   console.log(`\n=== ${level.name}: ${title} (${seconds.toFixed(1)} s, CPU ${cpuSeconds.toFixed(1)} s)\n${said}`)
   return { level, ok: exitCode === 0, seconds, cpuSeconds, said }

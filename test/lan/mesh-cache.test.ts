@@ -12,8 +12,8 @@ import { labMissing } from '../lab/support.ts'
 
 const SOURCES = 24
 const LAUNCHERS = 20
-/** Functions of a source that takes seconds: longer than all launchers of all hosts need to ask for it. */
-const SLOW_FUNCTIONS = 500
+/** Functions of a source that is still compiling when the others ask for it, and ends long before they give up. */
+const SLOW_FUNCTIONS = 250
 /** Lookups that may find the one home that is left busy for longer than they wait: all hosts share this machine's cores. */
 const LATE_MAX = 2
 /** What was compiled is at its homes after so long, at the latest. */

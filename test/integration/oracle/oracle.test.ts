@@ -11,11 +11,11 @@ import { eventually } from '../../lab/eventually.ts'
 import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
 import { calledTwice, JOB_NOTED_MAX_MS, type PlainCall, writeProject } from './called-twice.ts'
 import { CHAPTERS } from './chapters.ts'
-import { IS_SHIPPED, type OracleMesh, startOracleMesh, type Way } from './oracle-mesh.ts'
+import { IS_SHIPPED, type OracleMesh, startOracleMesh } from './oracle-mesh.ts'
 import { type OracleRow, oracleTable, type Place } from './oracle-table.ts'
 import { ORACLE_LINKS, ORACLE_PROJECT } from './project.ts'
 
-const WAYS: readonly Way[] = ['trees', 'text']
+const WAYS = ['trees', 'text'] as const
 
 /** Found only once a peer or the preprocessor has the source. For any other reason a call stays here before it matters what peers take. */
 const FOUND_ON_THE_WAY: ReadonlySet<LocalReason> = new Set([
@@ -36,7 +36,7 @@ const SPLIT_AND_FAILING = oracleTable(`
 const ROWS_AT_ONCE = 4
 
 /** Each way runs one in so many rows, and all that need a new compiler. */
-const EVERY: Readonly<Record<Way, number>> = {
+const EVERY = {
   trees: Number(process.env['HG_ORACLE_EVERY'] ?? 1),
   text: RUNS_SLOW_TESTS ? 1 : 3,
 }

@@ -1,0 +1,31 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { cpuGroups } from '../test/lab/cpu-group.ts'
+import { LAB_PREFIX, removeGroup } from '../test/lab/sweep.ts'
+
+/** Three times the default in each version of cgroups, because each host of a LAN test has a group, too. */
+const WEIGHT = { 1: ['cpu.shares', '3072'], 2: ['cpu.weight', '300'] } as const
+
+const groups = process.platform === 'linux' ? cpuGroups() : undefined
+let count = 0
+
+/**
+ * Runs a command in a control group of its own, where those can be made. Workers compile at low priority, so tests that
+ * run at the same time would otherwise starve each other's workers. Processes that the command leaves behind are killed.
+ */
+export async function withOwnCpuShare<T>(
+  command: readonly string[],
+  run: (command: readonly string[]) => Promise<T>,
+): Promise<T> {
+  if (!groups?.quotas) return run(command)
+  count += 1
+  const group = groups.create(`${LAB_PREFIX}${process.pid}-tests-${count}`, undefined)
+  const [weightFile, weight] = WEIGHT[groups.version]
+  const joins = group.memberFiles.map((file) => `echo $$ >'${file}'`)
+  try {
+    writeFileSync(join(group.folders[0] ?? '', weightFile), weight)
+    return await run(['sh', '-c', [...joins, 'exec "$@"'].join(' && '), 'sh', ...command])
+  } finally {
+    removeGroup(group)
+  }
+}
