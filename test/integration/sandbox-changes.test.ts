@@ -161,7 +161,10 @@ if (hasOwnMachine(import.meta.filename)) {
     const host = spawn(process.execPath, ['-e', changing], { stdio: ['ignore', 'pipe', 'inherit'] })
     undo(t, () => host.kill('SIGKILL'))
     await once(host.stdout, 'data')
-    assert.equal(await everywhere(bench, 'echo fine'), 'fine\n')
+    // Each of these rebuilds the template while the others' sandboxes are being prepared from it.
+    const command = 'test -e /etc/ld.so.cache && touch /usr/bin/hybridgrid-new'
+    for (const printed of await Promise.all(Array.from({ length: 8 }, () => everywhere(bench, command))))
+      assert.match(printed, /Read-only file system/)
   })
 
   test('a disk that the host unmounts does not stay busy', async (t) => {

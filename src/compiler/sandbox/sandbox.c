@@ -61,7 +61,6 @@ static int keep_own_files(const struct sandbox_init *init) {
  * files may go anywhere except in the exposed directories, which are read-only.
  */
 static int enter_sandbox_root(const struct sandbox_init *init) {
-  if (unshare(CLONE_NEWNS) != 0) return -1;
   if (mount("hybridgrid", "/cell", "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, init->disk_options) != 0) return -1;
   umask(0);
   if (mkdir("/cell/tmp", 01777) != 0 || expose_all("/cell") != 0) return -1;

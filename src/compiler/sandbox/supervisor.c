@@ -151,8 +151,11 @@ static struct failure prepare(uint32_t number) {
       .shared = &shared[number],
   };
   shared[number] = (struct shared){.failure = {.step = STEP_NONE}};
-  /* A PID namespace ensures that all of a compile's descendants die with it. */
-  long pid = syscall(SYS_clone, (confined ? CLONE_NEWPID : 0) | SIGCHLD, 0, 0, 0, 0);
+  /*
+   * A PID namespace ensures that all of a compile's descendants die with it. The mounts are copied here and not in the
+   * child, which could otherwise copy a template that is being rebuilt.
+   */
+  long pid = syscall(SYS_clone, (confined ? CLONE_NEWPID | CLONE_NEWNS : 0) | SIGCHLD, 0, 0, 0, 0);
   if (pid == 0) sandbox_main(&init);
   struct failure failure = fail(STEP_FORK);
   close(commands[0]);
