@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { cpuGroups } from '../test/lab/cpu-group.ts'
 import { LAB_PREFIX, removeGroup } from '../test/lab/sweep.ts'
 
-/** Three times the default in each version of cgroups, because each host of a LAN test has a group, too. */
-const WEIGHT = { 1: ['cpu.shares', '3072'], 2: ['cpu.weight', '300'] } as const
+/** Twice the default in each version of cgroups, because each host of a LAN test has a group, too. */
+const WEIGHT = { 1: ['cpu.shares', '2048'], 2: ['cpu.weight', '200'] } as const
 
 const groups = process.platform === 'linux' ? cpuGroups() : undefined
 let count = 0
