@@ -15,6 +15,18 @@ const AT_ONCE = availableParallelism() + 1
 const SHARED = mkdtempSync(join(tmpdir(), 'hg-tests-'))
 process.once('exit', () => rmSync(SHARED, { recursive: true, force: true }))
 
+/** For every command. `test/lab/runner-environment.ts` passes some of them on to the nodes that tests start. */
+const VARIABLES = {
+  HG_TEST_COMPILERS: SHARED,
+  // This saves a fifth of each start.
+  NODE_COMPILE_CACHE: join(SHARED, 'code'),
+  // Other tests slow a worker down. Its compiles would be repeated locally, although tests assert where they run.
+  HG_OVERDUE_MARGIN_MS: '60000',
+  // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
+  HG_MDNS: 'off',
+  FORCE_COLOR: '0',
+}
+
 /** Numbers that node's test runner closes with, and which are added up here. */
 const COUNTS = ['tests', 'pass', 'fail', 'cancelled', 'skipped', 'todo'] as const
 
@@ -127,9 +139,7 @@ interface Ending {
 
 /** Runs a command to its end, with all that it prints. */
 function saidBy(command: readonly string[]): Promise<Ending> {
-  const shared = { HG_TEST_COMPILERS: SHARED, NODE_COMPILE_CACHE: join(SHARED, 'code') }
-  // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
-  const env = { ...process.env, ...shared, HG_MDNS: 'off', FORCE_COLOR: '0' }
+  const env = { ...process.env, ...VARIABLES }
   const child = spawn('sh', ['-c', TIMED, 'sh', ...command], { stdio: ['ignore', 'pipe', 'pipe', 'pipe'], env })
   const [said, times]: readonly [Buffer[], Buffer[]] = [[], []]
   for (const [at, chunks] of [undefined, said, said, times].entries()) {

@@ -257,7 +257,7 @@ export const SESSIONS_PER_PEER_MAX = 256
 export const SESSION_OPEN_MS = 3_000
 /** A compile is overdue after this multiple of its estimate plus a margin: estimates are rough, most compiles short. */
 export const OVERDUE_TIMES = 3
-export const OVERDUE_MIN_MS = 2_000
+export const OVERDUE_MARGIN_MS = 2_000
 /** A job queued this long at one peer moves to an idle one, since the jobs ahead of it are slower than expected. */
 export const STUCK_MS = 1_000
 /** Hedged requests for an overdue compile, started one at a time in idle slots: on another peer and locally. */

@@ -257,6 +257,7 @@ function clientComponents(
     costs,
     memory: new JobMemory(),
     relativeSpeeds,
+    overdueMarginMs: settings.overdueMarginMs,
     reputation: peers,
     peerFailures: new PeerFailures({ log, treeFiles: files }),
     nameOf: (peer: PeerId) => (peer === mesh.self ? 'local' : (peers.get(peer)?.announcement.name ?? peer)),

@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
+import { OVERDUE_MARGIN_MS } from '../../src/base/limits.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isNodeStatus, isWorkerList } from '../../src/status/snapshot.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
@@ -33,7 +34,7 @@ int sum = 0 A(A(A(A(A(A(+1))))));
 test('a compiler that is stopped on a worker holds no build, and is ended there', async (t) => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-stopped-')))
   undo(t, () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
-  const mesh = await startOracleMesh('trees')
+  const mesh = await startOracleMesh('trees', '--overdue-margin-ms', `${OVERDUE_MARGIN_MS}`)
   undo(t, () => mesh.stop())
   const ask = agentOf(mesh.env.HG_HOME ?? '', systemClock)
   const { port } = (await ask('status', isNodeStatus)) ?? assert.fail('the client serves')

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { CODE_CACHE } from './code-cache.ts'
 import { type CommandOptions, type CommandResult, mustRun, type Running, startCommand } from './command.ts'
 import type { CpuGroup } from './cpu-group.ts'
 import { type Network, processesIn, type Site } from './network.ts'
+import { RUNNER_ENVIRONMENT } from './runner-environment.ts'
 import type { SlowCores } from './slow-cores.ts'
 import type { Wifi } from './wifi.ts'
 
@@ -111,7 +111,7 @@ export class Host {
       PATH: path,
       HOME: this.folder,
       TMPDIR: tmpdir(),
-      ...CODE_CACHE,
+      ...RUNNER_ENVIRONMENT,
       ...desk,
       ...this.#init.cores?.env,
       ...(this.#init.system?.env ?? { HG_HOME: this.home }),

@@ -1,12 +1,12 @@
 import type { Clock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
-import { ATTEMPTS_MAX } from '../../src/base/limits.ts'
+import { ATTEMPTS_MAX, OVERDUE_MARGIN_MS } from '../../src/base/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { Slots } from '../../src/base/slots.ts'
 import type { ToolchainId } from '../../src/compiler/toolchain/toolchain.ts'
 import type { NodeDescription } from '../../src/protocols/announcement.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
-import { type Runner, raceOverdue } from '../../src/scheduler/execution/race.ts'
+import { overdueMs, type Runner, raceOverdue } from '../../src/scheduler/execution/race.ts'
 import { Announcer } from '../../src/scheduler/peers/announcer.ts'
 import { Attention } from '../../src/scheduler/peers/attention.ts'
 import { Coordinator } from '../../src/scheduler/peers/election.ts'
@@ -201,7 +201,7 @@ export class SimNode {
         const idle = this.#dispatcher.reserveIdle(placed, new Set([...tried, ...holders]))
         return idle?.to === 'peer' ? this.#at(idle, job, tried, holders) : idle && atHome
       }
-      const init = { expectedMs: lease.expectedMs, hedge }
+      const init = { patienceMs: overdueMs({ overdueMarginMs: OVERDUE_MARGIN_MS }, lease.expectedMs), hedge }
       const end = await raceOverdue(this, this.#at(lease, job, tried, holders), init, forever)
       if (end !== undefined) return end
     }

@@ -1,4 +1,4 @@
-import { NAME_MAX_LENGTH, SLOTS_MAX } from '../../base/limits.ts'
+import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits.ts'
 import {
   bucketUrl,
   file,
@@ -255,6 +255,17 @@ export const SETTINGS = {
     kind: onOff,
     fallback: () => true,
     help: 'accept only preprocessed source from peers, not input trees',
+    hidden: true,
+  }),
+  overdueMarginMs: setting({
+    flag: 'overdue-margin-ms',
+    usage: '--overdue-margin-ms MS',
+    shape: 'value',
+    variable: 'HG_OVERDUE_MARGIN_MS',
+    key: 'overdue-margin-ms',
+    kind: wholeNumber(1, COMPILE_WALL_MAX_MS),
+    fallback: () => OVERDUE_MARGIN_MS,
+    help: 'extra time that a peer gets for a compile before it is also started elsewhere',
     hidden: true,
   }),
   idleExitMs: setting({

@@ -35,6 +35,7 @@ export type CompileAhead = (recipe: Recipe, lease: Lease, signal: AbortSignal) =
 
 export type CompileAheadComponents = ToolComponents & {
   readonly executor: Executor
+  readonly overdueMarginMs: number
   readonly realPath: (path: string) => string
   /** Runs this machine's own share if its worker takes no input trees. */
   readonly inPlace?: { readonly self: PeerId; readonly executor: Executor } | undefined
@@ -60,7 +61,7 @@ export function createCompileAhead(components: CompileAheadComponents, slots: Pi
       return isStored
     }
     // A build that asks for the same waits for this compile, so it gets no more time than a build would give a peer.
-    const timeoutMs = overdueMs(lease.expectedMs)
+    const timeoutMs = overdueMs(components, lease.expectedMs)
     const policy = { where: 'remote', priority: 'idle', timeoutMs, cache: job.policy.cache } as const
     const { executor } = lease.peer === inPlace?.self ? inPlace : components
     const outcome: Outcome = await executor.execute({ ...job, caching: { isValid }, policy, lease }, signal)

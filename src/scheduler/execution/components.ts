@@ -34,6 +34,8 @@ export interface ExecutorComponents {
   readonly costs: JobCosts
   readonly memory: JobMemory
   readonly relativeSpeeds: Pick<RelativeSpeeds, 'asLocal' | 'noteAt' | 'noteLocal'>
+  /** The fixed part of the time after which a job on a peer is overdue. */
+  readonly overdueMarginMs: number
   readonly compileOn: RemoteCompile
   readonly treePacker: { refusedBy(peer: PeerId, toolchain: { readonly id: ToolchainId }): void }
   readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }

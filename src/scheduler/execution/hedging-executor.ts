@@ -61,7 +61,8 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
       }
 
       let launcher = call.options.fallback ? call.launcher : undefined
-      const localAt = clock.now() + OVERDUE_LOCAL_TIMES * overdueMs(first.expectedMs)
+      const patienceMs = overdueMs(components, first.expectedMs)
+      const localAt = clock.now() + OVERDUE_LOCAL_TIMES * patienceMs
       const hedge = (): Runner<Outcome> | undefined => {
         const idle = onIdlePeer()
         if (typeof idle === 'function') return idle
@@ -83,9 +84,8 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
       }
 
       const attempt = onPeer(job, first, job.started)
-      const { expectedMs, waits } = first
       const outcome = await (job.policy.hedges
-        ? raceOverdue(components, attempt, { expectedMs, waits, substitute, hedge }, signal)
+        ? raceOverdue(components, attempt, { patienceMs, waits: first.waits, substitute, hedge }, signal)
         : attempt(signal, () => undefined))
       // Attempts that lost took at least this long.
       const costMs = costs.estimate(job.action.size)

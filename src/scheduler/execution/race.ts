@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { OVERDUE_HEDGES_MAX, OVERDUE_MIN_MS, OVERDUE_TIMES, STUCK_MS } from '../../base/limits.ts'
+import { OVERDUE_HEDGES_MAX, OVERDUE_TIMES, STUCK_MS } from '../../base/limits.ts'
 
 /**
  * One attempt at a job, which resolves to undefined if it failed. Any other value cancels the other attempts. An
@@ -8,8 +8,8 @@ import { OVERDUE_HEDGES_MAX, OVERDUE_MIN_MS, OVERDUE_TIMES, STUCK_MS } from '../
 export type Runner<T> = (signal: AbortSignal, win: () => void) => Promise<T | undefined>
 
 export interface RaceInit<T> {
-  /** How long the first attempt should take. */
-  readonly expectedMs: number
+  /** How long an attempt may take before it is hedged. */
+  readonly patienceMs: number
   /** Returns a further attempt, if there is an idle slot for one. */
   readonly hedge: () => Runner<T> | undefined
   /** Whether the first attempt is surely still queued. */
@@ -19,8 +19,8 @@ export interface RaceInit<T> {
 }
 
 /** How long a job may take before it is hedged. */
-export function overdueMs(expectedMs: number): number {
-  return OVERDUE_MIN_MS + OVERDUE_TIMES * expectedMs
+export function overdueMs({ overdueMarginMs }: { readonly overdueMarginMs: number }, expectedMs: number): number {
+  return overdueMarginMs + OVERDUE_TIMES * expectedMs
 }
 
 /** How often to look for an idle slot. */
@@ -40,8 +40,7 @@ export async function raceOverdue<T>(
   signal.throwIfAborted()
   const race = new Race<T>(signal)
   race.start(first)
-  const { expectedMs, hedge } = init
-  const patienceMs = overdueMs(expectedMs)
+  const { patienceMs, hedge } = init
   const watching = (async () => {
     const patientMs = await substituted(clock, race, init)
     await clock.sleep(patienceMs - patientMs, race.over)
@@ -63,12 +62,12 @@ export async function raceOverdue<T>(
 async function substituted<T>(
   clock: Clock,
   race: Race<T>,
-  { expectedMs, waits = () => false, substitute = () => undefined }: RaceInit<T>,
+  { patienceMs, waits = () => false, substitute = () => undefined }: RaceInit<T>,
 ): Promise<number> {
   if (!waits()) return 0
   const since = clock.now()
   await clock.sleep(STUCK_MS, race.over)
-  while (waits() && clock.now() - since + LOOK_MS < overdueMs(expectedMs)) {
+  while (waits() && clock.now() - since + LOOK_MS < patienceMs) {
     const next = substitute()
     if (next !== undefined) {
       race.replaceAll(next)

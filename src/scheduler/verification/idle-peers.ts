@@ -44,7 +44,7 @@ export async function repeatOnPeer(
   if (lease === undefined) return undefined
   const begun = clock.now()
   try {
-    const policy = { where: 'remote', priority: 'idle', timeoutMs: overdueMs(lease.expectedMs) } as const
+    const policy = { where: 'remote', priority: 'idle', timeoutMs: overdueMs(components, lease.expectedMs) } as const
     const outcome = await peerExecutor(components).execute({ ...job, policy, lease }, signal)
     const produced = outcome.kind === 'answered' ? outcome.produced : undefined
     return {

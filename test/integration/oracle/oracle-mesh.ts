@@ -10,10 +10,10 @@ import { findDriver, findInPath } from '../../../src/compiler/toolchain/toolchai
 import { isJobList, JOBS_LISTED_MAX, type JobStatus } from '../../../src/status/job-listing.ts'
 import { isNodeStatus, isWorkerList } from '../../../src/status/snapshot.ts'
 import { isToolchainListing } from '../../../src/status/toolchain-listing.ts'
-import { CODE_CACHE } from '../../lab/code-cache.ts'
 import { type Running, runCommand, startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers, keepKnownCompilers } from '../../lab/known-compilers.ts'
+import { RUNNER_ENVIRONMENT } from '../../lab/runner-environment.ts'
 import { withoutCompilers } from '../../lab/without-compilers.ts'
 
 /** Two nodes on this machine's loopback: one whose agent is called, and one that compiles. */
@@ -42,7 +42,7 @@ export const IS_SHIPPED = process.env['HG_ORACLE'] === 'shipped'
 export type Way = 'trees' | 'text' | 'alone'
 
 /** Starts both nodes and waits until the client knows which compilers there are. */
-export async function startOracleMesh(way: Way): Promise<OracleMesh> {
+export async function startOracleMesh(way: Way, ...clientOptions: readonly string[]): Promise<OracleMesh> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-oracle-mesh-')))
   const nodes: Running[] = []
   const homes: string[] = []
@@ -82,7 +82,7 @@ export async function startOracleMesh(way: Way): Promise<OracleMesh> {
     rmSync(folder, { recursive: true, force: true })
   }
   try {
-    const home = start('client', '--slots', way === 'alone' ? WORKER_SLOTS : '0')
+    const home = start('client', '--slots', way === 'alone' ? WORKER_SLOTS : '0', ...clientOptions)
     const ask = agentOf(home, systemClock)
     const status = await eventually('the client serves', START_MAX_MS, () => ask('status', isNodeStatus))
     const joining = ['--peer', `127.0.0.1:${status.port}`]
@@ -145,5 +145,5 @@ async function shipCompilers(folder: string, home: string): Promise<void> {
  */
 export function machineEnvironment(): Readonly<Record<string, string>> {
   const { PATH = '/usr/bin:/bin', HOME = '/' } = process.env
-  return { PATH, HOME, LC_ALL: 'C.UTF-8', HG_MDNS: 'off', ...CODE_CACHE }
+  return { PATH, HOME, LC_ALL: 'C.UTF-8', HG_MDNS: 'off', ...RUNNER_ENVIRONMENT }
 }

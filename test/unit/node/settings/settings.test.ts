@@ -39,6 +39,7 @@ suite('settings', () => {
       coordinatorRole: false,
       logLevel: 'info',
       trees: true,
+      overdueMarginMs: 2_000,
       idleExitMs: 0,
     })
   })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Clock, systemClock } from '../../../../src/base/clock.ts'
+import { OVERDUE_MARGIN_MS } from '../../../../src/base/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { systemRandom } from '../../../../src/base/random.ts'
 import { Slots } from '../../../../src/base/slots.ts'
@@ -68,6 +69,7 @@ export interface AgentWorld {
   readonly cache?: AgentComponents['cache']
   /** Whether the mesh knew nothing of the compiles before, so that only who compiles is asked. */
   readonly unlucky?: boolean
+  readonly overdueMarginMs?: number
   /** Whether the peers announce no compiler. */
   readonly peersLackCompiler?: boolean
   /** The node's, where it is not the launcher's. */
@@ -97,6 +99,7 @@ export function agentBench({
   cache = NO_CACHE,
   clock = systemClock,
   unlucky = false,
+  overdueMarginMs = OVERDUE_MARGIN_MS,
   peersLackCompiler = false,
   fileView = FILE_VIEW,
   freeCores = 0,
@@ -189,6 +192,7 @@ export function agentBench({
     localOnlyLookups: new LookupThrottle(),
     recentProbes: { build: undefined, misses: 0 },
     compileLookups,
+    overdueMarginMs,
     quiet: new QuietTimes({ clock }),
     buildObserver: NO_BUILD_OBSERVER,
     executor: { execute: (job, signal) => createExecutor(components).execute(job, signal) },

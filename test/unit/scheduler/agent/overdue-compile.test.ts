@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { OVERDUE_LOCAL_TIMES, OVERDUE_MIN_MS, OVERDUE_TIMES, STUCK_MS } from '../../../../src/base/limits.ts'
+import { OVERDUE_LOCAL_TIMES, OVERDUE_MARGIN_MS, OVERDUE_TIMES, STUCK_MS } from '../../../../src/base/limits.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { ChildRequest, ChildResult } from '../../../../src/scheduler/calls/launcher-connection.ts'
 import { SimClock } from '../../../sim/clock.ts'
@@ -8,7 +8,7 @@ import { type AgentWorld, agentBench, BOX, COMPILE, compiled, PI, preprocessed }
 import { FakeLauncher, printedLocal } from './fake-launcher.ts'
 
 /** With the 100 ms that places of the bench promise. */
-const OVERDUE_MS = OVERDUE_MIN_MS + OVERDUE_TIMES * 100
+const OVERDUE_MS = OVERDUE_MARGIN_MS + OVERDUE_TIMES * 100
 
 /** A launcher whose compilers take their time, and can be killed. */
 class SlowLauncher extends FakeLauncher {
@@ -75,6 +75,11 @@ suite('a compile that hangs at a peer', () => {
     const { verbs, place, cancelled, endedAt } = await compileOverdue({ freeCores: 1 })
     assert.deepEqual(verbs, DONE_HERE)
     assert.deepEqual([place, cancelled, endedAt], [{ at: 'local', reason: 'overdue' }, [PI], OVERDUE_MS + 500])
+  })
+
+  test('is waited for longer by a node with a larger margin', async () => {
+    const { place, endedAt } = await compileOverdue({ freeCores: 1, overdueMarginMs: OVERDUE_MARGIN_MS + 7_000 })
+    assert.deepEqual([place, endedAt], [{ at: 'local', reason: 'overdue' }, OVERDUE_MS + 7_000 + 500])
   })
 
   test('is waited for when nothing stands idle', async () => {

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { OVERDUE_HEDGES_MAX, OVERDUE_MIN_MS, OVERDUE_TIMES, STUCK_MS } from '../../../../src/base/limits.ts'
+import { OVERDUE_HEDGES_MAX, STUCK_MS } from '../../../../src/base/limits.ts'
 import { type Runner, raceOverdue } from '../../../../src/scheduler/execution/race.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
-const EXPECTED_MS = 1_000
-const OVERDUE_MS = OVERDUE_MIN_MS + OVERDUE_TIMES * EXPECTED_MS
+const OVERDUE_MS = 5_000
 const NEVER_MS = 100 * OVERDUE_MS
 
 /** How a runner ends after some time: with this, or with an error. */
@@ -47,7 +46,7 @@ class Track {
       this.endedAt = this.clock.now()
     }
     const waits = () => this.clock.now() < this.beginsAt
-    const init = { expectedMs: EXPECTED_MS, waits, substitute: next, hedge: next }
+    const init = { patienceMs: OVERDUE_MS, waits, substitute: next, hedge: next }
     void raceOverdue(this, first, init, this.user.signal).then(tell, tell)
     await this.clock.run(0)
   }
