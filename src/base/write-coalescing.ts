@@ -14,8 +14,3 @@ export function coalesceWrites(socket: Pick<Socket, 'cork' | 'uncork'>): () => v
     process.nextTick(release) // Runs after the pending promise callbacks.
   }
 }
-
-/** Resolves once coalesced writes are flushed. Await it before blocking work, which would delay them. */
-export function coalescedWritesSent(): Promise<void> {
-  return new Promise((resolve) => process.nextTick(resolve))
-}

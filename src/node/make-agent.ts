@@ -274,7 +274,6 @@ function clientComponents(
     cacheRules: shared.compiles,
     previousActions: new PreviousActions(),
     localOnlyLookups: new LookupThrottle(),
-    recentProbes: { build: undefined, misses: 0 },
     compileLookups: new LookupThrottle(),
     quiet: shared.quiet,
     compileOn: withOwnWorker(clock, createRemoteCompile({ clock, sessions }), parts.own),

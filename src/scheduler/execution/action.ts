@@ -146,8 +146,6 @@ export type Accepted = Pick<Produced, 'result' | 'readFrom'> | LocalReason
 export interface CachingPlan {
   /** Whether a result surely belongs to the action's key: its inputs may have changed while it ran. Never rejects. */
   isValid(produced: Produced, ended: Moment): Promise<boolean>
-  /** For an action without an identity: works it out while the action already runs. */
-  identify?(): Promise<ActionIdentity | undefined>
   /** Stores a result, in place of the compile cache. */
   store?(result: CompileResult, costMs: number): Promise<void>
 }

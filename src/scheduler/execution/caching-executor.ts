@@ -1,4 +1,3 @@
-import { coalescedWritesSent } from '../../base/write-coalescing.ts'
 import { actionKey, isKeyComputableByReplicas } from '../../cache/action-key.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import { toStoredForm } from '../../cache/relocated-result.ts'
@@ -8,7 +7,7 @@ import { formatName } from '../../compiler/diagnostics/format.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { Lease } from '../placing/dispatcher.ts'
-import type { ActionIdentity, Alternative, Executor, Finished, Job, Outcome, Produced } from './action.ts'
+import type { ActionIdentity, Alternative, Executor, Job, Outcome, Produced } from './action.ts'
 import { type Hit, identityOf, isInMesh, lookUp, lookUpAlternatives, type Miss } from './cache-lookup.ts'
 import { failureSaver } from './cached-failures.ts'
 import type { ExecutorComponents } from './components.ts'
@@ -19,9 +18,8 @@ import { placementOf } from './retrying-executor.ts'
 export function cachingExecutor(components: ExecutorComponents, inner: Executor): Executor {
   async function execute(job: Job, signal: AbortSignal): Promise<Outcome> {
     const { identity } = job.action
-    if (job.policy.cache === undefined) return inner.execute(job, signal)
-    if (!job.call.options.cache) return runWithoutLookup(job, signal)
-    if (identity === undefined) return runDuringLookup(job, signal)
+    if (job.policy.cache === undefined || identity === undefined) return inner.execute(job, signal)
+    if (!job.call.options.cache) return runWithoutLookup(job, identity, signal)
     let lease: Lease | undefined
     // A miss costs several round trips, during which the build's core is idle. So where one is likely, nobody waits for it.
     const { lookup, isUnshared } = job.policy.cache
@@ -106,28 +104,10 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     return replicaHadIt ? outcome : { ...outcome, miss: missed.reason ?? explained }
   }
 
-  /** Where a hit is unlikely and the action is short, it starts at once. The lookup only decides whether its result is stored. */
-  async function runDuringLookup(job: Job, signal: AbortSignal): Promise<Outcome> {
-    let lookup: Finished['lookup']
-    const identifying = (async () => {
-      await coalescedWritesSent() // The launcher is told to start the compiler first.
-      const identity = await job.caching?.identify?.()
-      if (identity === undefined) return undefined
-      const found = await lookUp(components, job, identity, signal)
-      if (found.kind === 'hit') found.result.stored?.release()
-      lookup = { key: identity.key, found: found.kind === 'hit' }
-      return lookup.found ? undefined : identity
-    })().catch(() => undefined) // Then its result is not stored.
-    const outcome = await runAndStore(job, identifying, signal)
-    await identifying
-    return outcome.kind === 'finished' ? { ...outcome, lookup } : outcome
-  }
-
   /** With --no-cache or --recache. The new result overrules a different one before the build can look that up again. */
-  async function runWithoutLookup(job: Job, signal: AbortSignal): Promise<Outcome> {
+  async function runWithoutLookup(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<Outcome> {
     const { caching, call, policy } = job
-    const identity = job.action.identity ?? (await caching?.identify?.().catch(() => undefined)) // Then it has no key.
-    if (identity === undefined || caching === undefined) return inner.execute(job, signal)
+    if (caching === undefined) return inner.execute(job, signal)
     const staysHere = !call.options.recache || policy.cache?.isPrivate === true || caching.store !== undefined
     const keys = identity.site === undefined ? [identity.key] : [identity.key, boundIdentity(identity).key]
     let isOverruled = false
@@ -156,20 +136,14 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   }
 
   /** A result is checked before delivery only where it has to be, and stored afterwards: the build waits for neither. */
-  async function runAndStore(
-    job: Job,
-    identifying: ActionIdentity | Promise<ActionIdentity | undefined>,
-    signal: AbortSignal,
-  ): Promise<Outcome> {
+  async function runAndStore(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<Outcome> {
     const { cache: policy } = job.policy
     const { caching } = job
     if (policy === undefined || caching === undefined || policy.store === 'never') return inner.execute(job, signal)
     let store: ((when: 'now' | 'later') => Promise<void>) | undefined
     const onResult = async (produced: Produced) => {
       const ended = momentOf(components.clock)
-      const identity = await identifying
-      const save =
-        identity && produced.readFrom && !produced.isStored ? saverOf(components, job, identity, produced) : undefined
+      const save = produced.readFrom && !produced.isStored ? saverOf(components, job, identity, produced) : undefined
       if (save === undefined) return produced.result
       const isValid = () => caching.isValid(produced, ended)
       const checksFirst = policy.isProbe || policy.checksFirst || produced.readFrom === 'copies'

@@ -5,8 +5,7 @@ const ASKED_OF = 32
 
 /**
  * Decides from recent lookups whether asking the mesh pays. On a busy network one lookup takes 50 ms, a build makes
- * hundreds, and the mesh has nearly all of its results or none. For the same reason, a miss suggests that a configure
- * script is new, so the next test's compiler starts at once, in parallel with its lookup.
+ * hundreds, and the mesh has nearly all of its results or none.
  */
 export class LookupThrottle {
   #misses = 0

@@ -1,4 +1,4 @@
-import type { CachePolicy, CachingPlan, Executor, Job } from './action.ts'
+import type { CachePolicy, Executor, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 import { onlyLocal } from './fallback-executor.ts'
 
@@ -7,22 +7,12 @@ import { onlyLocal } from './fallback-executor.ts'
  * executor, so builds, speculation, compiling ahead and `--target` all pass through it.
  */
 export function privacyExecutor({ privacy }: Pick<ExecutorComponents, 'privacy'>, inner: Executor): Executor {
-  /** Inputs that are found only while the action runs may be private. Such a result is not stored. */
-  const withCheckedIdentity = (caching: CachingPlan): CachingPlan => ({
-    ...caching,
-    async identify() {
-      const identity = await caching.identify?.()
-      return identity && privacy.marksTree(identity.description.tree) ? undefined : identity
-    },
-  })
-
   return {
     async execute(job, signal) {
       const reason = privacy.ofJob(job)
       if (reason === undefined) {
         job.onShareable?.()
-        const { caching } = job
-        return inner.execute(caching?.identify ? { ...job, caching: withCheckedIdentity(caching) } : job, signal)
+        return inner.execute(job, signal)
       }
       if (job.policy.where === 'remote') return { kind: 'declined', reason }
       return inner.execute(onlyLocal(withoutPeers(job), reason), signal)

@@ -93,11 +93,6 @@ export class Privacy {
     return this.#isNodeUnsafe() ? 'node-unsafe' : undefined
   }
 
-  /** Whether an input tree has a file of a marked project. */
-  marksTree(tree: Files): boolean {
-    return this.#hasMarker(this.#foldersOf(tree))
-  }
-
   /** Whether one of these files, or what it links to, belongs to a marked project. */
   marksFiles(cwd: string, names: readonly string[]): boolean {
     const paths = names.map((name) => inFolder(cwd, nativePath(name)))

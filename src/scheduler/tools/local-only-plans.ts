@@ -21,8 +21,6 @@ export interface LocalOnlyCall extends LocalInvocation {
   readonly localOnly: CompileInvocation
 }
 
-/** After this many misses in a row, a configure script is taken to be new, and its tests start without waiting for the lookup. */
-const PROBE_MISSES_MAX = 4
 /** Dependency lists are short, so it takes more of them than of compiles to keep peers busy. */
 const LISTS_AT_ONCE = 8
 
@@ -35,12 +33,10 @@ export async function planLocalOnly(
   /** Set for one of many lists, which may go to a peer. */
   siblings?: Siblings,
 ): Promise<Planned | Untouched> {
-  const { localOnlyLookups, recentProbes } = components
+  const { localOnlyLookups } = components
   const isProbe = local.reason === 'configure-test'
   // The order in which the preprocessor's text and its messages arrive in one file cannot be repeated.
   if (isProbe && local.localOnly.output === STDOUT_NAME && !call.hello.streamsAreSeparate) return untouched(call, local)
-  if (isProbe && recentProbes.build !== call.options.build)
-    Object.assign(recentProbes, { build: call.options.build, misses: 0 })
   // A private call tells nothing about what the mesh has.
   const asksMesh = localOnlyLookups.asks() && components.privacy.ofJob({ call }) === undefined
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
@@ -48,17 +44,11 @@ export async function planLocalOnly(
   const onOutcome = (outcome: Outcome) => {
     if (outcome.kind !== 'finished' || outcome.lookup === undefined) return
     const { lookup, place, exitCode } = outcome
-    if (isProbe) recentProbes.misses = lookup.found ? 0 : recentProbes.misses + 1
     if (place.at === 'cache' && place.name !== 'local') localOnlyLookups.note(true)
     // Failures are not shared, so the mesh could not have had them.
     else if (asksMesh && !lookup.found && place.at === 'local' && exitCode === 0) localOnlyLookups.note(false)
   }
 
-  if (isProbe && !asksMesh && recentProbes.misses >= PROBE_MISSES_MAX) {
-    const identify = async () => compile.action(await compile.scan()).identity
-    const isValid = compile.isValid.bind(compile)
-    return { ...plan(compile.action(undefined), cache), caching: { isValid, identify }, onOutcome }
-  }
   const tree = await compile.scan(siblings?.look)
   const action = compile.action(tree)
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
@@ -130,7 +120,7 @@ function localOnlyCall(components: ToolComponents, call: Call, local: LocalOnlyC
   const randomNames = reason === 'configure-test' ? randomNamesOf(call.hello) : undefined
   const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'whole', randomNames })
   const plan = (action: Action, cache: CachePolicy): Planned => {
-    if (action.inputs !== undefined) call.times.treeMs = components.clock.now() - call.began.now
+    call.times.treeMs = components.clock.now() - call.began.now
     const { subject, isCompile } = untouched(call, local)
     return {
       kind: 'action',

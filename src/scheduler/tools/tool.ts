@@ -145,6 +145,4 @@ export interface ToolComponents
   readonly honoursFormat: (peer: PeerId) => boolean
   /** Whether it pays to ask the mesh for the results of local-only actions. */
   readonly localOnlyLookups: LookupThrottle
-  /** A configure script has either run before or not, so its last tests predict whether the next is cached. */
-  readonly recentProbes: { build: string | undefined; misses: number }
 }

@@ -203,37 +203,19 @@ test('tests that end well and nobody knew are reason to ask it less', async () =
   assert.equal(cache.looked.filter((where) => where === 'mesh').length, 4)
 })
 
-test('where the last tests were unknown, the compiler does not wait until this one is looked up', async () => {
-  const { agent, cache, launcher } = await unknown()
-  Object.assign(launcher.hello, { env: [...launcher.hello.env, 'HG_REMOTE=off'] })
-  const { treePacker, recentProbes } = agent.components
-  recentProbes.misses = 4
+test('after any number of misses, a test is scanned before its compiler starts, so that a deleted header is noticed', async () => {
+  const { agent } = await unknown(Array.from({ length: 40 }, () => treeOf()))
+  const { treePacker } = agent.components
   const packLocalOnly = treePacker.packLocalOnly.bind(treePacker)
-  Object.assign(treePacker, {
-    packLocalOnly: (job: TreeJob) => {
-      launcher.verbs.push('look')
-      return packLocalOnly(job)
-    },
-  })
-  await agent.serve(launcher)
-  assert.deepEqual(launcher.verbs, [`run /usr/bin/gcc ${LINK.join(' ')}`, 'look', 'look', 'exit 0'])
-  assert.deepEqual(cache.kept, [{ ...PROGRAM, costMs: 1, isPrivate: true }])
-})
-
-test('once a test was known, or a build begins, the next tests are looked up first', async () => {
-  const cache = cacheWith(PROGRAM)
-  const agent = agentBench({ tree: treeOf(), cache })
-  const { recentProbes } = agent.components
-  recentProbes.misses = 4
-  const ask = async (...env: readonly string[]) => {
-    const launcher = new FakeLauncher(LINK, ['HG_REMOTE=off', 'HG_QUIET=1', ...env])
+  for (let time = 0; time < 10; time += 1) {
+    const launcher = new FakeLauncher(LINK, ['HG_REMOTE=off', 'HG_QUIET=1'], () => ({ exitCode: 0 }))
+    Object.assign(treePacker, {
+      packLocalOnly: (job: TreeJob) => {
+        launcher.verbs.push('scan')
+        return packLocalOnly(job)
+      },
+    })
     await agent.serve(launcher)
-    return launcher.verbs[0]
+    assert.deepEqual(launcher.verbs.slice(0, 2), ['scan', `run /usr/bin/gcc ${LINK.join(' ')}`])
   }
-  assert.deepEqual([await ask(), await ask()], [`run /usr/bin/gcc ${LINK.join(' ')}`, 'write conftest PROGRAM'])
-  recentProbes.misses = 4
-  assert.equal(await ask('HG_BUILD=next'), 'write conftest PROGRAM')
-  Object.assign(agent.components.cache, { look: async () => undefined })
-  await ask('HG_BUILD=next')
-  assert.equal(recentProbes.misses, 1)
 })

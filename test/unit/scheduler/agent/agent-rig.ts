@@ -190,7 +190,6 @@ export function agentBench({
     programFiles: { gather: () => ({ files: [], folders: [] }) },
     previousActions: new PreviousActions(),
     localOnlyLookups: new LookupThrottle(),
-    recentProbes: { build: undefined, misses: 0 },
     compileLookups,
     overdueMarginMs,
     quiet: new QuietTimes({ clock }),
