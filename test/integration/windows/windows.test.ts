@@ -52,8 +52,9 @@ test('a Windows machine builds with another one, and finds results again', { ski
   windows.start('hg node start --name worker --port 26210 --http-port 26211', 'worker')
   windows.start('hg node start --name client --port 26212 --http-port 26213 --slots 0 --peer 127.0.0.1:26210', 'client')
   await eventually('both know each other and their compilers', SLOW_MS, async () => {
-    const { stdout } = await windows.run('hg peers')
-    return /^client \*.* win32 .*gcc 7/m.test(stdout) && /^worker .* win32 .*gcc 7/m.test(stdout)
+    const { stdout, stderr } = await windows.run('hg peers')
+    if (/^client \*.* win32 .*gcc 7/m.test(stdout) && /^worker .* win32 .*gcc 7/m.test(stdout)) return true
+    throw new Error(`${stdout}${stderr}${windows.logs()}`)
   })
 
   /** The build ends as without us; returns how our last line sums it up. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fillPackage } from '../../../scripts/packages/fill-package.ts'
@@ -9,6 +9,7 @@ import { windowsMake } from '../../../scripts/packages/windows-make.ts'
 import { type CommandOptions, describeResult, type Running, startCommand } from '../../lab/command.ts'
 
 const SOURCE = join(import.meta.dirname, '../../..')
+const WINE_SERVER = '/usr/lib/wine/wineserver'
 
 /** Why there is no Windows here; false where there is one. */
 export function windowsMissing(): string | false {
@@ -40,6 +41,7 @@ export class WindowsMachine {
   readonly work: string
   readonly #host: WineHost
   readonly #folder: string
+  readonly #started: Running[] = []
 
   private constructor(host: WineHost, folder: string) {
     this.#host = host
@@ -51,14 +53,20 @@ export class WindowsMachine {
     const folder = realpathSync(mkdtempSync(join(host.folder, 'hg-windows-')))
     const gcc = windowsCompiler()
     const make = await windowsMake()
-    for (const name of ['x/work', 'x/home']) mkdirSync(join(folder, name), { recursive: true })
+    for (const name of ['x/work', 'x/home', 'wine']) mkdirSync(join(folder, name), { recursive: true })
     for (const part of ['bin', 'lib', 'usr']) symlinkSync(join(gcc, part), join(folder, 'x', part))
     symlinkSync(make, join(folder, 'x/make'))
     const target = PACKAGE_TARGETS['win-x64']
     if (target !== undefined) await fillPackage(SOURCE, join(folder, 'p'), target)
     const machine = new WindowsMachine(host, folder)
-    const booted = await machine.#spawn([WINE, 'wineboot', '--init'], { log: join(folder, 'boot') }).ended
-    if (booted.exitCode !== 0) throw new Error(describeResult(booted))
+    // Debian's server otherwise shuts down after every command, and the next command would start while it does.
+    for (const argv of [
+      [WINE_SERVER, '--persistent'],
+      [WINE, 'wineboot', '--init'],
+    ]) {
+      const ended = await machine.#spawn(argv, { log: join(folder, 'wine.log') }).ended
+      if (ended.exitCode !== 0) throw new Error(`${describeResult(ended)}\n${machine.logs()}`)
+    }
     for (const drive of ['p', 'x']) symlinkSync(join(folder, drive), join(folder, `wine/dosdevices/${drive}:`))
     return machine
   }
@@ -74,11 +82,20 @@ export class WindowsMachine {
   /** Starts what is to go on. */
   start(line: string, node: string): Running {
     const log = join(this.#folder, `${node}.log`)
-    return this.#spawn([...this.#shell(line), log, log], { env: homeOf(node), timeoutMs: 1_200_000 })
+    const running = this.#spawn([...this.#shell(line), log, log], { env: homeOf(node), timeoutMs: 1_200_000 })
+    this.#started.push(running)
+    return running
+  }
+
+  /** What Wine and the commands of `start` have printed. */
+  logs(): string {
+    const names = globSync('*.log', { cwd: this.#folder })
+    return names.map((name) => `${name}:\n${readFileSync(join(this.#folder, name), 'utf8')}`).join('\n')
   }
 
   async remove(): Promise<void> {
-    for (const how of ['--kill', '--wait']) await this.#spawn(['/usr/lib/wine/wineserver', how], {}).ended
+    for (const how of ['--kill', '--wait']) await this.#spawn([WINE_SERVER, how], {}).ended
+    for (const running of this.#started) if (running.alive()) running.kill('SIGKILL')
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 })
   }
 
