@@ -1,4 +1,5 @@
 import { globSync } from 'node:fs'
+import { RUNS_SLOW_TESTS } from '../test/lab/slow-tests.ts'
 import { amongNewestCompilers } from './newest-compilers.ts'
 
 /** One part of the tests. */
@@ -45,7 +46,7 @@ export const LEVELS: readonly Level[] = [
     name: 'compilers',
     what: 'command lines of the newest gcc and clang',
     commands: [
-      amongNewest(ORACLE, VERSION_MATTERS, [`HG_ORACLE_EVERY=${process.env['HG_SLOW_TESTS'] === undefined ? 3 : 1}`]),
+      amongNewest(ORACLE, VERSION_MATTERS, [`HG_ORACLE_EVERY=${RUNS_SLOW_TESTS ? 1 : 3}`]),
       amongNewest('test/integration/compiler-options.test.ts'),
       amongNewest('test/integration/lto-partitions.test.ts'),
       amongNewest('test/compilers/thin-lto.test.ts'),
