@@ -75,6 +75,7 @@ export const NODE_MEANINGS: { readonly [Name in SettingName]: Meaning | undefine
   logLevel: { text: 'How much goes into the log that `hg node logs` shows: `debug`, `info` or `warn`.' },
   trees: undefined,
   overdueMarginMs: undefined,
+  lookupGraceMs: undefined,
   idleExitMs: undefined,
 }
 

@@ -74,7 +74,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const claims = new Claims({ clock })
   const parts = { clock, log, self, members, localStore: cache, claims, signatures, rules }
   serveCache({ ...parts, mesh })
-  const meshCache = new MeshCache({ ...parts, sessions })
+  const meshCache = new MeshCache({ ...parts, sessions, lookupGraceMs: settings.lookupGraceMs })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
   const remote = openStorage(basics, { localStore: cache, rules, self, meshKey })

@@ -33,8 +33,8 @@ export function launchNode(host: Host, ...options: readonly string[]): Running {
  * Starts a node on each host and waits until every one sees all with their compilers. Returns the nodes, in the order of
  * the hosts.
  */
-export async function startMesh(hosts: readonly Host[]): Promise<readonly Running[]> {
-  const nodes = hosts.map((host) => launchNode(host))
+export async function startMesh(hosts: readonly Host[], ...options: readonly string[]): Promise<readonly Running[]> {
+  const nodes = hosts.map((host) => launchNode(host, ...options))
   await meshComplete(hosts, START_MAX_MS)
   await compilersKnown(hosts)
   for (const { home, isLinux } of hosts) if (isLinux) keepKnownCompilers(home)

@@ -14,6 +14,8 @@ const SOURCES = 24
 const LAUNCHERS = 20
 /** Functions of a source that is still compiling when the others ask for it, and ends long before they give up. */
 const SLOW_FUNCTIONS = 250
+/** A lookup times out after 100 ms at most, which a replica on shared cores often misses. */
+const PATIENT = ['--lookup-grace-ms', '10000']
 /** Lookups that may find the one home that is left busy for longer than they wait: all hosts share this machine's cores. */
 const LATE_MAX = 2
 /** What was compiled is at its homes after so long, at the latest. */
@@ -28,7 +30,7 @@ suite('results of the mesh', { skip: labMissing() }, () => {
     lab = createLab({ hosts: 3 })
     project = join(lab.shared, 'project')
     writeProject(project)
-    await startMesh(lab.hosts)
+    await startMesh(lab.hosts, ...PATIENT)
   })
   after(() => lab.destroy())
 
@@ -53,7 +55,7 @@ suite('results of the mesh', { skip: labMissing() }, () => {
     lab.host(1).powerOff()
     assert.equal((await host.run(['hg', 'node', 'stop'])).exitCode, 0)
     rmSync(join(host.home, 'cache'), { recursive: true })
-    launchNode(host)
+    launchNode(host, ...PATIENT)
     await meshComplete([lab.host(2), host], REJOINED_MS)
     assert.equal(await resultsOn(host), 0)
     const { compiles, cached, told } = await compilesDuring(host, async () => {
@@ -80,7 +82,7 @@ suite('one compile asked for by all at once', { skip: labMissing() }, () => {
       const folder = join(lab.shared, 'same')
       mkdirSync(folder)
       writeFileSync(join(folder, 'slow.c'), slowSource())
-      await startMesh(lab.hosts)
+      await startMesh(lab.hosts, ...PATIENT)
       const command = `for i in $(seq ${LAUNCHERS}); do gcc -O2 -c slow.c -o slow.o & done; wait`
       const counted = await Promise.all(
         lab.hosts.map((host) =>

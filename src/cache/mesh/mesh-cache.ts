@@ -39,6 +39,8 @@ export interface MeshCacheComponents {
   readonly claims: Claims
   readonly signatures: Pick<Signatures, 'verify'>
   readonly rules: Pick<ResultRules, 'admit'>
+  /** Added to the timeout for a replica's first reply. */
+  readonly lookupGraceMs?: number
 }
 
 /** The outcome of a mesh lookup after a local miss. */
@@ -186,7 +188,7 @@ export class MeshCache {
       accepts: async (result: ActionResult) => accepts(result) && (await isSigned(signatures, key, result)),
     }
     const patience = new ResettableTimeout(clock, signal)
-    patience.allow(lookup.budgetMs)
+    patience.allow(lookup.budgetMs + (this.#components.lookupGraceMs ?? 0))
     // Assume that the claim was recorded: the replica may get the request even if its reply is lost.
     if (claim) this.#mark(key, replica)
     try {

@@ -1,3 +1,4 @@
+import { CACHE_TRANSFER_MAX_MS } from '../../base/cache-limits.ts'
 import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits.ts'
 import {
   bucketUrl,
@@ -266,6 +267,17 @@ export const SETTINGS = {
     kind: wholeNumber(1, COMPILE_WALL_MAX_MS),
     fallback: () => OVERDUE_MARGIN_MS,
     help: 'extra time that a peer gets for a compile before it is also started elsewhere',
+    hidden: true,
+  }),
+  lookupGraceMs: setting({
+    flag: 'lookup-grace-ms',
+    usage: '--lookup-grace-ms MS',
+    shape: 'value',
+    variable: 'HG_LOOKUP_GRACE_MS',
+    key: 'lookup-grace-ms',
+    kind: wholeNumber(0, CACHE_TRANSFER_MAX_MS),
+    fallback: () => 0,
+    help: 'extra time that a peer gets to answer a cache lookup',
     hidden: true,
   }),
   idleExitMs: setting({

@@ -40,6 +40,7 @@ suite('settings', () => {
       logLevel: 'info',
       trees: true,
       overdueMarginMs: 2_000,
+      lookupGraceMs: 0,
       idleExitMs: 0,
     })
   })
