@@ -219,3 +219,11 @@ test('after any number of misses, a test is scanned before its compiler starts, 
     assert.deepEqual(launcher.verbs.slice(0, 2), ['scan', `run /usr/bin/gcc ${LINK.join(' ')}`])
   }
 })
+
+test('a test of a build with --no-remote is stored as private', async () => {
+  const { agent, cache, launcher } = await unknown()
+  Object.assign(launcher.hello, { env: [...launcher.hello.env, 'HG_REMOTE=off'] })
+  await agent.serve(launcher)
+  assert.deepEqual(launcher.verbs, [`run /usr/bin/gcc ${LINK.join(' ')}`, 'exit 0'])
+  assert.deepEqual(cache.kept, [{ ...PROGRAM, costMs: 1, isPrivate: true }])
+})
