@@ -7,6 +7,8 @@ import type { Plugin } from 'esbuild'
 const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.ts']
 /** Started by bin/build-copy.js. */
 const BUILDER = 'scripts/build-copy.ts'
+/** Started by src/cache/remote/s3-bucket.ts. */
+const S3_THREAD = 'src/cache/remote/s3/s3-thread.ts'
 
 /**
  * Bundles each program to `NAME.js` in `folder`. What `hg` loads late goes to `pieces/`: `hg peers` does not read libp2p. The
@@ -14,7 +16,9 @@ const BUILDER = 'scripts/build-copy.ts'
  * False when the sources do not fit together; what is wrong has then been said on stderr.
  */
 export async function bundlePrograms(packageFolder: string, folder: string): Promise<boolean> {
-  const bundled = Promise.all([...PROGRAMS, BUILDER].map((program) => bundle(packageFolder, program, folder)))
+  const bundled = Promise.all(
+    [...PROGRAMS, BUILDER, S3_THREAD].map((program) => bundle(packageFolder, program, folder)),
+  )
   const fits = await bundled.then(
     () => true,
     () => false, // esbuild has said why.
@@ -33,7 +37,7 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     chunkNames: 'pieces/[name]-[hash]',
     bundle: true,
     external: ['esbuild'],
-    plugins: nameOf(program) === 'hg' ? [BUILTINS_BY_REQUIRE] : [],
+    plugins: nameOf(program) === 'hg' || program === S3_THREAD ? [BUILTINS_BY_REQUIRE] : [],
     splitting: nameOf(program) === 'hg',
     format: 'esm',
     platform: 'node',

@@ -3,6 +3,8 @@ import { STORAGE_FLUSH_STOP_MS } from '../base/storage-limits.ts'
 import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { parseBucketUrl } from '../cache/remote/bucket.ts'
 import { RemoteCache } from '../cache/remote/remote-cache.ts'
+import { openS3Bucket } from '../cache/remote/s3-bucket.ts'
+import { storageEnvironment } from '../cache/remote/storage-environment.ts'
 import type { ResultRules } from '../cache/result-rules.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
 import type { NodeBasics } from './node-basics.ts'
@@ -19,10 +21,8 @@ export function openStorage({ clock, log, settings, stops }: NodeBasics, parts: 
   const place = parseBucketUrl(settings.cacheRemote ?? '')
   if (place === undefined) return undefined
   const isWritable = settings.cacheRemoteMode === 'read-write'
-  const open = async () => {
-    const { openS3Bucket } = await import('../cache/remote/s3-bucket.ts')
-    return openS3Bucket({ ...place, allowsAnonymous: !isWritable })
-  }
+  const env = storageEnvironment(process.env, '.')
+  const open = () => openS3Bucket({ ...place, env, allowsAnonymous: !isWritable })
   // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
   const signatures = signatureChecks()
   const remote = new RemoteCache({ ...parts, clock, log, open, signatures }, { isWritable })

@@ -6,7 +6,7 @@ export interface Bucket {
   get(name: string, maxBytes: number, signal: AbortSignal): Promise<Uint8Array | 'too-large' | undefined>
   /** Creates or replaces an object. Readers see the whole of one version. */
   put(name: string, bytes: Uint8Array, signal: AbortSignal): Promise<void>
-  /** Closes idle connections. */
+  /** Closes the connections. Requests in flight fail. */
   close(): void
 }
 

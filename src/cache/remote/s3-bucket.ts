@@ -1,103 +1,76 @@
-import { addAbortSignal, Readable } from 'node:stream'
-import { GetObjectCommand, PutObjectCommand, S3Client, type S3ClientConfig } from '@aws-sdk/client-s3'
-import { errnoOf } from '../../base/errors.ts'
-import { STORAGE_DOWNLOADS_MAX, STORAGE_UPLOADS_MAX } from '../../base/storage-limits.ts'
-import { type Bucket, StorageError, type StorageFailure } from './bucket.ts'
+import { join } from 'node:path'
+import { Worker } from 'node:worker_threads'
+import { untilAborted } from '../../base/until-aborted.ts'
+import { type Bucket, StorageError } from './bucket.ts'
+import type { S3Place } from './s3/s3-client.ts'
+import type { Answer, Operation, Request } from './s3/s3-thread.ts'
+import { STORAGE_VARIABLES, type StorageEnvironment } from './storage-environment.ts'
 
-export interface S3BucketInit {
-  readonly bucket: string
-  readonly prefix: string
-  /** Whether to send unsigned requests if there are no credentials. */
-  readonly allowsAnonymous: boolean
+export interface S3BucketInit extends S3Place {
+  /** Takes the place of this process's own `STORAGE_VARIABLES`, also of those that it lacks. */
+  readonly env: StorageEnvironment
 }
 
-/** Opens a bucket with this process's AWS configuration. Import this file lazily: the library is large. */
-export async function openS3Bucket({ bucket, prefix, allowsAnonymous }: S3BucketInit): Promise<Bucket> {
-  const client = new S3Client(await configuration(allowsAnonymous))
+/**
+ * Opens a bucket, which must be closed to free its thread. The AWS SDK reads `process.env` in many places, and only a
+ * thread can have an environment of its own.
+ */
+export async function openS3Bucket(init: S3BucketInit): Promise<Bucket> {
+  let thread = new S3Thread(init)
+  const ask = (operation: Operation, signal: AbortSignal) => {
+    if (thread.hasCrashed) thread = new S3Thread(init)
+    return thread.ask(operation, signal)
+  }
   return {
-    async get(name, maxBytes, signal) {
-      try {
-        const command = new GetObjectCommand({ Bucket: bucket, Key: prefix + name })
-        const { Body } = await client.send(command, { abortSignal: signal })
-        return Body instanceof Readable ? await readUpTo(addAbortSignal(signal, Body), maxBytes) : undefined
-      } catch (error) {
-        if (nameOf(error) === 'NoSuchKey') return undefined
-        throw storageError(error)
-      }
-    },
-    async put(name, bytes, signal) {
-      const command = new PutObjectCommand({ Bucket: bucket, Key: prefix + name, Body: bytes })
-      await client.send(command, { abortSignal: signal }).catch((error: unknown) => {
-        throw storageError(error)
-      })
-    },
-    close: () => client.destroy(),
+    get: (name, maxBytes, signal) => ask({ name, maxBytes }, signal),
+    put: async (name, bytes, signal) => void (await ask({ name, bytes }, signal)),
+    close: () => thread.close(),
   }
 }
 
-/** Fills in what the library's own lookup of variables, profiles and instance metadata leaves open. */
-async function configuration(allowsAnonymous: boolean): Promise<S3ClientConfig> {
-  const region = await new S3Client({}).config.region().catch(() => process.env['AWS_DEFAULT_REGION'] || 'us-east-1')
-  const { config } = new S3Client({ region })
-  const isAnonymous = allowsAnonymous && (await config.credentials().catch(() => undefined)) === undefined
-  const agent = { keepAlive: true, maxSockets: STORAGE_DOWNLOADS_MAX + STORAGE_UPLOADS_MAX }
-  return {
-    region,
-    followRegionRedirects: true,
-    // Other servers than Amazon's seldom have a DNS name for each bucket.
-    forcePathStyle: (await config.serviceConfiguredEndpoint?.()) !== undefined,
-    // Several of them refuse Amazon's newer checksums, and results have digests of their own.
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-    expectContinueHeader: false, // It costs a round trip.
-    requestHandler: { httpAgent: agent, httpsAgent: agent },
-    ...(isAnonymous ? ANONYMOUS : { credentials: config.credentials }),
+/** scripts/bundle-programs.ts puts the bundled program beside the bundle of this file. */
+const PROGRAM = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 's3/s3-thread.ts' : 's3-thread.js')
+
+class S3Thread {
+  hasCrashed = false
+  readonly #worker: Worker
+  readonly #waiting = new Map<number, (answer: Answer) => void>()
+  readonly #ended = new AbortController()
+  #lastId = 0
+
+  constructor({ env, bucket, prefix, allowsAnonymous }: S3BucketInit) {
+    // A profile's credential_process needs PATH and the like.
+    const others = Object.entries(process.env).filter(([name]) => !STORAGE_VARIABLES.includes(name.toUpperCase()))
+    this.#worker = new Worker(PROGRAM, {
+      env: { ...Object.fromEntries(others), ...env },
+      workerData: { bucket, prefix, allowsAnonymous } satisfies S3Place,
+    })
+    this.#worker.on('message', (answer: Answer) => this.#waiting.get(answer.id)?.(answer))
+    this.#worker.on('error', () => {
+      this.hasCrashed = true
+    })
+    this.#worker.on('exit', () => this.#ended.abort(new StorageError({ code: 'failed' }, 'ClientStopped')))
+    this.#worker.unref()
+  }
+
+  async ask(operation: Operation, signal: AbortSignal): ReturnType<Bucket['get']> {
+    signal.throwIfAborted()
+    const id = ++this.#lastId
+    const answered = new Promise<Answer>((resolve) => this.#waiting.set(id, resolve))
+    this.#worker.ref()
+    this.#worker.postMessage({ id, operation } satisfies Request)
+    try {
+      const answer = await untilAborted(answered, AbortSignal.any([signal, this.#ended.signal]))
+      if ('code' in answer) throw new StorageError({ code: answer.code }, answer.message)
+      return answer.value
+    } finally {
+      if (signal.aborted) this.#worker.postMessage({ id, operation: 'abort' } satisfies Request)
+      this.#waiting.delete(id)
+      if (this.#waiting.size === 0) this.#worker.unref()
+    }
+  }
+
+  close(): void {
+    void this.#worker.terminate()
   }
 }
-
-const ANONYMOUS: S3ClientConfig = {
-  credentials: { accessKeyId: '', secretAccessKey: '' },
-  signer: { sign: async (request) => request },
-}
-
-async function readUpTo(body: Readable, maxBytes: number): Promise<Uint8Array | 'too-large'> {
-  const chunks: Uint8Array[] = []
-  let bytes = 0
-  for await (const chunk of body) {
-    bytes += chunk.length
-    if (bytes > maxBytes) return 'too-large'
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
-}
-
-function storageError(error: unknown): StorageError {
-  const name = nameOf(error)
-  const status = Number(Object(Object(error).$metadata).httpStatusCode)
-  const code = FAILURE_BY_NAME.get(name) ?? FAILURE_BY_STATUS.get(status) ?? 'failed'
-  return new StorageError({ code }, status >= 300 ? `${name}, HTTP ${status}` : name)
-}
-
-/** The name of an S3 error or a system error. The server chooses it, so anything but one word is dropped. */
-function nameOf(error: unknown): string {
-  const name = errnoOf(error) || (error instanceof Error ? error.name : '')
-  return /^[A-Za-z][A-Za-z3_]{0,47}$/.test(name) ? name : 'Error'
-}
-
-/** Errors that their HTTP status does not identify. */
-const FAILURE_BY_NAME = new Map<string, StorageFailure>([
-  ['CredentialsProviderError', 'no-credentials'],
-  ['NoSuchBucket', 'no-bucket'],
-  ['ExpiredToken', 'denied'],
-  ['InvalidToken', 'denied'],
-  ['XMinioAdminBucketQuotaExceeded', 'full'],
-  ['QuotaExceeded', 'full'],
-])
-
-const FAILURE_BY_STATUS = new Map<number, StorageFailure>([
-  [401, 'denied'],
-  [403, 'denied'],
-  [429, 'throttled'],
-  [503, 'throttled'],
-  [507, 'full'],
-])

@@ -13,18 +13,19 @@ describe('the cache over a real S3 server', { skip: storageToolsMissing() }, () 
   let storage: FaultyStorage
   let prefixes = 0
   let prefix = ''
+  let env: Record<string, string> = {}
   before(async () => {
     storage = await startFaultyStorage()
   })
   after(() => storage?.stop())
   beforeEach(() => {
-    Object.assign(process.env, storage.env)
+    env = { ...storage.env }
     storage.fault = 'none'
     prefix = `test-${++prefixes}/`
   })
 
   function runner(t: TestContext, name: string, { bucket = BUCKET, isWritable = true } = {}): Runner {
-    const open = () => openS3Bucket({ bucket, prefix, allowsAnonymous: !isWritable })
+    const open = () => openS3Bucket({ bucket, prefix, env, allowsAnonymous: !isWritable })
     const made = new Runner(new SimClock(), open, name, { isWritable })
     t.after(() => made.remote.stop())
     return made
@@ -51,7 +52,7 @@ describe('the cache over a real S3 server', { skip: storageToolsMissing() }, () 
     ['no credentials', { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' }, 'no-credentials'],
   ] as const) {
     test(`with ${what}, it compiles and names the problem`, async (t) => {
-      Object.assign(process.env, variables)
+      Object.assign(env, variables)
       const first = runner(t, 'first')
       assert.equal(await buildAndFlush(first), 'compiled')
       assert.deepEqual(first.problems, [problem])
@@ -100,7 +101,7 @@ describe('the cache over a real S3 server', { skip: storageToolsMissing() }, () 
   })
 
   test('an object is not read beyond its limit', async () => {
-    const bucket = await openS3Bucket({ bucket: BUCKET, prefix, allowsAnonymous: false })
+    const bucket = await openS3Bucket({ bucket: BUCKET, prefix, env, allowsAnonymous: false })
     await bucket.put('large', new Uint8Array(1001), NEVER)
     assert.equal(await bucket.get('large', 1000, NEVER), 'too-large')
     bucket.close()
@@ -126,7 +127,7 @@ describe('the cache over a real S3 server', { skip: storageToolsMissing() }, () 
       Bucket: BUCKET,
       Policy: JSON.stringify({ Version: '2012-10-17', Statement }),
     })
-    Object.assign(process.env, { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' })
+    Object.assign(env, { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' })
     assert.equal(await runner(t, 'fork', { isWritable: false }).build('a.c'), 'object of a.c from storage')
   })
 

@@ -1,0 +1,43 @@
+import { parentPort, workerData } from 'node:worker_threads'
+import type { Bucket, StorageFailure } from '../bucket.ts'
+import { s3Client } from './s3-client.ts'
+import { storageError } from './s3-errors.ts'
+
+// Entry point of the thread that makes one bucket's requests. Its `process.env` has that bucket's settings.
+
+export type Operation =
+  | { readonly name: string; readonly maxBytes: number }
+  | { readonly name: string; readonly bytes: Uint8Array }
+
+export interface Request {
+  readonly id: number
+  readonly operation: Operation | 'abort'
+}
+
+export type Answer =
+  | { readonly id: number; readonly value: Awaited<ReturnType<Bucket['get']>> }
+  | { readonly id: number; readonly code: StorageFailure; readonly message: string }
+
+const client = s3Client(workerData)
+const running = new Map<number, AbortController>()
+
+parentPort?.on('message', async ({ id, operation }: Request) => {
+  if (operation === 'abort') running.get(id)?.abort()
+  else parentPort?.postMessage(await answer(id, operation))
+})
+
+async function answer(id: number, operation: Operation): Promise<Answer> {
+  const aborting = new AbortController()
+  const { signal } = aborting
+  running.set(id, aborting)
+  try {
+    if ('maxBytes' in operation) return { id, value: await client.get(operation.name, operation.maxBytes, signal) }
+    await client.put(operation.name, operation.bytes, signal)
+    return { id, value: undefined }
+  } catch (error) {
+    const { reason, message } = storageError(error, process.env)
+    return { id, code: reason.code, message }
+  } finally {
+    running.delete(id)
+  }
+}
