@@ -3,6 +3,7 @@ import { cacheClear, cacheStats, cacheVerify } from './commands/cache.ts'
 import { cacheExport, cacheImport } from './commands/cache-archive.ts'
 import { cacheFlush } from './commands/cache-flush.ts'
 import { completionOf } from './commands/completion.ts'
+import { configGet, configList, configSet, configUnset } from './commands/config.ts'
 import { doctor } from './commands/doctor.ts'
 import { jobs } from './commands/jobs.ts'
 import { localOnlyOff, localOnlyOn, localOnlyStatus } from './commands/local-only.ts'
@@ -32,6 +33,10 @@ export const COMMANDS: readonly Command[] = [
   nodeStop,
   nodeStatusCommand,
   nodeLogs,
+  configSet,
+  configGet,
+  configUnset,
+  configList,
   serviceInstall,
   serviceRemove,
   serviceStatus,

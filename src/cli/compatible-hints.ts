@@ -11,6 +11,10 @@ export interface CompatibleHint {
   readonly hint: string
 }
 
+/** What a user accepts with compatible compilers. */
+export const COMPATIBLE_TERMS =
+  'objects are valid but not byte-equal to local ones, and peers get your preprocessed sources with their system headers'
+
 type Machine = Pick<WorkerStatus, 'name' | 'os' | 'toolchains'>
 
 export interface CompatibleView {

@@ -13,8 +13,9 @@ const NESTED_MAX = 8
  * commands, and does not return.
  */
 export function passToMercurial(words: readonly string[], commands: readonly Command[]): void {
-  const isOwn = (word: string | undefined) => commands.some((command) => command.words[0] === word)
-  if (isOwn(words[words[0] === 'help' ? 1 : 0])) return
+  const [first, second] = words.slice(words[0] === 'help' ? 1 : 0)
+  // Mercurial has a `config` too, as in `hg config ui.username`.
+  if (commands.some(({ words: own }) => own[0] === first && (first !== 'config' || own[1] === second))) return
   const depth = Number(process.env[PASSED_ON]) || 0
   if (depth >= NESTED_MAX) return
   const { oursIsFirst, other } = hgPrograms(process.env)

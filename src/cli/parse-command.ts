@@ -3,6 +3,7 @@ import { messageOf } from '../base/errors.ts'
 import { nearest } from '../base/nearest.ts'
 import { type Call, type Command, type Flag, HELP_FLAG } from './command.ts'
 import { CommandError } from './command-error.ts'
+import { EQUIVALENTS, equivalentOptions } from './equivalents.ts'
 import { EXIT } from './exit-codes.ts'
 
 /** Finds the command or group that `argv` starts with. Throws `CommandError` for an unknown command. */
@@ -16,9 +17,9 @@ export function findCommand(
     const candidates = commands.filter((command) => words.every((word, at) => command.words[at] === word))
     const command = candidates.find((each) => each.words.length === words.length)
     if (command !== undefined) return { command, rest: argv.slice(words.length) }
-    if (next === undefined || next.startsWith('-')) return { group: words }
+    if (next === undefined || (next.startsWith('-') && equivalentOptions([next]).length === 0)) return { group: words }
     const choices = new Set(candidates.map((each) => each.words[words.length] ?? ''))
-    if (!choices.has(next)) throw unknownCommand([...words, next], words, choices)
+    if (!choices.has(next)) throw unknownCommand(argv, words, choices)
     words.push(next)
   }
 }
@@ -78,21 +79,24 @@ function unknownFlag(command: Command, key: string, known: readonly Flag[]): Com
   return usage(
     command,
     `\`hg ${command.words.join(' ')}\` has no option ${name}`,
-    suggestion === undefined ? undefined : `did you mean --${suggestion}?`,
+    suggestion === undefined ? EQUIVALENTS.get(name) : `did you mean --${suggestion}?`,
   )
 }
 
-function unknownCommand(
-  given: readonly string[],
-  words: readonly string[],
-  choices: ReadonlySet<string>,
-): CommandError {
-  const suggestion = nearest(given.at(-1) ?? '', choices)
+function unknownCommand(argv: readonly string[], words: readonly string[], choices: ReadonlySet<string>): CommandError {
+  const given = argv.slice(0, words.length + 1)
+  const unknown = given.at(-1) ?? ''
+  const equivalents = new Set([EQUIVALENTS.get(unknown) ?? [], equivalentOptions(argv)].flat())
+  const suggestion = nearest(unknown, choices)
   const hint =
     suggestion === undefined
       ? `see \`${['hg', ...words, '--help'].join(' ')}\``
       : `did you mean \`${['hg', ...words, suggestion].join(' ')}\`?`
-  return new CommandError(EXIT.usage, `\`hg ${given.join(' ')}\` is not a command`, hint)
+  return new CommandError(
+    EXIT.usage,
+    `\`hg ${given.join(' ')}\` is not a command`,
+    [...equivalents].join('\n  hint: ') || hint,
+  )
 }
 
 function usage(command: Command, message: string, hint?: string): CommandError {

@@ -132,7 +132,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const client = clientComponents(basics, parts, treePacker, precompiled)
   const qualifications = startQualification(basics, { ...client, peers: parts.elsewhere })
   const compatible = {
-    byDefault: basics.settings.compatible,
+    get byDefault() {
+      return basics.settings.compatible // `hg config` changes it while the node runs.
+    },
     compilers: qualifications,
     drivers: new DriverQueries({ clock, processes: compilers.processes }),
     ledger: new CompatibleLedger({ clock }),

@@ -29,6 +29,8 @@ test('Mercurial later in PATH gets every command that is not ours, with its inpu
   const { stdout, stderr, status } = run('hg commit -m "two words"')
   assert.deepEqual([stdout, stderr, status], ['[commit][-m][two words]input', '', 7])
   assert.equal(run('hg --version').stdout, '[--version]input')
+  assert.equal(run('hg config ui.username').stdout, '[config][ui.username]input')
+  assert.equal(run('hg config get compatible').stdout, 'false\n')
   assert.match(run('hg node status').stderr, /start one with `hg node start`/)
   assert.match(run('hybridgrid commit').stderr, /`hybridgrid commit` is not a command/)
   assert.match(run('hg doctor').stdout, /^warn command: hybridgrid's hg comes before .*\/bin\/hg in PATH/m)

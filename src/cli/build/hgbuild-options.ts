@@ -2,6 +2,7 @@ import { nearest } from '../../base/nearest.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { readTarget, TARGET_NAMES, type Target } from '../../compiler/targets.ts'
 import { CommandError } from '../command-error.ts'
+import { EQUIVALENTS } from '../equivalents.ts'
 import { EXIT } from '../exit-codes.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { TARGET_OPTION } from './target-option.ts'
@@ -37,7 +38,7 @@ export const OPTIONS: readonly BuildOption[] = [
     names: ['--compatible'],
     variable: 'HG_COMPATIBLE',
     value: 'on',
-    help: 'also use a clang of another version or platform; its objects are valid but not byte-equal',
+    help: 'also use other builds of your clang’s LLVM version; their objects are valid but not byte-equal',
   },
   { names: ['--no-compatible'], variable: 'HG_COMPATIBLE', value: 'off', help: 'use identical compilers only' },
   {
@@ -154,7 +155,7 @@ function unknownOption(name: string): CommandError {
     [...OPTIONS.flatMap(({ names }) => names), TARGET_OPTION].filter((each) => each.startsWith('--')),
   )
   const hint = meant === undefined ? 'see `hgbuild --help`' : `did you mean ${meant}?`
-  return new CommandError(EXIT.usage, `hgbuild has no option ${name}`, hint)
+  return new CommandError(EXIT.usage, `hgbuild has no option ${name}`, EQUIVALENTS.get(name) ?? hint)
 }
 
 function badValue(name: string, value: string | undefined, argument: string): CommandError {

@@ -5,7 +5,7 @@ import { systemClock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { machineCpu } from '../../node/machine/machine-cpu.ts'
 import { brokenLink, isPresent, misnamedFile, refuseMisnamed } from '../../node/settings/misnamed-file.ts'
-import { resolveSettings } from '../../node/settings/settings.ts'
+import { resolveSettings, type SettingsSources } from '../../node/settings/settings.ts'
 import { SettingsError } from '../../node/settings/settings-error.ts'
 import { SETTINGS, type Setting, type Settings } from '../../node/settings/settings-table.ts'
 import { decodeTextFile } from '../../node/settings/text-file.ts'
@@ -28,19 +28,21 @@ export async function nodeSettings(
   flags: Call['flags'],
   { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
 ): Promise<Settings> {
-  const path = configFile(stateDirectory)
-  const settings = resolveSettings({
-    flags,
-    env,
-    file: await readConfig(path),
-    machine: { hostname: hostname(), cores: machineCpu(systemClock).cores, stateInTmp: isInTmp(stateDirectory) },
-    cwd,
-  })
+  const settings = resolveSettings(await settingsSources(flags, { stateDirectory, env, cwd }))
   if (settings.meshKey !== undefined) return settings
   const ownKey = meshKeyFile(stateDirectory)
   if (isPresent(ownKey)) return { ...settings, meshKey: ownKey }
   refuseMisnamed(ownKey)
   return settings
+}
+
+/** Reads everything that a node's settings depend on. */
+export async function settingsSources(
+  flags: Call['flags'],
+  { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
+): Promise<SettingsSources> {
+  const machine = { hostname: hostname(), cores: machineCpu(systemClock).cores, stateInTmp: isInTmp(stateDirectory) }
+  return { flags, env, file: await readConfig(configFile(stateDirectory)), machine, cwd }
 }
 
 /** Less space holds only a handful of object files, and no compiler. */

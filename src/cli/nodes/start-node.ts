@@ -7,7 +7,7 @@ import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
-import type { Context } from '../command.ts'
+import type { Call, Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT, type ExitCode } from '../exit-codes.ts'
 import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
@@ -15,13 +15,19 @@ import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
+import { settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
 import { makeStateDirectory, settingsFolder } from './state-directory.ts'
 import { recordFileView } from './state-directory-owner.ts'
 import { tuneV8 } from './v8-settings.ts'
 
 /** Runs a node in this process until it is stopped. It restarts for a new identity or mesh key. */
-export async function runNode(initial: Settings, context: Context, starter: Starter = 'program'): Promise<ExitCode> {
+export async function runNode(
+  initial: Settings,
+  context: Context,
+  starter: Starter = 'program',
+  flags: Call['flags'] = {},
+): Promise<ExitCode> {
   const { stateDirectory, terminal, interrupted } = context
   let settings = initial
   let node: RunningNode | undefined
@@ -31,12 +37,13 @@ export async function runNode(initial: Settings, context: Context, starter: Star
     settings = { ...changed, port: node?.port ?? changed.port, httpPort: node?.httpPort || changed.httpPort }
     restart.resolve('rekeyed')
   }
-  const answers = keyAnswers({
-    ...context,
-    settings: () => settings,
-    meshKey: () => node?.meshKey,
-    restart: restartWith,
-  })
+  const update = (changed: Settings) => {
+    settings = changed
+  }
+  const answers = new Map([
+    ...keyAnswers({ ...context, settings: () => settings, meshKey: () => node?.meshKey, restart: restartWith }),
+    ...settingsAnswers({ ...context, flags, settings: () => settings, update }),
+  ])
   makeStateDirectory(stateDirectory)
   const log = openLog(logFile(stateDirectory), settings.logLevel)
   // Builds on other machines depend on this process: a failed background task is logged and does not end it.
@@ -51,7 +58,13 @@ export async function runNode(initial: Settings, context: Context, starter: Star
     recordFileView(stateDirectory)
     const { startNode } = await import('../../node/node.ts') // Lazy: libp2p takes half a second to load.
     tuneV8() // After the import: with changed flags, V8 recompiles Node's built-in modules.
-    return startNode(settings, {
+    const current: Settings = {
+      ...settings,
+      get compatible() {
+        return settings.compatible // `hg config` changes it while the node runs.
+      },
+    }
+    return startNode(current, {
       stateDirectory,
       // Root keeps its identity key out of another user's directory.
       known: otherOwner(ownerMarker(configured)) === undefined ? configured : stateDirectory,

@@ -295,6 +295,13 @@ export const SETTINGS = {
 
 export type SettingName = keyof typeof SETTINGS
 
+export type NamedSetting = readonly [SettingName, Setting<unknown>]
+
+export const NAMED_SETTINGS: readonly NamedSetting[] = (Object.keys(SETTINGS) as SettingName[]).map((name) => [
+  name,
+  SETTINGS[name],
+])
+
 /** The resolved value of every setting. */
 export type Settings = {
   readonly [Name in SettingName]: (typeof SETTINGS)[Name] extends Setting<infer T> ? T : never

@@ -2,7 +2,7 @@ import { basename, dirname } from 'node:path'
 import { parse, TomlError } from 'smol-toml'
 import { nearest } from '../../base/nearest.ts'
 import { SettingsError } from './settings-error.ts'
-import { type Machine, SETTINGS, type Setting, type SettingName, type Settings } from './settings-table.ts'
+import { type Machine, NAMED_SETTINGS, type NamedSetting, type Setting, type Settings } from './settings-table.ts'
 import { newerFormat, refuseNewerFormat } from './stored-formats.ts'
 import { ENCODING_HINT, tomlHint } from './toml-hint.ts'
 
@@ -22,12 +22,32 @@ export interface SettingsSources {
 export function resolveSettings({ flags, env, file, machine, cwd }: SettingsSources): Settings {
   refuseMistypedVariables(env)
   const table = file === undefined ? {} : readTable(file)
-  const entries = Object.entries(SETTINGS).map(([name, setting]: [string, Setting<unknown>]) => {
+  const entries = NAMED_SETTINGS.map(([name, setting]) => {
     const given = valuesBySource(setting, { flags, env, file, table, cwd }).find(({ value }) => value !== undefined)
     return [name, given === undefined ? setting.fallback(machine) : parseValue(setting, given)]
   })
   // Each value was parsed by the kind of its own setting, so the cast is safe.
   return Object.fromEntries(entries) as Settings
+}
+
+/** The flag, variable or file that gives a setting its value; undefined if it has its default. */
+export function sourceOf(setting: Setting<unknown>, sources: Omit<SettingsSources, 'machine'>): string | undefined {
+  const { file } = sources
+  const override = valuesBySource(setting, { ...sources, table: {} }).find(({ value }) => value !== undefined)
+  return override?.source ?? (file && setting.key in readTable(file) ? basename(file.path) : undefined)
+}
+
+/** Finds a setting by its name in config.toml. Throws `SettingsError`, which calls it `source`. */
+export function settingNamed(key: string, source: string = key): NamedSetting {
+  const found = NAMED_SETTINGS.find(([, setting]) => setting.key === key)
+  if (found !== undefined) return found
+  const keys = NAMED_SETTINGS.map(([, setting]) => setting.key)
+  const meant = nearest(key, keys)
+  throw new SettingsError(
+    { code: 'SETTING_UNKNOWN', source },
+    `${source} is not a setting`,
+    meant === undefined ? `the settings are ${keys.join(', ')}` : `did you mean ${meant}?`,
+  )
 }
 
 /** A value together with where it was written. */
@@ -54,7 +74,8 @@ function valuesBySource(
   ]
 }
 
-function parseValue(setting: Setting<unknown>, { source, folder, value }: SourcedValue): unknown {
+/** Throws `SettingsError` if the setting does not take this value. */
+export function parseValue(setting: Setting<unknown>, { source, folder, value }: SourcedValue): unknown {
   const parsed = setting.kind.parse(value, { folder })
   if (parsed !== undefined) return parsed
   throw new SettingsError(
@@ -78,27 +99,19 @@ function readTable({ path, text }: { readonly path: string; readonly text: strin
       tomlHint(text.split('\n')[error.line - 1] ?? '') ?? `${path} must be TOML: one \`key = value\` per line`,
     )
   }
-  const keys = Object.values(SETTINGS).map(({ key }) => key)
   for (const [key, value] of Object.entries(table)) {
     const source = `${basename(path)}${lineOf(text, key)}: ${key}`
     if (typeof value === 'string' && value.includes('\ufffd')) {
       throw new SettingsError({ code: 'SETTINGS_FILE_BAD', source }, `${source} is not UTF-8`, ENCODING_HINT)
     }
-    if (keys.includes(key) || key === 'format') continue
-    const meant = nearest(key, keys)
-    throw new SettingsError(
-      { code: 'SETTING_UNKNOWN', source },
-      `${source} is not a setting`,
-      meant === undefined ? `the settings are ${keys.join(', ')}` : `did you mean ${meant}?`,
-    )
+    if (key !== 'format') settingNamed(key, source)
   }
   return table
 }
 
 /** Other programs may use the `HG_` prefix too, so only names one letter away from ours are rejected. */
 function refuseMistypedVariables(env: SettingsSources['env']): void {
-  const ours: SettingName[] = Object.keys(SETTINGS) as SettingName[]
-  const variables = ours.map((name) => SETTINGS[name].variable)
+  const variables = NAMED_SETTINGS.map(([, { variable }]) => variable)
   for (const variable of Object.keys(env)) {
     if (!variable.startsWith('HG_') || variables.includes(variable)) continue
     const meant = nearest(variable, variables, 1)

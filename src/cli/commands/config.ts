@@ -1,0 +1,135 @@
+import { isDeepStrictEqual } from 'node:util'
+import { withKey } from '../../node/settings/edit-toml.ts'
+import { readMeshKey } from '../../node/settings/mesh-key.ts'
+import { size } from '../../node/settings/setting-kinds.ts'
+import { parseValue, resolveSettings, settingNamed, sourceOf } from '../../node/settings/settings.ts'
+import { NAMED_SETTINGS, SETTINGS, type Setting } from '../../node/settings/settings-table.ts'
+import { type Command, type Context, JSON_FLAG } from '../command.ts'
+import { CommandError } from '../command-error.ts'
+import { COMPATIBLE_TERMS } from '../compatible-hints.ts'
+import { EXIT } from '../exit-codes.ts'
+import { nodeSettings, settingsSources, settingsWarnings } from '../nodes/node-settings.ts'
+import { isRunningSettings } from '../nodes/settings-answers.ts'
+import { configFile } from '../nodes/settings-files.ts'
+import { writeConfig } from '../nodes/write-config.ts'
+import { textTable } from '../terminal/text-table.ts'
+import { byteSize } from '../terminal/wording.ts'
+
+export const configSet: Command = {
+  words: ['config', 'set'],
+  summary: 'save a setting in config.toml',
+  notes: '`hg config list` shows the names, and `hg node start --help` explains them. Separate peers with commas.',
+  argument: 'NAME VALUE',
+  joinsWords: true,
+  flags: [],
+  run: async ({ argument }, context) => {
+    const [, key, typed = ''] = /^([^ =]+) ?=? ?(.*)$/s.exec(argument ?? '') ?? []
+    const [, setting] = settingNamed(required(key, 'set compatible true'))
+    const value = parseValue(setting, { source: setting.key, folder: context.cwd, value: typed })
+    if (setting === SETTINGS.meshKey) await readMeshKey(String(value)) // Otherwise the next start would fail.
+    await edit(context, setting.key, setting.kind === size ? typed : value)
+    context.terminal.out(`set ${setting.key} to ${shown(setting, value)} in ${configFile(context.stateDirectory)}\n`)
+    if (setting === SETTINGS.compatible && value === true) context.terminal.err(`from now on, ${COMPATIBLE_TERMS}\n`)
+    await apply(context, setting.key)
+    return EXIT.ok
+  },
+}
+
+export const configUnset: Command = {
+  words: ['config', 'unset'],
+  summary: 'remove a setting from config.toml',
+  argument: 'NAME',
+  flags: [],
+  run: async ({ argument }, context) => {
+    const key = required(argument, 'unset compatible')
+    const path = configFile(context.stateDirectory)
+    // A mistyped name can be removed too.
+    if (await edit(context, key, undefined)) context.terminal.out(`removed ${key} from ${path}\n`)
+    else context.terminal.out(`${settingNamed(key)[1].key} is not set in ${path}\n`)
+    if (NAMED_SETTINGS.some(([, setting]) => setting.key === key)) await apply(context, key)
+    return EXIT.ok
+  },
+}
+
+export const configGet: Command = {
+  words: ['config', 'get'],
+  summary: 'print the value of a setting',
+  notes: 'This is the value that a node would get if you started it from this shell. Sizes are in bytes.',
+  argument: 'NAME',
+  verbatim: true,
+  flags: [],
+  run: async ({ argument }, context) => {
+    const [name] = settingNamed(required(argument, 'get compatible'))
+    context.terminal.out(`${(await nodeSettings({}, context))[name] ?? ''}\n`)
+    return EXIT.ok
+  },
+}
+
+export const configList: Command = {
+  words: ['config', 'list'],
+  summary: 'list the settings, and where each value comes from',
+  verbatim: true,
+  flags: [JSON_FLAG],
+  run: async ({ flags }, context) => {
+    const { ask, stateDirectory, terminal } = context
+    const sources = await settingsSources({}, context)
+    const values = await nodeSettings({}, context)
+    const node = await ask('settings', isRunningSettings).catch(() => undefined) // Older nodes lack this query.
+    const settings = NAMED_SETTINGS.flatMap(([name, setting]) => {
+      const source = sourceOf(setting, sources)
+      if (setting.hidden && source === undefined) return []
+      const found = node?.find((each) => each.name === setting.key)
+      const running = found === undefined ? null : { value: found.value, override: found.override }
+      return { name: setting.key, value: values[name] ?? null, source: source ?? 'default', running }
+    })
+    const rows = settings.map(({ name, value, source, running }) => {
+      const [, setting] = settingNamed(name)
+      if (running === null || isDeepStrictEqual(running.value, value)) return [name, shown(setting, value), source]
+      const why = running.override === null ? 'until it restarts' : `from ${running.override}`
+      return [name, shown(setting, value), `${source}; the running node has ${shown(setting, running.value)} ${why}`]
+    })
+    const file = configFile(stateDirectory)
+    if (flags.json === true) terminal.out(`${JSON.stringify({ file, settings })}\n`)
+    else terminal.out(`${textTable([['NAME', 'VALUE', 'FROM'], ...rows])}\nThe settings file is ${file}\n`)
+    return EXIT.ok
+  },
+}
+
+function required(key: string | undefined, example: string): string {
+  if (key) return key
+  throw new CommandError(EXIT.usage, 'no setting was named', `name one, as in \`hg config ${example}\``)
+}
+
+/** Resolves to whether the file changed. Only the result must be valid, so that a wrong value can be corrected. */
+async function edit(context: Context, key: string, value: unknown): Promise<boolean> {
+  const sources = await settingsSources({}, { ...context, env: {} })
+  const before = sources.file?.text ?? ''
+  const file = { path: configFile(context.stateDirectory), text: withKey(before, key, value) }
+  const settings = resolveSettings({ ...sources, file })
+  for (const { problem, hint } of settingsWarnings(settings, context.stateDirectory))
+    context.terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
+  if (file.text.trimEnd() === before.trimEnd()) return false
+  await writeConfig(file.path, file.text)
+  return true
+}
+
+/** Has the running node take over a saved setting, or says why it does not. */
+async function apply(context: Context, key: string): Promise<void> {
+  const { ask, env, terminal } = context
+  const [name, { variable }] = settingNamed(key)
+  if (env[variable]) terminal.err(`warning: ${variable} is set in this shell, and overrides the file\n`)
+  const node = await ask('reload-settings', isRunningSettings).catch(() => []) // An older node needs a restart.
+  if (node === undefined) return
+  const running = node.find((each) => each.name === key)
+  const saved = (await nodeSettings({}, { ...context, env: {} }))[name] ?? null
+  if (isDeepStrictEqual(running?.value, saved)) return terminal.err('the running node uses this now\n')
+  const without = running?.override ? ` without ${running.override}` : ''
+  terminal.err(
+    `the running node keeps its old value until you restart it${without}: run \`hg node stop\`, then ` +
+      '`hg node start --detach` (for a service, repeat your `hg service install` command)\n',
+  )
+}
+
+function shown({ kind }: Setting<unknown>, value: unknown): string {
+  return kind === size ? byteSize(Number(value)) : String(value ?? '') || 'none'
+}

@@ -1,0 +1,39 @@
+import { fields, list, nullable, type Shaped, text } from '../../base/shape.ts'
+import { resolveSettings, sourceOf } from '../../node/settings/settings.ts'
+import { NAMED_SETTINGS, type Settings } from '../../node/settings/settings-table.ts'
+import { isAnything } from '../agent-client.ts'
+import type { Call, Context } from '../command.ts'
+import { settingsSources } from './node-settings.ts'
+
+/** Leaves room for the settings of later versions. */
+const SETTINGS_MAX = 1_000
+
+/** The settings that a node runs with. `override` is its flag or variable, if one hides config.toml. */
+export const isRunningSettings = list(fields({ name: text, value: isAnything, override: nullable(text) }), SETTINGS_MAX)
+export type RunningSettings = Shaped<typeof isRunningSettings>
+
+export interface SettingsAnswersComponents extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
+  readonly flags: Call['flags']
+  readonly settings: () => Settings
+  readonly update: (settings: Settings) => void
+}
+
+/** A running node's handlers for `hg config`. Only `compatible` can change without a restart. */
+export function settingsAnswers(components: SettingsAnswersComponents): ReadonlyMap<string, () => unknown> {
+  const { flags, settings, update } = components
+  const running = (): RunningSettings =>
+    NAMED_SETTINGS.map(([name, setting]) => ({
+      name: setting.key,
+      value: settings()[name] ?? null,
+      override: sourceOf(setting, { ...components, file: undefined }) ?? null,
+    }))
+  const reload = async (): Promise<RunningSettings> => {
+    const { compatible } = resolveSettings(await settingsSources(flags, components))
+    update({ ...settings(), compatible })
+    return running()
+  }
+  return new Map<string, () => unknown>([
+    ['settings', running],
+    ['reload-settings', reload],
+  ])
+}

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { parseHgbuild } from '../../../src/cli/build/hgbuild-options.ts'
+import { nodeStart } from '../../../src/cli/commands/node-start.ts'
+import { COMMANDS } from '../../../src/cli/commands.ts'
+import { findCommand, parseCall } from '../../../src/cli/parse-command.ts'
+
+test('the commands and options of a build farm with a server are answered with ours', () => {
+  assert.throws(() => findCommand(COMMANDS, ['workers']), /`hg peers`/)
+  assert.throws(() => findCommand(COMMANDS, ['serve', '--grpc-port=9000']), /`hg node start`.*\n.*--port PORT/)
+  assert.throws(() => findCommand(COMMANDS, ['--coordinator', 'mac:9000', 'serve']), /--peer HOST/)
+  assert.throws(() => parseCall(nodeStart, ['--coordinator=mac:9000']), /--peer HOST/)
+  assert.throws(() => parseCall(nodeStart, ['--grpc-port', '9000']), /--port PORT/)
+  assert.throws(() => parseHgbuild(['--coordinator=mac:9000', 'make'], '/'), /--peer HOST/)
+})
