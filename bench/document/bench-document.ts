@@ -42,12 +42,14 @@ These suites model a Mac that builds with the help of a PC and a Raspberry Pi (\
 |Machine|Cores|Speed of a core|Compiler|Network|
 |---|--:|--:|---|---|
 |Mac|4|1|Debian 12's clang 19|WiFi: 200 Mbit/s, and a delay of 1 to 5 ms each way|
-|PC|8|0.8|Debian 13's clang 19|cable|
+|PC|8|0.8|Debian 13's clang 19, with MSVC as its default target|cable|
 |Pi|4|0.3|Debian 13's clang 19|cable|
 
 To fit into two real cores, everything runs at ${DESK_SCALE} of that speed: each process, the network, and the clocks of the nodes. The times on this page are therefore about six times those of such a desk.
 
 On the Mac, the node and the launcher run their code for macOS, so they send preprocessed source and use no preload library. The projects are built with \`CC=clang-19\`, and redis without jemalloc, as on a Mac. They are built for Linux, though, with its headers and GNU ld, because CPython and configure scripts must run what they build.
+
+The PC's node runs compilers without namespaces or input trees, as it does on Windows.
 
 The simulation leaves out Apple's compiler, headers and linker, the Mac's efficiency cores, the cost of starting processes on macOS and Windows, and lost packets. The Pi's cores are slowed by a quota, so the client learns their speed only from compiles; a real Pi announces it.
 

@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process'
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { debianRoot, installDebianMachines } from '../../scripts/debian-machines.ts'
+import { installDebianMachines } from '../../scripts/debian-machines.ts'
 import { LAUNCHER_SILENCE_MS } from '../../src/base/limits.ts'
 import type { HostSystem } from '../../test/lab/host.ts'
 import { macCodePath } from '../../test/lab/simulated-mac.ts'
+import { pcWithLinuxCompilers, withDebian13 } from '../../test/lab/simulated-pc.ts'
 import { slowCoresMissing } from '../../test/lab/slow-cores.ts'
 import { WIFI_PACKAGES } from '../../test/lab/wifi.ts'
 import { openField } from '../field.ts'
@@ -14,7 +14,8 @@ import type { Setting } from './main-suite.ts'
 export const DESK_SCALE = 0.17
 
 const MAC = { cores: 4, speed: 1, system: macWithClang }
-const PC = { cores: 8, speed: 0.8, system: withDebian13 }
+/** distcc needs no setting for its default target: it adds the client's `-target` to every call of clang. */
+const PC = { cores: 8, speed: 0.8, system: pcWithLinuxCompilers }
 const PI = { cores: 4, speed: 0.3, system: withDebian13 }
 
 /** At full speed. */
@@ -68,12 +69,4 @@ function acceptSlowClock(program: string): void {
     if (files.length === 0) throw new Error(`the node's code no longer matches ${pattern}`)
     for (const file of files) writeFileSync(file, readFileSync(file, 'utf8').replace(pattern, replacement))
   }
-}
-
-/** Lays the programs and libraries of Debian 13, with its build of clang 19, over this machine's. */
-function withDebian13(folder: string): HostSystem {
-  const [usr, home] = [join(folder, '.usr'), join(folder, 'home')]
-  mkdirSync(usr)
-  execFileSync('mount', ['-t', 'overlay', '-o', `lowerdir=${join(debianRoot('amd64'), 'usr')}:/usr`, 'overlay', usr])
-  return { home, env: { HG_HOME: home }, mounts: [[usr, '/usr']] }
 }

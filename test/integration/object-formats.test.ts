@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { objectState } from '../../src/compiler/formats/object-formats.ts'
+import { sha256 } from '../../src/base/digest.ts'
+import { objectDigest, objectState } from '../../src/compiler/formats/object-formats.ts'
 import { SimRandom } from '../sim/random.ts'
 
 const cwd = mkdtempSync(join(tmpdir(), 'hg-formats-'))
@@ -57,4 +58,18 @@ test('a WebAssembly object that ends inside a section is truncated', () => {
 
 test('an ELF object of full length that ends in zeros is truncated', () => {
   assert.equal(objectState(compiled('gcc -c', 'a.c').fill(0, 200)), 'truncated')
+})
+
+test('the digest of an object for MSVC leaves out its timestamp, and nothing else', () => {
+  // More sections than the ordinary header can count.
+  writeFileSync(join(cwd, 'big.s'), Array.from({ length: 66_000 }, (_, at) => `.section s${at}\n`).join(''))
+  for (const source of ['a.c', 'big.s']) {
+    const command = 'clang -c --target=x86_64-pc-windows-msvc'
+    const stamped = compiled(command, source)
+    const unstamped = compiled(`${command} -mno-incremental-linker-compatible`, source)
+    assert.equal(objectDigest(stamped), sha256(unstamped), source)
+    assert.notEqual(sha256(stamped), sha256(unstamped), source)
+  }
+  const elf = compiled('clang -c --target=x86_64-linux-gnu', 'a.c')
+  assert.equal(objectDigest(elf), sha256(elf))
 })

@@ -20,9 +20,18 @@ export function withRights(...rights: readonly string[]): readonly string[] {
 
 /** A command prefix with which root is restricted as in a Docker container with default settings. */
 export function asInDocker(folder: string): readonly string[] {
-  const input = `#include <sys/syscall.h>\n${REFUSED_BY_DOCKER.map((name) => `SYS_${name}`).join(' ')}\n`
+  return [...withRights(...DOCKER_RIGHTS), ...refusing(folder, REFUSED_BY_DOCKER)]
+}
+
+/** A command prefix under which neither namespaces nor Landlock can be used. */
+export function withoutConfinement(folder: string): readonly string[] {
+  return refusing(folder, [...REFUSED_BY_DOCKER, 'landlock_create_ruleset'])
+}
+
+function refusing(folder: string, calls: readonly string[]): readonly string[] {
+  const input = `#include <sys/syscall.h>\n${calls.map((name) => `SYS_${name}`).join(' ')}\n`
   const numbers = execFileSync('cc', ['-E', '-P', '-'], { input, encoding: 'utf8' }).trim().split(/\s+/)
-  return [...withRights(...DOCKER_RIGHTS), buildRefuseCalls(folder), `${EPERM}`, ...numbers, '--']
+  return [buildRefuseCalls(folder), `${EPERM}`, ...numbers, '--']
 }
 
 /** Builds refuse-calls.c in a directory, and returns the program. */

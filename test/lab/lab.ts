@@ -7,6 +7,7 @@ import { type CpuGroup, cpuGroups } from './cpu-group.ts'
 import { Host, type HostSystem, LAB_LOCALE } from './host.ts'
 import { createNetwork } from './network.ts'
 import { simulatedMac } from './simulated-mac.ts'
+import { simulatedPc } from './simulated-pc.ts'
 import { type SlowCores, slowCores } from './slow-cores.ts'
 import { LAB_PREFIX, removeFolder, removeGroup, removeNetwork, sweepStaleLabs } from './sweep.ts'
 
@@ -34,6 +35,8 @@ export interface LabInit {
   readonly systems?: readonly ((folder: string) => HostSystem)[]
   /** Numbers of the hosts that are simulated Macs (simulated-mac.ts). A test that has one skips on `macMissing()`. */
   readonly macs?: readonly number[]
+  /** Numbers of the hosts that are simulated PCs (simulated-pc.ts). A test that has one skips on `pcMissing()`. */
+  readonly pcs?: readonly number[]
 }
 
 const REPOSITORY = join(dirname(fileURLToPath(import.meta.url)), '../..')
@@ -73,7 +76,7 @@ export function createLab(init: LabInit): Lab {
     const group = control?.create(`${name}-${host}`, share)
     if (group !== undefined) groups.push(group)
     const hidden = names.filter((other) => other !== host).map(folderOf)
-    const system = (init.macs?.includes(index + 1) ? simulatedMac : init.systems?.[index])?.(folderOf(host))
+    const system = systemOf(init, index + 1)?.(folderOf(host))
     const isDivided = count !== undefined && group !== undefined && share !== undefined
     const cores = isDivided
       ? slowCores(group, { cores: count, share, clockRate: init.clockRate, folder: folderOf(`${host}-cores`) })
@@ -85,6 +88,11 @@ export function createLab(init: LabInit): Lab {
     )
   })
   return { hosts, shared, host: (number) => existing(hosts[number - 1]), destroy }
+}
+
+function systemOf({ macs, pcs, systems }: LabInit, host: number): ((folder: string) => HostSystem) | undefined {
+  if (macs?.includes(host)) return simulatedMac
+  return pcs?.includes(host) ? simulatedPc : systems?.[host - 1]
 }
 
 /** It differs from the one that every system has in nothing that programs here ask for, and need not be generated. */

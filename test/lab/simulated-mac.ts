@@ -1,18 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import {
-  copyFileSync,
-  cpSync,
-  globSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { globSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import { MAC_TOOLS, macToolsMissing } from '../../scripts/mac-tools.ts'
 import type { HostSystem } from './host.ts'
+import { copyPackage } from './package-copy.ts'
 import { labMissing } from './support.ts'
 
 /** Why a lab cannot have a simulated Mac here, for a test's `skip`; false where it can. */
@@ -84,20 +75,10 @@ const ITERM2 = {
 
 const REPOSITORY = join(import.meta.dirname, '../..')
 const DARWIN = join(import.meta.dirname, 'mac')
-const LINUX_PROGRAMS = ['launcher', 'sandbox', 'preload.so', 'follow.so']
 
-/** A copy of the built package whose entry points load darwin.js first. No variable is involved, so no cleaned environment loses it. */
+/** A copy of the built package that takes itself for a Mac's. */
 function installHybridgrid(folder: string, launcherFlags: readonly string[] = []): string {
-  const filter = (path: string) => !LINUX_PROGRAMS.includes(basename(path)) && !path.endsWith('.map')
-  for (const part of ['bin', 'dist', 'package.json'])
-    cpSync(join(REPOSITORY, part), join(folder, part), { recursive: true, filter })
-  const node = join(folder, 'node_modules/node/bin/node')
-  mkdirSync(dirname(node), { recursive: true })
-  symlinkSync(process.execPath, node)
-  const dist = join(folder, 'dist')
-  for (const entry of globSync(join(dist, '*.js')))
-    writeFileSync(entry, `import './darwin.js'\n${readFileSync(entry, 'utf8')}`)
-  copyFileSync(join(DARWIN, 'darwin.js'), join(dist, 'darwin.js'))
+  const dist = join(copyPackage(folder, join(DARWIN, 'darwin.js')), 'dist')
   const sources = [...globSync(join(REPOSITORY, 'src/launcher/*.c')), join(DARWIN, 'darwin.c')]
   const asDarwin = ['-U__linux__', '-D__APPLE__', `-I${DARWIN}`, '-include', 'mach-o/dyld.h', '-Wl,--wrap=wait4']
   execFileSync('gcc', ['-std=c11', ...asDarwin, ...launcherFlags, ...sources, '-o', join(dist, 'launcher')])

@@ -38,10 +38,3 @@ export function fitsPlatform(
   const isListed = Object.values(MACHINES[format]).includes(arch)
   return binary.format === format && binary.arch === (isListed ? arch : undefined)
 }
-
-/** Whether two object files are equal, apart from the time that clang writes into bytes 4 to 7 of a COFF header. */
-export function sameObject(one: Buffer, other: Buffer): boolean {
-  const isCoff = one.length >= 8 && MACHINES.PE[one.readUInt16LE(0)] !== undefined
-  if (!isCoff) return one.equals(other)
-  return one.subarray(0, 4).equals(other.subarray(0, 4)) && one.subarray(8).equals(other.subarray(8))
-}

@@ -1,7 +1,8 @@
 import { HybridgridError } from '../../base/errors.ts'
+import { objectDigest } from '../../compiler/formats/object-formats.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { elapsed } from '../terminal/wording.ts'
-import { binaryPlatform, fitsPlatform, sameObject } from './binary-format.ts'
+import { binaryPlatform, fitsPlatform } from './binary-format.ts'
 import { defect, nativeTargets, noCompiler, notBuiltThere, notCached, notCompiledThere } from './explanations.ts'
 import { type LocalCompiler, linkAndRun } from './local-compiler.ts'
 import { type Cell, fail, median, type Problem, pass, platformName } from './report.ts'
@@ -240,7 +241,8 @@ function checkObjects(check: CompileCheck, { sources, marker }: TestProgram, rou
   const isCompatible = compatibleCompiler(routed) !== undefined
   for (const name of sources.keys()) {
     const [local, remote] = [workspace.read(`${name}.o`), workspace.read(`${prefix}${name}.o`)]
-    if (isCompatible ? remote?.includes(marker) : local && remote && sameObject(local, remote)) continue
+    if (isCompatible ? remote?.includes(marker) : local && remote && objectDigest(local) === objectDigest(remote))
+      continue
     throw new CheckError(
       defect(`the object of ${name}.c from ${peer.name} differs from the one compiled on this machine`),
     )

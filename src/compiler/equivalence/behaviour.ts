@@ -1,11 +1,11 @@
-import { rm, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { FAMILIES } from '../families/families.ts'
+import { objectDigest } from '../formats/object-formats.ts'
 import { programFolders } from '../toolchain/program-folders.ts'
 import { inScratchFolder } from '../toolchain/scratch-folder.ts'
 import type { Toolchain } from '../toolchain/toolchain.ts'
-import { sha256OfFile } from '../toolchain/toolchain-files.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { askToIdentify } from '../toolchain/toolchain-question.ts'
 import { PROBE_C, PROBE_CXX, PROBE_RUNS, type ProbeRun } from './probes.ts'
@@ -52,7 +52,7 @@ async function compiled(
   const file = source === 'c' ? 'probe.c' : 'probe.cc'
   const mapped = `-fdebug-prefix-map=${folder}=/probe`
   const { exitCode } = await ask([mapped, ...args, '-x', source, '-c', file, '-o', 'probe.o'])
-  const object = exitCode === 0 ? await sha256OfFile(join(folder, 'probe.o')) : 'none' // gcc may lack C++ support.
+  const object = exitCode === 0 ? objectDigest(await readFile(join(folder, 'probe.o'))) : 'none' // gcc may lack C++ support.
   await rm(join(folder, 'probe.o'), { force: true })
   return `${source} ${args.join(' ')} ${object}`
 }

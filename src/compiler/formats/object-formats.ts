@@ -1,4 +1,5 @@
 import { asBuffer, rangeOf, unlessMalformed } from '../../base/bytes.ts'
+import { type Sha256Hex, sha256 } from '../../base/digest.ts'
 import { STRINGS_BLOCK, topLevelBlocks } from './bitstream.ts'
 import { ElfReader } from './elf.ts'
 
@@ -23,11 +24,23 @@ export function symbolNames(object: Uint8Array): readonly Buffer[] {
   return tables.length > 0 ? tables : [file]
 }
 
+/**
+ * The digest by which two compiles' outputs are compared. It takes the timestamp of a COFF object for zero, because
+ * clang writes the current second there when it targets MSVC.
+ */
+export function objectDigest(object: Uint8Array): Sha256Hex {
+  const at = formatOf(asBuffer(object))?.timestampAt
+  const hasTimestamp = at !== undefined && objectState(object) === 'complete'
+  return sha256(hasTimestamp ? Buffer.from(object).fill(0, at, at + 4) : object)
+}
+
 interface Format {
   /** The minimum file length that the headers imply. */
   readonly end: (file: Buffer) => number
   /** The string tables. */
   readonly names?: (file: Buffer) => readonly Buffer[]
+  /** The offset of four bytes that may hold the time of the compile. */
+  readonly timestampAt?: number
 }
 
 function formatOf(file: Buffer): Format | undefined {
@@ -40,8 +53,8 @@ const FORMATS: readonly (readonly [magic: RegExp, format: Format])[] = [
   [/^7f454c46/, { end: elfEnd, names: elfNames }],
   [/^c[ef]faedfe/, { end: machOEnd, names: machONames }],
   // COFF begins with the machine: x86, x64, ARM, Thumb-2, ARM64, ARM64EC, ARM64X.
-  [/^(?:4c01|6486|c001|c401|64aa|41a6|4ea6)/, coff(8, 18)],
-  [/^0000ffff/, coff(48, 20)], // COFF with many sections ("bigobj").
+  [/^(?:4c01|6486|c001|c401|64aa|41a6|4ea6)/, { ...coff(8, 18), timestampAt: 4 }],
+  [/^0000ffff/, { ...coff(48, 20), timestampAt: 8 }], // COFF with many sections ("bigobj").
   [/^4d5a9000|^4d5a7800/, { end: peEnd }],
   [/^4243c0de/, { end: bitcodeEnd, names: bitcodeNames }],
   // Bitcode in Apple's wrapper.

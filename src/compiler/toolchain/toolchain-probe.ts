@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { type Sha256Hex, sha256 } from '../../base/digest.ts'
+import { objectDigest } from '../formats/object-formats.ts'
 import { isClangTidy } from './compiler-names.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import type { ToolchainProcesses } from './toolchain-process.ts'
@@ -59,7 +60,7 @@ export function probeArgs(driver: string, options: readonly string[] = []): read
 
 /** The digest of `probe.o`. The findings of clang-tidy name their directory, which is left out. */
 export function probeDigest(driver: string, output: Uint8Array): Sha256Hex {
-  if (!isClangTidy(driver)) return sha256(output)
+  if (!isClangTidy(driver)) return objectDigest(output)
   return sha256(
     Buffer.from(output)
       .toString('latin1')

@@ -1,12 +1,12 @@
-import { sha256 } from '../../base/digest.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
+import { objectDigest } from '../../compiler/formats/object-formats.ts'
 import type { Comparison } from '../execution/action.ts'
 
 /** A digest of the outputs whose bytes are promised to be equal on every machine. */
 export function outputsDigest(comparison: Comparison, { outputs }: Pick<CompileResult, 'outputs'>): string {
   const digests = comparison.outputs.map((name) => {
     const bytes = outputs.get(name)
-    return bytes === undefined ? 'absent' : sha256(bytes)
+    return bytes === undefined ? 'absent' : objectDigest(bytes)
   })
   return digests.join(' ')
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { binaryPlatform, fitsPlatform, sameObject } from '../../../../src/cli/selftest/binary-format.ts'
+import { binaryPlatform, fitsPlatform } from '../../../../src/cli/selftest/binary-format.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { elfHeader } from './fake-mesh.ts'
 
@@ -31,11 +31,4 @@ test('a damaged or truncated header is never read past its end', () => {
     bytes[below(bytes.length)] = below(256)
     assert.doesNotThrow(() => binaryPlatform(bytes.subarray(0, bytes.length - below(8))), `seed ${seed}`)
   }
-})
-
-test('objects may differ in the timestamp of a COFF header, and in nothing else', () => {
-  const same = (one: string, other: string) => sameObject(Buffer.from(one, 'hex'), Buffer.from(other, 'hex'))
-  assert.equal(same('6486030011111111aa', '6486030022222222aa'), true)
-  assert.equal(same('6486030011111111aa', '6486030011111111ab'), false)
-  assert.equal(same('7f454c4611111111aa', '7f454c4622222222aa'), false)
 })
