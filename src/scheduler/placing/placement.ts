@@ -45,6 +45,8 @@ export interface PlacementJob {
   readonly brief?: boolean
   /** Whether guesses will keep the peers busy without it. Only a real call can use an idle local core. */
   readonly prefersLocal?: boolean
+  /** Whether a free peer gets it although a local core is idle and faster. */
+  readonly prefersPeer?: boolean
   /** Peers that already failed this job. */
   readonly tried: ReadonlySet<PeerId>
 }
@@ -119,9 +121,8 @@ export function place(
   const reliable = offering.filter(({ failures }) => failures < FAILURES_AVOIDED)
   const { freeCores, relativeSpeed, unseenWaitMs } = local
   // Slower machines only get what would have to wait locally. Their announced speed decides, as measured times are too noisy.
-  // Long compiles are not reserved for a faster client: that gains 2 to 7 % with known costs, and loses with misjudged ones.
   const usable = reliable.length > 0 ? reliable : offering
-  const candidates = freeCores >= 1 ? usable.filter(({ speed }) => speed >= relativeSpeed) : usable
+  const candidates = freeCores >= 1 && !job.prefersPeer ? usable.filter(({ speed }) => speed >= relativeSpeed) : usable
   const isBrief = job.brief === true && freeCores >= 1 && relativeSpeed > WHOLE_CORE
   if (isBrief || candidates.length === 0) return { to: 'local', reason: 'peers-busy' }
   const turnMs = beforeMs / candidates.reduce((cores, peer) => cores + capacity(peer) * peer.relativeSpeed, 0)

@@ -90,6 +90,8 @@ function compatibleRemote(
   const keyOf = ({ toolchain }: Alternative) => `${clientKey} ${toolchain}`
   /** The user has ruled out the local compiler, so neither cost nor earlier outcomes count. */
   const isForced = !call.options.fallback || call.options.peer !== undefined
+  /** `hgbuild cc` outside a build is how people try the mesh, so even the smallest source is sent. */
+  const isTrial = call.hello.announcesPlace && call.options.build === undefined && !call.env.has('MAKELEVEL')
   let source: ExpandedSource | LocalReason | undefined
 
   const usable = () => alternatives.filter((compiler) => isForced || !ledger.isPaused(keyOf(compiler)))
@@ -120,9 +122,9 @@ function compatibleRemote(
     placement(job, tried): DispatchJob {
       const costs = isForced
         ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
-        : { clientMs: ledger.clientMs(clientKey), slackMs: ledger.slackMs(call.options.build) }
+        : { clientMs: isTrial ? 0 : ledger.clientMs(clientKey), slackMs: ledger.slackMs(call.options.build) }
       const compatible = { toolchains: usable().map(({ toolchain }) => toolchain), ...costs }
-      return { ...(exact.placement?.(job, tried) ?? job), compatible }
+      return { ...(exact.placement?.(job, tried) ?? job), compatible, prefersPeer: isTrial }
     },
 
     async prepare(peer) {

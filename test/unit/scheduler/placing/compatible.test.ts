@@ -53,6 +53,12 @@ suite('placement on compatible compilers', () => {
     assert.equal(where(job(300), [PI], { ...BUSY, freeCores: 1 }), 'peers-busy')
   })
 
+  test('gives a trial compile to the fastest free peer, unless that would take much longer than a local core', () => {
+    const trial = (costMs: number, peers: readonly PlacementPeer[]) =>
+      where({ ...job(costMs, { clientMs: 0 }), prefersPeer: true }, peers, { ...BUSY, freeCores: 4 })
+    assert.deepEqual([trial(1, [PI, PC]), trial(1, [PI]), trial(3_000, [PI])], ['pc', 'pi', 'peers-busy'])
+  })
+
   test('books up to a third of the slots twice while their guesses are preprocessed', () => {
     const room = (inFlight: number, unsent: number, queued = 0) =>
       spareRoom({ ...PC, slots: 6, inFlight, queued, remainingMs: 60_000 }, unsent)
