@@ -1,3 +1,4 @@
+import { OPT_IN } from '../scheduler/compatible/opt-in.ts'
 import { isClang } from '../scheduler/peers/offered-version.ts'
 import { isProbeListing, type OwnClang, type ProbeListing, type ProbeStatus } from '../status/probe-listing.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
@@ -10,10 +11,6 @@ export interface CompatibleHint {
   readonly problem: string
   readonly hint: string
 }
-
-/** What a user accepts with compatible compilers. */
-export const COMPATIBLE_TERMS =
-  'objects are valid but not byte-equal to local ones, and peers get your preprocessed sources with their system headers'
 
 type Machine = Pick<WorkerStatus, 'name' | 'os' | 'toolchains'>
 
@@ -62,11 +59,8 @@ function setupHint({
   const concerned = peers.filter((peer) => lacking.includes(peer) || (!isOptedIn && !hasFailedAll(peer, probes)))
   if (concerned.length === 0) return undefined
   // On a Mac, cc and gcc are clang.
-  const option = self.os === 'darwin' ? '`hgbuild --compatible`' : 'clang and `hgbuild --compatible`'
-  const steps = [
-    ...installSteps(lacking, clang ? undefined : self, major),
-    ...(isOptedIn ? [] : [`build with ${option} (objects are then valid, but not byte-equal)`]),
-  ]
+  const optIn = self.os === 'darwin' ? OPT_IN : `build with clang, and ${OPT_IN}`
+  const steps = [...installSteps(lacking, clang ? undefined : self, major), ...(isOptedIn ? [] : [optIn])]
   const lack = concerned.length === 1 ? 'lacks' : 'lack'
   return {
     problem: `${namesOf(concerned)} ${lack} this machine’s compiler, but could help with clang${major ? ` ${major}` : ''}`,

@@ -15,6 +15,7 @@ import { cacheStatus } from '../status/cache-listing.ts'
 import type { UnidentifiedList } from '../status/compiler-listing.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX, stats } from '../status/job-listing.ts'
+import type { LostPeers } from '../status/lost-peers.ts'
 import type { MeshActivity } from '../status/mesh-activity.ts'
 import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 
@@ -33,6 +34,7 @@ const COUNTED_MAX_MS = 300
 export interface AnswersComponents {
   readonly facts: () => NodeFacts
   readonly mesh: () => SeenMesh
+  readonly lost: Pick<LostPeers, 'missing' | 'during'>
   readonly jobs: JobLog
   readonly history: History
   readonly privacy: Pick<Privacy, 'buildBegins' | 'buildEnded'>
@@ -64,6 +66,7 @@ export interface AnswersComponents {
 export function answers({
   facts,
   mesh,
+  lost,
   jobs,
   history,
   privacy,
@@ -94,6 +97,7 @@ export function answers({
         return workerList(mesh())
       },
     ],
+    ['lost-peers', () => lost.missing()],
     ['unreached-peers', () => neighbours.unreached()],
     ['look-for-peers', () => neighbours.look()],
     ...networkAnswers(trust),
@@ -143,7 +147,9 @@ export function answers({
       async (args) => {
         const build = text(args, 'build') ?? ''
         await withDeadline(clock, COUNTED_MAX_MS, undefined, () => jobs.over(build)).catch(() => undefined)
-        return buildSummary(jobs.build(build), 0)
+        const begun = history.build(build)
+        const losses = begun === undefined ? [] : lost.during(begun)
+        return { ...buildSummary(jobs.build(build), 0), ...(losses.length > 0 && { lost: losses }) }
       },
     ],
     ['sees', (args) => seesAll(texts(args, 'places'))],

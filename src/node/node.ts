@@ -20,6 +20,7 @@ import { type KnownPeer, PeerTable } from '../scheduler/peers/peer-table.ts'
 import { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { programMakers } from '../scheduler/tools/target-peers.ts'
 import { LentSlots } from '../scheduler/worker/lent-slots.ts'
+import { LostPeers } from '../status/lost-peers.ts'
 import { meshStatus, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import { answers } from './answers.ts'
 import { gatheringOf } from './gathering.ts'
@@ -113,6 +114,8 @@ async function startParts(
   stops.add(() => sessions.stop())
   const peers = new PeerTable({ clock })
   const joinTimeOf = recordJoinTimes({ clock, peers }, startedAt)
+  const jobs = new JobLog()
+  const lost = new LostPeers({ clock, log, peers, jobs })
   const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter)
   const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, meshKey: inviter.meshKey })
@@ -210,7 +213,6 @@ async function startParts(
     unsafe: whyUnsafe() ?? null,
   })
 
-  const jobs = new JobLog()
   const history = startHistory(basics, jobs, cpu.cores)
   const nameOf = (peer: string) => peers.alive().find(({ id }) => id === peer)?.announcement.name ?? peer
   const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, privacy, nameOf })
@@ -267,6 +269,7 @@ async function startParts(
         warmUp,
         facts,
         mesh: seen,
+        lost,
         jobs,
         history,
         privacy,
@@ -313,6 +316,7 @@ async function startParts(
     entries: shared.entries,
     used,
     activity: activity.forPages,
+    lost,
     metrics: {
       totals: jobs.totals,
       sampling,

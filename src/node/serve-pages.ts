@@ -7,6 +7,7 @@ import { type MeshPage, meshPage, statusHandler } from '../status/forward.ts'
 import { gateway } from '../status/gateway/gateway.ts'
 import { startStatusServer } from '../status/http.ts'
 import { LiveFeed } from '../status/live-feed.ts'
+import type { LostPeers } from '../status/lost-peers.ts'
 import type { MeshActivity } from '../status/mesh-activity.ts'
 import type { MetricsComponents } from '../status/metrics.ts'
 import { metricsPage } from '../status/metrics-page.ts'
@@ -25,6 +26,7 @@ export interface PagesParts {
   readonly own: OwnPages
   readonly entries: MeshEntries
   readonly activity: MeshActivity
+  readonly lost: Pick<LostPeers, 'missing'>
   readonly metrics: MetricsComponents
   /** Directory of the built web page. */
   readonly pageFolder: string
@@ -42,7 +44,7 @@ export async function servePages(
   const other = () => (coordinator.serving ? undefined : coordinator.current)
   const page = (path: keyof OwnPages): Promise<MeshPage> =>
     meshPage({ clock, log, sessions, own, coordinator: other }, path)
-  const feed = new LiveFeed({ clock, activity, nodes: own['/workers'] })
+  const feed = new LiveFeed({ clock, activity, nodes: own['/workers'], lost: () => parts.lost.missing() })
   stops.add(() => feed.stop())
   const forPeople = [pageFiles(pageFolder), activityPages({ clock, activity, feed }), metricsPage(metrics)]
   const forTools = settings.cacheHttp === 'off' ? [] : [gateway({ entries, used }, { access: settings.cacheHttp })]

@@ -1,5 +1,6 @@
 import type { NodeActivity } from '../status/activity.ts'
 import type { JobStatus } from '../status/job-listing.ts'
+import { hasFailed } from '../status/reasons.ts'
 
 export type Outcome = 'peer' | 'cache' | 'here' | 'failed' | 'running'
 
@@ -19,8 +20,7 @@ export interface Bar {
 }
 
 export function outcomeOf({ peer, cache, reason, exitCode = null }: JobStatus): Exclude<Outcome, 'running'> {
-  // When the launcher execs the compiler, the exit code is unknown; a remote failure is then the best evidence.
-  if (exitCode === null ? reason === 'remote-failed' : exitCode !== 0) return 'failed'
+  if (hasFailed({ reason, exitCode })) return 'failed'
   if (peer !== null) return 'peer'
   return cache === null ? 'here' : 'cache'
 }

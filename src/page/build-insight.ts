@@ -1,5 +1,5 @@
 import type { JobStatus } from '../status/job-listing.ts'
-import { briefMiss, briefReason, describeMiss, localReason } from '../status/reasons.ts'
+import { briefMiss, briefReason, describeMiss, hasFailed, localReason } from '../status/reasons.ts'
 
 /** Why a group of compiles ran locally or missed the cache, and what to do about it. */
 export interface Advice {
@@ -33,8 +33,9 @@ export function localReasons(jobs: readonly JobStatus[]): readonly Advice[] {
   return advice(jobs, ({ reason }) => reason, briefReason, localReason)
 }
 
+/** Failed compiles are left out, because the advice would promise them a cache hit. */
 export function reasonsMissed(jobs: readonly JobStatus[]): readonly Advice[] {
-  return advice(jobs, ({ miss }) => miss, briefMiss, describeMiss)
+  return advice(jobs, (job) => (hasFailed(job) ? null : job.miss), briefMiss, describeMiss)
 }
 
 /**

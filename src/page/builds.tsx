@@ -1,8 +1,11 @@
+import { PEERS_MAX } from '../base/limits.ts'
 import { type BuildStatus, buildProgress } from '../status/history/builds.ts'
-import { dayAndTime, shortFolder, span } from './labels.ts'
+import { countsByPlace, dayAndTime, shortFolder, span } from './labels.ts'
 import type { Mesh } from './store.ts'
 
 const SHOWN = 20
+/** How many peers the list names for each build. A build's own page names all. */
+const PEERS_LISTED = 4
 
 /** Lists the running builds with their progress, then the latest finished ones. */
 export function Builds({ mesh }: { readonly mesh: Mesh }) {
@@ -56,7 +59,7 @@ export function Builds({ mesh }: { readonly mesh: Mesh }) {
                 <td>{span((build.endedAt ?? 0) - build.startedAt)}</td>
                 <td class="side">{build.compiles}</td>
                 <td>
-                  <Shares build={build} node={node} />
+                  <Shares build={build} node={node} peersMax={PEERS_LISTED} />
                 </td>
                 <td class="side">{build.savedMs === null ? '–' : `≈ ${span(build.savedMs)}`}</td>
               </tr>
@@ -87,28 +90,29 @@ function Running({ node, build, now }: { readonly node: string; readonly build: 
           {progress ? `, about ${span(progress.leftMs)} left` : ''}
         </span>
       </div>
+      <small>{countsByPlace(build, node, PEERS_LISTED)}</small>
     </div>
   )
 }
 
+interface SharesInit {
+  readonly build: BuildStatus
+  readonly node: string
+  readonly peersMax?: number
+}
+
 /** The shares of remote, cached and local compiles, as a stacked bar with a caption. */
-export function Shares({ build, node }: { readonly build: BuildStatus; readonly node: string }) {
+export function Shares({ build, node, peersMax = PEERS_MAX }: SharesInit) {
   const { compiles, remote, cached, here } = build
   if (compiles === 0) return <span class="muted">no compiles</span>
-  const parts = [
-    ['peer', remote, 'on other machines'],
-    ['cache', cached, 'cached'],
-    ['here', here, `on ${node}`],
-  ] as const
-  const words = parts.filter(([, count]) => count > 0).map(([, count, word]) => `${count} ${word}`)
   return (
     <div class="shares">
       <div class="stack" aria-hidden="true">
-        {parts.map(([kind, count]) => (
+        {Object.entries({ peer: remote, cache: cached, here }).map(([kind, count]) => (
           <i key={kind} class={kind} style={{ width: `${(100 * count) / compiles}%` }} />
         ))}
       </div>
-      <small>{words.join(', ')}</small>
+      <small>{countsByPlace(build, node, peersMax)}</small>
     </div>
   )
 }

@@ -1,3 +1,4 @@
+import type { BuildStatus } from '../status/history/builds.ts'
 import type { JobStatus } from '../status/job-listing.ts'
 import type { Outcome } from './bars.ts'
 
@@ -42,6 +43,24 @@ export function describePlace({ peer, cache }: Pick<JobStatus, 'peer' | 'cache'>
   if (peer !== null) return peer
   if (cache === null) return node
   return cache === 'local' ? 'cache' : `cache of ${cache}`
+}
+
+/** `76 on pc, 40 on pi, 20 cached, 6 on mac`. Nodes before version 0.5.0 do not name their peers. */
+export function countsByPlace(
+  { remote, cached, here, byPeer = {} }: Pick<BuildStatus, 'remote' | 'cached' | 'here' | 'byPeer'>,
+  node: string,
+  peersMax: number,
+): string {
+  const named = Object.entries(byPeer)
+    .sort(([, a], [, b]) => b - a)
+    .slice(0, peersMax)
+  const parts: readonly (readonly [number, string])[] = [
+    ...named.map(([name, count]) => [count, `on ${name}`] as const),
+    [named.reduce((rest, [, count]) => rest - count, remote), 'on other machines'],
+    [cached, 'cached'],
+    [here, `on ${node}`],
+  ]
+  return parts.flatMap(([count, place]) => (count > 0 ? `${count} ${place}` : [])).join(', ')
 }
 
 /** Capitalizes the first letter. */

@@ -1,14 +1,14 @@
 import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
-import { span } from './labels.ts'
+import { dayAndTime, span } from './labels.ts'
 import type { Mesh } from './store.ts'
 
 /** The number of file names shown per machine. */
 const FILES_SHOWN = 3
 
 /** A table of the machines and their current work. */
-export function Machines({ mesh: { nodes, activity } }: { readonly mesh: Mesh }) {
+export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: Mesh }) {
   return (
     <section class="card" aria-labelledby="details-title">
       <h2 id="details-title">Machines in detail</h2>
@@ -48,6 +48,14 @@ export function Machines({ mesh: { nodes, activity } }: { readonly mesh: Mesh })
                 <Compilers toolchains={node.toolchains} />
               </td>
               <td class="side">{span(node.upMs)}</td>
+            </tr>
+          ))}
+          {lost.map(({ id, name, lostAt }) => (
+            <tr key={id}>
+              <th scope="row">{name}</th>
+              <td colSpan={5} class="bad">
+                lost contact at {dayAndTime(lostAt)}
+              </td>
             </tr>
           ))}
         </tbody>

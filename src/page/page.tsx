@@ -48,6 +48,7 @@ function Page() {
             {mesh.now === 0
               ? 'Loading…'
               : `${counted(mesh.nodes.length, 'machine')}, ${running} of ${slots} slots busy`}
+            {mesh.lost.length > 0 && <span class="bad"> ({counted(mesh.lost.length, 'machine')} lost)</span>}
           </span>
         )}
       </header>

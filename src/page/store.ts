@@ -1,6 +1,7 @@
 import { ACTIVITY_SPAN_MS } from '../base/limits.ts'
 import type { NodeActivity } from '../status/activity.ts'
 import type { LiveNews } from '../status/live-feed.ts'
+import type { LostPeer } from '../status/lost-listing.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 
 /** The page's state of the mesh. */
@@ -8,17 +9,18 @@ export interface Mesh {
   /** By the clock of the node that serves the page. */
   readonly now: number
   readonly nodes: readonly WorkerStatus[]
+  readonly lost: readonly LostPeer[]
   /** By the id of the client node. */
   readonly activity: ReadonlyMap<string, NodeActivity>
 }
 
-export const NOTHING_YET: Mesh = { now: 0, nodes: [], activity: new Map() }
+export const NOTHING_YET: Mesh = { now: 0, nodes: [], lost: [], activity: new Map() }
 
 /** The most jobs kept per node: an hour of a large build. */
 const JOBS_MAX = 60_000
 
 /** Applies an event: new jobs are appended, all else is replaced. Jobs of departed nodes stay for an hour. */
-export function withNews(mesh: Mesh, { now, nodes, activity }: LiveNews): Mesh {
+export function withNews(mesh: Mesh, { now, nodes, lost = [], activity }: LiveNews): Mesh {
   const known = new Map(mesh.activity)
   const heard = new Set(activity.map(({ id }) => id))
   for (const news of activity) known.set(news.id, merged(known.get(news.id), news))
@@ -28,7 +30,7 @@ export function withNews(mesh: Mesh, { now, nodes, activity }: LiveNews): Mesh {
     if (jobs.length > 0 || nodes.some((node) => node.id === id)) known.set(id, { ...old, running: [], jobs })
     else known.delete(id)
   }
-  return { now, nodes, activity: known }
+  return { now, nodes, lost, activity: known }
 }
 
 function merged(old: NodeActivity | undefined, news: NodeActivity): NodeActivity {

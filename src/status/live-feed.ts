@@ -2,6 +2,7 @@ import type { Clock } from '../base/clock.ts'
 import { ACTIVITY_INTERVAL_MS, ACTIVITY_SPAN_MS, WATCHERS_MAX } from '../base/limits.ts'
 import { pause } from '../base/repeat.ts'
 import type { NodeActivity } from './activity.ts'
+import type { LostPeer } from './lost-listing.ts'
 import type { MeshActivity } from './mesh-activity.ts'
 import type { WorkerStatus } from './snapshot.ts'
 
@@ -10,6 +11,8 @@ export interface LiveNews {
   /** By the serving node's clock, like all times in the event. */
   readonly now: number
   readonly nodes: readonly WorkerStatus[]
+  /** Absent before version 0.5.0. */
+  readonly lost?: readonly LostPeer[]
   readonly activity: readonly NodeActivity[]
 }
 
@@ -17,6 +20,7 @@ export interface LiveFeedComponents {
   readonly clock: Clock
   readonly activity: Pick<MeshActivity, 'since'>
   readonly nodes: () => readonly WorkerStatus[]
+  readonly lost: () => readonly LostPeer[]
 }
 
 /** Sends the mesh's activity to subscribers once a second. Peers are polled only while there are subscribers. */
@@ -80,8 +84,8 @@ export class LiveFeed {
   }
 
   #news(activity: readonly NodeActivity[]): string {
-    const { clock, nodes } = this.#components
-    return JSON.stringify({ now: clock.wallTime(), nodes: nodes(), activity } satisfies LiveNews)
+    const { clock, nodes, lost } = this.#components
+    return JSON.stringify({ now: clock.wallTime(), nodes: nodes(), lost: lost(), activity } satisfies LiveNews)
   }
 }
 

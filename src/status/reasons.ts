@@ -122,7 +122,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     brief: 'no other machine has this compiler',
     counted: 'because no other machine has this compiler',
     remedy:
-      '`hg doctor` shows whether it can be sent to peers. Otherwise, install the same version on another machine.',
+      '`hg doctor` shows whether it can be sent to peers, or whether `hg config set compatible true` lets their clang help. Otherwise, install the same version on another machine.',
   },
   'no-lto-peers': {
     brief: 'no machine for LTO partitions',
@@ -154,7 +154,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'inputs-changed': { brief: 'changed while compiling', remedy: 'Save files before you build.' },
   'input-too-large': { brief: 'too large to send', remedy: 'Split the source file if you can.' },
-  'remote-failed': { brief: 'failed', remedy: 'Fix the error that the compiler printed.' },
+  'remote-failed': {
+    brief: 'compile errors',
+    counted: 'with compile errors',
+    remedy: 'Fix the error that the compiler printed. If it printed none, only the peer’s compiler rejected the file.',
+  },
   'remote-printed': {
     brief: 'with warnings',
     remedy: 'Fix the warnings. Some cannot be reproduced remotely, such as translated messages or very long lines.',
@@ -276,13 +280,18 @@ export function describeMiss(miss: string): { readonly why: string; readonly rem
 
 /** Why a job was not served from the cache, and what to expect; undefined for a cache hit or an unknown code. */
 export function missOfJob(
-  job: Pick<JobStatus, 'miss' | 'link' | 'cache' | 'exitCode'>,
+  job: Pick<JobStatus, 'miss' | 'link' | 'cache' | 'exitCode' | 'reason'>,
 ): ReturnType<typeof describeMiss> {
   if (job.miss === null) return job.link && job.cache === null ? UNCACHED_LINK : undefined
   const missed = describeMiss(job.miss)
-  return missed && job.exitCode
+  return missed && hasFailed(job)
     ? { why: missed.why, remedy: 'It failed, so the next build will run it again.' }
     : missed
+}
+
+/** When the launcher execs the compiler, the exit code is unknown; a remote failure is then the best evidence. */
+export function hasFailed({ reason, exitCode = null }: Pick<JobStatus, 'reason' | 'exitCode'>): boolean {
+  return exitCode === null ? reason === 'remote-failed' : exitCode !== 0
 }
 
 function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T | undefined {

@@ -3,6 +3,7 @@ import { added, counts, fields, flag, list, nullable, number, type Shaped, text,
 import type { LocalReason } from '../compiler/calls/local-reason.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import { offeredLlvmMajor } from '../scheduler/peers/offered-version.ts'
+import { isLostList } from './lost-listing.ts'
 
 // The data that `hg` and the HTTP service show. Each shape validates a reply and, through `Shaped`, defines its type.
 // Absent values are null, so that every field appears in the JSON.
@@ -109,6 +110,12 @@ export const isBuildSummary = fields({
   /** Calls that only link, and the cache hits among them. They are no compiles. */
   links: added(number),
   linksCached: added(number),
+  /** The duration of the longest link with clang's full LTO. */
+  serialLtoMs: added(number),
+  /** Whether a compile stayed local only because the setting `compatible` is off. */
+  needsOptIn: added(flag),
+  /** The machines that were lost while the build used them. */
+  lost: added(isLostList),
   /** Remote compiles, by peer name. */
   byPlace: counts,
   /** Local compiles, by reason. */
@@ -223,6 +230,8 @@ export interface BuildTotals {
   readonly compatible?: number
   readonly links?: number
   readonly linksCached?: number
+  readonly serialLtoMs?: number
+  readonly needsOptIn?: boolean
   readonly byPeer: ReadonlyMap<string, number>
   /** All local calls, and those among them that are compiles. */
   readonly byReason: ReadonlyMap<LocalReason, number>
@@ -242,6 +251,8 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     compatible = 0,
     links = 0,
     linksCached = 0,
+    serialLtoMs,
+    needsOptIn,
     byPeer,
     byReason,
     compilesByReason,
@@ -256,6 +267,8 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(ahead > 0 && { ahead }),
     ...(compatible > 0 && { compatible }),
     ...(links > 0 && { links, linksCached }),
+    ...(serialLtoMs !== undefined && { serialLtoMs }),
+    ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(byPeer),
     localReasons: Object.fromEntries(localReasons),
     ms: Math.round(ms),

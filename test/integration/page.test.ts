@@ -79,7 +79,7 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     const build = [HGBUILD, '--no-cache', 'make', '-B', '-j3']
     writeFileSync(join(folder, 'go'), '')
     await mustRun(build, { cwd: folder, env })
-    await says(page, `${SOURCES} on other machines`)
+    await says(page, /^(?:\d+ on (?:chief|pi|attic)(?:, |$))+$/)
 
     rmSync(join(folder, 'go'))
     const running = startCommand(build, { cwd: folder, env })
@@ -196,7 +196,9 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     ] as const) {
       named(name).running.kill('SIGKILL')
       await says(page, left)
+      await page.getByRole('row', { name: `${name} lost contact at` }).waitFor({ timeout: WAIT_MS })
     }
+    await page.screenshot({ path: join(PICTURES, 'mesh-lost.png'), fullPage: true })
     await page.getByRole('link', { name: /^make/ }).first().click()
     await says(page, 'Slowest files')
   })

@@ -157,7 +157,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
       assert.equal(result.exitCode, 0, describeResult(result))
       return result.stderr
     }
-    const hint = /`winget install [^`]+ --version 19\.[^`]+` on pc, then build with `hgbuild --compatible`/
+    const hint = /`winget install [^`]+ --version 19\.[^`]+` on pc, then run `hg config set compatible true`/
     assert.match(await build(...MAKE, 'lzio.o'), hint)
     assert.doesNotMatch(await build(...MAKE, 'lopcodes.o'), hint)
     assert.match((await run('hg', 'doctor')).stdout, hint)

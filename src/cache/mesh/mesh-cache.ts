@@ -230,7 +230,9 @@ export class MeshCache {
       // The caller cancelled, which is not the replica's fault.
       if (signal.aborted && !(signal.reason instanceof DeadlineError)) return undefined
       failed(error)
-      log.info('a request to a cache replica failed', { peer: replica, why: messageOf(error) })
+      // A machine that is lost fails many requests at once, and its loss is logged by name.
+      const level = this.#health.distrusted(replica) ? 'info' : 'debug'
+      log[level]('a request to a cache replica failed', { peer: replica, why: messageOf(error) })
       return undefined
     }
   }

@@ -1,12 +1,14 @@
 import { countedReason } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
+import { lostDuringBuild } from '../lost-notices.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
 import { checkResults } from './check-results.ts'
 import { compatibleLines } from './compatible-lines.ts'
 import { missedPeers } from './missed-peers.ts'
+import { thinLtoLines } from './thin-lto-hint.ts'
 
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8
@@ -61,6 +63,7 @@ export async function printSummary(
     report(
       `${counted(counts.compatible, 'object')} from compatible compilers: valid, but not byte-equal to a local build`,
     )
+  for (const peer of counts?.lost ?? []) report(lostDuringBuild(peer))
   const untrusted = counts?.compiles ? untrustedNotice((await askNetworks(ask, 'networks-if-away')) ?? []) : undefined
   const missed = untrusted ? noticeLine(untrusted) : counts && (await missedPeers(ask, counts))
   if (missed !== undefined) report(missed)
@@ -68,7 +71,7 @@ export async function printSummary(
   // Sending the compiler keeps the objects byte-equal, so that advice comes first.
   const hints =
     counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
-  for (const line of hints) report(line)
+  for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
   return counts
 }

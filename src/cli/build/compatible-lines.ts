@@ -1,15 +1,14 @@
-import { fields, flag } from '../../base/shape.ts'
+import { OPT_IN } from '../../scheduler/compatible/opt-in.ts'
 import { type BuildSummary, isWorkerList } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { compatibleHints, probesOf } from '../compatible-hints.ts'
+import { isNewHint } from './new-hint.ts'
 
-const isShowAnswer = fields({ isNew: flag })
-
-/** Hints for a build whose compiler no peer has. A node shows each once; `hg doctor` repeats them. */
+/** Hints for a build whose compiler no peer has. A node shows each once, unless only the setting is missing. */
 export async function compatibleLines(
   ask: AskAgent,
   build: string,
-  { localReasons }: BuildSummary,
+  { localReasons, needsOptIn }: BuildSummary,
   shippingLines: readonly string[],
 ): Promise<readonly string[]> {
   if ((localReasons['no-toolchain'] ?? 0) === 0) return []
@@ -24,8 +23,8 @@ export async function compatibleLines(
   const view = { self, peers, probes: probes ?? [], clang, isOptedIn: probes !== null }
   for (const { problem, hint } of compatibleHints(view)) {
     const line = `${problem}; ${hint}`
-    const answer = await ask('show-hint', isShowAnswer, { hint: line }).catch(() => undefined)
-    if (answer?.isNew) lines.push(line)
+    const isOnlyObstacle = needsOptIn && hint.endsWith(OPT_IN)
+    if ((await isNewHint(ask, line)) || isOnlyObstacle) lines.push(line)
   }
   return lines
 }

@@ -8,6 +8,7 @@ import { type Command, JSON_FLAG } from '../command.ts'
 import { noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { peerArgument } from '../faulty-notice.ts'
+import { askLost, lostNotice } from '../lost-notices.ts'
 import { askNetworks, untrustedNotice } from '../network-notices.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { type Cell, textTable } from '../terminal/text-table.ts'
@@ -32,7 +33,8 @@ export const peers: Command = {
       const unreached = (await ask('unreached-peers', isUnreachedList).catch(() => undefined)) ?? [] // Older nodes lack this query.
       const distrusted = (await ask('distrusted-peers', isDistrustList).catch(() => undefined)) ?? []
       const untrusted = untrustedNotice((await askNetworks(ask)) ?? [])
-      if (flags.json === true) return `${JSON.stringify({ peers: workers, unreached, distrusted, untrusted })}\n`
+      const lost = await askLost(ask)
+      if (flags.json === true) return `${JSON.stringify({ peers: workers, unreached, distrusted, untrusted, lost })}\n`
       // One notice stands for all the strangers on the network.
       const notices = untrusted
         ? [
@@ -40,7 +42,8 @@ export const peers: Command = {
             ...unreached.filter(({ reason }) => reason !== 'untrusted-network'),
           ]
         : unreached
-      return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines(notices, { alone: workers.length === 1 }, paint)}`
+      const losses = lost.map((peer) => ({ ...lostNotice(peer, clock.wallTime()), reason: 'lost' }))
+      return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines([...losses, ...notices], { alone: workers.length === 1 }, paint)}`
     }
     const clears = flags.watch === true && flags.json !== true && terminal.columns !== undefined
     do {
@@ -66,7 +69,7 @@ function distrustedLines(distrusted: readonly DistrustStatus[], paint: Paint): s
     .join('')
 }
 
-/** Lists the nodes that could not join. Nodes with another mesh key are shown only if this node is alone. */
+/** Lists the nodes that are lost or could not join. Nodes with another mesh key are shown only if this node is alone. */
 function unreachedLines(
   unreached: readonly Pick<UnreachedPeer, 'reason' | 'problem' | 'hint'>[],
   { alone }: { readonly alone: boolean },

@@ -1,5 +1,7 @@
+import { systemClock } from '../../base/clock.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
+import { askLost, lostNotice } from '../lost-notices.ts'
 import { counted } from '../terminal/wording.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 
@@ -9,7 +11,8 @@ export async function checkPeers({ ask, settings }: CheckContext): Promise<reado
   const workers = await ask('peers', isWorkerList).catch(() => undefined)
   if (workers === undefined) return [{ verdict: 'ok', found: 'not checked, because no node is running' }]
   const others = workers.length - 1
-  const troubles = (unreached ?? []).map(({ reason, problem, hint }): Diagnosis => {
+  const losses = (await askLost(ask)).map((peer) => ({ ...lostNotice(peer, systemClock.wallTime()), reason: 'lost' }))
+  const troubles = [...losses, ...(unreached ?? [])].map(({ reason, problem, hint }): Diagnosis => {
     // A separate mesh on the same network is not a problem.
     const isTheirs = reason === 'other-key' && others > 0
     return isTheirs ? { verdict: 'ok', found: problem } : { verdict: 'warn', found: problem, todo: hint }

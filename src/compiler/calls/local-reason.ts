@@ -45,7 +45,7 @@ export const LOCAL_REASONS = {
   'preprocess-failed': 'the preprocessor failed or warned, so the local compiler ran to report it',
   'input-too-large': 'its source, its command line or its output is too large to send',
   'inputs-changed': 'a source or header changed while it was being sent',
-  'remote-failed': 'it failed on another machine and was retried locally',
+  'remote-failed': 'the compiler reported an error, and errors are always confirmed and shown by your own compiler',
   'remote-printed': 'it printed diagnostics on another machine and was rerun locally to show them exactly',
   overdue: 'another machine took far longer than expected, and the local compile finished first',
   'peers-unable': 'the other machines declined it, because their compilers might not give the same result',

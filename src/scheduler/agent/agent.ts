@@ -14,6 +14,7 @@ import { runLocally } from '../execution/local-executor.ts'
 import { namedFolders } from '../privacy/named-paths.ts'
 import { allowsCompatible } from '../tools/compatible-plan.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
+import { OPT_IN_HINT } from '../tools/needs-opt-in.ts'
 import { scanDepsTool } from '../tools/scan-deps-tool.ts'
 import { targetTool } from '../tools/target-tool.ts'
 import type { Planned, RunPart, Tool, ToolComponents, Untouched } from '../tools/tool.ts'
@@ -180,6 +181,7 @@ function record(
       })
   }
   const compile = isCompile === 'if-cached' ? place.at === 'cache' : isCompile
+  const reason = place.at === 'local' ? place.reason : undefined
   const job = {
     build: options.build,
     startedAt: guess?.startedAt ?? startedAt,
@@ -191,11 +193,12 @@ function record(
     phases,
     ...(ahead && { ahead }),
     ...(planned.isLink && { link: true }),
+    ...(planned.hasSerialLto && { serialLto: true }),
+    ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) === OPT_IN_HINT && { needsOptIn: true }),
   }
   const output = planned.kind === 'action' ? planned.invocation?.output : undefined
   const command = [hello.compiler, ...hello.args]
   jobs.add(job, { cwd: hello.cwd, command, output, costMs, isPrivate })
-  const reason = place.at === 'local' ? place.reason : undefined
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
 }

@@ -88,6 +88,10 @@ export interface JobRecord {
   readonly compile: boolean
   /** Whether it only links. Its subject is then its output. */
   readonly link?: boolean
+  /** Whether it links with clang's full LTO. */
+  readonly serialLto?: boolean
+  /** Whether it stayed local only because the setting `compatible` is off. */
+  readonly needsOptIn?: boolean
   readonly place: JobPlace
   /** Why it was a cache miss. Undefined after a hit, or without a lookup. */
   readonly miss?: MissReason | undefined
@@ -111,6 +115,10 @@ export interface JobTotals {
   /** Calls that only link, and those of them that are among `cached`. */
   links: number
   linksCached: number
+  /** The duration of the longest link with `serialLto`. */
+  serialLtoMs?: number
+  /** Whether that is true of any call. */
+  needsOptIn?: boolean
   /** The part of `cached` that was made ahead. */
   ahead: number
   /** The part of `remote` and `cached` that compatible compilers made. */
@@ -204,7 +212,10 @@ function newTotals(): JobTotals {
   }
 }
 
-function count(totals: JobTotals, { place, miss, compile, link, ahead, phases }: JobRecord): void {
+function count(
+  totals: JobTotals,
+  { place, miss, compile, link, serialLto, needsOptIn, ahead, phases }: JobRecord,
+): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
@@ -221,6 +232,8 @@ function count(totals: JobTotals, { place, miss, compile, link, ahead, phases }:
     if (ahead) totals.ahead += 1
     increment(totals.byCache, nameIn(totals.byCache, place.name))
   } else {
+    if (serialLto) totals.serialLtoMs = Math.max(totals.serialLtoMs ?? 0, phases.localMs ?? 0)
+    if (needsOptIn) totals.needsOptIn = true
     increment(totals.byReason, place.reason)
     if (compile) increment(totals.compilesByReason, place.reason)
   }

@@ -112,6 +112,8 @@ export interface Plan {
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
   readonly prepareLocalRun?: PrepareLocalRun | undefined
+  /** What the user can do about a reason to run it locally. */
+  readonly hintFor?: ((reason: LocalReason) => string | undefined) | undefined
   /** Ends the launcher with a result, and prints `note`. False if the outputs could not be written: nothing was printed then. */
   deliver(
     launcher: LauncherConnection,

@@ -14,7 +14,7 @@ import { outputsByArgs, type Writing, watchOutputs } from './pending-outputs.ts'
 export function localExecutor(components: ExecutorComponents): Executor {
   return {
     async execute(job, signal) {
-      const { call, policy, reader, prepareLocalRun } = job
+      const { call, policy, reader, prepareLocalRun, hintFor } = job
       const { launcher } = call
       const { localReason: reason = 'internal', light = false } = policy
       if (launcher === undefined) return { kind: 'declined', reason }
@@ -23,7 +23,7 @@ export function localExecutor(components: ExecutorComponents): Executor {
       const captures = job.onResult !== undefined && !policy.cache?.remoteOnly && canCapture
       const run = (writing: Writing, command: Command) => runCaptured(components, job, launcher, writing, command)
       const capture = captures ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
-      return runLocally(components, { ...call, launcher }, { reason, light, capture, prepareLocalRun }, signal)
+      return runLocally(components, { ...call, launcher }, { reason, light, capture, prepareLocalRun, hintFor }, signal)
     },
   }
 }
@@ -34,6 +34,7 @@ export interface LocalRun {
   readonly reason: LocalReason
   readonly light: boolean
   readonly prepareLocalRun?: PrepareLocalRun | undefined
+  readonly hintFor?: Job['hintFor']
   /** Runs the compiler as a child and resolves to its exit code. Without it, the launcher becomes the compiler. */
   readonly capture?:
     | { readonly outputs: readonly string[]; run(writing: Writing, command: Command): Promise<number | undefined> }
@@ -54,7 +55,7 @@ export function runLocally(
 async function runInSlot(
   { clock, localSlots, lightSlots, pendingOutputs }: ExecutorComponents,
   call: LauncherCall,
-  { reason, light, capture, prepareLocalRun }: LocalRun,
+  { reason, light, capture, prepareLocalRun, hintFor }: LocalRun,
   signal: AbortSignal,
 ): Promise<Finished> {
   const { launcher, options, times } = call
@@ -74,6 +75,8 @@ async function runInSlot(
     prepared = await prepareLocalRun?.(slot)
     const command: Command = prepared?.command ?? ((argv) => argv)
     if (options.announces) launcher.print('stderr', announcedReason(reason))
+    const hint = options.announces ? hintFor?.(reason) : undefined
+    if (hint !== undefined) launcher.print('stderr', `  hint: ${hint}\n`)
     if (capture !== undefined) return { ...finished, exitCode: await capture.run(writing, command) }
     await launcher.become(command([compiler, ...args]))
     return finished

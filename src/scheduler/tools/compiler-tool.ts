@@ -9,6 +9,7 @@ import { planCompile } from './compile-plan.ts'
 import { leaveToCompiler, splitCompiles } from './compiler-splits.ts'
 import { planLink } from './link-plan.ts'
 import { planDependencyLists, planLocalOnly, planPrecompiledHeader } from './local-only-plans.ts'
+import { needsOptIn, OPT_IN_HINT } from './needs-opt-in.ts'
 import { hasOtherView, seenFromElsewhere } from './other-view.ts'
 import { concreteArgs, runsOtherPrograms, untouched } from './parsed-compile.ts'
 import type { Planned, Tool, ToolComponents, Untouched } from './tool.ts'
@@ -41,7 +42,13 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
   )
   const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
   const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, seen)
-  if (invocation.kind === 'compile') return planCompile(components, call, invocation, toolchain)
+  if (invocation.kind === 'compile') {
+    const planned = await planCompile(components, call, invocation, toolchain)
+    if (planned.kind === 'untouched') return planned
+    const hintFor = (reason: LocalReason) =>
+      reason === 'no-toolchain' && needsOptIn(components, call, invocation, toolchain) ? OPT_IN_HINT : undefined
+    return { ...planned, hintFor }
+  }
   const { localOnly, lists, separate, reason, light } = invocation
   const link = reason === 'not-a-compile' && !light ? await planLink(components, call, toolchain) : undefined
   if (link !== undefined) return link

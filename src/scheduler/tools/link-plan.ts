@@ -4,6 +4,7 @@ import { type LinkKeys, QUOTED_SOURCES_MAX } from '../../cache/link-results.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { LinkInvocation } from '../../compiler/links/link-invocation.ts'
 import { quotedSources } from '../../compiler/links/quoted-sources.ts'
+import { hasSerialLto } from '../../compiler/links/serial-lto.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
 import type { Call } from '../calls/call.ts'
@@ -41,7 +42,12 @@ export async function planLink(
   const { hello, options, times } = call
   const link = await linkOf(components, call, toolchain)
   if (link === undefined) return undefined
-  const described = { subject: link.output, isCompile: false, isLink: true }
+  const described = {
+    subject: link.output,
+    isCompile: false,
+    isLink: true,
+    hasSerialLto: hasSerialLto(toolchain.family, link.args),
+  }
   const uncached = { kind: 'untouched', ...described, reason: 'not-a-compile', light: false } as const
   const usesCache = (options.cache || options.recache) && !options.verify
   if (links === undefined || !usesCache || hasOtherView(components, call)) return link.isTest ? undefined : uncached

@@ -49,6 +49,8 @@ export interface Described {
   readonly isCompile: boolean | 'if-cached'
   /** Whether it only links. Its subject is then its output. */
   readonly isLink?: boolean
+  /** Whether it links with clang's full LTO. */
+  readonly hasSerialLto?: boolean
   /** Called with the outcome. It may throw, to end the call by `giveUp`. */
   onOutcome?(outcome: Outcome): void
 }

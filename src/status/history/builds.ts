@@ -1,4 +1,4 @@
-import { fields, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { added, counts, fields, nullable, number, type Shaped, text } from '../../base/shape.ts'
 
 /** One run of `hgbuild`. */
 export const isBuildStatus = fields({
@@ -16,6 +16,8 @@ export const isBuildStatus = fields({
   remote: number,
   cached: number,
   here: number,
+  /** The remote compiles, by peer name. */
+  byPeer: added(counts),
   /** The single-core time that all calls took, or would have taken locally. */
   costMs: number,
   /** Estimated time saved by peers and the cache; null if there was none, or the build is still running. */

@@ -19,7 +19,7 @@ import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
 import { TIDY_SUFFIX } from '../../scheduler/calls/job-log.ts'
 import { isJobStatus, type JobStatus, jobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
-import { type BuildSums, BuildSumsCache } from './build-sums.ts'
+import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
 import { type BuildStatus, expectedOf, isBuildStatus } from './builds.ts'
 import { countsOf, dayOf, statsOf } from './day-counts.ts'
 import { selectProduced } from './produced-objects.ts'
@@ -330,23 +330,7 @@ export class History {
   }
 
   #sumsOf(build: string): BuildSums {
-    return this.#sums.of(build, () => {
-      const [row] = this.#tables.all(
-        `SELECT total(compile) AS compiles, total(compile AND at = 'peer') AS remote,
-        total(compile AND at = 'cache') AS cached, total(compile AND at = 'here') AS here, total(cost_ms) AS costMs,
-        total(cost_ms * (at != 'here')) AS helpedMs FROM jobs WHERE build = ?`,
-        build,
-      )
-      const sum = (name: keyof BuildSums) => Number(row?.[name])
-      return {
-        compiles: sum('compiles'),
-        remote: sum('remote'),
-        cached: sum('cached'),
-        here: sum('here'),
-        costMs: sum('costMs'),
-        helpedMs: sum('helpedMs'),
-      }
-    })
+    return this.#sums.of(build, () => selectSums(this.#tables, build))
   }
 
   /** Runs a transaction and returns whether it succeeded. A full disk loses history, but never fails a build. */

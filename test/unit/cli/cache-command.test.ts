@@ -33,6 +33,7 @@ function asked(cache: Cache | undefined): AskAgent {
   })
   const activity = { since: unused }
   const questions = answers({
+    lost: { missing: () => [], during: () => [] },
     clock: systemClock,
     now: unused,
     nameOf: unused,

@@ -24,12 +24,13 @@ const PI = machine('pi', 'linux', 'clang 19.1.7')
 const WITH_GCC = [machine('pi', 'linux', 'gcc 14.2.0'), machine('pc', 'win32', 'gcc 15.1.0', 'x86_64-w64-mingw32')]
 
 suite('hints about compatible compilers', () => {
-  test('name the command for each platform, and the option', () => {
+  test('name the command for each platform, and the setting', () => {
     assert.deepEqual(lines({ peers: WITH_GCC, isOptedIn: false }), [
       'pi and pc lack this machine’s compiler, but could help with clang 19; ' +
         'run `sudo apt install clang-19 || wget -qO- https://apt.llvm.org/llvm.sh | sudo bash -s 19` on pi and ' +
         '`winget install --id LLVM.LLVM --exact --force --version 19.1.7` on pc, ' +
-        'then build with `hgbuild --compatible` (objects are then valid, but not byte-equal)',
+        'then run `hg config set compatible true` if you accept that objects are valid but not byte-equal to local ones, ' +
+        'and peers get your preprocessed sources with their system headers',
     ])
     const commands = [
       ['linux', 'gcc 15.1.1', 'x86_64-redhat-linux', /^sudo dnf install 'clang\(major\) = 22'$/],
@@ -57,7 +58,7 @@ suite('hints about compatible compilers', () => {
 
   test('leave out what the user has done already', () => {
     assert.match(lines({ peers: WITH_GCC }).join(), /on pc$/)
-    assert.match(lines({ isOptedIn: false }).join(), /; build with `hgbuild --compatible`/)
+    assert.match(lines({ isOptedIn: false }).join(), /; run `hg config set compatible true`/)
     assert.deepEqual(lines({ probes: [probe({ state: 'running' })] }), [])
   })
 
@@ -65,7 +66,7 @@ suite('hints about compatible compilers', () => {
     const self = machine('desk', 'linux', 'gcc 12.2.0')
     assert.match(
       lines({ self, isOptedIn: false }).join(),
-      /`sudo apt install clang-19 [^`]+` here, then build with clang and /,
+      /`sudo apt install clang-19 [^`]+` here, then build with clang, and /,
     )
     assert.match(lines({ self, peers: WITH_GCC }).join(), /same major version of clang here and on pi and pc$/)
   })

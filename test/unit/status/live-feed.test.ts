@@ -21,7 +21,7 @@ function busyNode() {
     const jobs = jobsAfter(after.get('pi') ?? 0)
     return [{ id: 'pi', name: 'pi', now: clock.wallTime(), running: [], jobs, builds: [] }] satisfies NodeActivity[]
   }
-  return { clock, asked, feed: new LiveFeed({ clock, activity: { since }, nodes: () => [] }) }
+  return { clock, asked, feed: new LiveFeed({ clock, activity: { since }, nodes: () => [], lost: () => [] }) }
 }
 
 const numbersIn = (news: string): readonly number[] =>
@@ -57,7 +57,7 @@ test('the feed outlives a round in which the activity cannot be read', async () 
   const clock = new SimClock()
   let broken = true
   const since = async () => (broken ? Promise.reject(new Error('damaged')) : [])
-  const feed = new LiveFeed({ clock, activity: { since }, nodes: () => [] })
+  const feed = new LiveFeed({ clock, activity: { since }, nodes: () => [], lost: () => [] })
   await assert.rejects(feed.watch(assert.fail), /damaged/)
   await clock.run(2_500)
   broken = false

@@ -71,7 +71,9 @@ test('a reason reads as English after any count', () => {
 })
 
 test('no cache hit is promised for a compile that failed', () => {
-  const remedy = (exitCode: number) => missOfJob({ miss: 'first-time', cache: null, exitCode })?.remedy ?? ''
+  const remedy = (exitCode: number | null, reason = 'no-peers') =>
+    missOfJob({ miss: 'first-time', cache: null, exitCode, reason })?.remedy ?? ''
   assert.match(remedy(0), /will be a cache hit/)
   assert.match(remedy(1), /It failed/)
+  assert.match(remedy(null, 'remote-failed'), /It failed/)
 })

@@ -51,6 +51,7 @@ test('jobs and builds outlive the node', async (context) => {
     remote: 1,
     cached: 0,
     here: 0,
+    byPeer: { pi: 1 },
     costMs: 100,
     savedMs: null,
     expected: null,

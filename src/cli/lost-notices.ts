@@ -1,0 +1,26 @@
+import { printable } from '../base/printable.ts'
+import { isLostList, type LostPeer } from '../status/lost-listing.ts'
+import type { AskAgent } from './agent-client.ts'
+import { dayAndTime, timeOfDay } from './terminal/wording.ts'
+
+/** The machines that have left the mesh and are not back. */
+export async function askLost(ask: AskAgent): Promise<readonly LostPeer[]> {
+  return (await ask('lost-peers', isLostList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+}
+
+/** What `hg peers` and `hg doctor` say about a missing machine. `now` is in milliseconds since 1970. */
+export function lostNotice(
+  { name, lostAt }: LostPeer,
+  now: number,
+): { readonly problem: string; readonly hint: string } {
+  return {
+    problem: `lost contact with ${printable(name)} at ${dayAndTime(lostAt, now)}`,
+    hint: 'it rejoins by itself once it is on the network and its node runs; `hg node status` there shows whether it does',
+  }
+}
+
+/** What the summary says about a machine that the build was using. */
+export function lostDuringBuild({ name, lostAt, returnedAt }: LostPeer): string {
+  const until = returnedAt === null ? '' : ` until ${timeOfDay(returnedAt)}`
+  return `lost contact with ${printable(name)} at ${timeOfDay(lostAt)}; the build went on without it${until}`
+}

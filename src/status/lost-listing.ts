@@ -1,0 +1,16 @@
+import { fields, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+
+/** How many losses a node remembers. In a mesh of short-lived machines, more would bury the live ones. */
+export const LOSSES_MAX = 16
+
+/** A machine that stopped answering, because its node ended or the network failed. */
+const isLostPeer = fields({
+  id: text,
+  name: text,
+  /** When that was noticed, in milliseconds since 1970. */
+  lostAt: number,
+  returnedAt: nullable(number),
+})
+export type LostPeer = Shaped<typeof isLostPeer>
+
+export const isLostList = list(isLostPeer, LOSSES_MAX)

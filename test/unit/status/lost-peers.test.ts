@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { PEER_GONE_MS, PEER_QUIET_MS, PEER_RECONNECT_MS } from '../../../src/base/limits.ts'
+import { silentLog } from '../../../src/base/log.ts'
+import type { PeerId } from '../../../src/protocols/mesh.ts'
+import { JobLog } from '../../../src/scheduler/calls/job-log.ts'
+import { PeerTable } from '../../../src/scheduler/peers/peer-table.ts'
+import { LostPeers } from '../../../src/status/lost-peers.ts'
+import { SimClock } from '../../sim/clock.ts'
+import { announcementOf } from '../scheduler/peers/announcements.ts'
+
+const PI = 'pi-id' as PeerId
+
+/** A node whose build has a job running on the Pi. */
+function building() {
+  const [clock, jobs] = [new SimClock(), new JobLog()]
+  const peers = new PeerTable({ clock })
+  const logged: string[] = []
+  const lost = new LostPeers({ clock, peers, jobs, log: { ...silentLog, info: (line) => logged.push(line) } })
+  const join = (id = PI) => peers.connected(id) && peers.heard(id, announcementOf({ name: 'pi' }))
+  const wait = async (ms: number) => {
+    await clock.run(ms)
+    peers.sweep()
+  }
+  join()
+  const build = { id: 'build', startedAt: clock.wallTime() }
+  jobs.begin({ build: build.id, startedAt: build.startedAt, subject: 'a.c', progress: { at: PI } })
+  return { clock, peers, lost, logged, join, wait, build }
+}
+
+test('a silent machine is missed until it returns, even with another id', async () => {
+  const { clock, lost, logged, join, wait, build } = building()
+  await wait(PEER_QUIET_MS)
+  const loss = { id: PI, name: 'pi', lostAt: clock.wallTime(), returnedAt: null }
+  assert.deepEqual([lost.missing(), lost.during(build)], [[], [loss]])
+  await wait(PEER_GONE_MS)
+  assert.deepEqual(lost.missing(), [loss])
+  join('new-id' as PeerId)
+  assert.deepEqual([lost.missing(), lost.during(build)], [[], [{ ...loss, returnedAt: clock.wallTime() }]])
+  assert.deepEqual(logged, ['a machine joined the mesh', 'lost contact with a machine', 'a lost machine is back'])
+})
+
+test('a quick reconnect is no loss', () => {
+  const { peers, lost, join, build } = building()
+  peers.disconnected(PI)
+  join()
+  assert.deepEqual([lost.missing(), lost.during(build)], [[], []])
+})
+
+test('a loss concerns only the builds that used the machine, and is forgotten after a day', async () => {
+  const { peers, lost, wait, build } = building()
+  peers.disconnected(PI)
+  await wait(PEER_RECONNECT_MS)
+  assert.deepEqual([lost.missing().length, lost.during({ ...build, id: 'other' })], [1, []])
+  await wait(86_400_000)
+  assert.deepEqual(lost.missing(), [])
+})
