@@ -18,6 +18,7 @@ export const FORMAT_VERSIONS = {
   'peer-names.cbor': 1,
   'first-meetings.cbor': 1,
   'sampling.cbor': 1,
+  'unsent-uploads.cbor': 1,
   'networks.json': 1,
   'shipped-toolchains': 1,
   // A field named `version`. Also raise it when the inputs to a toolchain's identity change.
@@ -29,6 +30,7 @@ export const FORMAT_VERSIONS = {
   // SQLite's `user_version`, which is the number of migrations.
   'history.sqlite': 2,
   'recipes.sqlite': 1,
+  'result-folders.sqlite': 1,
 } as const
 
 export type StoredName = keyof typeof FORMAT_VERSIONS

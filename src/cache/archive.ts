@@ -24,6 +24,8 @@ const CHECKSUM_BYTES = 32
 export interface ArchiveComponents extends EntryChecks {
   readonly cache: Pick<Cache, 'results' | 'blobs' | 'list' | 'noteImport' | 'whenLoaded'>
   readonly rules: Pick<ResultRules, 'admit' | 'allows'>
+  /** The results of projects that have been marked local-only since they were compiled. */
+  readonly markedKeys: () => ReadonlySet<string>
   /** The cache's size limit. */
   readonly maxBytes: number
 }
@@ -58,7 +60,7 @@ export function runArchiveTask(
 
 /** Writes the results that may leave this machine to `file`: all, or those `used` since the last import. */
 async function exportArchive(
-  { cache, rules, meshKey }: ArchiveComponents,
+  { cache, rules, meshKey, markedKeys }: ArchiveComponents,
   file: string,
   which: 'all' | 'used',
   signal: AbortSignal,
@@ -78,7 +80,9 @@ async function exportArchive(
   try {
     handle = await open(temporary, 'wx')
     await write(HEADER)
+    const marked = markedKeys()
     for (const [key, result] of cache.list(which)) {
+      if (marked.has(key)) continue
       signal.throwIfAborted()
       const cacheEntry = mayReplicate(result) && rules.allows(key, result) ? await openEntry(cache, result) : undefined
       const entry = cacheEntry && (await encodePortableEntry(meshKey, key, cacheEntry))

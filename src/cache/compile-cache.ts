@@ -17,8 +17,8 @@ import { type CacheEntry, type LocalStore, openEntry, storeEntry } from './mesh/
 import type { MeshCache } from './mesh/mesh-cache.ts'
 import { type Signatures, signedResult } from './mesh/signatures.ts'
 import { diagnosticsFor } from './relocated-result.ts'
-import type { RemoteCache } from './remote/remote-cache.ts'
 import type { ResultRules } from './result-rules.ts'
+import { type Sharing, WITH_REPLICAS } from './sharing.ts'
 import type { CheckableFile } from './store/blob-store.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 import { diagnosticsPath, mergedDiagnostics } from './stored-diagnostics.ts'
@@ -28,6 +28,7 @@ export interface LookupOptions {
   readonly where?: 'here' | 'mesh'
   /** If only one peer would be queried, this can skip the query because that peer gets the compile and looks by itself. */
   readonly spares?: ((peer: PeerId) => boolean) | undefined
+  readonly sharing?: Sharing | undefined
 }
 
 export interface CompileCacheComponents {
@@ -35,8 +36,6 @@ export interface CompileCacheComponents {
   readonly log: Logger
   readonly localStore: LocalStore
   readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'end' | 'soleReplica'>
-  /** The storage behind the mesh, if there is one. */
-  readonly remote?: Pick<RemoteCache, 'isWritable' | 'fetch' | 'noteLocalHit' | 'upload' | 'withdraw'> | undefined
   readonly signatures: Pick<Signatures, 'sign'>
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** The memory budget for deferred stores. */
@@ -86,13 +85,13 @@ export class CompileCache {
     key: ActionKey,
     outputs: readonly string[],
     signal: AbortSignal,
-    { where = 'mesh', spares = () => false }: LookupOptions = {},
+    { where = 'mesh', spares, sharing = WITH_REPLICAS }: LookupOptions = {},
   ): Promise<CacheLookup> {
     const cached = await this.#find(key, outputs)
-    if (cached !== undefined) return this.#withSource(key, cached)
+    if (cached !== undefined) return this.#withSource(key, cached, sharing)
     const running = this.#running.get(key)
     if (running === undefined && where === 'here') return { kind: 'miss', end: this.#claim(key) }
-    if (running === undefined) return this.#lookUpInMesh(key, outputs, this.#claim(key), signal, spares)
+    if (running === undefined) return this.#lookUpInMesh(key, outputs, signal, { spares, sharing })
     await untilAborted(running, signal)
     // The other compile failed or was uncacheable. Its waiters now proceed in parallel rather than one at a time.
     return (await this.#find(key, outputs)) ?? { kind: 'miss', end: () => undefined }
@@ -104,13 +103,14 @@ export class CompileCache {
     outputs: readonly string[],
     where: 'here' | 'mesh',
     signal: AbortSignal,
+    sharing = WITH_REPLICAS,
   ): Promise<CacheHit | undefined> {
     const cached = await this.#find(key, outputs)
     if (where === 'here') return cached // The job may be private, so the storage must not learn of it.
-    if (cached !== undefined) return this.#withSource(key, cached)
-    const found = await this.#components.mesh.look(key, (result) => matchesOutputs(result, outputs), signal)
+    if (cached !== undefined) return this.#withSource(key, cached, sharing)
+    const found = await this.#mesh(sharing)?.look(key, (result) => matchesOutputs(result, outputs), signal)
     if (found === undefined || isDamagedEntry(found.cacheEntry, outputs))
-      return this.#findInStorage(key, outputs, signal)
+      return this.#findInStorage(key, outputs, signal, sharing)
     void this.#storeFound(key, found.cacheEntry, found.from)
     return this.#hit(resultOf(found.cacheEntry), found.from)
   }
@@ -130,11 +130,11 @@ export class CompileCache {
   }
 
   /** Stores a result locally and queues it for the storage and its replicas, except `from`. Resolves when it can be found locally. */
-  store(key: ActionKey, result: CompileResult, costMs: number, from?: PeerId): Promise<void> {
+  store(key: ActionKey, result: CompileResult, costMs: number, from?: PeerId, sharing = WITH_REPLICAS): Promise<void> {
     return this.#trackStore(async () => {
       if (!(await this.#store(key, this.#prevailing(key, result), costMs))) return
-      this.#components.mesh.share(key, from)
-      if (!result.isPrivate) this.#components.remote?.upload(key)
+      this.#mesh(sharing)?.share(key, from)
+      if (!result.isPrivate) sharing.storage?.upload(key)
     })
   }
 
@@ -146,10 +146,10 @@ export class CompileCache {
   }
 
   /** Stores a result once the node is idle, or now if too many are pending. Until then only this node can find it. */
-  async storeLater(key: ActionKey, result: CompileResult, costMs: number): Promise<void> {
-    // Uploads run during the build, so that its end does not wait for all of them.
-    const isUploaded = this.#components.remote?.isWritable === true && !result.isPrivate
-    if (isUploaded || !this.#deferred.add(key, result, costMs)) await this.store(key, result, costMs)
+  async storeLater(key: ActionKey, result: CompileResult, costMs: number, sharing = WITH_REPLICAS): Promise<void> {
+    // Uploads run during the build, so that its end does not wait for all of them. A deferred result goes to replicas.
+    const mayWait = result.isPrivate || (sharing.replicas && !sharing.storage?.isWritable)
+    if (!mayWait || !this.#deferred.add(key, result, costMs)) await this.store(key, result, costMs, undefined, sharing)
   }
 
   /** Makes `flush` and `stop` wait for work that may end with a store. */
@@ -167,19 +167,19 @@ export class CompileCache {
    * Refuses from now on every result for the key that differs from `fresh`; without one, every result made so far.
    * For the `mesh`, all other nodes are told to do the same, and the result in the storage is overwritten.
    */
-  overrule(key: ActionKey, fresh: CompileResult | undefined, where: 'here' | 'mesh'): void {
-    const { rules, provenance, remote } = this.#components
+  overrule(key: ActionKey, fresh: CompileResult | undefined, where: 'here' | 'mesh', sharing = WITH_REPLICAS): void {
+    const { rules, provenance } = this.#components
     const rule = rules.require(key, fresh && fingerprintOf(outputsOf(fresh)))
     this.#deferred.discard(key)
     if (where === 'here') return
-    provenance.announce(rule)
-    remote?.withdraw(key)
+    if (sharing.replicas) provenance.announce(rule)
+    sharing.storage?.withdraw(key)
   }
 
   /** Replaces a key's result here, at its replicas and in every other node's store. */
-  replace(key: ActionKey, result: CompileResult, costMs: number): Promise<void> {
-    this.overrule(key, result, 'mesh')
-    return this.store(key, { ...result, replaces: true }, costMs)
+  replace(key: ActionKey, result: CompileResult, costMs: number, sharing = WITH_REPLICAS): Promise<void> {
+    this.overrule(key, result, 'mesh', sharing)
+    return this.store(key, { ...result, replaces: true }, costMs, undefined, sharing)
   }
 
   /** Whether this node might refuse a result for the key, so that no worker should answer from its cache. */
@@ -208,28 +208,34 @@ export class CompileCache {
     }
   }
 
+  #mesh({ replicas }: Sharing): CompileCacheComponents['mesh'] | undefined {
+    return replicas ? this.#components.mesh : undefined
+  }
+
   async #lookUpInMesh(
     key: ActionKey,
     outputs: readonly string[],
-    release: () => void,
     signal: AbortSignal,
-    spares: (peer: PeerId) => boolean,
+    { spares, sharing }: LookupOptions & { readonly sharing: Sharing },
   ): Promise<CacheLookup> {
-    const { mesh } = this.#components
-    const sole = mesh.soleReplica(key)
-    const spared = sole !== undefined && spares(sole) ? sole : undefined
+    const release = this.#claim(key)
+    const mesh = this.#mesh(sharing)
+    const sole = mesh?.soleReplica(key)
+    const spared = sole !== undefined && spares?.(sole) ? sole : undefined
     const end = () => {
       release()
-      mesh.end(key)
+      mesh?.end(key)
     }
     try {
-      const found = await mesh.find(key, (result) => matchesOutputs(result, outputs), signal, spared)
-      if (found.kind === 'hit' && !isDamagedEntry(found.cacheEntry, outputs)) {
+      const found = await mesh?.find(key, (result) => matchesOutputs(result, outputs), signal, spared)
+      if (found?.kind === 'hit' && !isDamagedEntry(found.cacheEntry, outputs)) {
         const { cacheEntry, from } = found
         void this.#storeFound(key, cacheEntry, from).then(end)
         return this.#hit(resultOf(cacheEntry), from)
       }
-      const hit = await (found.kind === 'here' ? this.#find(key, outputs) : this.#findInStorage(key, outputs, signal))
+      const hit = await (found?.kind === 'here'
+        ? this.#find(key, outputs)
+        : this.#findInStorage(key, outputs, signal, sharing))
       if (hit === undefined) return { kind: 'miss', end }
       end()
       return hit
@@ -239,18 +245,23 @@ export class CompileCache {
     }
   }
 
-  async #findInStorage(key: ActionKey, outputs: readonly string[], signal: AbortSignal): Promise<CacheHit | undefined> {
-    const hit = (await this.#components.remote?.fetch(key, signal)) ? await this.#find(key, outputs) : undefined
-    return hit && this.#fromStorage(key, hit)
+  async #findInStorage(
+    key: ActionKey,
+    outputs: readonly string[],
+    signal: AbortSignal,
+    sharing: Sharing,
+  ): Promise<CacheHit | undefined> {
+    const hit = (await sharing.storage?.fetch(key, signal)) ? await this.#find(key, outputs) : undefined
+    return hit && this.#fromStorage(key, hit, sharing)
   }
 
   /** A prefetched result is in the local store, but counts as a hit in the storage. */
-  #withSource(key: ActionKey, hit: CacheHit): CacheHit {
-    return this.#components.remote?.noteLocalHit(key, hit.result.costMs ?? 0) ? this.#fromStorage(key, hit) : hit
+  #withSource(key: ActionKey, hit: CacheHit, sharing: Sharing): CacheHit {
+    return sharing.storage?.noteLocalHit(key, hit.result.costMs ?? 0) ? this.#fromStorage(key, hit, sharing) : hit
   }
 
-  #fromStorage(key: ActionKey, hit: CacheHit): CacheHit {
-    this.#components.mesh.share(key, undefined)
+  #fromStorage(key: ActionKey, hit: CacheHit, sharing: Sharing): CacheHit {
+    this.#mesh(sharing)?.share(key, undefined)
     return { ...hit, from: FROM_STORAGE }
   }
 

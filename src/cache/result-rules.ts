@@ -134,8 +134,9 @@ export class ResultRules {
   }
 
   /** Calls `listener` when many results may have become invalid at once. */
-  subscribe(listener: () => void): void {
+  subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
   }
 
   /** Resolves when the rules are on disk. Never rejects. */

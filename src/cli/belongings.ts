@@ -80,9 +80,10 @@ const STATE = new Set([
   'shipped-toolchains',
   'start.lock',
   'toolchains.json',
+  'unsent-uploads.cbor',
   'work',
 ])
 
 function isState(name: string): boolean {
-  return STATE.has(name) || /^(identity(-\w+)?\.key|(history|recipes)\.sqlite.*)$/.test(name)
+  return STATE.has(name) || /^(identity(-\w+)?\.key|(history|recipes|result-folders)\.sqlite.*)$/.test(name)
 }

@@ -1,8 +1,10 @@
 import type { Clock } from '../base/clock.ts'
+import type { NamedDestinations } from '../scheduler/privacy/named-destinations.ts'
 import { isStorageStatus, type StorageStatus } from '../status/storage-listing.ts'
 import type { AskAgent } from './agent-client.ts'
 
 export interface FlushInit {
+  readonly named: NamedDestinations
   readonly timeoutMs: number
   /** The build whose last calls are waited for first. */
   readonly build?: string
@@ -15,11 +17,11 @@ const RETRY_MS = 1_000
 /** Waits until the node's uploads are done. Null if it has no storage, undefined without a node. */
 export async function flushStorage(
   { ask, clock }: { readonly ask: AskAgent; readonly clock: Pick<Clock, 'now' | 'sleep'> },
-  { timeoutMs, build, givesUp }: FlushInit,
+  { named, timeoutMs, build, givesUp }: FlushInit,
 ): Promise<StorageStatus | null | undefined> {
   const until = clock.now() + timeoutMs
   for (;;) {
-    const status = await ask('storage', isStorageStatus, { waitFor: 'uploads', build })
+    const status = await ask('storage', isStorageStatus, { waitFor: 'uploads', build, named })
     if (!status || (status.isSettled && status.pending === 0) || clock.now() >= until || givesUp(status)) return status
     if (status.isSettled) await clock.sleep(RETRY_MS) // Uploads keep failing.
   }

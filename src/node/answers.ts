@@ -7,6 +7,7 @@ import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import type { WarmUp } from '../scheduler/agent/warm-up.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
+import { isNamedDestinations } from '../scheduler/privacy/named-destinations.ts'
 import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import type { Speculator } from '../scheduler/speculation/speculator.ts'
 import type { AheadStatus } from '../status/ahead-status.ts'
@@ -115,7 +116,11 @@ export function answers({
       (args) => {
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
         if (id !== '') history.beginBuild({ id, command, cwd })
-        privacy.buildBegins(id, texts(args, 'keptLocal'))
+        const named = field(args, 'destinations')
+        privacy.buildBegins(id, texts(args, 'keptLocal'), {
+          cwd,
+          named: isNamedDestinations(named) ? named : undefined,
+        })
         ahead?.builds.begins(id)
         if (id !== '' && cwd !== '') speculator?.buildBegins(id, { words: texts(args, 'words'), cwd })
         if (cwd !== '') ahead?.ahead.buildBegins(cwd)

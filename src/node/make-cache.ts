@@ -19,7 +19,7 @@ import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
-import { openStorage } from './make-storage.ts'
+import { openStorages } from './make-storage.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { type StateFileName, stateFile } from './settings/state-files.ts'
 
@@ -77,7 +77,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const meshCache = new MeshCache({ ...parts, sessions, lookupGraceMs: settings.lookupGraceMs })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
-  const remote = openStorage(basics, { localStore: cache, rules, self, meshKey })
+  const outside = openStorages(basics, { localStore: cache, rules, self, meshKey })
   const quiet = new QuietTimes({ clock })
   const laterMaxBytes = Math.min(DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE * memoryBytes())
   const compileCacheParts = {
@@ -87,7 +87,6 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
     laterMaxBytes,
     localStore: cache,
     mesh: meshCache,
-    remote,
     signatures,
     producer: { id: self, name: settings.name },
     rules,
@@ -100,5 +99,5 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })
   const links = new LinkResults({ ...cache, cache: compiles }, { cacheBytes: settings.cacheSize })
-  return { compiles, remote, links, entries, quiet, members, claims, provenance }
+  return { ...outside, compiles, links, entries, quiet, members, claims, provenance }
 }

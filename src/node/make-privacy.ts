@@ -9,13 +9,18 @@ import { nodeSafety } from './node-safety.ts'
 /** Creates the part that decides what may leave this machine. `whyUnsafe` tells why nothing may. */
 export function makePrivacy(
   { settings, stateDirectory, known }: NodeBasics,
-  { provenance }: Pick<SharedCache, 'provenance'>,
+  { provenance, destinations, resultFolders }: Pick<SharedCache, 'provenance' | 'destinations' | 'resultFolders'>,
   { meshKey }: Pick<Inviter, 'meshKey'>,
 ): { readonly privacy: Privacy; readonly whyUnsafe: () => string | undefined } {
   const keyFile = settings.meshKey ?? join(known, 'mesh.key')
   const whyUnsafe = nodeSafety(provenance.distrusted, { stateDirectory, keyFile, meshKey })
   return {
     whyUnsafe,
-    privacy: new Privacy({ files: systemMarkerFiles, isNodeUnsafe: () => whyUnsafe() !== undefined }),
+    privacy: new Privacy({
+      files: systemMarkerFiles,
+      destinations,
+      resultFolders,
+      isNodeUnsafe: () => whyUnsafe() !== undefined,
+    }),
   }
 }

@@ -1,13 +1,19 @@
+import assert from 'node:assert'
 import { withDeadline } from '../base/deadline.ts'
 import { STORAGE_FLUSH_STOP_MS } from '../base/storage-limits.ts'
 import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { parseBucketUrl } from '../cache/remote/bucket.ts'
 import { RemoteCache } from '../cache/remote/remote-cache.ts'
 import { openS3Bucket } from '../cache/remote/s3-bucket.ts'
-import { storageEnvironment } from '../cache/remote/storage-environment.ts'
+import type { StorageSettings } from '../cache/remote/storage-choice.ts'
+import { Storages } from '../cache/remote/storages.ts'
 import type { ResultRules } from '../cache/result-rules.ts'
+import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
+import { ResultFolders } from '../scheduler/privacy/result-folders.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
+import { digestOfKey, makeDestinations } from './make-destinations.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { stateFile } from './settings/state-files.ts'
 
 export interface StorageParts {
   readonly localStore: LocalStore
@@ -16,22 +22,32 @@ export interface StorageParts {
   readonly meshKey: Uint8Array | undefined
 }
 
-/** Connects to the remote storage in the background. Undefined if none is configured. */
-export function openStorage({ clock, log, settings, stops }: NodeBasics, parts: StorageParts): RemoteCache | undefined {
-  const place = parseBucketUrl(settings.cacheRemote ?? '')
-  if (place === undefined) return undefined
-  const isWritable = settings.cacheRemoteMode === 'read-write'
-  const env = storageEnvironment(process.env, '.')
-  const open = () => openS3Bucket({ ...place, env, allowsAnonymous: !isWritable })
-  // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
-  const signatures = signatureChecks()
-  const remote = new RemoteCache({ ...parts, clock, log, open, signatures }, { isWritable })
-  void remote.probe()
+/** Creates the remote storages of builds, and the parts that decide what goes to which. */
+export function openStorages(basics: NodeBasics, parts: StorageParts) {
+  const { clock, log, stateDirectory, stops } = basics
+  const { meshKey } = parts
+  const connect = ({ url, mode, env }: StorageSettings) => {
+    const place = parseBucketUrl(url)
+    assert(place !== undefined, 'only a valid URL is chosen')
+    const isWritable = mode === 'read-write'
+    const open = () => openS3Bucket({ ...place, env, allowsAnonymous: !isWritable })
+    // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
+    return new RemoteCache({ ...parts, clock, log, open, signatures: signatureChecks() }, { isWritable })
+  }
+  const resultFolders = new ResultFolders({ clock, log, files: systemMarkerFiles }, { stateDirectory })
+  stops.add(() => resultFolders.stop())
+  const file = stateFile(log, stateDirectory, 'unsent-uploads.cbor')
+  const storages = new Storages(
+    { clock, log, file, connect, markedKeys: () => resultFolders.markedKeys() },
+    { meshKeyDigest: meshKey && digestOfKey(meshKey) },
+  )
   stops.add(async () => {
-    await withDeadline(clock, STORAGE_FLUSH_STOP_MS, undefined, () => remote.flush()).catch(() => undefined) // Logged below.
-    const { pending } = remote.status()
+    const remotes = storages.connections().map(({ remote }) => remote)
+    const flush = () => Promise.all(remotes.map((remote) => remote.flush()))
+    await withDeadline(clock, STORAGE_FLUSH_STOP_MS, undefined, flush).catch(() => undefined) // Logged below.
+    const pending = remotes.reduce((sum, remote) => sum + remote.status().pending, 0)
     if (pending > 0) log.warn('the node stops before all uploads are done', { pending })
-    await remote.stop()
+    await storages.stop()
   })
-  return remote
+  return { storages, resultFolders, ...makeDestinations(basics, storages, meshKey) }
 }

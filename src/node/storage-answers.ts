@@ -1,14 +1,17 @@
 import { withDeadline } from '../base/deadline.ts'
 import { messageOf } from '../base/errors.ts'
-import { added, fields, text, word } from '../base/shape.ts'
+import { added, fields, type Shaped, text, word } from '../base/shape.ts'
 import { runArchiveTask } from '../cache/archive.ts'
+import { type Connection, isUploading } from '../cache/remote/storages.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
+import { isNamedDestinations } from '../scheduler/privacy/named-destinations.ts'
 import { type ArchiveProgress, isArchiveRequest, type StorageStatus } from '../status/storage-listing.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
 import type { RuledCache, SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
 
-export interface StorageAnswersParts extends Pick<SharedCache, 'compiles' | 'remote'> {
+export interface StorageAnswersParts
+  extends Pick<SharedCache, 'compiles' | 'storages' | 'destinations' | 'resultFolders' | 'fitFor'> {
   readonly cache: RuledCache
   readonly jobs: Pick<JobLog, 'over'>
   readonly meshKey: Uint8Array | undefined
@@ -17,34 +20,54 @@ export interface StorageAnswersParts extends Pick<SharedCache, 'compiles' | 'rem
 /** How long a query waits for its work before it reports the progress. Shorter than the request timeout of `hg`. */
 const POLL_MS = 500
 
-const isWaiting = fields({ waitFor: word('uploads', 'probe'), build: added(text) })
+const isStorageQuery = fields({
+  waitFor: added(word('uploads', 'probe')),
+  build: added(text),
+  named: added(isNamedDestinations),
+})
 
-/** The queries about the remote storage and about archives. */
+/** The queries about a build's destinations, the remote storage and archives. */
 export function storageAnswers(
   { clock, settings, stops }: NodeBasics,
-  { cache, compiles, remote, jobs, meshKey }: StorageAnswersParts,
+  { cache, compiles, storages, destinations, resultFolders, fitFor, jobs, meshKey }: StorageAnswersParts,
 ): readonly (readonly [string, (args: unknown) => unknown])[] {
   const poll = <T>(work: Promise<T>) => withDeadline(clock, POLL_MS, undefined, () => work).catch(() => undefined)
 
-  let probing: Promise<void> | undefined
+  /** The connections that a query is about, the caller's own first. */
+  function connectionsFor({ waitFor, build, named }: Shaped<typeof isStorageQuery>): readonly Connection[] {
+    const wanted = named && destinations.storageOf(named)
+    if (build === undefined) wanted?.prepare() // A private build never connects.
+    const all = storages.connections()
+    const own = all.filter(({ storage }) => storage === wanted)
+    if (named === undefined) return all
+    if (build !== undefined || waitFor !== 'uploads') return own
+    // A job's last step may lack some of the variables of its build, or all.
+    if (wanted === undefined) return all.filter(({ storage }) => storage.isWritable)
+    return [...own, ...all.filter((each) => each.storage.settings.url === wanted.settings.url && isUploading(each))]
+  }
+
+  const probes = new WeakMap<Connection, Promise<void>>()
   async function storage(args: unknown): Promise<StorageStatus | null> {
-    const { cacheRemote: url, cacheRemoteMode: mode } = settings
-    if (remote === undefined || url === undefined) return null
+    const query = isStorageQuery(args) ? args : {}
+    const connections = connectionsFor(query)
+    const [first] = connections
+    if (first === undefined) return null
     const work = async () => {
-      if (!isWaiting(args)) return true
-      if (args.waitFor === 'probe') {
-        probing ??= remote.probe()
-        await probing
-        return true
+      if (query.waitFor === 'probe') {
+        if (!probes.has(first)) probes.set(first, first.remote.probe())
+        await probes.get(first)
+      } else if (query.waitFor === 'uploads') {
+        if (query.build !== undefined) await jobs.over(query.build)
+        await compiles.flush()
+        await Promise.all(connections.map((each) => each.storage.prepare().flush()))
       }
-      if (args.build !== undefined) await jobs.over(args.build)
-      await compiles.flush()
-      await remote.flush()
       return true
     }
     const isSettled = (await poll(work())) ?? false
-    if (isSettled) probing = undefined
-    return { url, mode, ...remote.status(), isSettled }
+    if (isSettled) probes.delete(first)
+    const shown = connections.find(isUploading) ?? first
+    const { url, mode } = shown.storage.settings
+    return { url, mode, ...shown.remote.status(), isSettled }
   }
 
   const stopping = new AbortController()
@@ -57,7 +80,14 @@ export function storageAnswers(
     if (!isArchiveRequest(request)) return null
     let task = tasks.get(request.id)
     if (task === undefined) {
-      const parts = { cache, rules: cache.rules, meshKey, signatures: signatureChecks(), maxBytes: settings.cacheSize }
+      const parts = {
+        cache,
+        rules: cache.rules,
+        meshKey,
+        signatures: signatureChecks(),
+        markedKeys: () => resultFolders.markedKeys(),
+        maxBytes: settings.cacheSize,
+      }
       task = lastTask
         .then(() => compiles.flush())
         .then(() => runArchiveTask(parts, request, stopping.signal))
@@ -74,6 +104,7 @@ export function storageAnswers(
   }
 
   return [
+    ['fit', fitFor],
     ['storage', storage],
     ['cache-archive', archive],
   ]

@@ -61,6 +61,7 @@ export class RemoteCache {
   /** What this node has uploaded, without the contents, in case a producer turns out to be faulty. */
   readonly #uploaded = new AgingMap<ActionKey, readonly [ActionKey, ActionResult]>(STORAGE_KEYS_MAX / 2)
   readonly #tasks = new RunningTasks()
+  readonly #unsubscribe: () => void
   #downloaded = 0
   #isStopped = false
 
@@ -72,7 +73,7 @@ export class RemoteCache {
     this.#budget = new WaitBudget(clock)
     this.#uploads = new UploadQueue({ clock, bucket: this.#bucket })
     this.#lists = new PrefetchListWriter((key, list) => this.#uploads.add(listName(key), async () => list))
-    rules.subscribe(() => this.#withdrawDistrusted())
+    this.#unsubscribe = rules.subscribe(() => this.#withdrawDistrusted())
   }
 
   /** Makes one request, which opens a connection and shows whether the storage works. Never rejects. */
@@ -134,6 +135,22 @@ export class RemoteCache {
     return this.#uploads.flush()
   }
 
+  /** The error's name while uploads fail. */
+  get uploadFailure(): string | undefined {
+    return this.#bucket.uploadFailure
+  }
+
+  /** The keys of the results that are still to be uploaded. */
+  unsentKeys(): readonly ActionKey[] {
+    return this.#uploads
+      .names()
+      .flatMap((name) => (name.startsWith(RESULTS) ? (name.slice(RESULTS.length) as ActionKey) : []))
+  }
+
+  cancelUploads(): void {
+    this.#uploads.clear()
+  }
+
   status(): RemoteCacheStatus {
     const { pending, dropped } = this.#uploads
     return { downloaded: this.#downloaded, pending, dropped, problems: this.#bucket.problems() }
@@ -142,6 +159,7 @@ export class RemoteCache {
   /** Aborts all requests. Nothing is stored after this resolves. */
   async stop(): Promise<void> {
     this.#isStopped = true
+    this.#unsubscribe()
     this.#bucket.stop()
     await this.#uploads.stop()
     await this.#tasks.ended()
@@ -224,11 +242,12 @@ const WITHDRAWN = new Uint8Array()
 
 /** A new format gets another version, so that versions can share a bucket. */
 const VERSION = 'v1'
+const RESULTS = `${VERSION}/results/`
 /** An object that is never written. */
 const PROBE_NAME = `${VERSION}/probe`
 
 function resultName(key: ActionKey): string {
-  return `${VERSION}/results/${key}`
+  return RESULTS + key
 }
 
 function listName(key: ActionKey): string {

@@ -46,6 +46,16 @@ export class UploadQueue {
     return this.#waiting.size + this.#running.size
   }
 
+  /** The names of the pending uploads. */
+  names(): readonly string[] {
+    return [...this.#running, ...this.#waiting.keys()]
+  }
+
+  /** Forgets the uploads that are waiting. */
+  clear(): void {
+    this.#waiting.clear()
+  }
+
   /** Queues an upload, in place of a waiting one of the same name. */
   add(name: string, content: Content): void {
     if (this.#waiting.size >= STORAGE_KEYS_MAX && !this.#waiting.has(name)) this.dropped += 1

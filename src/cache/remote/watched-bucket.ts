@@ -104,6 +104,11 @@ export class WatchedBucket {
     return [...lasting, ...noted]
   }
 
+  /** The error's name if the last upload has failed. */
+  get uploadFailure(): string | undefined {
+    return this.#failures.get('upload')?.last.message
+  }
+
   /** Aborts all requests. */
   stop(): void {
     this.#stopping.abort(new Error('this node is stopping'))

@@ -1,6 +1,7 @@
 import { basename, resolve } from 'node:path'
 import { allowsRemote } from '../../base/switches.ts'
 import type { ChosenCompilers } from '../../scheduler/agent/warm-up.ts'
+import { type NamedDestinations, namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { namedFolders } from '../../scheduler/privacy/named-paths.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
@@ -16,13 +17,14 @@ export interface BuildBeginning extends ChosenCompilers {
   readonly command: string
   readonly words: readonly string[]
   readonly cwd: string
+  readonly destinations: NamedDestinations
   /** With `--no-remote`, the directories that it may work in. The node must know them even if nothing is compiled. */
   readonly keptLocal?: readonly string[]
 }
 
 export function buildBeginning(build: string, { words, cwd, env }: BuildCommand): BuildBeginning {
   const [cc, cxx] = [env['CC'], env['CXX']].map((value = '') => (isCompilerName(value) ? basename(value) : undefined))
-  const beginning = { build, command: words.join(' '), words, cwd, cc, cxx }
+  const beginning = { build, command: words.join(' '), words, cwd, cc, cxx, destinations: namedDestinations(env, cwd) }
   if (allowsRemote(Object.entries(env))) return beginning
   // Any argument may be a directory, as in `cmake --build DIR` and `make --directory=DIR`.
   const args = words.slice(1).map((word) => resolve(cwd, word.replace(/^-[^=]*=/, '')))

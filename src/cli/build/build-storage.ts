@@ -1,13 +1,15 @@
 import type { Clock } from '../../base/clock.ts'
 import { STORAGE_FLUSH_BUILD_MS } from '../../base/storage-limits.ts'
 import { isOff } from '../../base/switches.ts'
+import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { isStorageStatus, type StorageStatus } from '../../status/storage-listing.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { flushStorage, isSilent } from '../flush-storage.ts'
-import { otherStorageNotice, storageNotices, unfinishedUploads } from '../storage-notices.ts'
+import { storageNotices, unfinishedUploads } from '../storage-notices.ts'
 
 export interface EndedBuild {
   readonly build: string
+  readonly cwd: string
   readonly env: Readonly<Record<string, string | undefined>>
   /** When it began, by `clock.now`. */
   readonly begun: number
@@ -21,20 +23,20 @@ export interface EndedBuild {
  */
 export async function finishStorage(
   components: { readonly ask: AskAgent; readonly clock: Pick<Clock, 'now' | 'sleep'> },
-  { build, env, begun, mayWait }: EndedBuild,
+  { build, cwd, env, begun, mayWait }: EndedBuild,
 ): Promise<readonly string[]> {
   const waits = mayWait && Boolean(env.CI) && !isOff(env.CI)
+  const named = namedDestinations(env, cwd)
   const finish = async () => {
-    const before = await components.ask('storage', isStorageStatus)
+    const before = await components.ask('storage', isStorageStatus, { build, named })
     if (!waits || before?.mode !== 'read-write' || isSilent(before)) return before
     const givesUp = (status: StorageStatus) => status.isSettled || isSilent(status) // A build waits for no retry.
-    return flushStorage(components, { timeoutMs: STORAGE_FLUSH_BUILD_MS, build, givesUp })
+    return flushStorage(components, { named, timeoutMs: STORAGE_FLUSH_BUILD_MS, build, givesUp })
   }
   const status = await finish().catch(() => undefined) // The summary reports a node that has stopped.
-  if (status === undefined) return []
-  const other = otherStorageNotice(status, { url: env.HG_CACHE_REMOTE, mode: env.HG_CACHE_REMOTE_MODE })
-  const notices = [...(other ? [other] : []), ...(status ? storageNotices(status, components.clock.now() - begun) : [])]
+  if (!status) return []
+  const notices = storageNotices(status, components.clock.now() - begun)
   const lines = notices.map(({ problem, hint }) => `${problem}; ${hint}`)
-  const isUnfinished = waits && status !== null && status.pending > 0
+  const isUnfinished = waits && status.pending > 0
   return isUnfinished ? [...lines, `${unfinishedUploads(status)}; \`hg cache flush\` waits longer`] : lines
 }

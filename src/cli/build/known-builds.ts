@@ -5,6 +5,7 @@ import type { Random } from '../../base/random.ts'
 import type { BuildLauncher, BuildStarter } from '../../scheduler/agent/build-launcher.ts'
 import { environmentOf } from '../../scheduler/calls/call.ts'
 import type { LauncherHello } from '../../scheduler/calls/launcher-connection.ts'
+import { isNodeFit } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { commandName, naming } from '../command-name.ts'
@@ -64,7 +65,9 @@ export class KnownBuilds implements BuildStarter {
     const begun = clock.now()
     const { cwd, env: given } = launcher.hello
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
-    await ask('build-begins', isAnything, buildBeginning(build, { words, cwd, env }))
+    const beginning = buildBeginning(build, { words, cwd, env })
+    if ((await ask('fit', isNodeFit, beginning.destinations))?.hasKey === false) return // The key file has changed.
+    await ask('build-begins', isAnything, beginning)
     const report = naming(
       () => commandName(env),
       (text) => (isQuiet ? undefined : launcher.print('stderr', `hybridgrid: ${text}\n`)),
@@ -86,7 +89,7 @@ export class KnownBuilds implements BuildStarter {
       await ask('build-ended', isAnything, { build, exitCode })
     }
     if (launcher.closed.aborted) return
-    const storageLines = await finishStorage({ ask, clock }, { build, env, begun, mayWait: exitCode !== null })
+    const storageLines = await finishStorage({ ask, clock }, { build, cwd, env, begun, mayWait: exitCode !== null })
     if (!isQuiet) await printSummary(ask, build, clock.now() - begun, report)
     for (const line of storageLines) report(line)
     await launcher.exit(0)

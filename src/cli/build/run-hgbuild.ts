@@ -3,6 +3,7 @@ import { messageOf } from '../../base/errors.ts'
 import { programName } from '../../base/program-name.ts'
 import type { Random } from '../../base/random.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/switches.ts'
+import { whyInvalid } from '../../cache/remote/storage-choice.ts'
 import { MADE_BY_PEERS } from '../../compiler/targets.ts'
 import { newerDirectoryFormat } from '../../node/settings/stored-formats.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
@@ -10,7 +11,7 @@ import { type AskAgent, isAnything } from '../agent-client.ts'
 import { CommandError, printError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { askNetworks, openMeshLine } from '../network-notices.ts'
-import { type EnsuredNode, ensureNode } from '../nodes/ensure-node.ts'
+import type { EnsuredNode } from '../nodes/ensure-node.ts'
 import { olderNodeNotice } from '../nodes/older-node.ts'
 import type { Terminal } from '../terminal/terminal.ts'
 import { counted } from '../terminal/wording.ts'
@@ -26,6 +27,7 @@ import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
 import { describeBuild } from './known-build.ts'
 import { missedCompiles } from './missed-compiles.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
+import { type BuildNode, nodeForBuild } from './node-for-build.ts'
 import { type PeerCompile, requirePeerForTarget } from './peer-compile.ts'
 import { ProgressLine, type Screen } from './progress-line.ts'
 import type { CommandRun, Ending } from './run-command.ts'
@@ -102,10 +104,11 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   if (unclear !== undefined) report(`compiling locally because ${unclear}`)
   if (!allowsRemote(Object.entries(env))) env = { ...env, HG_REMOTE: 'off' } // Older nodes know only this spelling.
   const obstacle = init.launcher === undefined ? 'the launcher is not built' : newerDirectoryFormat(init.stateDirectory)
-  const node: EnsuredNode =
+  const node: BuildNode =
     obstacle !== undefined
       ? { kind: 'none', why: obstacle, late: false }
-      : await ensureNode(components, {
+      : await nodeForBuild(components, {
+          cwd: init.cwd,
           stateDirectory: init.stateDirectory,
           env,
           version: init.version,
@@ -126,11 +129,14 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
       `node ${node.status.name}, ${counted(node.status.peers, 'other machine')}, ${counted(node.status.meshSlots, 'slot')} in the mesh`,
     )
   }
-  const unsafe = node.kind === 'running' ? await unsafeNode(node.status, { ...init, env }) : undefined
+  const unsafe =
+    node.kind === 'running' ? await unsafeNode(node.status, { ...init, env, unfit: node.unfit }) : undefined
   if (unsafe !== undefined) {
     env = { ...env, ...unsafe.variables }
     report(`compiling locally because ${unsafe.why}`)
   }
+  const invalid = whyInvalid({ url: env.HG_CACHE_REMOTE || undefined, mode: env.HG_CACHE_REMOTE_MODE || undefined })
+  if (invalid !== undefined) report(`using no storage because ${invalid}`)
   const isOpen = node.kind === 'running' && node.status.meshOpen && unsafe === undefined
   // The node hands this out once, so a silent call must not ask for it.
   const isTold = isOpen && printsMessages({ ...init, env }, call.command)
@@ -149,7 +155,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
     })
   }
   const launcher = obstacle === undefined ? init.launcher : undefined
-  const isPlain = [call.elsewhere, call.tools, notice, unsafe, unclear].every((each) => each === undefined)
+  const isPlain = [call.elsewhere, call.tools, notice, unsafe, unclear, invalid].every((each) => each === undefined)
   const placed = { ...init, env, launcher, calledWith: isPlain ? init.env : undefined }
   const ending = await runPlaced(components, placed, call.command, node, report)
   if (ending.kind === 'not-run') terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n`)
@@ -227,7 +233,7 @@ async function runBuild(
   if (routed === undefined) return run({ words: command, env })
   const inner = outer !== undefined || node.kind === 'none'
   const told = inner ? undefined : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env }))
-  told?.catch(() => undefined) // The build runs even if the node does not record it.
+  await told?.catch(() => undefined) // The build runs even if the node does not record it.
   const held = inner ? undefined : components.holdBuild(build)
   const work = async () => {
     const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
@@ -247,7 +253,7 @@ async function runBuild(
   if (ending.kind === 'not-run') return ending
   await writeRecords(ask, build, { trace: env.HG_TRACE, compileCommands: env.HG_COMPILE_COMMANDS }, report)
   const mayWait = exitCode !== null && !isOneCompile(command)
-  const storageLines = await finishStorage(components, { build, env, begun, mayWait })
+  const storageLines = await finishStorage(components, { build, cwd, env, begun, mayWait })
   if (!printsMessages(init, command)) return ending
   const counts = await printSummary(ask, build, clock.now() - begun, report)
   for (const line of storageLines) report(line)

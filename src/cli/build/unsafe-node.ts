@@ -19,12 +19,15 @@ const KEEPS_PRIVATE_SINCE = '0.3.0'
 /** Finds out whether the running node would send a build further than the user allows. */
 export async function unsafeNode(
   node: Pick<NodeStatus, 'meshOpen' | 'version' | 'unsafe'>,
-  init: Pick<Context, 'stateDirectory' | 'env' | 'cwd'> & { readonly version: string },
+  init: Pick<Context, 'stateDirectory' | 'env' | 'cwd'> & {
+    readonly version: string
+    readonly unfit?: string | undefined
+  },
 ): Promise<UnsafeNode | undefined> {
   const isOld = isOlder(node.version, init.version) && isOlder(node.version, KEEPS_PRIVATE_SINCE)
   const variables = { HG_REMOTE: 'off', ...(isOld && { HG_CACHE: 'off' }) }
   if (node.unsafe) return { why: node.unsafe, variables }
-  const why = node.meshOpen ? await whyNotOpen(init) : undefined
+  const why = (node.meshOpen ? await whyNotOpen(init) : undefined) ?? init.unfit
   if (why !== undefined) return { why, variables }
   if (isOld && (init.env.HG_REMOTE === 'off' || markersOver(systemMarkerFiles, init.cwd).length > 0)) {
     return { why: 'this build is private, and the node is too old to cache it privately', variables }

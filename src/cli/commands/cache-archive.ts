@@ -9,6 +9,7 @@ import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import { type StateFileName, stateFile } from '../../node/settings/state-files.ts'
 import { DistrustedPeers } from '../../scheduler/peers/distrusted-peers.ts'
 import { restrictProducers } from '../../scheduler/peers/provenance.ts'
+import { systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
 import { type Call, type Command, type Context, JSON_FLAG } from '../command.ts'
@@ -96,6 +97,13 @@ async function requireSharedPath(path: string, { ask }: Context): Promise<void> 
 async function runWithoutNode(task: ArchiveTask, context: Context): Promise<ArchiveCounts> {
   const { clock, stateDirectory, interrupted } = context
   const { signatureChecks } = await import('../../node/libp2p/peer-signatures.ts') // Lazy: libp2p is large.
+  const { ResultFolders } = await import('../../scheduler/privacy/result-folders.ts') // So is SQLite.
+  const markedKeys = () => {
+    const folders = new ResultFolders({ clock, log: silentLog, files: systemMarkerFiles }, { stateDirectory })
+    const keys = folders.markedKeys()
+    folders.stop()
+    return keys
+  }
   const settings = await nodeSettings({}, context)
   const meshKey = settings.meshKey === undefined ? undefined : await readMeshKey(settings.meshKey)
   const signatures = signatureChecks()
@@ -117,8 +125,10 @@ async function runWithoutNode(task: ArchiveTask, context: Context): Promise<Arch
       distrusted,
       new NoticeBoard({ ...saved('notices.cbor'), self: '', signatures: readOnly, ignores }),
     )
-    return runArchiveTask({ ...stopped, meshKey, signatures }, task, interrupted).catch((error: unknown) => {
-      throw interrupted.aborted ? new CommandError(EXIT.failed, 'interrupted', 'run it again') : error
-    })
+    return runArchiveTask({ ...stopped, meshKey, signatures, markedKeys }, task, interrupted).catch(
+      (error: unknown) => {
+        throw interrupted.aborted ? new CommandError(EXIT.failed, 'interrupted', 'run it again') : error
+      },
+    )
   })
 }

@@ -1,4 +1,5 @@
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
+import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import type { Command } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -25,6 +26,7 @@ export const cacheFlush: Command = {
     const { terminal, interrupted } = context
     const seconds = numberFlag('timeout', flags['timeout'], wholeNumber(1, 86_400)) ?? TIMEOUT_SECONDS
     const status = await flushStorage(context, {
+      named: namedDestinations(context.env, context.cwd),
       timeoutMs: 1000 * seconds,
       givesUp: (now) => interrupted.aborted || isRefused(now),
     })

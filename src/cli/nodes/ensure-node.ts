@@ -1,5 +1,6 @@
 import { DeadlineError, withDeadline } from '../../base/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
+import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { AgentError } from '../agent-client.ts'
 import { type DetachComponents, type DetachInit, startDetached, untilReady } from './detach.ts'
@@ -59,5 +60,7 @@ async function start(components: DetachComponents, init: EnsureNodeInit, signal:
     }
     return untilReady(components, other, onPoll, signal)
   }
-  return startDetached(components, { ...init, flags: ['--idle-exit-ms', String(IDLE_EXIT_MS)] }, signal)
+  // The node outlives this build, whose storage is not for others.
+  const env = { ...init.env, HG_CACHE_REMOTE: undefined, HG_CACHE_REMOTE_MODE: undefined, [STARTED_BY_BUILD]: '1' }
+  return startDetached(components, { ...init, env, flags: ['--idle-exit-ms', String(IDLE_EXIT_MS)] }, signal)
 }

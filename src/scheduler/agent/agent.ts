@@ -161,7 +161,8 @@ function record(
       : (phases.compileMs ?? phases.remoteMs ?? phases.localMs ?? 0)
 
   let ahead = false
-  if (planned.kind === 'action' && lookup !== undefined && !isPrivate && options.peer === undefined) {
+  const variables = isPrivate ? undefined : components.privacy.recipeVariables(call)
+  if (planned.kind === 'action' && lookup !== undefined && variables !== undefined) {
     const { invocation, action } = planned
     const files = action.identity?.description.tree.files ?? []
     const { toolchain } = action.command
@@ -175,6 +176,7 @@ function record(
         files,
         hello,
         compatible,
+        variables,
         place,
         startedAt,
         costMs,

@@ -15,6 +15,8 @@ export interface EndedCompile {
   readonly hello: LauncherHello
   /** Whether it accepted the objects of compatible compilers. */
   readonly compatible: boolean
+  /** What its recipe needs to keep the build's mesh and storage. */
+  readonly variables?: readonly string[]
   readonly place: JobPlace
   /** When its launcher connected, in milliseconds since 1970. */
   readonly startedAt: number

@@ -230,14 +230,14 @@ export class BuildMemory {
   }
 
   #insert(compile: EndedCompile, use: Use | undefined): void {
-    const { hello, invocation, toolchain, files, compatible, place, startedAt, costMs } = compile
+    const { hello, invocation, toolchain, files, compatible, variables = [], place, startedAt, costMs } = compile
     const { cwd, args, fileView: _, ...caller } = hello
     const words = args.join('\0')
     const own = files.filter(({ path }) => !isInstalled(path))
     if (words.length > RECIPE_ARGS_MAX_BYTES || own.length > RECIPE_READS_MAX) return
     const reads = Uint32Array.from(own, ({ path }) => this.#numberOf(path))
     for (const { path } of own) this.#noteFolder(path, startedAt)
-    const env = [...relevantEnvironment(caller.env), ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
+    const env = [...relevantEnvironment(caller.env), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
     this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts)
     // A new command line resets the count of unused results. A cache hit says nothing about the cost of a compile.

@@ -5,6 +5,7 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import type { BuildStep } from '../../cache/previous-actions.ts'
+import type { Sharing } from '../../cache/sharing.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { Redirected } from '../../compiler/calls/reproducibility.ts'
 import type { DiagnosticsFormat } from '../../compiler/diagnostics/format.ts'
@@ -98,6 +99,8 @@ export interface CachePolicy {
   readonly remoteOnly?: boolean
   /** Whether peers must learn neither the key nor the result. The privacy executor sets it for private jobs. */
   readonly isPrivate?: boolean
+  /** The caches that its build may use. The privacy executor sets it. */
+  readonly sharing?: Sharing
 }
 
 /** What a tool makes of a call: an action, a policy, and the steps that only the tool knows how to do. */

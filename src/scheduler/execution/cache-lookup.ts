@@ -70,13 +70,14 @@ export async function lookUp(
 /** Looks for a result of the action's alternatives, first on this machine. */
 export async function lookUpAlternatives(
   { cache }: ExecutorComponents,
-  { action: { command, alternatives = [] }, reader }: Job,
+  { action: { command, alternatives = [] }, reader, policy }: Job,
   signal: AbortSignal,
   farthest: 'here' | 'mesh',
 ): Promise<Hit | undefined> {
   for (const where of new Set(['here', farthest] as const)) {
     for (const alternative of alternatives) {
-      const found = alternative.key && (await cache.look(alternative.key, command.outputs, where, signal))
+      const found =
+        alternative.key && (await cache.look(alternative.key, command.outputs, where, signal, policy.cache?.sharing))
       const stderr = found && diagnosticsIn(found.result, formatName(reader.format))
       if (found !== undefined && stderr !== undefined)
         return { kind: 'hit', result: { ...found.result, stderr }, exitCode: 0, from: found.from, alternative }
@@ -89,13 +90,15 @@ export async function lookUpAlternatives(
 /** Whether a peer has a result that the job could have used. Never rejects. */
 export async function isInMesh(
   { cache }: ExecutorComponents,
-  { action: { command, alternatives = [] } }: Job,
+  { action: { command, alternatives = [] }, policy }: Job,
   identity: ActionIdentity,
   signal: AbortSignal,
 ): Promise<boolean> {
   for (const { key, site } of [identity, ...alternatives.flatMap((each) => identityOf(each, identity) ?? [])]) {
     // A lookup fails only if the job is cancelled.
-    const found = await cache.look(key, lookupNames(site, command.outputs), 'mesh', signal).catch(() => undefined)
+    const found = await cache
+      .look(key, lookupNames(site, command.outputs), 'mesh', signal, policy.cache?.sharing)
+      .catch(() => undefined)
     found?.result.stored?.release()
     if (found?.from !== undefined) return true
   }
@@ -119,13 +122,15 @@ async function find(
 ): Promise<CacheLookup | Hit> {
   const { cache } = components
   const outputs = lookupNames(site, action.command.outputs).map((name) => withPlaceholders(name, randomNames))
-  if (policy.cache?.lookup === 'exclusive') return cache.lookUpAndClaim(key, outputs, signal, options)
+  if (policy.cache?.lookup === 'exclusive')
+    return cache.lookUpAndClaim(key, outputs, signal, { ...options, sharing: policy.cache.sharing })
   const local = await cache.look(key, outputs, 'here', signal)
   if (local !== undefined) return local
   const fallible = { key, outputs: action.command.outputs, randomNames }
   const failure = policy.cache?.isProbe ? await cachedFailure(components, call, fallible, signal) : undefined
   if (failure !== undefined) return { kind: 'hit', result: failure, exitCode: FAILED_EXIT, from: undefined }
-  const remote = policy.cache?.lookup === 'mesh' ? await cache.look(key, outputs, 'mesh', signal) : undefined
+  const remote =
+    policy.cache?.lookup === 'mesh' ? await cache.look(key, outputs, 'mesh', signal, policy.cache?.sharing) : undefined
   return remote ?? { kind: 'miss', end: NOBODY_WAITS }
 }
 

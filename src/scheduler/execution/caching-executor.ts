@@ -19,6 +19,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   async function execute(job: Job, signal: AbortSignal): Promise<Outcome> {
     const { identity } = job.action
     if (job.policy.cache === undefined || identity === undefined) return inner.execute(job, signal)
+    const keys = [identity, ...(job.action.alternatives ?? [])].flatMap(({ key }) => key ?? [])
+    if (!job.policy.cache.isPrivate) components.privacy.noteResults(keys, job)
     if (!job.call.options.cache) return runWithoutLookup(job, identity, signal)
     let lease: Lease | undefined
     // A miss costs several round trips, during which the build's core is idle. So where one is likely, nobody waits for it.
@@ -115,9 +117,10 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
       const where = staysHere ? 'here' : 'mesh'
       const resultOf = (maker?: Alternative) =>
         maker?.toolchain === fresh?.alternative?.toolchain ? fresh?.result : undefined
-      for (const key of keys) components.cacheRules.overrule(key, resultOf(), where)
+      for (const key of keys) components.cacheRules.overrule(key, resultOf(), where, policy.cache?.sharing)
       for (const each of job.action.alternatives ?? [])
-        if (each.key !== undefined) components.cacheRules.overrule(each.key, resultOf(each), where)
+        if (each.key !== undefined)
+          components.cacheRules.overrule(each.key, resultOf(each), where, policy.cache?.sharing)
       isOverruled = true
     }
     let store: (() => Promise<void> | undefined) | undefined
@@ -195,7 +198,10 @@ function saverOf(
     const { cache, cacheRules } = components
     // No peer was asked, so one may have a different result, which must not take this one's place.
     if (result.isPrivate && step !== undefined) cacheRules.overrule(key, result, 'here')
-    return when === 'later' ? cache.storeLater(key, result, costMs) : cache.store(key, result, costMs, replica)
+    const { sharing } = job.policy.cache ?? {}
+    return when === 'later'
+      ? cache.storeLater(key, result, costMs, sharing)
+      : cache.store(key, result, costMs, replica, sharing)
   }
 }
 

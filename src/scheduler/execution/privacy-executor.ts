@@ -1,21 +1,44 @@
-import type { CachePolicy, Executor, Job } from './action.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { Destinations } from '../privacy/destinations.ts'
+import type { CachePolicy, Executor, Job, RemotePlan } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 import { onlyLocal } from './fallback-executor.ts'
 
 /**
- * Keeps private jobs on this machine, whoever planned them and whatever their policy says. It is the outermost
- * executor, so builds, speculation, compiling ahead and `--target` all pass through it.
+ * Limits each job to its destinations, whoever planned it and whatever its policy says. It is the outermost executor,
+ * so builds, speculation, compiling ahead and `--target` all pass through it.
  */
 export function privacyExecutor({ privacy }: Pick<ExecutorComponents, 'privacy'>, inner: Executor): Executor {
   return {
     async execute(job, signal) {
-      const reason = privacy.ofJob(job)
-      if (reason === undefined) {
+      const allowed = privacy.destinationsOf(job)
+      if (typeof allowed !== 'string') {
         job.onShareable?.()
-        return inner.execute(job, signal)
+        return inner.execute(limitedTo(allowed, job), signal)
       }
-      if (job.policy.where === 'remote') return { kind: 'declined', reason }
-      return inner.execute(onlyLocal(withoutPeers(job), reason), signal)
+      if (job.policy.where === 'remote') return { kind: 'declined', reason: allowed }
+      return inner.execute(onlyLocal(withoutPeers(job), allowed), signal)
+    },
+  }
+}
+
+/** The job as it may run. Only this gives a job a storage. */
+export function limitedTo(destinations: Destinations, job: Job): Job {
+  const { peer } = destinations
+  const { cache } = job.policy
+  const policy = { ...job.policy, cache: cache && { ...cache, sharing: cache.isPrivate ? NOT_SHARED : destinations } }
+  if (peer === undefined) return { ...job, policy }
+  return { ...job, policy, remote: job.remote && onlyOn(peer, job.remote) }
+}
+
+function onlyOn(peer: PeerId, remote: RemotePlan): RemotePlan {
+  return {
+    ...remote,
+    actionFor: (action, to) => (to === peer ? remote.actionFor(action, to) : undefined),
+    placement(given, tried) {
+      const placed = remote.placement?.(given, tried) ?? given
+      return { ...placed, only: new Set(placed.only?.has(peer) === false ? [] : [peer]) }
     },
   }
 }
@@ -29,6 +52,5 @@ function withoutPeers(given: Job): Job {
 }
 
 function privateCache(cache: CachePolicy): CachePolicy {
-  const asksMesh = cache.lookup === 'mesh' || cache.lookup === 'exclusive'
-  return { ...cache, lookup: asksMesh ? 'local' : cache.lookup, isPrivate: true }
+  return { ...cache, lookup: 'local', isPrivate: true, sharing: NOT_SHARED }
 }

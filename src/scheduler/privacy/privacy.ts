@@ -5,14 +5,19 @@ import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { InputTree } from '../../compiler/trees/input-tree.ts'
 import type { Call } from '../calls/call.ts'
 import type { RemoteRequest, Shipment, TreeShipment } from '../remote/shipment.ts'
+import type { BuildDestinations, Destinations } from './destinations.ts'
 import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, projectRoot, withAncestors } from './marker.ts'
+import type { NamedDestinations } from './named-destinations.ts'
 import { namedFolders } from './named-paths.ts'
+import type { ResultFolders } from './result-folders.ts'
 
-/** Why nothing about a call may leave this machine: `--no-remote`, a project's marker, or the node's state. */
+/** Why nothing about a call may leave this machine: `--no-remote`, a project's marker, the node's state, or its key. */
 export type PrivateReason = 'remote-off' | 'local-only' | 'node-unsafe'
 
 export interface PrivacyComponents {
   readonly files: MarkerFiles
+  readonly destinations: BuildDestinations
+  readonly resultFolders: Pick<ResultFolders, 'note'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
 }
@@ -29,15 +34,28 @@ interface ActionSources {
   readonly origins?: readonly string[] | undefined
 }
 
+interface JobSources {
+  readonly call: Call
+  readonly action?: ActionSources | undefined
+}
+
+/** What `hgbuild` says about a build. Older versions name no destinations. */
+interface BuildFacts {
+  readonly cwd: string
+  readonly named: NamedDestinations | undefined
+}
+
 type Files = Pick<InputTree, 'files' | 'links'>
 
 /**
- * Decides which calls are private. Only the places where a marker could be are cached, never the answer, so a new
+ * Decides where a job may go. Only the places where a marker could be are cached, never the answer, so a new
  * marker holds from the next call on. A directory that the call's own scan has just checked is not searched again.
  * Finding a misspelt marker takes a listing, so it is searched once per build, in the directories that calls name.
  */
 export class Privacy {
   readonly #files: MarkerFiles
+  readonly #destinations: BuildDestinations
+  readonly #resultFolders: PrivacyComponents['resultFolders']
   readonly #foldersOfTrees = new WeakMap<Files['files'], ReadonlySet<string>>()
   readonly #isNodeUnsafe: () => boolean
   /** The directories of each running build with `--no-remote`. */
@@ -45,21 +63,27 @@ export class Privacy {
   #hasMisspelt = new AgingMap<string, boolean>(LISTED_FOLDERS_MAX)
   #hasMarkedBitcode = false
 
-  constructor({ files, isNodeUnsafe = () => false }: PrivacyComponents) {
+  constructor({ files, destinations, resultFolders, isNodeUnsafe = () => false }: PrivacyComponents) {
     this.#files = files
+    this.#destinations = destinations
+    this.#resultFolders = resultFolders
     this.#isNodeUnsafe = isNodeUnsafe
   }
 
   /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
-  buildBegins(build: string, keptLocal: readonly string[]): void {
+  buildBegins(build: string, keptLocal: readonly string[], facts?: BuildFacts): void {
     this.#hasMisspelt = new AgingMap(LISTED_FOLDERS_MAX)
     // An argument such as `--prefix=/usr` names the root, which would take in every other build.
     const folders = keptLocal.map(this.#files.realPath).filter((folder) => dirname(folder) !== folder)
     if (folders.length > 0) this.#privateBuilds.set(build, folders)
+    if (facts?.named === undefined) return
+    this.#destinations.buildBegins(build, facts.cwd, facts.named)
+    if (keptLocal.length === 0 && !this.marksFolders([facts.cwd])) this.#destinations.storageOf(facts.named)?.prepare()
   }
 
   buildEnded(build: string): void {
     this.#privateBuilds.delete(build)
+    this.#destinations.buildEnded(build)
   }
 
   /** Whether a marked project has used ThinLTO. Its headers may then be in any bitcode, which does not name them. */
@@ -67,14 +91,38 @@ export class Privacy {
     return this.#hasMarkedBitcode
   }
 
+  /** Where a job may go, or why it is private. */
+  destinationsOf(job: JobSources): Destinations | PrivateReason {
+    return this.#whyPrivate(job) ?? this.#destinations.ofCall(job.call)
+  }
+
+  /** Why a job is private, if it is. */
+  ofJob(job: JobSources): PrivateReason | undefined {
+    const allowed = this.destinationsOf(job)
+    return typeof allowed === 'string' ? allowed : undefined
+  }
+
+  /** The variables that a call's recipe needs to keep its destinations. Undefined if it must not be compiled ahead. */
+  recipeVariables(call: Call): readonly string[] | undefined {
+    const allowed = this.#destinations.ofCall(call)
+    return typeof allowed === 'string' || allowed.peer !== undefined ? undefined : allowed.variables
+  }
+
+  /** Records the directories that a job runs in and reads from, for the results under these keys. */
+  noteResults(keys: readonly string[], { call: { hello }, action }: JobSources): void {
+    const { inputs, origins = [] } = action ?? {}
+    const folders = new Set([
+      hello.cwd,
+      ...(inputs?.kind === 'tree' ? this.#foldersOf(inputs.tree) : []),
+      ...origins.map((name) => dirname(resolve(hello.cwd, nativePath(name)))),
+    ])
+    const parents = new Set([...folders].map((folder) => dirname(folder)))
+    const innermost = [...folders].filter((folder) => folder === hello.cwd || !parents.has(folder)).sort()
+    for (const key of keys) this.#resultFolders.note(key, innermost)
+  }
+
   /** A call is private if it runs in a marked project, names a path in one, or reads a file of one. */
-  ofJob({
-    call,
-    action,
-  }: {
-    readonly call: Call
-    readonly action?: ActionSources | undefined
-  }): PrivateReason | undefined {
+  #whyPrivate({ call, action }: JobSources): PrivateReason | undefined {
     if (!call.options.remote) return 'remote-off'
     const { cwd, args } = call.hello
     const { inputs, command, origins } = action ?? {}

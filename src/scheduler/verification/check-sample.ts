@@ -7,6 +7,7 @@ import type { ScratchCompile, ScratchResult } from '../../compiler/scratch-compi
 import type { PeerId } from '../../protocols/mesh.ts'
 import { callOf } from '../calls/call.ts'
 import type { Comparison, Job } from '../execution/action.ts'
+import { limitedTo } from '../execution/privacy-executor.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
 import type { ToolComponents } from '../tools/tool.ts'
 import { type IdlePeersComponents, repeatOnPeer } from './idle-peers.ts'
@@ -44,10 +45,11 @@ async function planAgain(components: CheckComponents, { hello, began, key }: Sam
   const call = callOf(hello, began)
   const planned = await compilerTool(components).plan(call)
   if (planned.kind !== 'action' || planned.policy.where === 'local') return undefined
-  if (components.privacy.ofJob({ call, action: planned.action }) !== undefined) return undefined
+  const allowed = components.privacy.destinationsOf({ call, action: planned.action })
+  if (typeof allowed === 'string') return undefined
   const { identity } = planned.action
   const isSame = identity && (identity.key === key || actionKey({ ...identity.description, root: undefined }) === key)
-  return isSame ? { ...planned, call } : undefined
+  return isSame ? limitedTo(allowed, { ...planned, call }) : undefined
 }
 
 class Check {

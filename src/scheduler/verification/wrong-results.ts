@@ -66,7 +66,7 @@ export class WrongResults {
     if (policy.cache?.isPrivate) return cache.overrule(key, stored, 'here')
     const isCommon = result.stderr.length === 0 || reader.format === undefined || (await reader.isCommon(result.stderr))
     // A result that may not be stored still rules out all others.
-    if (!isCommon || !call.options.cache) return cache.overrule(key, stored, 'mesh')
-    await cache.replace(key, stored, result.costMs ?? 0)
+    if (!isCommon || !call.options.cache) return cache.overrule(key, stored, 'mesh', policy.cache?.sharing)
+    await cache.replace(key, stored, result.costMs ?? 0, policy.cache?.sharing)
   }
 }

@@ -46,7 +46,11 @@ async function machine(
     })
   }
   const run = (task: ArchiveTask['task'], file: string) =>
-    runArchiveTask({ cache, rules, meshKey, maxBytes, signatures: fakeSignatures('') }, { task, file }, NEVER)
+    runArchiveTask(
+      { cache, rules, meshKey, maxBytes, markedKeys: () => new Set(), signatures: fakeSignatures('') },
+      { task, file },
+      NEVER,
+    )
   const exported = async () => {
     await run('export-all', join(folder, 'archive'))
     return join(folder, 'archive')

@@ -109,7 +109,8 @@ describe('the cache over a real S3 server', { skip: storageToolsMissing() }, () 
 
   test('of two runners that write the same key at once, one whole result stays', async (t) => {
     const both = ['one', 'two'].map((name) => ({ name, ...runner(t, name) }))
-    const store = ({ name, cache }: (typeof both)[number]) => cache.store(keyOf('a.c'), objectOf(name), 1)
+    const store = ({ name, cache, sharing }: (typeof both)[number]) =>
+      cache.store(keyOf('a.c'), objectOf(name), 1, undefined, sharing)
     await Promise.all(both.map(store))
     await Promise.all(both.map(({ remote }) => remote.flush()))
     assert.deepEqual(

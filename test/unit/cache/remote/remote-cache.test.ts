@@ -180,19 +180,19 @@ test('a read-only runner writes nothing, not even with --recache', async () => {
   const { storage, build, run, runner } = world()
   const reader = runner('reader', { isWritable: false })
   await build(reader, SOURCES.slice(0, 20))
-  await run(reader.cache.replace(keyOf('0.c'), objectOf('fresh'), COST_MS))
+  await run(reader.cache.replace(keyOf('0.c'), objectOf('fresh'), COST_MS, reader.sharing))
   await run(reader.remote.flush())
   assert.equal(storage.objects.size, 0)
 })
 
 test('the storage learns nothing of a private job', async () => {
   const { storage, run, runner } = world()
-  const { cache, remote } = runner('first')
+  const { cache, remote, sharing } = runner('first')
   const result = { ...objectOf('secret'), isPrivate: true }
-  await run(cache.look(keyOf('a.c'), ['main.o'], 'here', NEVER))
-  cache.overrule(keyOf('a.c'), result, 'here')
-  await run(cache.store(keyOf('a.c'), result, COST_MS))
-  await run(cache.storeLater(keyOf('b.c'), result, COST_MS))
+  await run(cache.look(keyOf('a.c'), ['main.o'], 'here', NEVER, sharing))
+  cache.overrule(keyOf('a.c'), result, 'here', sharing)
+  await run(cache.store(keyOf('a.c'), result, COST_MS, undefined, sharing))
+  await run(cache.storeLater(keyOf('b.c'), result, COST_MS, sharing))
   await run(cache.flush())
   await run(remote.flush())
   assert.deepEqual(storage.requests, [])
@@ -202,8 +202,8 @@ test('--recache replaces a stored result, and withdraws those for which it has n
   const { run, runner, fill } = world()
   await fill(['a.c', 'b.c'])
   const second = runner('second')
-  await run(second.cache.replace(keyOf('a.c'), objectOf('fresh'), COST_MS))
-  second.cache.overrule(keyOf('b.c'), undefined, 'mesh')
+  await run(second.cache.replace(keyOf('a.c'), objectOf('fresh'), COST_MS, second.sharing))
+  second.cache.overrule(keyOf('b.c'), undefined, 'mesh', second.sharing)
   await run(second.remote.flush())
   const third = runner('third')
   assert.equal(await run(third.build('a.c')), 'fresh from storage')
@@ -224,7 +224,15 @@ test("a blocked producer's stored result is refused and replaced", async () => {
 test('a node that quarantines a worker withdraws what it has uploaded from it, but clearing its cache does not', async () => {
   const { run, runner, fill } = world()
   const first = await fill(['own.c'])
-  await run(first.cache.store(keyOf('a.c'), { ...objectOf('wrong'), producer: { id: 'pi', name: 'pi' } }, COST_MS))
+  await run(
+    first.cache.store(
+      keyOf('a.c'),
+      { ...objectOf('wrong'), producer: { id: 'pi', name: 'pi' } },
+      COST_MS,
+      undefined,
+      first.sharing,
+    ),
+  )
   await run(first.remote.flush())
   first.rules.setProducers(new Map([['pi', Number.POSITIVE_INFINITY]]))
   await run(first.rules.clear([keyOf('own.c')]))

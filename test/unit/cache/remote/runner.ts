@@ -7,6 +7,7 @@ import type { ActionKey } from '../../../../src/cache/digest.ts'
 import type { Bucket } from '../../../../src/cache/remote/bucket.ts'
 import { RemoteCache } from '../../../../src/cache/remote/remote-cache.ts'
 import { allowedResults, ResultRules } from '../../../../src/cache/result-rules.ts'
+import type { Sharing } from '../../../../src/cache/sharing.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { fakeSignatures, MemoryStore } from '../memory-store.ts'
 
@@ -30,6 +31,7 @@ export function objectOf(text: string): CompileResult {
 export class Runner {
   readonly cache: CompileCache
   readonly remote: RemoteCache
+  readonly sharing: Sharing
   readonly rules: ResultRules
 
   constructor(
@@ -45,9 +47,9 @@ export class Runner {
     const nothing = () => undefined
     this.rules = rules
     this.remote = new RemoteCache({ ...parts, open, self, meshKey }, { isWritable })
+    this.sharing = { replicas: true, storage: this.remote }
     this.cache = new CompileCache({
       ...parts,
-      remote: this.remote,
       mesh: {
         find: async () => ({ kind: 'miss' }),
         look: async () => undefined,
@@ -64,10 +66,10 @@ export class Runner {
 
   /** Looks a source up, and stores `object` after a miss. Resolves to `OBJECT from SOURCE`, or to `compiled`. */
   async build(source: string, object = `object of ${source}`): Promise<string> {
-    const found = await this.cache.lookUpAndClaim(keyOf(source), ['main.o'], NEVER)
+    const found = await this.cache.lookUpAndClaim(keyOf(source), ['main.o'], NEVER, { sharing: this.sharing })
     if (found.kind === 'hit')
       return `${Buffer.from(found.result.outputs.get('main.o') ?? [])} from ${found.from ?? 'here'}`
-    await this.cache.store(keyOf(source), objectOf(object), COST_MS)
+    await this.cache.store(keyOf(source), objectOf(object), COST_MS, undefined, this.sharing)
     found.end()
     return 'compiled'
   }

@@ -24,6 +24,7 @@ import { RemoteError, type RemoteResult } from '../../../../src/scheduler/remote
 import type { PackedTree } from '../../../../src/scheduler/tools/tree-packer.ts'
 import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
 import { announcementOf } from '../peers/announcements.ts'
+import { openMesh } from '../privacy/open-mesh.ts'
 import { GCC } from '../worker/worker-rig.ts'
 import { type FakeLauncher, FILE_VIEW } from './fake-launcher.ts'
 
@@ -121,6 +122,7 @@ export function agentBench({
     random: systemRandom,
     log: silentLog,
     privacy: new Privacy({
+      ...openMesh(),
       files: { mayExist: (path) => treeFiles.stat(path) !== undefined, realPath: (path) => path, namesIn: () => [] },
     }),
     files: { read: () => undefined, mayBeReplaced: () => true, exists: () => false },

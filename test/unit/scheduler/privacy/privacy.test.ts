@@ -13,6 +13,7 @@ import { agentBench, COMPILE, compiled, preprocessed } from '../agent/agent-rig.
 import { FakeLauncher } from '../agent/fake-launcher.ts'
 import { aheadBench, endedCompile, PROJECT } from '../ahead/ahead-rig.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
+import { openMesh } from './open-mesh.ts'
 
 const SECRET = '/home/ada/secret'
 const POSIX = { skip: process.platform === 'win32' && 'its paths are POSIX paths' }
@@ -128,6 +129,7 @@ test('--no-remote ends compiling ahead for all build directories of its project,
 /** Decides about a compile in `cwd`, on a disk that has only these names, all in `SECRET`. */
 function privacyWith(names: readonly string[]) {
   const privacy = new Privacy({
+    ...openMesh(),
     files: {
       mayExist: (path) => names.some((name) => path === `${SECRET}/${name}`),
       realPath: (path) => path,

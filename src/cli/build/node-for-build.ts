@@ -1,0 +1,71 @@
+import { nullable } from '../../base/shape.ts'
+import { type NamedDestinations, namedDestinations, namedKey } from '../../scheduler/privacy/named-destinations.ts'
+import { isNodeFit } from '../../status/node-fit.ts'
+import type { NodeStatus } from '../../status/snapshot.ts'
+import { isStorageStatus } from '../../status/storage-listing.ts'
+import { type AskAgent, isAnything } from '../agent-client.ts'
+import type { DetachComponents } from '../nodes/detach.ts'
+import { type EnsuredNode, type EnsureNodeInit, ensureNode } from '../nodes/ensure-node.ts'
+import { hasEnded } from '../nodes/processes.ts'
+
+/** `unfit` says why the build must stay local: the node would send it elsewhere than it says. */
+export type BuildNode = EnsuredNode & { readonly unfit?: string | undefined }
+
+type BuildInit = EnsureNodeInit & { readonly cwd: string }
+
+/** Ensures a node in the build's mesh, replacing an idle one that another build has started. Never rejects. */
+export async function nodeForBuild(components: DetachComponents, init: BuildInit): Promise<BuildNode> {
+  const { ask, clock } = components
+  const named = namedDestinations(init.env, init.cwd)
+  // An inner `hgbuild` may run in another directory, and the node checks its calls against the outer build.
+  if (init.env.HG_BUILD !== undefined) return ensureNode(components, init)
+  for (let mayReplace = true; ; mayReplace = false) {
+    const node = await ensureNode(components, init)
+    if (node.kind === 'none') return node
+    const fit = await ask('fit', nullable(isNodeFit), named).catch(() => undefined) // The node checks each call too.
+    if (fit === null) return { ...node, unfit: await whyOlderUnfit(ask, node.status, named) }
+    if (fit === undefined || (fit.hasKey && fit.hasPeers)) return node
+    const { pid, running, queued } = node.status
+    const isIdle = fit.isReplaceable && !node.startedByUs && running + queued === 0
+    if (!mayReplace || !isIdle || !(await wouldStart(node.status, init)))
+      return { ...node, unfit: fit.hasKey ? undefined : whyOtherMesh(named) }
+    await ask('stop', isAnything, { pid }).catch(() => undefined) // The next round finds out.
+    await hasEnded(clock, pid)
+  }
+}
+
+function whyOtherMesh({ meshKey }: NamedDestinations): string {
+  if (meshKey === undefined)
+    return 'the node has the mesh key of another build; set HG_MESH_KEY, or run `hg node stop`, then `hg node start`'
+  if (meshKey.digest === undefined) return `the mesh key ${meshKey.file} cannot be read`
+  return `the node runs with another mesh key than ${meshKey.file}; run \`hg node stop\`, or give this build its own HG_HOME`
+}
+
+/** Whether a node would start with this build's settings. No build may start an open one after one with a key. */
+async function wouldStart({ meshOpen }: NodeStatus, init: BuildInit): Promise<boolean> {
+  const { nodeSettings } = await import('../nodes/node-settings.ts') // Most builds need not load the parser.
+  const { readMeshKey } = await import('../../node/settings/mesh-key.ts')
+  try {
+    const { meshKey } = await nodeSettings({}, init)
+    if (meshKey === undefined) return meshOpen
+    return namedKey(meshKey, init.cwd).digest !== undefined && (await readMeshKey(meshKey)).length > 0
+  } catch {
+    return false // The build stays local, and says so.
+  }
+}
+
+/** Up to 0.4.0, a node uses its own key and storage for every build. */
+async function whyOlderUnfit(
+  ask: AskAgent,
+  { leavesWhenIdle }: NodeStatus,
+  { meshKey, storage: { url, mode } }: NamedDestinations,
+): Promise<string | undefined> {
+  const { isKeyLocation } = await import('../nodes/key-change.ts')
+  // Still older ones lack these queries.
+  const storage = await ask('storage', isStorageStatus).catch(() => undefined)
+  const key = await ask('mesh-key-location', isKeyLocation).catch(() => undefined)
+  const hasKey = meshKey === undefined || (key !== undefined && namedKey(key.file, '/').digest === meshKey.digest)
+  const hasBucket = url === undefined ? !leavesWhenIdle : url === storage?.url
+  if (hasKey && (!storage || (hasBucket && (mode ?? storage.mode) === storage.mode))) return undefined
+  return `the node is too old to use this build’s ${hasKey ? 'storage settings' : 'mesh key'}; run \`hg node stop\``
+}

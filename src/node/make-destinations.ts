@@ -1,0 +1,45 @@
+import { join } from 'node:path'
+import { storageEnvironment } from '../cache/remote/storage-environment.ts'
+import { isUploading, type Storages } from '../cache/remote/storages.ts'
+import { BuildDestinations } from '../scheduler/privacy/destinations.ts'
+import { isNamedDestinations, keyDigest } from '../scheduler/privacy/named-destinations.ts'
+import { type NodeFit, STARTED_BY_BUILD } from '../status/node-fit.ts'
+import type { NodeBasics } from './node-basics.ts'
+
+/** Tells the owner's settings from those of a build that has started this node, and connects to the owner's storage. */
+export function makeDestinations(
+  { clock, settings, known }: NodeBasics,
+  storages: Storages,
+  meshKey: Uint8Array | undefined,
+): { readonly destinations: BuildDestinations; readonly fitFor: (named: unknown) => NodeFit | null } {
+  const { env } = process
+  const isAutomatic = env[STARTED_BY_BUILD] !== undefined
+  const destinations = new BuildDestinations(
+    { clock, storages },
+    {
+      meshKey: meshKey && { file: settings.meshKey ?? '', digest: digestOfKey(meshKey) },
+      ownersKeyFile: isAutomatic && env.HG_MESH_KEY ? join(known, 'mesh.key') : undefined,
+      ownersStorage: {
+        url: settings.cacheRemote,
+        mode: settings.cacheRemoteMode,
+        env: isAutomatic ? undefined : storageEnvironment(env, '.'),
+      },
+    },
+  )
+  if (!isAutomatic) destinations.storageOf({ storage: { env: {} } })?.prepare()
+
+  function fitFor(named: unknown): NodeFit | null {
+    if (!isNamedDestinations(named)) return null
+    const hasKey = destinations.isInMesh(named)
+    const hasPeers = named.staticPeers === undefined || named.staticPeers === env.HG_PEERS
+    const isIdle = destinations.isIdle && !storages.connections().some(isUploading)
+    if (hasKey) destinations.expectBuild()
+    return { hasKey, hasPeers, isReplaceable: isAutomatic && isIdle }
+  }
+
+  return { destinations, fitFor }
+}
+
+export function digestOfKey(meshKey: Uint8Array): string {
+  return keyDigest(Buffer.from(meshKey).toString('hex'))
+}

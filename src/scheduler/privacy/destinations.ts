@@ -1,0 +1,119 @@
+import { dirname } from 'node:path'
+import { AgingMap } from '../../base/aging-map.ts'
+import type { Clock } from '../../base/clock.ts'
+import { chooseStorage, type OwnersStorage } from '../../cache/remote/storage-choice.ts'
+import type { Storages } from '../../cache/remote/storages.ts'
+import type { Sharing } from '../../cache/sharing.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { Call } from '../calls/call.ts'
+import { withAncestors } from './marker.ts'
+import { type NamedDestinations, namedDestinations, namedKey, withinBuild } from './named-destinations.ts'
+
+/** Where the sources, keys and results of a job that is not private may go. */
+export interface Destinations extends Sharing {
+  /** The only peer that may get anything, if one is named. */
+  readonly peer: PeerId | undefined
+  /** `NAME=value` without secrets. They give a compile ahead the same destinations. */
+  readonly variables: readonly string[]
+}
+
+export interface BuildDestinationsComponents {
+  readonly clock: Pick<Clock, 'now'>
+  readonly storages: Pick<Storages, 'of' | 'recall'>
+}
+
+export interface BuildDestinationsInit {
+  /** The key that the node runs with. */
+  readonly meshKey: { readonly file: string; readonly digest: string } | undefined
+  /** Where the machine's own key would be. Set only if the node has its key from the build that started it. */
+  readonly ownersKeyFile: string | undefined
+  readonly ownersStorage: OwnersStorage
+}
+
+/** A build's record outlives it, because samples of its compiles are checked later. */
+const BUILDS_MAX = 256
+/** How long the node counts as used after a sign of a build that it does not follow. */
+const QUIET_MS = 10_000
+/** Names a recipe's storage. */
+const STORAGE_LABEL = 'HG_RECIPE_STORAGE'
+
+/** Gives each call the destinations that its build has named, and the owner's for those that it has not. */
+export class BuildDestinations {
+  readonly #components: BuildDestinationsComponents
+  readonly #init: BuildDestinationsInit
+  readonly #builds = new AgingMap<string, NamedDestinations>(BUILDS_MAX)
+  readonly #running = new AgingMap<string, { readonly cwd: string; readonly named: NamedDestinations }>(BUILDS_MAX)
+  readonly #ofCalls = new WeakMap<Call['env'], Destinations | 'node-unsafe'>()
+  #expectedAt = Number.NEGATIVE_INFINITY
+  #calledAt = Number.NEGATIVE_INFINITY
+
+  constructor(components: BuildDestinationsComponents, init: BuildDestinationsInit) {
+    this.#components = components
+    this.#init = init
+  }
+
+  /** Whether no build is using the node, or is about to. */
+  get isIdle(): boolean {
+    const quietMs = this.#components.clock.now() - Math.max(this.#expectedAt, this.#calledAt)
+    return [...this.#running.values()].length === 0 && quietMs >= QUIET_MS
+  }
+
+  expectBuild(): void {
+    this.#expectedAt = this.#components.clock.now()
+  }
+
+  buildBegins(build: string, cwd: string, named: NamedDestinations): void {
+    this.#expectedAt = Number.NEGATIVE_INFINITY
+    this.#builds.set(build, named)
+    this.#running.set(build, { cwd, named })
+  }
+
+  buildEnded(build: string): void {
+    this.#running.delete(build)
+  }
+
+  /** `node-unsafe` if the call is meant for another mesh than the node's. */
+  ofCall(call: Call): Destinations | 'node-unsafe' {
+    const destinations = this.#ofCalls.get(call.env) ?? this.#decide(call)
+    this.#ofCalls.set(call.env, destinations)
+    return destinations
+  }
+
+  /** Whether the node runs with the key that is named, or else with the owner's. */
+  isInMesh({ meshKey: named }: Pick<NamedDestinations, 'meshKey'>): boolean {
+    const { meshKey, ownersKeyFile } = this.#init
+    const wanted = named ?? (ownersKeyFile === undefined ? undefined : namedKey(ownersKeyFile, '/'))
+    if (wanted === undefined) return true
+    // The node's own key may have come from a pipe or a removable disk.
+    return wanted.digest === undefined ? wanted.file === meshKey?.file : wanted.digest === meshKey?.digest
+  }
+
+  storageOf({ storage }: NamedDestinations): ReturnType<Storages['of']> | undefined {
+    const settings = chooseStorage(storage, this.#init.ownersStorage)
+    return settings && this.#components.storages.of(settings)
+  }
+
+  #decide(call: Call): Destinations | 'node-unsafe' {
+    const { clock, storages } = this.#components
+    const { env, hello, launcher } = call
+    const build = this.#buildOf(call)
+    const named = build ? withinBuild(build, env, hello.cwd) : namedDestinations(Object.fromEntries(env), hello.cwd)
+    if (!this.isInMesh(named)) return 'node-unsafe'
+    if (build === undefined && launcher !== undefined) this.#calledAt = clock.now()
+    const isRecipe = call.guess !== undefined && call.options.build === undefined
+    const storage = isRecipe ? storages.recall(env.get(STORAGE_LABEL)) : this.storageOf(named)
+    const variables = [
+      ...(named.meshKey ? [`HG_MESH_KEY=${named.meshKey.file}`] : []),
+      ...(storage ? [`${STORAGE_LABEL}=${storage.label}`] : []),
+    ]
+    return { peer: named.peer as PeerId | undefined, replicas: named.peer === undefined, storage, variables }
+  }
+
+  /** A call whose environment a script has cleared belongs to the build in whose directory it runs. */
+  #buildOf({ options, hello, launcher }: Call): NamedDestinations | undefined {
+    if (options.build !== undefined) return this.#builds.get(options.build)
+    const running = launcher === undefined ? [] : [...this.#running.values()]
+    const folders = [...withAncestors([hello.cwd])].filter((folder) => dirname(folder) !== folder)
+    return folders.flatMap((folder) => running.filter(({ cwd }) => cwd === folder))[0]?.named
+  }
+}

@@ -1,0 +1,68 @@
+import { readFileSync, statSync } from 'node:fs'
+import { sha256 } from '../../base/digest.ts'
+import { ifThere } from '../../base/if-there.ts'
+import { added, fields, type Shaped, text } from '../../base/shape.ts'
+import { resolveUserPath } from '../../base/user-path.ts'
+import { type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
+
+const isEnvironment = (value: unknown): value is StorageEnvironment =>
+  typeof value === 'object' && value !== null && Object.values(value).every(text)
+
+/** What an environment says about where data may go. It holds credentials, so it is never logged or saved. */
+export const isNamedDestinations = fields({
+  /** The variable's value, its absolute path, and the digest of the key if that can be read. */
+  meshKey: added(fields({ name: text, file: text, digest: added(text) })),
+  peer: added(text),
+  staticPeers: added(text),
+  storage: fields({ url: added(text), mode: added(text), env: isEnvironment }),
+})
+export type NamedDestinations = Shaped<typeof isNamedDestinations>
+
+type Environment = Readonly<Record<string, string | undefined>>
+
+/** Reads the variables of a command that runs in `cwd`. Empty ones count as unset. */
+export function namedDestinations(env: Environment, cwd: string): NamedDestinations {
+  return {
+    meshKey: env.HG_MESH_KEY ? namedKey(env.HG_MESH_KEY, cwd) : undefined,
+    peer: env.HG_PEER || undefined,
+    staticPeers: env.HG_PEERS || undefined,
+    storage: {
+      url: env.HG_CACHE_REMOTE || undefined,
+      mode: env.HG_CACHE_REMOTE_MODE || undefined,
+      env: storageEnvironment(env, cwd),
+    },
+  }
+}
+
+/** A call may name another key, peer or bucket than its build, or be read-only. Clearing a variable changes nothing. */
+export function withinBuild(
+  build: NamedDestinations,
+  env: ReadonlyMap<string, string>,
+  cwd: string,
+): NamedDestinations {
+  const [key, url, mode] = ['HG_MESH_KEY', 'HG_CACHE_REMOTE', 'HG_CACHE_REMOTE_MODE'].map((name) => env.get(name))
+  const storage =
+    url && url !== build.storage.url ? { url, env: storageEnvironment(Object.fromEntries(env), cwd) } : build.storage
+  return {
+    meshKey: key && key !== build.meshKey?.name ? namedKey(key, cwd) : build.meshKey,
+    peer: env.get('HG_PEER') || build.peer,
+    storage: { ...storage, mode: mode && mode !== 'read-write' ? mode : build.storage.mode },
+  }
+}
+
+/** Far more than a key takes in any encoding. */
+const KEY_FILE_MAX_BYTES = 4_096
+
+export function namedKey(name: string, cwd: string): NonNullable<NamedDestinations['meshKey']> {
+  const file = resolveUserPath(cwd, name)
+  const stat = ifThere(() => statSync(file))
+  // Reading a pipe would wait for its writer, or take the key from the node.
+  const content = stat?.isFile() && stat.size <= KEY_FILE_MAX_BYTES && ifThere(() => readFileSync(file, 'latin1'))
+  // This drops white space, a byte order mark, and the zero bytes of UTF-16.
+  return { name, file, digest: content ? keyDigest(content.replace(/[^!-~]/g, '').toLowerCase()) : undefined }
+}
+
+/** Identifies a mesh key, given in hex, without revealing it. */
+export function keyDigest(hex: string): string {
+  return sha256(`hybridgrid mesh key digest ${hex}`)
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { silentLog } from '../../../../src/base/log.ts'
+import { momentOf } from '../../../../src/cache/cacheable.ts'
+import { chooseStorage } from '../../../../src/cache/remote/storage-choice.ts'
+import { Storages } from '../../../../src/cache/remote/storages.ts'
+import { callOf } from '../../../../src/scheduler/calls/call.ts'
+import type { LauncherHello } from '../../../../src/scheduler/calls/launcher-connection.ts'
+import { BuildDestinations } from '../../../../src/scheduler/privacy/destinations.ts'
+import { namedDestinations } from '../../../../src/scheduler/privacy/named-destinations.ts'
+import { SimClock } from '../../../sim/clock.ts'
+import { MemoryStore } from '../../cache/memory-store.ts'
+import { NEVER, Runner } from '../../cache/remote/runner.ts'
+
+const SERVER = { AWS_ENDPOINT_URL: 'http://127.0.0.1:1' }
+const OWNERS = {
+  url: 's3://owners',
+  mode: 'read-write',
+  env: { ...SERVER, AWS_ACCESS_KEY_ID: 'owner', AWS_SESSION_TOKEN: 'old' },
+} as const
+
+for (const [what, variables, expected] of [
+  ['nothing', {}, OWNERS],
+  ['only a profile for other work', { AWS_PROFILE: 'deploy' }, OWNERS],
+  ['only credentials', { AWS_ACCESS_KEY_ID: 'job' }, { ...OWNERS, env: { ...SERVER, AWS_ACCESS_KEY_ID: 'job' } }],
+  ['the same bucket', { HG_CACHE_REMOTE: OWNERS.url }, OWNERS],
+  [
+    'that bucket with a profile',
+    { HG_CACHE_REMOTE: OWNERS.url, AWS_PROFILE: 'job' },
+    { ...OWNERS, env: { AWS_PROFILE: 'job' } },
+  ],
+  ['another bucket', { HG_CACHE_REMOTE: 's3://job' }, { ...OWNERS, url: 's3://job', env: {} }],
+  ['an invalid bucket', { HG_CACHE_REMOTE: 'job' }, undefined],
+] as const) {
+  test(`the storage of a build that names ${what}`, () => {
+    assert.deepEqual(chooseStorage(namedDestinations(variables, '/').storage, OWNERS), expected)
+  })
+}
+
+function node(keyFile: string) {
+  const clock = new SimClock()
+  const bucket = { get: async () => undefined, put: async () => undefined, close: () => undefined }
+  const connect = () => new Runner(clock, async () => bucket, 'self').remote
+  const file = new MemoryStore().stateFile('unsent')
+  const storages = new Storages(
+    { clock, log: silentLog, file, connect, markedKeys: () => new Set() },
+    { meshKeyDigest: keyFile },
+  )
+  const meshKey = { file: namedDestinations({ HG_MESH_KEY: keyFile }, '/').meshKey?.file ?? '', digest: keyFile }
+  const destinations = new BuildDestinations(
+    { clock, storages },
+    { meshKey, ownersKeyFile: undefined, ownersStorage: OWNERS },
+  )
+  const call = (env: readonly string[]) => callOf({ cwd: '/job/sub', env } as LauncherHello, momentOf(clock))
+  const ahead = (env: readonly string[]) => destinations.ofCall({ ...call(env), guess: { cancelled: NEVER } })
+  return { clock, storages, destinations, call, ahead }
+}
+
+test('samples and compiles ahead keep the destinations of a build that has ended', () => {
+  const { destinations, call, ahead } = node('/job/absent.key')
+  const named = namedDestinations({ HG_MESH_KEY: 'absent.key', HG_CACHE_REMOTE: 's3://job' }, '/job')
+  destinations.buildBegins('job', '/job', named)
+  destinations.storageOf(named)?.prepare()
+  destinations.buildEnded('job')
+  const sample = destinations.ofCall(call(['HG_BUILD=job', 'HG_MESH_KEY=absent.key']))
+  assert.ok(sample !== 'node-unsafe')
+  assert.equal(sample.storage, destinations.storageOf(named))
+  assert.deepEqual(ahead(sample.variables), sample)
+  assert.equal(node('/other.key').ahead(sample.variables), 'node-unsafe')
+  assert.partialDeepStrictEqual(node('/job/absent.key').ahead(sample.variables), { storage: undefined })
+})
+
+test('a new connection closes those that are unused, and they open again on demand', async () => {
+  const { clock, storages } = node('/absent.key')
+  const urls = () => storages.connections().map(({ storage }) => storage.settings.url)
+  const first = storages.of(OWNERS)
+  first.prepare()
+  await clock.run(3_600_000)
+  storages.of({ ...OWNERS, url: 's3://job' }).prepare()
+  assert.deepEqual(urls(), ['s3://job'])
+  first.prepare()
+  assert.deepEqual(urls(), ['s3://owners', 's3://job'])
+})
