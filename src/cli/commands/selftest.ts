@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { resolve } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
+import { resolveUserPath } from '../../base/user-path.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
 import { type Call, type Command, type Context, JSON_FLAG } from '../command.ts'
@@ -125,7 +126,9 @@ async function inWorkspace(
   { status, progress }: { readonly status: NodeStatus; readonly progress: (step: string) => void },
   init: SelftestInit,
 ): Promise<Report> {
-  const { clock, random, stateDirectory, env, interrupted } = context
+  const { clock, random, stateDirectory, cwd, interrupted } = context
+  const { HG_MESH_KEY: key } = context.env
+  const env = { ...context.env, HG_MESH_KEY: key && resolveUserPath(cwd, key) } // The compiles run in another directory.
   const launcher = launcherProgram()
   if (launcher === undefined) throw new CommandError(EXIT.failed, 'the launcher is not built', nativeRemedy)
   const node = localNode(context, status)

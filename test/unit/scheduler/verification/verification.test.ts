@@ -122,7 +122,7 @@ suite('sampling', () => {
   test('sends no sample of a project that has become local-only', async (t) => {
     const { client, build, rest, checks } = await bench()
     await build()
-    t.mock.method(client.components.privacy, 'ofJob', () => 'local-only')
+    t.mock.method(client.components.privacy, 'destinationsOf', () => 'local-only')
     await rest()
     assert.deepEqual(checks(), [])
   })
