@@ -14,6 +14,8 @@ jobs:
     container:
       image: ${{ vars.BUILD_IMAGE }}
     env:
+      # The job's home belongs to another user, so the default would be a small cache in /tmp.
+      HG_HOME: /var/lib/hybridgrid
       HG_MDNS: "off"
     steps:
       - uses: actions/checkout@v5

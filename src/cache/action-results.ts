@@ -47,11 +47,11 @@ export class DiskResults implements ActionResults {
     return stored
   }
 
-  /** Reads all results, or those `used` since the last import, oldest first. This does not count as using them. */
-  *list(which: 'all' | 'used'): Iterable<readonly [ActionKey, ActionResult]> {
+  /** Reads all results, or those used after a wall time, oldest first. This does not count as using them. */
+  *list(usedAfter = Number.NEGATIVE_INFINITY): Iterable<readonly [ActionKey, ActionResult]> {
     const files = this.#files.index.all().filter(({ area }) => area === 'results')
     for (const file of files.sort((a, b) => a.usedAt - b.usedAt)) {
-      const bytes = which === 'all' || this.#files.isUsedSinceImport(file) ? this.#files.readNow(file) : undefined
+      const bytes = file.usedAt > usedAfter ? this.#files.readNow(file) : undefined
       const result = bytes && resultIn(keyOf(file), bytes)
       if (result !== undefined) yield [keyOf(file), result]
     }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
-import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
+import { type FileHandle, open, stat } from 'node:fs/promises'
 import { errnoOf, HybridgridError } from '../base/errors.ts'
+import { replaceArchive } from './archive-file.ts'
 import type { Cache } from './cache.ts'
 import { mayReplicate, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import {
@@ -22,7 +23,7 @@ const HEADER = Buffer.from(`${TITLE}1\n`)
 const CHECKSUM_BYTES = 32
 
 export interface ArchiveComponents extends EntryChecks {
-  readonly cache: Pick<Cache, 'results' | 'blobs' | 'list' | 'noteImport' | 'whenLoaded'>
+  readonly cache: Pick<Cache, 'results' | 'blobs' | 'list' | 'imports' | 'whenLoaded'>
   readonly rules: Pick<ResultRules, 'admit' | 'allows'>
   /** The results of projects that have been marked local-only since they were compiled. */
   readonly markedKeys: () => ReadonlySet<string>
@@ -37,6 +38,8 @@ export interface ArchiveCounts {
   readonly bytes: number
   /** The results that an import left out: see `Rejection`. `unwritten` ones found the disk full. */
   readonly skipped: Readonly<Record<string, number>>
+  /** The export had no results, and left the existing archive alone. The counts are that archive's. */
+  readonly kept?: boolean | undefined
 }
 
 /** An archive cannot be read or written; the message includes a hint. */
@@ -46,42 +49,41 @@ export interface ArchiveTask {
   readonly task: 'import' | 'export-all' | 'export-used'
   /** Absolute. */
   readonly file: string
+  /** The command's working directory and umask. Versions up to 0.4.0 send neither. */
+  readonly cwd?: string | undefined
+  readonly umask?: number | undefined
 }
 
 /** Runs an export or an import. Rejects with `ArchiveError`, or with the reason of `signal`. */
 export function runArchiveTask(
   components: ArchiveComponents,
-  { task, file }: ArchiveTask,
+  task: ArchiveTask,
   signal: AbortSignal,
 ): Promise<ArchiveCounts> {
-  if (task === 'import') return importArchive(components, file, signal)
-  return exportArchive(components, file, task === 'export-used' ? 'used' : 'all', signal)
+  return (task.task === 'import' ? importArchive : exportArchive)(components, task, signal)
 }
 
-/** Writes the results that may leave this machine to `file`: all, or those `used` since the last import. */
+/** Writes the results that may leave this machine to `file`: all, or those used since this job's import. */
 async function exportArchive(
   { cache, rules, meshKey, markedKeys }: ArchiveComponents,
-  file: string,
-  which: 'all' | 'used',
+  { task, file, cwd = file, umask = process.umask() }: ArchiveTask,
   signal: AbortSignal,
 ): Promise<ArchiveCounts> {
   await cache.whenLoaded()
   // Renaming onto a device, such as /dev/null, would replace it.
   if ((await stat(file).catch(() => undefined))?.isFile() === false) throw notRegular(file)
-  const temporary = `${file}.${process.pid}.tmp`
   const checksum = createHash('sha256')
   const counts = { results: 0, bytes: 0, skipped: {} }
-  let handle: FileHandle | undefined
-  const write = async (bytes: Uint8Array) => {
-    checksum.update(bytes)
-    counts.bytes += bytes.length
-    await handle?.writeFile(bytes)
-  }
-  try {
-    handle = await open(temporary, 'wx')
+  let kept: ArchiveCounts | undefined
+  const fill = async (handle: FileHandle) => {
+    const write = async (bytes: Uint8Array) => {
+      checksum.update(bytes)
+      counts.bytes += bytes.length
+      await handle.writeFile(bytes)
+    }
     await write(HEADER)
     const marked = markedKeys()
-    for (const [key, result] of cache.list(which)) {
+    for (const [key, result] of cache.list(task === 'export-used' ? cache.imports.of([file, cwd]) : undefined)) {
       if (marked.has(key)) continue
       signal.throwIfAborted()
       const cacheEntry = mayReplicate(result) && rules.allows(key, result) ? await openEntry(cache, result) : undefined
@@ -92,18 +94,46 @@ async function exportArchive(
     }
     await write(encodeLength(0))
     await write(checksum.copy().digest())
-    await handle.close()
-    await rename(temporary, file)
-    return counts
+    if (counts.results === 0) kept = await usefulArchive(file, marked, signal)
+    return kept === undefined
+  }
+  try {
+    await replaceArchive({ file, mode: ~umask, header: HEADER }, fill)
+    return kept ?? counts
   } catch (error) {
-    await handle?.close()
-    if (handle !== undefined) await rm(temporary, { force: true })
     throw explained(error, `${file} cannot be written`, 'check that its directory exists, is writable and has room')
   }
 }
 
+/** The counts of an existing archive, unless it is empty, cannot be imported, or has results that are now local-only. */
+async function usefulArchive(
+  file: string,
+  marked: ReadonlySet<string>,
+  signal: AbortSignal,
+): Promise<ArchiveCounts | undefined> {
+  let handle: FileHandle | undefined
+  try {
+    handle = await open(file)
+    let results = 0
+    for await (const { key } of entriesIn(handle, file, signal)) {
+      if (marked.has(key)) return undefined
+      results += 1
+    }
+    return results === 0 ? undefined : { results, bytes: (await handle.stat()).size, skipped: {}, kept: true }
+  } catch (error) {
+    if (error instanceof ArchiveError || errnoOf(error) === 'ENOENT') return undefined
+    throw error
+  } finally {
+    await handle?.close()
+  }
+}
+
 /** Stores the results in `file` that pass all checks. Stores nothing if the file is damaged or too large. */
-async function importArchive(components: ArchiveComponents, file: string, signal: AbortSignal): Promise<ArchiveCounts> {
+async function importArchive(
+  components: ArchiveComponents,
+  { file, cwd = file }: ArchiveTask,
+  signal: AbortSignal,
+): Promise<ArchiveCounts> {
   const { cache, maxBytes } = components
   let handle: FileHandle | undefined
   try {
@@ -121,9 +151,10 @@ async function importArchive(components: ArchiveComponents, file: string, signal
       if (isStored) results += 1
       else skipped[why] = (skipped[why] ?? 0) + 1
     }
-    await cache.noteImport()
+    await cache.imports.note([file, cwd])
     return { results, bytes: stats.size, skipped }
   } catch (error) {
+    await cache.imports.noteFailed([file, cwd])
     throw explained(error, `${file} cannot be read`, 'name a file that `hg cache export` has written')
   } finally {
     await handle?.close()
@@ -164,7 +195,13 @@ async function* entriesIn(handle: FileHandle, file: string, signal: AbortSignal)
   const header = await readUpTo(HEADER.length)
   if (!header.toString().startsWith(TITLE))
     throw refusal(`${file} is not a cache archive`, 'name a file that `hg cache export` has written')
-  if (!header.equals(HEADER)) throw refusal(`${file} has a newer format`, 'update hybridgrid on this machine')
+  const version = header.subarray(TITLE.length).toString()
+  if (/^(?:[2-9]\n|[1-9]\d)$/.test(version))
+    throw refusal(`${file} has a newer format`, 'update hybridgrid on this machine')
+  if (version.endsWith('\r'))
+    throw refusal(`${file} is damaged: its line ends were converted`, 'copy it as a binary file')
+  if (!header.equals(HEADER))
+    throw damaged(header.length < HEADER.length ? 'it ends too early' : 'its header is malformed')
   for (let length = (await read(4)).readUInt32BE(); length > 0; length = (await read(4)).readUInt32BE()) {
     signal.throwIfAborted()
     const entry = length > PORTABLE_ENTRY_MAX_BYTES ? undefined : decodePortableEntry(await read(length))

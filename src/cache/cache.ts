@@ -50,9 +50,9 @@ export interface CacheMaintenance {
 export interface Cache extends CacheMaintenance {
   readonly blobs: BlobStore
   readonly results: ActionResults
-  /** All results, including those that the rules refuse, or only those `used` since `noteImport`. */
+  /** All results, including those that the rules refuse, or only those used after a time. */
   readonly list: DiskResults['list']
-  noteImport(): Promise<void>
+  readonly imports: Pick<CacheFiles['imports'], 'note' | 'noteFailed' | 'of'>
   /** Returns immediately. Lookups already find files on disk while the directories are being scanned. */
   start(): Promise<void>
   /** Resolves when the directory scan is complete. */
@@ -74,8 +74,8 @@ export function createCache(components: CacheComponents, init: CacheInit): Cache
   return {
     blobs,
     results,
-    list: (which) => results.list(which),
-    noteImport: () => files.noteImport(),
+    list: (usedAfter) => results.list(usedAfter),
+    imports: files.imports,
     stats: () => ({
       ...init,
       bytes: files.index.bytes,

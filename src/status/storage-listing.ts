@@ -20,10 +20,16 @@ export const isStorageStatus = nullable(isConfigured)
 
 /** An export or import. While it runs, it has neither field. */
 export const isArchiveProgress = fields({
-  done: added(fields({ results: number, bytes: number, skipped: counts })),
+  done: added(fields({ results: number, bytes: number, skipped: counts, kept: added(flag) })),
   error: added(text),
 })
 export type ArchiveProgress = Shaped<typeof isArchiveProgress>
 
 /** Asks for an export or import. Repeating it with the same id asks for its progress. */
-export const isArchiveRequest = fields({ id: text, task: word('import', 'export-all', 'export-used'), file: text })
+export const isArchiveRequest = fields({
+  id: text,
+  task: word('import', 'export-all', 'export-used'),
+  file: text,
+  cwd: added(text),
+  umask: added(number),
+})

@@ -42,3 +42,7 @@ test('jobs and workers dial the name and port of the headless service', () => {
   const dialed = new Set(TEXT.match(/[\w.]+\.cluster\.local:\d+/g))
   assert.deepEqual(dialed, new Set([`${name}.${namespace}.svc.cluster.local:${port}`]))
 })
+
+test('the GitHub job has a state directory outside its home, which belongs to another user', () => {
+  assert.match(read('examples/ci/github-actions.yml'), /^ +HG_HOME: \/var\//m)
+})

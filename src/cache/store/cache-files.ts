@@ -7,6 +7,7 @@ import { bytesOnDisk, type CacheFile, cacheFile, folderOf, isChanged, pathOf, ty
 import { CacheIndex } from './cache-index.ts'
 import type { Disk } from './disk.ts'
 import { findFiles } from './find-files.ts'
+import { ImportMarks } from './import-marks.ts'
 import { SavedUses } from './saved-uses.ts'
 
 export interface CacheFilesComponents {
@@ -45,7 +46,7 @@ export class CacheFiles {
   #temporary = 0
   #loading: Promise<void> | undefined
   #loaded = false
-  #importedAt = Number.NEGATIVE_INFINITY
+  readonly imports: ImportMarks
 
   constructor({ disk, clock, random, log }: CacheFilesComponents, { folder, maxBytes }: CacheFilesInit) {
     this.#disk = disk
@@ -54,7 +55,8 @@ export class CacheFiles {
     this.#folder = folder
     this.#maxBytes = maxBytes
     this.#run = random.hex(8)
-    this.#uses = new SavedUses({ clock, importedAt: () => this.#importedAt, save: (file) => this.#saveUse(file) })
+    this.imports = new ImportMarks({ disk, clock }, folder)
+    this.#uses = new SavedUses({ clock, importedAt: () => this.imports.last, save: (file) => this.#saveUse(file) })
   }
 
   /** Whether the directory scan is complete. */
@@ -64,7 +66,7 @@ export class CacheFiles {
 
   /** Starts the directory scan. Until it completes, files missing from the index are looked up on disk. */
   async start(): Promise<void> {
-    this.#importedAt = Math.round(this.#disk.stat(`${this.#folder}/${IMPORT_MARK}`)?.mtimeMs ?? this.#importedAt)
+    this.imports.load()
     this.#loading ??= this.#load(this.#stopping.signal)
     this.#uses.start()
   }
@@ -79,19 +81,6 @@ export class CacheFiles {
     await Promise.all([this.#loading, ...this.#writes.values()])
     await this.whenRemoved()
     await this.#uses.stop()
-  }
-
-  /** Whether a file was written or used since the last import, or there has been none. */
-  isUsedSinceImport(file: CacheFile): boolean {
-    return file.usedAt > this.#importedAt
-  }
-
-  /** Records that an import has just ended. Never rejects. */
-  async noteImport(): Promise<void> {
-    const mark = `${this.#folder}/${IMPORT_MARK}`
-    this.#importedAt = this.#clock.wallTime() + 1 // Modification times are rounded.
-    await this.#disk.write(mark, new Uint8Array()).catch(() => undefined) // It exists already.
-    await this.#disk.setMtime(mark, this.#importedAt).catch(() => undefined) // A later export then includes more.
   }
 
   /** The index entry for a name, if there is one. */
@@ -304,5 +293,3 @@ export class CacheFiles {
 
 /** On the same file system as the store areas, so that renames are atomic. */
 const TEMPORARY_FOLDER = 'tmp'
-/** An empty file whose modification time is that of the last import. */
-const IMPORT_MARK = 'imported'

@@ -28,14 +28,19 @@ export const cacheExport: Command = {
       name: 'used',
       shape: 'switch',
       usage: '--used',
-      help: 'only results that were used or made since the last import',
+      help: 'only results that were used or made since this job’s import',
     },
     JSON_FLAG,
   ],
   run: async (call, context) => {
-    const { results, bytes } = await runTask(call.flags['used'] === true ? 'export-used' : 'export-all', call, context)
-    const summary = `exported ${counted(results, 'result')} (${byteSize(bytes)})`
-    context.terminal.out(`${call.flags.json === true ? JSON.stringify({ results, bytes }) : summary}\n`)
+    const { results, bytes, kept } = await runTask(
+      call.flags['used'] === true ? 'export-used' : 'export-all',
+      call,
+      context,
+    )
+    if (kept) context.terminal.err(NOTHING_TO_EXPORT)
+    const summary = `${kept ? 'kept' : 'exported'} ${counted(results, 'result')} (${byteSize(bytes)})`
+    context.terminal.out(`${call.flags.json === true ? JSON.stringify({ results, bytes, kept }) : summary}\n`)
     return EXIT.ok
   },
 }
@@ -55,6 +60,9 @@ export const cacheImport: Command = {
   },
 }
 
+const NOTHING_TO_EXPORT =
+  'warning: there are no results to export, so the existing archive is unchanged\n  hint: remove it if its results are no longer wanted\n'
+
 const SKIPPED: Readonly<Record<string, string>> = {
   damaged: 'with a wrong signature or content',
   'other-key': 'not exported with this mesh key',
@@ -68,7 +76,19 @@ const REQUEST_ID_BYTES = 8
 async function runTask(task: ArchiveTask['task'], { argument }: Call, context: Context): Promise<ArchiveCounts> {
   const { ask, cwd, random, interrupted } = context
   if (!argument) throw new CommandError(EXIT.usage, 'no file was named', 'name one, such as hg-cache.bin')
-  const request = { id: random.hex(REQUEST_ID_BYTES), task, file: resolveUserPath(cwd, argument) }
+  if (argument === '-')
+    throw new CommandError(
+      EXIT.usage,
+      'an archive cannot be standard input or output',
+      'name a file, such as hg-cache.bin',
+    )
+  const request = {
+    id: random.hex(REQUEST_ID_BYTES),
+    task,
+    file: resolveUserPath(cwd, argument),
+    cwd,
+    umask: process.umask(),
+  }
   await requireSharedPath(task === 'import' ? request.file : dirname(request.file), context)
   let progress = await ask('cache-archive', isArchiveProgress, request)
   if (progress === undefined) return runWithoutNode(request, context)

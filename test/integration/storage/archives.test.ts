@@ -1,6 +1,17 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
@@ -14,6 +25,7 @@ import { signedResult } from '../../../src/cache/mesh/signatures.ts'
 import { ResultRules } from '../../../src/cache/result-rules.ts'
 import { systemDisk } from '../../../src/cache/store/system-disk.ts'
 import { runCommand } from '../../lab/command.ts'
+import { eventually } from '../../lab/eventually.ts'
 import { entryOf, fakeSignatures, MemoryStore } from '../../unit/cache/memory-store.ts'
 import { keyOf, NEVER } from '../../unit/cache/remote/runner.ts'
 import { undo } from '../undo.ts'
@@ -45,10 +57,10 @@ async function machine(
       contents,
     })
   }
-  const run = (task: ArchiveTask['task'], file: string) =>
+  const run = (task: ArchiveTask['task'], file: string, caller: Pick<ArchiveTask, 'cwd' | 'umask'> = {}) =>
     runArchiveTask(
       { cache, rules, meshKey, maxBytes, markedKeys: () => new Set(), signatures: fakeSignatures('') },
-      { task, file },
+      { task, file, ...caller },
       NEVER,
     )
   const exported = async () => {
@@ -65,10 +77,15 @@ test('an archive carries a job’s results to the next, and --used drops what th
   await first.hgbuild('make')
   await first.hgbuild('--no-remote', 'make', 'secret.o')
   assert.match((await first.hg('cache', 'export', '--used', 'cache.bin')).stdout, /^exported 2 results/)
+  await first.run('sh', '-c', 'umask 077; "$0" cache export private.bin', HG)
+  assert.equal(statSync(join(first.path, 'private.bin')).mode & 0o777, 0o600)
+  assert.match((await first.hg('cache', 'export', '-')).stderr, /cannot be standard input or output/)
   await first.stopNode()
 
   const second = new SmallProject(t)
   assert.match((await second.hg('cache', 'import', archive)).stdout, /^imported 2 results \([^)]*\)\n$/)
+  const unused = await second.hg('cache', 'export', '--used', archive)
+  assert.match(unused.stdout + unused.stderr, /^kept 2 results .*\nwarning: there are no results to export/)
   await second.hg('node', 'start', '--detach')
   assert.match(await second.hgbuild('make', 'a.o'), /1 compile: 1 cached/)
   assert.deepEqual(readFileSync(join(second.path, 'a.o')), readFileSync(join(first.path, 'a.o')))
@@ -110,9 +127,57 @@ test('an archive with any byte changed, cut off or added is refused, and nothing
   ])
   for (const bytes of [...changed, Buffer.concat([good, Buffer.of(0)])]) {
     writeFileSync(file, bytes)
-    await assert.rejects(run('import', file), /is damaged|is not a cache archive|has a newer format|more than fits/)
+    await assert.rejects(run('import', file), /is damaged|is not a cache archive|more than fits/)
   }
   assert.equal(cache.stats().bytes, 0)
+})
+
+test('converted line ends are told from a newer format', async (t) => {
+  const { folder, run } = await machine(t, [])
+  for (const [version, message] of [
+    ['1\r\n', /line ends were converted/],
+    ['2\n', /newer format/],
+  ] as const) {
+    writeFileSync(join(folder, 'file'), `hybridgrid cache archive ${version}`)
+    await assert.rejects(run('import', join(folder, 'file')), message)
+  }
+})
+
+for (const imported of ['archive', 'missing']) {
+  test(`another job’s import takes nothing from the export of a job that imported '${imported}'`, async (t) => {
+    const empty = await machine(t, [])
+    const archive = await empty.exported()
+    const { folder, cache, run } = await machine(t, ['a.c', 'b.c'])
+    const tick = (from = Date.now()) => eventually('the clock moves on', 60_000, async () => Date.now() > from + 1)
+    await tick()
+    await Promise.allSettled([run('import', join(empty.folder, imported), { cwd: '/first' })])
+    await tick()
+    cache.results.find(keyOf('a.c'))
+    await run('import', archive, { cwd: '/second' })
+    assert.equal((await run('export-used', join(folder, 'first'), { cwd: '/first' })).results, 1)
+    assert.equal((await run('export-used', join(folder, 'second'), { cwd: '/second' })).results, 0)
+  })
+}
+
+test('an export follows a link, and adds no permission to an existing archive', async (t) => {
+  const { folder, run } = await machine(t, ['a.c'])
+  const [link, target] = [join(folder, 'link'), join(folder, 'target')]
+  symlinkSync('target', link)
+  await run('export-all', link, { umask: 0o002 })
+  assert.equal(statSync(target).mode & 0o777, 0o664)
+  chmodSync(target, 0o600)
+  await run('export-all', link, { umask: 0o002 })
+  assert.deepEqual([lstatSync(link).isSymbolicLink(), statSync(target).mode & 0o777], [true, 0o600])
+})
+
+test('an export removes what a killed one has left, but not the file of a running one or of the user', async (t) => {
+  const { folder, exported } = await machine(t, ['a.c'])
+  const file = await exported()
+  for (const id of [1, 2]) writeFileSync(`${file}.${id}.tmp`, readFileSync(file))
+  writeFileSync(`${file}.3.tmp`, 'notes')
+  for (const id of [1, 3]) utimesSync(`${file}.${id}.tmp`, 0, 0)
+  await exported()
+  assert.deepEqual(readdirSync(folder), ['archive', 'archive.2.tmp', 'archive.3.tmp', 'cache'])
 })
 
 test('a small archive that would unpack to more than the cache holds is refused', async (t) => {

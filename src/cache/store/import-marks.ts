@@ -1,0 +1,72 @@
+import type { Clock } from '../../base/clock.ts'
+import { sha256 } from '../../base/digest.ts'
+import type { Disk } from './disk.ts'
+
+export interface ImportMarksComponents {
+  readonly disk: Disk
+  readonly clock: Clock
+}
+
+/** No CI job runs for longer. */
+const KEPT_MS = 7 * 86_400_000
+
+/**
+ * When archives were imported, as the modification times of empty files. Jobs that share a cache are told apart by
+ * their paths: the archive and the working directory.
+ */
+export class ImportMarks {
+  /** The time of the last import by any job. */
+  last = Number.NEGATIVE_INFINITY
+  readonly #components: ImportMarksComponents
+  readonly #lastMark: string
+  readonly #folder: string
+
+  constructor(components: ImportMarksComponents, cacheFolder: string) {
+    this.#components = components
+    this.#lastMark = `${cacheFolder}/imported`
+    this.#folder = `${cacheFolder}/imports`
+  }
+
+  load(): void {
+    this.last = this.#timeOf(this.#lastMark) ?? this.last
+  }
+
+  /** Records that a job's import has just ended. Never rejects. */
+  async note(paths: readonly string[]): Promise<void> {
+    this.last = this.#components.clock.wallTime() + 1 // Modification times are rounded.
+    await this.#write([this.#lastMark, ...this.#marksOf(paths)], this.last)
+  }
+
+  /** Records the start of a job that had no archive to import, unless its paths are known. Never rejects. */
+  async noteFailed(paths: readonly string[]): Promise<void> {
+    const unknown = this.#marksOf(paths).filter((mark) => this.#timeOf(mark) === undefined)
+    await this.#write(unknown, this.#components.clock.wallTime())
+  }
+
+  async #write(marks: readonly string[], now: number): Promise<void> {
+    const { disk } = this.#components
+    await disk.makeFolder(this.#folder).catch(() => undefined) // Then only the last import is known.
+    for (const name of await disk.list(this.#folder)) {
+      const mark = `${this.#folder}/${name}`
+      if (now - (this.#timeOf(mark) ?? 0) > KEPT_MS) await disk.remove(mark).catch(() => undefined)
+    }
+    for (const mark of marks) {
+      await disk.write(mark, new Uint8Array()).catch(() => undefined) // It exists already.
+      await disk.setMtime(mark, now).catch(() => undefined) // A later export then includes more.
+    }
+  }
+
+  /** When the job with these paths imported. Another job may share one of them, so the earliest counts. */
+  of(paths: readonly string[]): number {
+    return Math.min(this.last, ...this.#marksOf(paths).flatMap((mark) => this.#timeOf(mark) ?? []))
+  }
+
+  #marksOf(paths: readonly string[]): readonly string[] {
+    return paths.map((path) => `${this.#folder}/${sha256(path)}`)
+  }
+
+  #timeOf(mark: string): number | undefined {
+    const stat = this.#components.disk.stat(mark)
+    return stat && Math.round(stat.mtimeMs)
+  }
+}
