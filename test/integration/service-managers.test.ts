@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
@@ -8,6 +8,7 @@ import { systemClock } from '../../src/base/clock.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import type { AskAgent } from '../../src/cli/agent-client.ts'
 import { runHg } from '../../src/cli/run-hg.ts'
+import { serviceStorage } from '../../src/cli/service/service-storage.ts'
 
 /** `hg` on a simulated platform, whose service manager is a shell script and where no node runs. */
 function machine(t: TestContext, platform: NodeJS.Platform, manager: string, script: string) {
@@ -34,7 +35,7 @@ function machine(t: TestContext, platform: NodeJS.Platform, manager: string, scr
     return { code: await runHg(words, { ...context, interrupted: new AbortController().signal }), said }
   }
   const status = async () => JSON.parse((await hg('service', 'status', '--json')).said)
-  return { folder, home, hg, status, questions }
+  return { folder, home, hg, status, questions, env }
 }
 
 suite('other service managers', { skip: process.platform === 'win32' && 'they are simulated by shell scripts' }, () => {
@@ -48,6 +49,47 @@ suite('other service managers', { skip: process.platform === 'win32' && 'they ar
     assert.equal(code, 0, said)
     assert.match(said, /Privacy & Security > Local Network[\s\S]*Documents, Desktop, Downloads/)
     assert.equal((await status()).active, false, 'a job that is loaded need not run')
+  })
+
+  for (const [platform, manager] of [
+    ['linux', 'systemctl'],
+    ['darwin', 'launchctl'],
+    ['win32', 'schtasks'],
+  ] as const) {
+    test(`on ${platform}, the storage’s variables are kept with its bucket, in a private file`, async (t) => {
+      const { hg, status, folder, env } = machine(t, platform, manager, 'exit 0')
+      const secret = 'hunter2 "$HOME" `x` \\ \' %h'
+      Object.assign(env, {
+        AWS_SECRET_ACCESS_KEY: secret,
+        AWS_ENDPOINT_URL: 'https://localhost:1',
+        AWS_CA_BUNDLE: 'ca.pem',
+      })
+      const { said } = await hg('service', 'install', '--cache-remote', 's3://bucket')
+      const [, file = ''] = /keeps AWS_SECRET_ACCESS_KEY, AWS_ENDPOINT_URL, AWS_CA_BUNDLE in (.*)/.exec(said) ?? []
+      assert.equal(statSync(file).mode & 0o777, 0o600)
+      const description = readFileSync((await status()).file, platform === 'win32' ? 'utf16le' : 'utf8')
+      assert.ok(description.includes(file))
+      assert.doesNotMatch(description + said, /hunter2/)
+      const print = ['--print', 'process.env.AWS_SECRET_ACCESS_KEY + process.env.AWS_CA_BUNDLE']
+      const [program, args] =
+        platform === 'win32'
+          ? [process.execPath, ['--require', file]]
+          : ['/bin/sh', ['-ac', '. "$0" && exec "$@"', file, process.execPath]]
+      assert.equal(String(spawnSync(program, [...args, ...print]).stdout), `${secret}${join(folder, 'ca.pem')}\n`)
+
+      await hg('service', 'install')
+      assert.ok(!existsSync(file) || !readFileSync(file).includes('hunter2'), 'without a bucket, nothing is kept')
+    })
+  }
+
+  test('a system service refuses a profile or a file that its user would not find', (t) => {
+    const { folder } = machine(t, 'linux', 'systemctl', 'exit 0')
+    for (const [name, value] of [
+      ['AWS_PROFILE', 'work'],
+      ['AWS_CA_BUNDLE', 'systemctl'],
+    ] as const) {
+      assert.throws(() => serviceStorage({ env: { [name]: value }, cwd: folder }, 'system'), new RegExp(name))
+    }
   })
 
   test('a task that Windows refuses is not reported as installed, and the node is left alone', async (t) => {

@@ -53,13 +53,18 @@ export const STORAGE_VARIABLES: readonly string[] = [
 /** The values of `STORAGE_VARIABLES`. It holds secrets, also in the URLs of proxies. */
 export type StorageEnvironment = Readonly<Record<string, string>>
 
+/** Whether one of these variables has a path as its value. */
+export function namesFile(variable: string): boolean {
+  return /_(?:FILE|BUNDLE|CERTS)$/.test(variable)
+}
+
 /** Picks the storage's variables in a fixed order. Empty ones count as unset, and files get absolute paths. */
 export function storageEnvironment(env: Readonly<Record<string, string | undefined>>, cwd: string): StorageEnvironment {
   return Object.fromEntries(
     STORAGE_VARIABLES.flatMap((name) => {
       const value = env[name]
       if (!value) return []
-      const isPath = /_(?:FILE|BUNDLE|CERTS)$/.test(name) && !value.startsWith('~/') // The library expands that.
+      const isPath = namesFile(name) && !value.startsWith('~/') // The library expands that.
       return [[name, isPath ? resolve(cwd, value) : value]]
     }),
   )

@@ -6,6 +6,7 @@ import { nodeSettings, SETTING_FLAGS } from '../nodes/node-settings.ts'
 import { closedToOthers, nodeProgram } from '../service/node-program.ts'
 import { localServicePlan, registerService, removeService, serviceState, startService } from '../service/service.ts'
 import type { ServicePlan } from '../service/service-plan.ts'
+import { keptStorageNotice, serviceStorage } from '../service/service-storage.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { endNode } from './uninstall.ts'
 
@@ -37,16 +38,22 @@ export const serviceInstall: Command = {
         'run this command without sudo, or add --system',
       )
     }
-    const { meshKey } = await nodeSettings(flags, context) // Report invalid settings now rather than in the service's log.
+    const { meshKey, cacheRemote } = await nodeSettings(flags, context) // Report invalid settings now rather than in the service's log.
     const { command, variables } = nodeProgram(
       words.filter((word) => word !== '--system'),
       context,
     )
     if (scope === 'system') refuseClosed([process.execPath, command[1] ?? ''])
-    await registerService(plan, { command, variables: { ...variables, ...plan.variables } }, context)
+    const secrets = cacheRemote === undefined ? undefined : serviceStorage(context, scope)
+    await registerService(
+      plan,
+      { command, variables: { ...variables, ...plan.variables }, ...(secrets && { secrets }) },
+      context,
+    )
     if (scope === 'user') await endNode(context)
     await startService(plan, context)
     terminal.err(`the node starts with the machine from now on (${plan.file})\n${plan.notice ?? ''}`)
+    if (secrets !== undefined) terminal.err(keptStorageNotice(secrets, plan.variablesFile))
     if (meshKey === undefined) terminal.err(OPEN_MESH)
     return EXIT.ok
   },

@@ -18,8 +18,10 @@ export interface ServicePlan {
   /** The unit, property list or task definition. */
   readonly file: string
   readonly description: (program: ServiceProgram) => Buffer
-  /** A script that sets the program's variables, where the description cannot. */
-  readonly variablesFile?: string
+  /** A private file with the variables that the description cannot hold, or must not because others can read it. */
+  readonly variablesFile: string
+  /** Its content; undefined if the program needs none. */
+  readonly variablesText: (program: ServiceProgram) => string | undefined
   /** Registers the service. A running node is stopped only after this has succeeded. */
   readonly register: readonly Step[]
   readonly start: readonly Step[]
@@ -62,9 +64,13 @@ function systemdPlan({ scope, configFolder }: ServiceContext): ServicePlan {
     command: ['loginctl', 'enable-linger'],
     otherwise: 'it starts when you log in; `sudo loginctl enable-linger $USER` makes it start at boot',
   }
+  const folder = isSystem ? '/etc/systemd/system' : join(configFolder, 'systemd/user')
+  const variablesFile = join(folder, `${SERVICE_NAME}.env`) // systemd reads it before it changes the user.
   return {
-    file: join(isSystem ? '/etc/systemd/system' : join(configFolder, 'systemd/user'), unit),
-    description: (program) => Buffer.from(systemdUnit(program, scope)),
+    file: join(folder, unit),
+    description: (program) => Buffer.from(systemdUnit(program, scope, program.secrets && variablesFile)),
+    variablesFile,
+    variablesText: secretAssignments,
     register: [{ command: systemctl('daemon-reload') }, { command: systemctl('enable', unit) }],
     start: [{ command: systemctl('restart', unit) }, ...(isSystem ? [] : [atBoot])],
     remove: [{ command: systemctl('disable', '--now', unit) }],
@@ -74,6 +80,12 @@ function systemdPlan({ scope, configFolder }: ServiceContext): ServicePlan {
       ? { HOME: '/var/lib/hybridgrid', HG_HOME: '/var/lib/hybridgrid', XDG_CACHE_HOME: '/var/cache/hybridgrid' }
       : {},
   }
+}
+
+/** Lines that both the shell and systemd read. */
+function secretAssignments({ secrets }: ServiceProgram): string | undefined {
+  const line = ([name, value]: [string, string]) => `${name}="${value.replace(/["\\`$]/g, '\\$&')}"\n`
+  return secrets && Object.entries(secrets).map(line).join('')
 }
 
 /** The user that the system service runs as on macOS, which has no dynamic users. */
@@ -92,7 +104,7 @@ const LAUNCH_AGENT_NOTICE = `macOS does not give a service the permissions of yo
 The Mac on which you build needs no service: after \`hg service remove\`, hgbuild starts a node with your terminal's permissions.
 `
 
-function launchdPlan({ scope, userHome, userId }: ServiceContext): ServicePlan {
+function launchdPlan({ scope, userHome, userId, stateDirectory }: ServiceContext): ServicePlan {
   const isSystem = scope === 'system'
   const domain = isSystem ? 'system' : `gui/${userId}`
   const file = join(
@@ -102,10 +114,18 @@ function launchdPlan({ scope, userHome, userId }: ServiceContext): ServicePlan {
   )
   const leave = { command: ['launchctl', 'bootout', `${domain}/${SERVICE_NAME}`], otherwise: '' }
   const ownFolder = { command: ['install', '-d', '-o', MAC_USER, '-m', '700', MAC_FOLDER] }
+  const variablesFile = isSystem ? `${MAC_FOLDER}.env` : join(stateDirectory, 'service.env')
+  const ownVariables = { command: ['chown', MAC_USER, variablesFile], otherwise: '' } // There may be none.
+  const withSecrets = ['/bin/sh', '-ac', '. "$0" && exec "$@"', variablesFile]
   return {
     file,
-    description: (program) => Buffer.from(launchdPlist(program, isSystem ? MAC_USER : undefined)),
-    register: isSystem ? [ownFolder] : [],
+    description: ({ command, variables, secrets }) => {
+      const program = { command: [...(secrets ? withSecrets : []), ...command], variables }
+      return Buffer.from(launchdPlist(program, isSystem ? MAC_USER : undefined))
+    },
+    variablesFile,
+    variablesText: secretAssignments,
+    register: isSystem ? [ownFolder, ownVariables] : [],
     start: [leave, { command: ['launchctl', 'bootstrap', domain, file], retryOn: JOB_STILL_UNLOADING }],
     remove: [leave],
     forget: [],
@@ -124,6 +144,8 @@ function windowsPlan({ stateDirectory, account }: ServiceContext): ServicePlan {
   return {
     file,
     variablesFile,
+    variablesText: ({ variables, secrets }) =>
+      `Object.assign(process.env, ${JSON.stringify({ ...variables, ...secrets })})\n`,
     description: ({ command: [node = '', ...args] }) => {
       const command = [node, '--require', variablesFile, ...args]
       return Buffer.from(`\ufeff${windowsTask({ command }, account)}`, 'utf16le')

@@ -3,6 +3,8 @@ export interface ServiceProgram {
   /** The program by its absolute path, and its arguments. */
   readonly command: readonly string[]
   readonly variables: Readonly<Record<string, string>>
+  /** More variables, which go into a file that only its owner can read. */
+  readonly secrets?: Readonly<Record<string, string>>
 }
 
 /** The service's name on every platform. */

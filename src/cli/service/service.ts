@@ -38,22 +38,33 @@ export async function registerService(
   program: ServiceProgram,
   context: ServiceContext,
 ): Promise<void> {
-  const files = new Map([[plan.file, plan.description(program)]])
-  if (plan.variablesFile !== undefined) {
-    files.set(plan.variablesFile, Buffer.from(`Object.assign(process.env, ${JSON.stringify(program.variables)})\n`))
-  }
-  const before = [...files.keys()].map((file) => ({ file, bytes: ifThere(() => readFileSync(file)) }))
+  const files: readonly ServiceFile[] = [
+    { file: plan.file, mode: 0o644, content: plan.description(program) },
+    { file: plan.variablesFile, mode: 0o600, content: plan.variablesText(program) },
+  ]
+  const before = files.map((each) => ({ ...each, content: ifThere(() => readFileSync(each.file)) }))
   makeFolder(dirname(plan.file))
-  for (const [file, bytes] of files) writeFileSync(file, bytes, { mode: 0o644 })
+  files.forEach(replaceFile)
   try {
     await runSteps(plan.register, context)
   } catch (error) {
-    for (const { file, bytes } of before) {
-      if (bytes === undefined) rmSync(file)
-      else writeFileSync(file, bytes)
-    }
+    before.forEach(replaceFile)
     throw error
   }
+}
+
+interface ServiceFile {
+  readonly file: string
+  readonly mode: number
+  /** Undefined if the file is not to exist. */
+  readonly content: Buffer | string | undefined
+}
+
+function replaceFile({ file, mode, content }: ServiceFile): void {
+  rmSync(file, { force: true }) // An existing file would keep its permissions.
+  if (content === undefined) return
+  makeFolder(dirname(file), 0o700)
+  writeFileSync(file, content, { mode, flag: 'wx' })
 }
 
 /** Starts a registered service. A node that was started by hand must be stopped first. */
@@ -66,7 +77,7 @@ export async function removeService(plan: ServicePlan, context: ServiceContext):
   if (!existsSync(plan.file)) return false
   await runSteps(plan.remove, context)
   rmSync(plan.file)
-  if (plan.variablesFile !== undefined) rmSync(plan.variablesFile, { force: true })
+  rmSync(plan.variablesFile, { force: true })
   await runSteps(plan.forget, context)
   return true
 }

@@ -4,7 +4,11 @@ import { SERVICE_ABOUT, type ServiceProgram } from './service-program.ts'
  * A systemd unit. The system service runs as a dynamic user that can write only to its directories under `/var`.
  * Further systemd hardening would prevent the node from creating its compile sandboxes.
  */
-export function systemdUnit({ command, variables }: ServiceProgram, scope: 'user' | 'system'): string {
+export function systemdUnit(
+  { command, variables }: ServiceProgram,
+  scope: 'user' | 'system',
+  environmentFile?: string,
+): string {
   const isSystem = scope === 'system'
   return section('Unit', [
     `Description=${SERVICE_ABOUT}`,
@@ -14,6 +18,7 @@ export function systemdUnit({ command, variables }: ServiceProgram, scope: 'user
       section('Service', [
         `ExecStart=${command.map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}`,
         ...Object.entries(variables).map(([name, value]) => `Environment=${quoted(`${name}=${value}`)}`),
+        ...(environmentFile === undefined ? [] : [`EnvironmentFile=${literalPath(environmentFile)}`]),
         ...(isSystem ? DYNAMIC_USER : []),
         'Restart=on-failure',
         'RestartSec=10',
@@ -34,6 +39,11 @@ const DYNAMIC_USER = [
 
 function section(name: string, lines: readonly string[]): string {
   return `[${name}]\n${lines.join('\n')}\n\n`
+}
+
+/** `EnvironmentFile` takes no quotes, and expands wildcards and specifiers (systemd.exec(5)). */
+function literalPath(path: string): string {
+  return path.replace(/[\\*?[]/g, '\\$&').replaceAll('%', '%%')
 }
 
 /** Quotes per systemd.syntax(7), and escapes `%`, which starts a specifier (systemd.unit(5)). */
