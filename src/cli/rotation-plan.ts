@@ -12,7 +12,7 @@ export interface RotationPlan {
   readonly offline: readonly KnownMember[]
 }
 
-/** Excludes blocked machines and every machine that has, or first had, one of these names or ids. */
+/** Excludes blocked machines, those excluded before, and every machine that has, or first had, one of these names or ids. */
 export function planRotation(members: readonly KnownMember[], except: readonly string[]): RotationPlan {
   const namesOf = ({ id, name, first }: KnownMember) => [id, name, first?.name]
   // A typo must not hand the new key to the machine that it was meant to shut out.
@@ -21,7 +21,8 @@ export function planRotation(members: readonly KnownMember[], except: readonly s
     const hint = 'run `hg mesh key rotate` alone to list the machines; one that is not listed gets no key'
     throw new CommandError(EXIT.failed, `no other machine named ${unknown} is known`, hint)
   }
-  const isExcluded = (member: KnownMember) => member.blocked || except.some((name) => namesOf(member).includes(name))
+  const isExcluded = (member: KnownMember) =>
+    member.blocked || member.excluded || except.some((name) => namesOf(member).includes(name))
   const sorted = members.toSorted((a, b) => a.name.localeCompare(b.name))
   const others = sorted.filter((member) => !isExcluded(member))
   return {

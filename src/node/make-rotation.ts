@@ -7,6 +7,7 @@ import { portOf } from './join-mesh.ts'
 import { hostOf } from './libp2p/discovery-addresses.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { explainExcluded } from './rotation/excluded-peers.ts'
 import { FirstMeetings } from './rotation/first-meetings.ts'
 import { keyStore } from './rotation/key-file.ts'
 import { receiveKey, rotateKey } from './rotation/key-rotation.ts'
@@ -21,6 +22,8 @@ export interface RotationParts {
 }
 
 export interface Rotation extends Pick<RunningNode, 'rekeyed'> {
+  /** The mesh's unreached peers, without the advice to invite one that was excluded. */
+  readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
   /** Handlers for the requests of `hg mesh key rotate`. */
   readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
 }
@@ -29,7 +32,7 @@ export interface Rotation extends Pick<RunningNode, 'rekeyed'> {
 export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, meshKey }: RotationParts): Rotation {
   const { clock, log, settings, stateDirectory, stops } = basics
   const { promise: rekeyed, resolve: restart } = Promise.withResolvers<readonly string[]>()
-  if (meshKey === undefined || settings.meshKey === undefined) return { rekeyed, answers: [] }
+  if (meshKey === undefined || settings.meshKey === undefined) return { rekeyed, neighbours: mesh, answers: [] }
 
   const meetings = new FirstMeetings({ clock, log, file: stateFile(log, stateDirectory, 'first-meetings.cbor') })
   stops.add(() => meetings.flush())
@@ -54,17 +57,30 @@ export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, mesh
     names.delete(mesh.self)
     return [...names].map(([id, name]) => {
       const first = meetings.get(id)
-      return { id, name, ...(first && { first }), online: online.has(id), blocked: isBlocked(id) }
+      return {
+        id,
+        name,
+        ...(first && { first }),
+        online: online.has(id),
+        blocked: isBlocked(id),
+        excluded: first?.excluded === true,
+      }
     })
   }
   const rotate = async (args: unknown) => {
     if (!isRotationOrder(args)) return undefined
     const report = await rotateKey(components, args.members, portOf(mesh))
-    if (report.own === 'accepted') restart([])
+    if (report.own !== 'accepted') return report
+    for (const id of args.excluded ?? []) meetings.exclude(id)
+    restart([])
     return report
   }
   return {
     rekeyed,
+    neighbours: {
+      unreached: () => explainExcluded(mesh.unreached(), members()),
+      look: async () => explainExcluded(await mesh.look(), members()),
+    },
     answers: [
       ['known-members', members],
       ['rotate-key', rotate],

@@ -280,7 +280,7 @@ async function startParts(
         nameOf,
         clock,
         now: () => clock.wallTime(),
-        neighbours: mesh,
+        neighbours: rotation.neighbours,
         trust,
         programMakers: (word) => {
           const target = readTarget(word)

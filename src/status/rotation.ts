@@ -11,14 +11,16 @@ const isKnownMember = fields({
   first: added(fields({ name: text, at: number })),
   online: flag,
   blocked: flag,
+  /** An earlier rotation has left it out, and it has not joined since. */
+  excluded: added(flag),
 })
 export type KnownMember = Shaped<typeof isKnownMember>
 
 /** The other machines that a node knows. */
 export const isKnownMembers = list(isKnownMember, MEMBERS_MAX)
 
-/** The ids of the members that are to get a new key. */
-export const isRotationOrder = fields({ members: list(text, MEMBERS_MAX) })
+/** The ids of the members that are to get a new key, and of those that are left out on purpose. */
+export const isRotationOrder = fields({ members: list(text, MEMBERS_MAX), excluded: added(list(text, MEMBERS_MAX)) })
 
 const isDelivery = fields({ id: text, outcome: word(...ROTATE_OUTCOMES, 'unsupported', 'unanswered') })
 export type Delivery = Shaped<typeof isDelivery>

@@ -2,6 +2,7 @@ import { isatty } from 'node:tty'
 import { ROTATE_ANSWER_MS } from '../../protocols/key-rotation.ts'
 import { isKnownMembers, isRotationReport } from '../../status/rotation.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
+import { AgentError } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -36,8 +37,10 @@ export const meshKeyRotate: Command = {
     if (flags.yes !== true) await confirm(context)
 
     // By id, so that a machine that has joined since the list was shown gets nothing.
-    const order = { members: plan.recipients.map(({ id }) => id) }
-    const report = await ask('rotate-key', isRotationReport, order, 2 * ROTATE_ANSWER_MS)
+    const order = { members: plan.recipients.map(({ id }) => id), excluded: plan.excluded.map(({ id }) => id) }
+    const report = await ask('rotate-key', isRotationReport, order, 2 * ROTATE_ANSWER_MS).catch((error: unknown) => {
+      throw error instanceof AgentError && error.reason.code === 'AGENT_SILENT' ? unfinished(error) : error
+    })
     if (report === undefined) throw noNode()
     if (report.own !== 'accepted') throw notRotated(report.own, file)
     terminal.out(reportText(plan, report.deliveries))
@@ -62,6 +65,14 @@ async function confirm({ terminal, interrupted }: Context): Promise<void> {
   stopListening()
   terminal.err('\n')
   if (!/^y/i.test(key)) throw unchanged('leave a machine out with `--except NAME`')
+}
+
+function unfinished({ message }: AgentError): CommandError {
+  return new CommandError(
+    EXIT.failed,
+    `the rotation did not finish: ${message}; this machine and some others may have the new key already`,
+    'start the node and run this command again; it lists the machines that then need an invitation',
+  )
 }
 
 function notRotated(outcome: string, file: string): CommandError {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { planRotation, planText, reportText } from '../../../src/cli/rotation-plan.ts'
+import { explainExcluded } from '../../../src/node/rotation/excluded-peers.ts'
 import type { KnownMember } from '../../../src/status/rotation.ts'
 
 const DAY_MS = 86_400_000
@@ -58,4 +59,15 @@ test('the report says why each machine still needs an invitation, and leaves out
     '  mac  it is offline',
     '',
   ])
+})
+
+test('no message advises inviting a machine that an earlier rotation has excluded', () => {
+  const members = [member('a', 'lost', { online: false, excluded: true })]
+  assert.doesNotMatch(reportText(planRotation(members, []), []), /invitation/)
+  const peer = { reason: 'other-key', version: null, address: '', problem: '', hint: 'invite it' }
+  const unreached = ['lost', null, 'new'].map((name) => ({ ...peer, name }))
+  const invited = (known: readonly KnownMember[]) =>
+    explainExcluded(unreached, known).flatMap(({ name, hint }) => (/invite/.test(hint) ? [name] : []))
+  assert.deepEqual(invited(members), ['new'])
+  assert.deepEqual(invited([]), ['lost', null, 'new'])
 })
