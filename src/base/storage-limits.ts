@@ -13,7 +13,10 @@ export const STORAGE_WAIT_MAX_MS = 2_000
 
 /** Timeout for a request, including the client library's retries. An upload gets more by its size. */
 export const STORAGE_REQUEST_MS = 30_000
-export const STORAGE_UPLOAD_MIN_BYTES_PER_MS = 100
+/** One upload's share of an uplink of 0.5 Mbit/s. Its real progress is hidden by the buffers of the system and of proxies. */
+export const STORAGE_UPLOAD_MIN_BYTES_PER_MS = 8
+/** For this long after a download has succeeded, a refused one is taken for a miss without checking the permission. */
+export const STORAGE_READABLE_MS = 60_000
 /** After this many failures in a row, requests of that kind pause for STORAGE_PAUSE_MS. */
 export const STORAGE_FAILURES_MAX = 3
 export const STORAGE_PAUSE_MS = 5_000

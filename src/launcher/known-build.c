@@ -33,6 +33,8 @@ static void hide_progress(int signal) {
   if (signal == SIGTSTP) end_progress();
 }
 
+static void ignore(int signal) { (void)signal; }
+
 static void no_cleanup(void) {}
 
 /* After this timeout the build starts through Node, which is only slower. */
@@ -128,6 +130,10 @@ static bool is_quiet(char **changes) {
 static _Noreturn void supervise_build(const struct run *run) {
   struct rusage usage = {0};
   int status = await_build(&usage);
+  /* The wait for uploads can be long, and no build is left to end. Signals that are pending were meant for the build. */
+  forward_signals(ignore);
+  wait_for(NULL, 0, 0);
+  forward_signals(die_by_signal);
   struct run unused;
   if (!report_end(run->number, status, &usage) || receive_next_step(&unused, LAUNCHER_SILENCE_MS) == AGENT_GONE) {
     discard_prints();

@@ -244,7 +244,7 @@ const WITHDRAWN = new Uint8Array()
 const VERSION = 'v1'
 const RESULTS = `${VERSION}/results/`
 /** An object that is never written. */
-const PROBE_NAME = `${VERSION}/probe`
+export const PROBE_NAME = `${VERSION}/probe`
 
 function resultName(key: ActionKey): string {
   return RESULTS + key

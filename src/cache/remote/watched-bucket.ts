@@ -6,6 +6,7 @@ import {
   STORAGE_FIRST_ANSWER_MS,
   STORAGE_NEXT_ANSWER_MS,
   STORAGE_PAUSE_MS,
+  STORAGE_READABLE_MS,
   STORAGE_REQUEST_MS,
   STORAGE_UPLOAD_MIN_BYTES_PER_MS,
 } from '../../base/storage-limits.ts'
@@ -21,7 +22,7 @@ export interface StorageProblem {
   readonly detail: string
   /** Whether it affects only uploads. */
   readonly isUpload: boolean
-  /** The time since it was last seen; 0 while it lasts. */
+  /** The time since it last affected a request; 0 for uploads, which are retried. */
   readonly agoMs: number
 }
 
@@ -38,6 +39,8 @@ interface Failures {
   readonly inRow: number
   readonly lastAt: number
   readonly last: StorageError
+  /** When a request last failed, or was left out for that reason. */
+  seenAt: number
 }
 
 /** Makes requests with a timeout, and records their failures instead of rejecting. */
@@ -48,7 +51,13 @@ export class WatchedBucket {
   /** When each problem that concerns single objects was last seen. */
   readonly #noted = new Map<StorageProblem['code'], number>()
   #opening: Promise<Bucket> | undefined
-  #requests = 0
+  /** The requests in flight, each with the time by which a slow uplink has sent it. */
+  readonly #requests = new Set<{ readonly sentBy: number }>()
+  #lastEndedAt = 0
+  /** The name of an object that exists. */
+  #existing: string | undefined
+  #lastHitAt = Number.NEGATIVE_INFINITY
+  #readCheck: { readonly at: number; readonly done: Promise<unknown> } | undefined
   #hasAnswered = false
   /** Since when requests have been waiting without any of them being answered. */
   #waitingSince: number | undefined
@@ -59,19 +68,33 @@ export class WatchedBucket {
 
   /** Resolves to `failed` if the request did. */
   get(name: string, maxBytes: number): Promise<Awaited<ReturnType<Bucket['get']>> | 'failed'> {
-    return this.#request('download', STORAGE_REQUEST_MS, (bucket, signal) => bucket.get(name, maxBytes, signal))
+    return this.#request('download', 0, (bucket, signal) =>
+      this.#read(bucket, name, maxBytes, signal).catch(async (error: unknown) => {
+        if (!mayBeMiss(error)) throw error
+        if (!this.#isReadable) await this.#checkReading()
+        if (!this.#isReadable) throw error
+        return undefined
+      }),
+    )
   }
 
   /** Resolves to whether the object was stored. */
   async put(name: string, bytes: Uint8Array): Promise<boolean> {
-    const timeoutMs = STORAGE_REQUEST_MS + bytes.length / STORAGE_UPLOAD_MIN_BYTES_PER_MS
-    return (await this.#request('upload', timeoutMs, (bucket, signal) => bucket.put(name, bytes, signal))) !== 'failed'
+    const sendingMs = bytes.length / STORAGE_UPLOAD_MIN_BYTES_PER_MS
+    const answer = await this.#request('upload', sendingMs, (bucket, signal) => bucket.put(name, bytes, signal))
+    if (answer === 'failed') return false
+    this.#existing = name
+    if (this.#failures.has('download')) await this.#checkReading()
+    return true
   }
 
-  /** Whether such requests keep failing, so that none should be made for now. */
+  /** Whether such requests keep failing, so that the caller should leave one out. */
   isPaused(direction: Direction): boolean {
-    const { inRow = 0, lastAt = 0 } = this.#failures.get(direction) ?? {}
-    return inRow >= STORAGE_FAILURES_MAX && this.#components.clock.now() - lastAt < STORAGE_PAUSE_MS
+    const now = this.#components.clock.now()
+    const failures = this.#failures.get(direction)
+    if (!failures || failures.inRow < STORAGE_FAILURES_MAX || now - failures.lastAt >= STORAGE_PAUSE_MS) return false
+    failures.seenAt = now
+    return true
   }
 
   /** Ends the pause of such requests until the next failure. */
@@ -82,8 +105,11 @@ export class WatchedBucket {
 
   /** Whether the storage seems to hang. */
   get isSilent(): boolean {
-    const patienceMs = this.#hasAnswered ? STORAGE_NEXT_ANSWER_MS : STORAGE_FIRST_ANSWER_MS
-    return this.#waitingSince !== undefined && this.#components.clock.now() - this.#waitingSince >= patienceMs
+    if (this.#waitingSince === undefined || this.#isIdle) return false
+    const now = this.#components.clock.now()
+    if (!this.#hasAnswered) return now - this.#waitingSince >= STORAGE_FIRST_ANSWER_MS
+    const sentBy = Math.max(this.#waitingSince, ...[...this.#requests].map((request) => request.sentBy))
+    return now - sentBy >= STORAGE_NEXT_ANSWER_MS
   }
 
   /** Records a problem with a request that succeeded. */
@@ -95,12 +121,20 @@ export class WatchedBucket {
     const now = this.#components.clock.now()
     const noted = [...this.#noted].map(([code, at]) => ({ code, detail: '', isUpload: false, agoMs: now - at }))
     if (this.isSilent) return [{ code: 'silent', detail: '', isUpload: false, agoMs: 0 }, ...noted]
-    const download = this.#failures.get('download')?.last
-    const upload = this.#failures.get('upload')?.last
-    const failures = download?.reason.code === upload?.reason.code ? [download] : [download, upload]
-    const lasting = failures.flatMap((failure) =>
-      failure ? { code: failure.reason.code, detail: failure.message, isUpload: failure === upload, agoMs: 0 } : [],
-    )
+    const download = this.#failures.get('download')
+    const upload = this.#failures.get('upload')
+    const describe = ({ last }: Failures) => ({
+      code: last.reason.code,
+      detail: last.message,
+      isUpload: false,
+      agoMs: 0,
+    })
+    if (upload && upload.last.reason.code === download?.last.reason.code && !mayBeMiss(upload.last))
+      return [describe(upload), ...noted]
+    const lasting = [
+      ...(upload ? [{ ...describe(upload), isUpload: true }] : []),
+      ...(download ? [{ ...describe(download), agoMs: now - download.seenAt }] : []),
+    ]
     return [...lasting, ...noted]
   }
 
@@ -118,19 +152,48 @@ export class WatchedBucket {
     )
   }
 
+  /** Whether the last request is too long ago to say that the storage still hangs. */
+  get #isIdle(): boolean {
+    return this.#requests.size === 0 && this.#components.clock.now() - this.#lastEndedAt > STORAGE_NEXT_ANSWER_MS
+  }
+
+  get #isReadable(): boolean {
+    return this.#components.clock.now() - this.#lastHitAt < STORAGE_READABLE_MS
+  }
+
+  async #read(bucket: Bucket, name: string, maxBytes: number, signal: AbortSignal): ReturnType<Bucket['get']> {
+    const found = await bucket.get(name, maxBytes, signal)
+    if (found !== undefined) [this.#existing, this.#lastHitAt] = [name, this.#components.clock.now()]
+    return found
+  }
+
+  /** Finds out whether downloads work, by beginning one of an object that exists. At most one request for each pause. */
+  async #checkReading(): Promise<void> {
+    const [name, at] = [this.#existing, this.#components.clock.now()]
+    if (name === undefined) return
+    if (this.#readCheck === undefined || at - this.#readCheck.at >= STORAGE_PAUSE_MS)
+      this.#readCheck = {
+        at,
+        done: this.#request('download', 0, (bucket, signal) => this.#read(bucket, name, 0, signal)),
+      }
+    await this.#readCheck.done
+  }
+
   async #request<T>(
     direction: Direction,
-    timeoutMs: number,
+    sendingMs: number,
     work: (bucket: Bucket, signal: AbortSignal) => Promise<T>,
   ): Promise<T | 'failed'> {
     const { clock, open } = this.#components
     // A signal of its own, because Node warns about many listeners on one.
     const signal = AbortSignal.any([this.#stopping.signal])
-    this.#requests += 1
-    this.#waitingSince ??= clock.now()
+    if (this.#waitingSince === undefined || this.#isIdle) this.#waitingSince = clock.now()
+    // Not from now, or new requests would keep hiding that the storage hangs.
+    const request = { sentBy: this.#waitingSince + sendingMs }
+    this.#requests.add(request)
     let isAnswered = true
     try {
-      const answer = await withDeadline(clock, timeoutMs, signal, async (deadline) => {
+      const answer = await withDeadline(clock, STORAGE_REQUEST_MS + sendingMs, signal, async (deadline) => {
         this.#opening ??= open()
         return work(await untilAborted(this.#opening, deadline), deadline)
       })
@@ -139,11 +202,13 @@ export class WatchedBucket {
       return answer
     } catch (error) {
       isAnswered = !(error instanceof DeadlineError)
+      this.#hasAnswered ||= mayBeMiss(error)
       if (!signal.aborted) this.#failed(direction, error)
       return 'failed'
     } finally {
-      this.#requests -= 1
-      if (isAnswered) this.#waitingSince = this.#requests > 0 ? clock.now() : undefined
+      this.#requests.delete(request)
+      this.#lastEndedAt = clock.now()
+      if (isAnswered) this.#waitingSince = this.#requests.size > 0 ? clock.now() : undefined
     }
   }
 
@@ -153,6 +218,13 @@ export class WatchedBucket {
     const last = error instanceof StorageError ? error : new StorageError({ code: 'failed' }, name)
     const before = this.#failures.get(direction)
     if (before?.last.message !== last.message) log.warn(`a storage ${direction} failed`, { why: last.message })
-    this.#failures.set(direction, { inRow: (before?.inRow ?? 0) + 1, lastAt: clock.now(), last })
+    // A pause after misses would lose the hits that follow them.
+    const inRow = direction === 'download' && mayBeMiss(last) ? 0 : (before?.inRow ?? 0) + 1
+    this.#failures.set(direction, { inRow, lastAt: clock.now(), seenAt: clock.now(), last })
   }
+}
+
+/** Without the permission s3:ListBucket, Amazon S3 refuses to say that an object does not exist. */
+function mayBeMiss(error: unknown): boolean {
+  return error instanceof StorageError && /^AccessDenied\b/.test(error.message)
 }

@@ -31,7 +31,9 @@ const TITLES = {
 const LOG_LINES = 60
 
 /** Collects what a bug report needs. It works without a node and with broken settings, since that is when it is needed. */
-export async function bugReport(context: Pick<Context, 'ask' | 'stateDirectory' | 'env' | 'cwd'>): Promise<BugReport> {
+export async function bugReport(
+  context: Pick<Context, 'ask' | 'stateDirectory' | 'env' | 'cwd' | 'clock'>,
+): Promise<BugReport> {
   const { ask, stateDirectory, env } = context
   const redact = redactor(env, [homedir(), ...allHomes()])
   const section = async (collect: () => Promise<readonly string[]>) => {

@@ -13,7 +13,9 @@ export interface Finding extends Diagnosis {
   readonly check: string
 }
 
-export type CheckContext = Pick<Context, 'ask' | 'stateDirectory' | 'env'> & { readonly settings: Settings }
+export type CheckContext = Pick<Context, 'ask' | 'stateDirectory' | 'env' | 'cwd' | 'clock'> & {
+  readonly settings: Settings
+}
 
 export interface Check {
   readonly name: string

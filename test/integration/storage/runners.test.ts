@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
-import { globSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, beforeEach, describe, type TestContext, test } from 'node:test'
 import { storageToolsMissing } from '../../../scripts/storage-tools.ts'
 import { systemClock } from '../../../src/base/clock.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isStorageStatus } from '../../../src/status/storage-listing.ts'
+import { startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { type FaultyStorage, startFaultyStorage } from './faulty-storage.ts'
 import { BUCKET } from './minio.ts'
-import { SmallProject } from './small-project.ts'
+import { HG, SmallProject } from './small-project.ts'
 
 const WAIT_MAX_MS = 180_000
 
@@ -98,6 +99,22 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     const single = await project.hgbuild('-v', 'c99', '-c', 'secret.c')
     assert.match(single, /s3:\/\/results\/single is full/)
     assert.doesNotMatch(single, /did not finish/)
+    storage.fault = 'none'
+  })
+
+  test('SIGTERM ends a repeated build that only waits for its uploads', async (t) => {
+    const project = await connected(runner(t, 'signal'))
+    await project.hgbuild('make')
+    project.write('a.c', 'int a(void) { return 5; }\n')
+    project.write('Makefile', 'all: a.o\n\t@echo $$PPID >make.pid\n')
+    storage.fault = 'hanging'
+    const build = startCommand([`${HG}build`, 'make'], { cwd: project.path, env: project.env })
+    await eventually('make has ended', WAIT_MAX_MS, async () => !existsSync(`/proc/${project.read('make.pid').trim()}`))
+    await eventually('hgbuild has ended', WAIT_MAX_MS, async () => {
+      if (build.alive()) build.kill('SIGTERM')
+      return !build.alive()
+    })
+    assert.equal((await build.ended).exitCode, undefined)
     storage.fault = 'none'
   })
 

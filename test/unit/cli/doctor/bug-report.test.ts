@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { systemClock } from '../../../../src/base/clock.ts'
 import { bugReport, bugReportText } from '../../../../src/cli/doctor/bug-report.ts'
 import { redactor } from '../../../../src/cli/doctor/redact.ts'
 
@@ -19,7 +20,13 @@ async function reportWith(
   for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text, { mode: 0o600 })
   const quiet = { PATH: '', HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' }
   return bugReportText(
-    await bugReport({ ask: async () => undefined, stateDirectory: home, cwd: home, env: { ...quiet, ...env } }),
+    await bugReport({
+      ask: async () => undefined,
+      stateDirectory: home,
+      cwd: home,
+      clock: systemClock,
+      env: { ...quiet, ...env },
+    }),
   )
 }
 

@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { systemClock } from '../../../../src/base/clock.ts'
 import { AgentError, type AskAgent } from '../../../../src/cli/agent-client.ts'
 import { CHECKS } from '../../../../src/cli/doctor/doctor-checks.ts'
 import { resolveSettings } from '../../../../src/node/settings/settings.ts'
@@ -16,7 +17,9 @@ async function finding(t: TestContext, name: string, ask: AskAgent) {
   const machine = { hostname: 'here', cores: 1 }
   const settings = resolveSettings({ flags: {}, env: {}, file: undefined, machine, cwd: folder })
   const check = CHECKS.find((each) => each.name === name)
-  return [await check?.run({ ask, stateDirectory: folder, env: { PATH: folder }, settings })].flat()[0]
+  return [
+    await check?.run({ ask, clock: systemClock, cwd: folder, stateDirectory: folder, env: { PATH: folder }, settings }),
+  ].flat()[0]
 }
 
 /** A node that gives this answer. */
