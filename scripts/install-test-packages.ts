@@ -39,6 +39,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   prometheus: ['prometheus', INTEGRATION],
   'clang-tidy': ['clang-tidy', INTEGRATION],
   'clang-tidy-19': ['clang-tidy-19', BOTH],
+  'clang-tidy-22': ['clang-tidy-22', INTEGRATION],
   mold: ['mold', INTEGRATION],
   'aarch64-linux-gnu-gcc': ['gcc-aarch64-linux-gnu libc6-dev-arm64-cross', INTEGRATION],
   'arm-none-eabi-gcc': ['gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi', INTEGRATION],

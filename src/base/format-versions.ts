@@ -30,6 +30,7 @@ export const FORMAT_VERSIONS = {
   // SQLite's `user_version`, which is the number of migrations.
   'history.sqlite': 2,
   'recipes.sqlite': 1,
+  'sources.sqlite': 1,
   'result-folders.sqlite': 1,
 } as const
 

@@ -10,8 +10,6 @@ export const GUESSED_BUILDS_MAX = 8
 export const LISTED_COMPILES_MAX = 50_000
 /** How many of them have their command lines worked out at a time. Choosing among these takes about a millisecond. */
 export const PREDICTIONS_MAX = 2_000
-/** Entries of a directory that is searched for sources when no build file lists them. */
-export const GUESSED_FOLDER_MAX = 2_000
 /** How long a worker lets a guess wait for an idle slot. Clients send one only if they expect a slot much sooner. */
 export const GUESS_WAIT_MAX_MS = 3_000
 

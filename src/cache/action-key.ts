@@ -31,6 +31,8 @@ export interface ActionDescription {
   readonly isLink?: boolean
   /** The names in a configure test's paths that the key leaves out. */
   readonly randomNames?: RandomNames | undefined
+  /** Set for kinds of actions whose results an earlier release may have stored wrongly, so that those cannot match. */
+  readonly revision?: number | undefined
 }
 
 /** The cache key of an action. The order of files, links, directories and variables does not affect it. */
@@ -59,7 +61,8 @@ export function actionKey(action: ActionDescription): ActionKey {
     encodeList(keyArgs) +
     encodeList([...env].sort()) +
     encodeList(links.map(({ path, target }) => encodeList([relative(path), relative(target)])).sort()) +
-    encodeList(folders.map(relative).sort())
+    encodeList(folders.map(relative).sort()) +
+    (action.revision ?? '')
   return sha256(text) as ActionKey
 }
 
@@ -84,8 +87,9 @@ function withoutRandomNames(action: ActionDescription): ActionDescription {
 /** Tells a placeholder from a directory that is really called so. */
 const WITH_PLACEHOLDERS = 'with placeholders'
 
-/** Whether a replica can derive the same key from a request, which omits clock use and precompiled header origins. */
-export function isKeyComputableByReplicas({ date, usesTimestamp, tree }: ActionDescription): boolean {
+/** Whether a replica can derive the same key from a request, which omits clock use, revision and precompiled header origins. */
+export function isKeyComputableByReplicas({ date, usesTimestamp, tree, revision }: ActionDescription): boolean {
+  if (revision !== undefined) return false
   return date === undefined && !usesTimestamp && tree.files.every(({ madeBy }) => madeBy === undefined)
 }
 

@@ -56,7 +56,14 @@ import { TreePacker } from '../scheduler/tools/tree-packer.ts'
 import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
 import type { History } from '../status/history/history.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import { type AheadPart, type AheadParts, startAhead, startSpeculator, withOwnWorker } from './make-ahead.ts'
+import {
+  type AheadPart,
+  type AheadParts,
+  startAhead,
+  startSourceRecords,
+  startSpeculator,
+  withOwnWorker,
+} from './make-ahead.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
 import { qualificationAnswers, startQualification } from './make-qualification.ts'
@@ -151,7 +158,8 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     counted: parts.countedAhead,
   })
   const { attention, cores, launcher: launcherPath } = parts
-  const speculator = startSpeculator(basics, { ...components, executor, attention, cores }, ahead)
+  const sources = startSourceRecords(basics, parts.jobs)
+  const speculator = startSpeculator(basics, { ...components, sources, executor, attention, cores }, ahead)
   const { followLibrary: library = '' } = parts
   // LD_PRELOAD splits at spaces and colons, and expands `$`.
   const canFollow = process.platform === 'linux' && existsSync(library) && !/[\s:$]/.test(library)
@@ -174,6 +182,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
     ...qualificationAnswers(qualifications),
+    ['last-guess', (source: unknown) => sources.lastGuess(String(source)) ?? null],
     ['peer-failures', () => client.peerFailures.all()],
   ])
   const answer = async (name: string, args: unknown) => handlers.get(name)?.(args)

@@ -5,6 +5,7 @@ import { messageOf } from '../base/errors.ts'
 import { namesIn } from '../base/names-in.ts'
 import { repeat } from '../base/repeat.ts'
 import { allowsRemote } from '../base/switches.ts'
+import { openTables } from '../base/tables-file.ts'
 import { toolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
 import { inProcessSessions } from '../protocols/in-process-sessions.ts'
 import { Ahead, type AheadComponents } from '../scheduler/ahead/ahead.ts'
@@ -16,13 +17,16 @@ import { type InPlaceComponents, inPlaceExecutor } from '../scheduler/ahead/in-p
 import { AheadNews } from '../scheduler/ahead/news.ts'
 import { ProjectFolders } from '../scheduler/ahead/project-folders.ts'
 import { Watches } from '../scheduler/ahead/watches.ts'
+import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Executor } from '../scheduler/execution/action.ts'
 import { cachingExecutor } from '../scheduler/execution/caching-executor.ts'
 import type { ExecutorComponents } from '../scheduler/execution/components.ts'
+import { guessPrivacyExecutor } from '../scheduler/execution/guess-privacy-executor.ts'
 import { privacyExecutor } from '../scheduler/execution/privacy-executor.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
 import type { JobMemory } from '../scheduler/placing/job-costs.ts'
 import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
+import { SOURCE_TABLES, SourceRecords } from '../scheduler/privacy/source-records.ts'
 import { createRemoteCompile, type RemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import { Speculator, type SpeculatorComponents } from '../scheduler/speculation/speculator.ts'
 import type { ToolComponents } from '../scheduler/tools/tool.ts'
@@ -136,7 +140,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
 /** Starts looking ahead of running builds, which works on every system. Undefined if the feature is off. */
 export function startSpeculator(
   { settings, stops }: NodeBasics,
-  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds'>,
+  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds'> & { readonly sources: SourceRecords },
   ahead: AheadPart | undefined,
 ): Speculator | undefined {
   if (settings.ahead === 'off') return undefined
@@ -148,9 +152,19 @@ export function startSpeculator(
   }
   const { stat, read } = treeFiles
   const buildFiles = { stat, read, names: namesIn, realPath: systemMarkerFiles.realPath }
-  const speculator = new Speculator({ ...components, buildFiles, earlierBuilds })
+  const executor = guessPrivacyExecutor(components, components.executor)
+  const speculator = new Speculator({ ...components, executor, buildFiles, earlierBuilds })
   stops.add(() => speculator.stop())
   return speculator
+}
+
+/** Records private sources even while looking ahead is off, because a later node may have it on. */
+export function startSourceRecords({ clock, log, stateDirectory, stops }: NodeBasics, jobs: JobLog): SourceRecords {
+  const database = openTables(join(stateDirectory, 'sources.sqlite'), SOURCE_TABLES, log)
+  const sources = new SourceRecords({ clock, log, database, files: systemMarkerFiles })
+  jobs.subscribe((record, called) => sources.noteCall(record, called))
+  stops.add(async () => database.close())
+  return sources
 }
 
 /** Returns whether the recipes are gone. */

@@ -51,7 +51,7 @@ export async function servePages(
   const also = [...forPeople, ...forTools]
   const admits = async (host: string) => (await parts.trust?.admitsHost(host)) ?? true
   const server = await startStatusServer(
-    { page, version, also, admits },
+    { page, version, also, admits, log },
     { host: settings.httpHost, port: settings.httpPort },
   )
   stops.add(() => server.stop())

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { FastifyInstance } from 'fastify'
-import { errnoOf, HybridgridError } from '../base/errors.ts'
+import { errnoOf, HybridgridError, messageOf } from '../base/errors.ts'
 import {
   ENTRY_TRANSFER_MAX_MS,
   HTTP_CONNECTIONS_MAX,
@@ -9,6 +9,7 @@ import {
   HTTP_REQUEST_MS,
   HTTP_STALLED_MS,
 } from '../base/limits.ts'
+import type { Logger } from '../base/log.ts'
 import { isPortTaken, wouldShadowListener } from '../base/ports.ts'
 import type { StatusServerComponents } from './http-pages.ts'
 
@@ -35,7 +36,7 @@ export interface RunningStatusServer {
  * request, because most nodes never get one.
  */
 export async function startStatusServer(
-  components: StatusServerComponents,
+  components: StatusServerComponents & { readonly log?: Logger },
   { host, port }: StatusServerInit,
 ): Promise<RunningStatusServer> {
   const server = createServer({
@@ -47,10 +48,13 @@ export async function startStatusServer(
   server.maxConnections = HTTP_CONNECTIONS_MAX
   let app: Promise<FastifyInstance> | undefined
   server.on('request', (request, response) => {
-    app ??= loadPages(components)
+    app ??= loadPages(components).catch((error: unknown) => {
+      components.log?.warn('the HTTP routes could not be loaded; restart the node', { why: messageOf(error) })
+      throw error
+    })
     app.then(
       ({ routing }) => routing(request, response),
-      () => response.writeHead(500).end(),
+      () => response.writeHead(503, { 'content-type': 'text/plain' }).end(NEEDS_RESTART),
     )
   })
   try {
@@ -73,6 +77,9 @@ export async function startStatusServer(
     },
   }
 }
+
+const NEEDS_RESTART =
+  'This node cannot load its HTTP routes, probably because hybridgrid was upgraded. Restart it: `hg node stop`, then `hg node start`.\n'
 
 async function loadPages(components: StatusServerComponents): Promise<FastifyInstance> {
   const { statusPages } = await import('./http-pages.ts')

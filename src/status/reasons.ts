@@ -129,6 +129,10 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy:
       'A worker needs hybridgrid 0.3.0 or later with the full sandbox, and the same gcc, either installed or shipped.',
   },
+  'no-tidy-peers': {
+    brief: 'no machine for clang-tidy',
+    remedy: 'A worker needs Linux with the full sandbox, which most containers lack. Run `hg doctor` on the worker.',
+  },
   'toolchain-in-transit': {
     brief: 'while the compiler was being sent',
     remedy: 'No action needed: peers keep the compiler once it has arrived.',

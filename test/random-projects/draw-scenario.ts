@@ -10,6 +10,7 @@ import { selfTest, sourceWithObjects, unnamedOutput } from './pieces/programs.ts
 import { sameNames, stages, variant } from './pieces/variants.ts'
 import { BUILD_TOOLS, type BuildTool } from './render-build.ts'
 import type { Scenario } from './scenario.ts'
+import { drawSlips } from './slips.ts'
 import { appText, DATA, HEADERS, unitText } from './unit-text.ts'
 
 /** What small projects do often stands here more than once. */
@@ -67,7 +68,8 @@ export function drawScenario(seed: number): Scenario {
   const links = drawLinks(files, random)
   const own = parts.flatMap(({ edits = [] }) => edits)
   const editable = { units: [...units, app], rules, buildFile: tool.path, own }
-  return { files, links, steps: drawSteps(kit, tool, rules, () => drawEdit(editable, random)) }
+  const steps = drawSteps(kit, tool, rules, () => drawEdit(editable, random))
+  return { files, links, steps: [...steps, ...drawSlips(random, family)] }
 }
 
 const STEMS = ['list', 'util', 'main', 'test', 'a'] as const

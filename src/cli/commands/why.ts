@@ -1,7 +1,8 @@
 import { printable } from '../../base/printable.ts'
-import { nullable } from '../../base/shape.ts'
+import { fields, nullable, number, text } from '../../base/shape.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { TIDY_SUFFIX } from '../../scheduler/calls/job-log.ts'
+import type { SentGuess } from '../../scheduler/privacy/source-records.ts'
 import { isJobStatus, type JobStatus } from '../../status/job-listing.ts'
 import { localReason, missOfJob, REMOTE_EXPLANATION } from '../../status/reasons.ts'
 import type { Command } from '../command.ts'
@@ -9,6 +10,8 @@ import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { dayAndTime, elapsed } from '../terminal/wording.ts'
+
+const isSentGuess = fields<SentGuess>({ peer: text, at: number })
 
 export const why: Command = {
   words: ['why'],
@@ -24,11 +27,19 @@ export const why: Command = {
       (await ask('last-compile', isFound, { source: resolveUserPath(cwd, argument) })) ??
       (await ask('last-compile', isFound, { source: argument }))
     if (job === undefined) throw noNode()
-    if (job === null) {
+    // A node before 0.5.0 does not know this query.
+    const lastGuess = (source: string) => ask('last-guess', nullable(isSentGuess), source).catch(() => undefined)
+    const guess = (await lastGuess(resolveUserPath(cwd, argument))) ?? (await lastGuess(argument))
+    if (job === null && !guess) {
       const hint = 'build it with `hgbuild`; only compiles that went through this machine’s node are recorded'
       throw new CommandError(EXIT.failed, `${argument} was not compiled in the last 30 days`, hint)
     }
-    terminal.out(whyText(job, clock.wallTime(), paintFor(terminal.columns, env)))
+    const [now, paint] = [clock.wallTime(), paintFor(terminal.columns, env)]
+    terminal.out(job ? whyText(job, now, paint) : `No build compiled ${argument} in the last 30 days.\n`)
+    if (guess)
+      terminal.out(
+        `${paint.strong('Sent as a guess:')} to ${printable(guess.peer)}, at ${dayAndTime(guess.at, now)}.\n`,
+      )
     return EXIT.ok
   },
 }

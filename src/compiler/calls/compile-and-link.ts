@@ -4,6 +4,7 @@ import type { CommandLine } from './command-line.ts'
 import { baseName, inFolder, isDevice, isFileName } from './file-name.ts'
 import type { ClassifiedOption, CompilerCall, CompilerFamily, SeparateCalls } from './invocation.ts'
 import type { FileReader } from './local-files.ts'
+import { outputsCollide } from './named-files.ts'
 
 /** The options that clang ignores silently in a call that only links. It warns that others, such as `-Wa,`, are unused. */
 const SILENT_IN_LINKS =
@@ -41,7 +42,7 @@ export function mayHaveLinkerScript({ options, linkerInputs }: Pick<CommandLine,
  */
 export function compilesAndLink(
   { args, cwd, family }: CompilerCall,
-  files: Pick<FileReader, 'exists'>,
+  files: Pick<FileReader, 'exists' | 'identify'>,
   line: CommandLine,
 ): SeparateCalls | undefined {
   const { sources, output = 'a.out', options, dependencies, refusal, suffixes, namedOutputs, architectures } = line
@@ -54,6 +55,8 @@ export function compilesAndLink(
   const isPlainSource = (name: string) =>
     args.indexOf(name) === args.lastIndexOf(name) && files.exists(inFolder(cwd, name))
   if (!names.every(isPlainSource)) return undefined
+  // gcc refuses to overwrite a source, but the link would no longer name any.
+  if (outputsCollide(files, cwd, { inputs: [...names, ...line.linkerInputs], outputs: [output] })) return undefined
 
   const prefix = `${output.slice(0, -baseName(output).length)}.hg-${sha256([output, ...names].join('\0')).slice(0, 12)}`
   const objects = new Map(names.map((name, index) => [name, `${prefix}-${index}`]))

@@ -14,6 +14,7 @@ import type { FileReader } from './local-files.ts'
 import type { LocalReason } from './local-reason.ts'
 import { exportedInterface } from './module-map.ts'
 import { hasReproducibleInterfaces } from './module-options.ts'
+import { isSpecialFile, outputsCollide } from './named-files.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from './refused-environment.ts'
 import { expandResponseFiles } from './response-file.ts'
@@ -224,7 +225,8 @@ function refusedCall(call: CompilerCall, files: FileReader, line: CommandLine): 
   if (line.modules?.kind === 'named' && !hasReproducibleInterfaces(call.toolchain?.version))
     return local('modules', 'heavy')
   if (!sources.every(({ name }) => isFileName(name))) return local('no-source', 'heavy')
-  if (sources.some(({ name }) => isDevice(name))) return local('stdin-source', 'heavy')
+  if (sources.some(({ name }) => isSpecialFile(files, call.cwd, name))) return local('stdin-source', 'heavy')
+  if (line.forcedIncludes.some((name) => isSpecialFile(files, call.cwd, name))) return local('extra-input', 'heavy')
   const args = line.options.flatMap((option) => option.args)
   return isRefusedEnvironment(call.env) ||
     takesDeploymentTargetFromEnvironment({ ...call, args }) ||
@@ -290,7 +292,12 @@ function readCompile(
   if (told === 'unclear') return local('unknown-option', 'heavy')
   // Compilers write no dependency file for sources that need no preprocessing.
   const dependency = isPreprocessed(language) || language === 'assembler' ? undefined : told
-  const reason = outputObjection(call, files, name, { output, extraOutputs, mode, dependency })
+  const reason = outputObjection(
+    call,
+    files,
+    { source: name, linkerInputs: line.linkerInputs },
+    { output, extraOutputs, mode, dependency },
+  )
   if (reason !== undefined) return local(reason, 'heavy')
   const profiled = { family, mode, source: name, output, cwd, options }
   if (removesCoverage(profiled, args, files, suffixes)) return local('profile', 'heavy')
@@ -318,7 +325,7 @@ const OBJECT_SUFFIX = { object: '.o', assembly: '.s' } as const
 function outputObjection(
   { cwd }: CompilerCall,
   files: FileReader,
-  source: string,
+  { source, linkerInputs }: { readonly source: string; readonly linkerInputs: readonly string[] },
   {
     output,
     extraOutputs,
@@ -329,8 +336,8 @@ function outputObjection(
   if ([output, ...extraOutputs].some((name) => !isFileName(name) || isDevice(name))) return 'output-not-a-file'
   if (extraOutputs.length > 0 && mode !== 'object') return 'extra-output'
   const written = [output, ...(dependency === undefined ? [] : [dependency.path]), ...extraOutputs]
+  if (outputsCollide(files, cwd, { inputs: [source, ...linkerInputs], outputs: written })) return 'output-not-a-file'
   const named = [source, ...written].map((name) => resolve(cwd, name))
-  if (new Set(named).size < named.length) return 'output-not-a-file' // One file would overwrite another.
   // Workers reject client files in their own system directories. Devices were checked above or are left to the linker.
   if ([cwd, ...named].some((path) => isGuarded(path, NOTHING_MORE) && !isDevice(path))) return 'system-folder'
   // The local linker writes the executable itself.

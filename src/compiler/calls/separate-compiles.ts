@@ -11,7 +11,7 @@ import type { FileReader } from './local-files.ts'
  */
 export function separateCalls(
   call: CompilerCall,
-  files: Pick<FileReader, 'exists'>,
+  files: Pick<FileReader, 'exists' | 'identify'>,
   line: CommandLine,
   parse: (call: CompilerCall) => Invocation,
 ): SeparateCalls | undefined {

@@ -66,7 +66,7 @@ export interface TidyCompile {
 
 export interface TidyCompileInit {
   readonly toolchain: Pick<Toolchain, 'target' | 'version'>
-  readonly config: Pick<TidyConfig, 'extraArgs' | 'extraArgsBefore'>
+  readonly config: Pick<TidyConfig, 'extraArgs' | 'extraArgsBefore' | 'removedArgs'>
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
 }
@@ -80,10 +80,13 @@ export function compileOf(
   const [compiler, ...ofEntry] = withoutWrapper(entry?.arguments ?? [])
   const given = flags ? [...withoutInputs(flags), source] : ofEntry
   if (entry && !DRIVER_NAME.test(compiler ?? '')) return 'unknown-compiler'
+  if (config.removedArgs.some((arg) => arg === compiler || IMPLIED.test(arg))) return 'tidy-config'
   const before = valuesOf(options, 'extra-arg-before')
   const all = [
     ...config.extraArgsBefore,
-    ...withoutOutputs([...before, ...given, ...valuesOf(options, 'extra-arg')]),
+    ...withoutOutputs([...before, ...given, ...valuesOf(options, 'extra-arg')]).filter(
+      (arg) => !config.removedArgs.includes(arg),
+    ),
     ...config.extraArgs,
   ]
   if (all.some((arg) => arg.startsWith('@'))) return 'response-file'
@@ -105,6 +108,8 @@ export function compileOf(
 }
 
 const DRIVER_MODE = '--driver-mode='
+/** Arguments that clang-tidy may add to a compile by itself, so that the effect of removing one is not known. */
+const IMPLIED = /^(?:--driver-mode|--?target|-fsyntax-only)|clang-tool$/
 /** A driver with gcc's options, by name alone or by absolute path. Other names may select another mode, such as `cl`. */
 const DRIVER_NAME = /^(?:(?:\/|[A-Za-z]:[/\\]).*[/\\])?[^/\\]*(?:cc|\+\+|clang)(?:-?[\d.]+)?(?:\.exe)?$/
 const FROM_CODE_GENERATION = /\.(?:dwo|gcno|su)$/

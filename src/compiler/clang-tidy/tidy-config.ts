@@ -5,20 +5,46 @@ export interface TidyConfig {
   /** Arguments that it adds to the compile. */
   readonly extraArgs: readonly string[]
   readonly extraArgsBefore: readonly string[]
+  /** Arguments that it removes before it adds those. */
+  readonly removedArgs: readonly string[]
   /** Whether it says if findings are coloured. Otherwise that depends on the terminal. */
   readonly decidesColours: boolean
 }
 
-/** clang-tidy looks for this file above the source and, for some checks, above each header. */
+/** clang-tidy looks for this file above the source, above its working directory and, for some checks, above each header. */
 export const CONFIG_NAME = '.clang-tidy'
 /** Checks that rewrite includes look for these above the source. */
 export const STYLE_NAMES: readonly string[] = ['.clang-format', '_clang-format']
 
-/** Parses what `configArgs` print. Undefined if an extra argument is in a form that is not understood. */
+/** The allowlist of configuration keys. Any other key may change which files are read. Clients and workers both apply it. */
+const KEYS: ReadonlySet<string> = new Set([
+  'AnalyzeTemporaryDtors',
+  'CheckOptions',
+  'Checks',
+  'ExcludeHeaderFilterRegex',
+  'ExtraArgs',
+  'ExtraArgsBefore',
+  'FormatStyle',
+  'HeaderFileExtensions',
+  'HeaderFilterRegex',
+  'ImplementationFileExtensions',
+  'InheritParentConfig',
+  'RemovedArgs',
+  'SystemHeaders',
+  'UseColor',
+  'User',
+  'WarningsAsErrors',
+])
+
+/** Parses what `configArgs` print. Undefined if it has an unknown key, or an argument in a form that is not understood. */
 export function parseConfig(text: string): TidyConfig | undefined {
-  const [extraArgs, extraArgsBefore] = ['ExtraArgs', 'ExtraArgsBefore'].map((key) => listAt(text, key))
-  if (!text.startsWith('---') || extraArgs === undefined || extraArgsBefore === undefined) return undefined
-  return { text, extraArgs, extraArgsBefore, decidesColours: /^UseColor:/m.test(text) }
+  const keys = text.match(/^[^\s:]+(?=:)/gm) ?? []
+  if (!text.startsWith('---') || !keys.every((key) => KEYS.has(key))) return undefined
+  const [extraArgs, extraArgsBefore, removedArgs] = ['ExtraArgs', 'ExtraArgsBefore', 'RemovedArgs'].map((key) =>
+    listAt(text, key),
+  )
+  if (extraArgs === undefined || extraArgsBefore === undefined || removedArgs === undefined) return undefined
+  return { text, extraArgs, extraArgsBefore, removedArgs, decidesColours: /^UseColor:/m.test(text) }
 }
 
 function listAt(text: string, key: string): readonly string[] | undefined {

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { namesIn } from '../../base/names-in.ts'
+import { isDevice } from '../calls/file-name.ts'
 import { absolutePath } from '../includes/header-name.ts'
 import type { SyncFiles } from '../includes/sync-files.ts'
 import { reportedConfigFolders } from '../toolchain/clang-configuration.ts'
@@ -47,12 +48,18 @@ export class TidyQueries {
     this.#merging = new QueryCache(components.clock, ANSWERS_MAX)
   }
 
-  /** The configuration of a source. Undefined if clang-tidy rejects it or the options, or if it names further inputs. */
-  async config({ id, driver }: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
+  /** The configuration of a source. Undefined unless it is understood, and that of the working directory as well. */
+  async config(program: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
+    const ofDirectory = await this.#config(program, { options: action.options, source: CONFIG_NAME, flags: [] }, cwd)
+    return ofDirectory && this.#config(program, action, cwd)
+  }
+
+  /** Undefined if clang-tidy rejects the configuration or the options, or if they name further inputs. */
+  async #config({ id, driver }: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
     const before = this.#configTexts(action, cwd)
     if (before === undefined || namesAnalyzerFiles(before)) return undefined
     const ask = async () => {
-      const answer = await this.#components.processes.ask([driver, ...configArgs(action)], { cwd, env: {} })
+      const answer = await this.#components.processes.ask([driver, ...configArgs(action)], { cwd, env: { PWD: cwd } })
       const isSound = answer?.exitCode === 0 && answer.stderr === '' && this.#configTexts(action, cwd) === before
       return isSound ? parseConfig(answer.stdout) : undefined
     }
@@ -66,7 +73,11 @@ export class TidyQueries {
     const { files } = this.#components
     const named = valuesOf(options, 'config-file').map((name) => absolutePath(cwd, name))
     const present = [...named, ...pathsAbove([source], CONFIG_NAME)].filter((path) => files.stat(path))
-    const contents = present.flatMap((path) => files.read(path, CONFIG_MAX_BYTES) ?? [])
+    const isRegular = (path: string) => {
+      const stat = isDevice(path) ? undefined : files.stat(path)
+      return typeof stat === 'object' && stat.kind === 'file'
+    }
+    const contents = present.filter(isRegular).flatMap((path) => files.read(path, CONFIG_MAX_BYTES) ?? [])
     if (contents.length < present.length) return undefined
     return [...options, ...present, ...contents.map((bytes) => Buffer.from(bytes).toString('latin1'))].join('\0')
   }

@@ -51,6 +51,7 @@ export class ClosureWalk {
   includesAssembly = false
   #unresolved: UnresolvedReason | undefined
   #orphan: FileEntry | undefined
+  #blocked: FileEntry | undefined
   #listsFolder = false
   #usesDate = false
   #usesTime = false
@@ -152,6 +153,7 @@ export class ClosureWalk {
       missing: this.#missing,
       unresolved: this.#unresolved,
       precompiled: this.#precompiled,
+      blocked: this.#blocked,
       orphan: this.#orphan,
       listsFolder: this.#listsFolder,
       usesDate: this.#usesDate,
@@ -253,6 +255,7 @@ export class ClosureWalk {
     const { request, nodes, present } = resolution
     if (nodes.length + present.length === 0 && request.name.indexOf('/') > 0) this.#unfound.push(request)
     if (resolution.assembled) this.includesAssembly = true
+    this.#blocked ??= resolution.blocked
     if (resolution.blocked !== undefined) this.giveUp('unreadable')
   }
 

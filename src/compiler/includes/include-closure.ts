@@ -68,6 +68,8 @@ export interface IncludeClosure {
   readonly unresolved: UnresolvedReason | undefined
   /** Precompiled headers that the compiler may use; they are also in `files`. */
   readonly precompiled: readonly FileEntry[]
+  /** The first header that is unreadable or not a regular file. */
+  readonly blocked?: FileEntry | undefined
   /** A precompiled header that left the closure unresolved because its source is not known. */
   readonly orphan?: FileEntry | undefined
   /** Whether the closure depends on the listing of a directory, which `files` and `missing` do not cover. */

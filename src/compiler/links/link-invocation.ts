@@ -3,6 +3,7 @@ import { isConfigureTest } from '../calls/configure-test.ts'
 import { inFolder, isDevice, isFileName } from '../calls/file-name.ts'
 import type { CompilerCall } from '../calls/invocation.ts'
 import type { FileReader } from '../calls/local-files.ts'
+import { outputsCollide } from '../calls/named-files.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from '../calls/refused-environment.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { withoutSpecs } from '../calls/specs-options.ts'
@@ -47,6 +48,7 @@ export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation
   const isUnderstood =
     line.refusal === undefined &&
     [suffixes, namedInputs, namedOutputs, profilesUsed].every(({ length }) => length === 0) &&
+    !outputsCollide(files, cwd, { inputs, outputs: [output] }) &&
     !isRefusedEnvironment(env) &&
     !hasSpecsInLibraryPath(call, files)
   const optimizes = args.findLast((arg) => /^-f(?:no-)?lto(?:=|$)/.test(arg))?.startsWith('-flto') ?? false

@@ -66,12 +66,25 @@ export function standsForSource(invocation: CompileInvocation): boolean {
 /** Whether a worker's outputs equal the local compiler's byte for byte, so that they may be cached. */
 export function isExact(invocation: CompileInvocation): boolean {
   const { family, options, extraOutputs } = invocation
-  if (extraOutputs.length > 0) return false
+  if (extraOutputs.length > 0 || recordsPreprocessing(invocation)) return false
   const args = options.flatMap(({ args }) => args)
   // clang's debug information records a checksum of its input, which preprocessing changes.
   if (FAMILIES[family].preprocessed.method === 'rewrite-includes')
     return (args.findLast((arg) => /^-g(?!cc-|no-)/.test(arg)) ?? '-g0') === '-g0'
-  return standsForSource(invocation) && !args.some((arg) => /^-f(?:no-)?working-directory$/.test(arg))
+  return standsForSource(invocation)
+}
+
+/**
+ * Whether the object shows that its source was preprocessed separately. Intermediate code for LTO holds positions in
+ * the compiler's input, and gcc's debug information lists the preprocessor's `-f` options, which a worker does not get.
+ */
+export function recordsPreprocessing({ family, options }: CompileInvocation): boolean {
+  const lto = options.findLast(({ args: [name = ''] }) => /^-f(?:no-)?lto(?:=|$)/.test(name))
+  if (lto !== undefined && lto.args[0] !== '-fno-lto') return true
+  return (
+    FAMILIES[family].preprocessed.method === 'directives-only' &&
+    options.some(({ stage, args: [name = ''] }) => stage === 'preprocess' && name.startsWith('-f'))
+  )
 }
 
 /** File names that need no escaping in line markers, apart from backslashes. */

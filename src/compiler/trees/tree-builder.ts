@@ -52,6 +52,8 @@ export interface TreeContext {
   readonly outputs: readonly string[]
   /** Set if it reads the source in place of a compiler. */
   readonly frontend?: Frontend | undefined
+  /** Called with the path of a header that is unreadable or not a regular file. */
+  readonly onBlocked?: ((path: string) => void) | undefined
   /** Whether the tree also includes the linker's inputs. */
   readonly linked?: boolean
   /** Shared by all trees that are built for the same call. */
@@ -241,7 +243,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
 
   #find(
     { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
-    { compiler, cwd, outputs, frontend }: TreeContext,
+    { compiler, cwd, outputs, frontend, onBlocked }: TreeContext,
     { answer: { searchPath, options, looked, implicitInputs }, precompiled, linked, told }: Asked,
     epoch: number,
   ): Found {
@@ -281,6 +283,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       [...extraInputs, ...implicitInputs, ...(specs?.paths ?? []), ...configs],
       epoch,
     )
+    if (closure.blocked !== undefined) onBlocked?.(closure.blocked.path)
     if (closure.unresolved !== undefined) return { built: unfit(closure.unresolved), orphan: closure.orphan }
     // Outside C++, `import` and `module` are ordinary names. `@import` needs `-fmodules`, which stays local.
     if (closure.usesModules && LANGUAGES[language].cxx && modules === undefined) return { built: unfit('modules') }

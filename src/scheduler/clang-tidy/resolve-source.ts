@@ -1,6 +1,8 @@
 import { dirname } from 'node:path'
 import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { FileReader } from '../../compiler/calls/local-files.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import type { CompilationDatabase } from '../../compiler/clang-tidy/compilation-database.ts'
 import { compileOf, type TidyAction, type TidyCompile } from '../../compiler/clang-tidy/tidy-action.ts'
 import type { TidyCommand } from '../../compiler/clang-tidy/tidy-command.ts'
@@ -18,6 +20,8 @@ export interface ResolvedSource {
   readonly config: TidyConfig
   readonly compile: TidyCompile
   readonly database: CompilationDatabase | undefined
+  /** The paths of the entry's `@file`s. The action has their contents instead. */
+  readonly responseFiles: readonly string[]
 }
 
 /** Finds a source's entry in the database and its configuration. Returns a reason if its inputs cannot be listed. */
@@ -31,11 +35,19 @@ export async function resolveSource(
   const start = buildPath === undefined ? dirname(inFolder(cwd, first)) : inFolder(cwd, buildPath)
   const database = flags ? undefined : tidyQueries.databases.find(start)
   // Without an entry, clang-tidy infers the flags from other entries. With several, it checks the source once for each.
-  const [entry, another] = database?.entriesOf(inFolder(cwd, source)) ?? []
+  const [listed, another] = database?.entriesOf(inFolder(cwd, source)) ?? []
+  const responseFiles: string[] = []
+  const read: FileReader['read'] = (path, maxBytes) => {
+    responseFiles.push(path)
+    return files.read(path, maxBytes)
+  }
+  const expanded = listed ? expandResponseFiles(listed.arguments, listed.directory, { read }) : []
+  if (typeof expanded === 'string') return expanded
+  const entry = listed && { ...listed, arguments: expanded }
   const action = flags ? { options, source, flags } : entry && !another ? { options, source, entry } : undefined
   if (action === undefined) return 'no-database-entry'
   const config = await tidyQueries.config(toolchain, action, cwd)
   if (config === undefined) return 'tidy-config'
   const compile = compileOf(action, { toolchain, config, cwd, env }, files)
-  return typeof compile === 'string' ? compile : { action, config, compile, database }
+  return typeof compile === 'string' ? compile : { action, config, compile, database, responseFiles }
 }

@@ -1,4 +1,5 @@
-import { resolve } from 'node:path'
+import { realpath } from 'node:fs/promises'
+import { isAbsolute, relative, resolve } from 'node:path'
 import { actionKey } from '../../cache/action-key.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
 import { shippedWithoutLocale } from '../../compiler/calls/environment.ts'
@@ -31,7 +32,12 @@ export async function planSource(components: TidyComponents, call: Call): Promis
   call.times.treeMs = components.clock.now() - began.now
   const source = resolve(hello.cwd, action.source)
   const output = reportName(source)
-  const isUnshared = !components.peers().some(({ announcement }) => announcement.analyzers?.includes(toolchain.id))
+  // The spelling of a source is part of its key, and the next calls will probably spell theirs in the same way.
+  const spelled = (path: string) =>
+    isAbsolute(action.source) ? path : (action.source.startsWith('./') ? './' : '') + relative(hello.cwd, path)
+  const peers = components.peers()
+  const noneIsAble = peers.length > 0 && !peers.some(({ id }) => components.treePacker.mayGoTo(id, toolchain))
+  const isUnshared = !peers.some(({ announcement }) => announcement.analyzers?.includes(toolchain.id))
   return {
     kind: 'action',
     subject: action.source + TIDY_SUFFIX,
@@ -46,6 +52,7 @@ export async function planSource(components: TidyComponents, call: Call): Promis
     policy: {
       where: 'any',
       priority: 'build',
+      localReason: noneIsAble ? 'no-tidy-peers' : undefined,
       retries: true,
       hedges: options.peer === undefined,
       cache: { lookup: 'exclusive', isUnshared, store: 'now' },
@@ -56,18 +63,19 @@ export async function planSource(components: TidyComponents, call: Call): Promis
     series: database && {
       source: action.source,
       output,
-      all: () => database.sources.map((other) => ({ source: other, output: reportName(other) })),
+      all: () => database.sources.map((other) => ({ source: spelled(other), output: reportName(other) })),
     },
     deliver: (...delivery) => writeFiles(components, () => 0, ...delivery),
   }
 }
 
-/** Leaves a call to the local clang-tidy. It counts as a job if it checks exactly one source. */
+/** Leaves a call to the local clang-tidy. It counts as one compile, however many sources it checks. */
 export function untouchedTidy({ hello }: Call, reason: LocalReason): Untouched {
   const command = parseTidyCommand(hello.args)
   const source = typeof command === 'object' && command.sources.length === 1 ? command.sources[0] : undefined
-  const subject = source === undefined ? hello.tool : source + TIDY_SUFFIX
-  return { kind: 'untouched', subject, isCompile: source !== undefined, reason, light: reason === 'not-a-compile' }
+  const isCompile = command !== 'not-a-compile' && command !== 'no-source'
+  const subject = isCompile ? (source ?? 'sources') + TIDY_SUFFIX : hello.tool
+  return { kind: 'untouched', subject, isCompile, reason, light: reason === 'not-a-compile' }
 }
 
 /** No such file is written. The name keeps the costs and guesses of this action apart from those of the compile. */
@@ -91,6 +99,9 @@ interface Scanned extends ResolvedSource {
   readonly key: ReturnType<typeof actionKey>
 }
 
+/** The keys of 0.4.0 left out the working directory's configuration, and headers that `RemovedArgs` brought in. */
+const KEY_REVISION = 1
+
 /** Lists all that clang-tidy reads for a call, and computes the key. */
 async function scan(components: TidyComponents, call: Call): Promise<Scanned | LocalReason> {
   const { hello, env } = call
@@ -103,7 +114,13 @@ async function scan(components: TidyComponents, call: Call): Promise<Scanned | L
   if (typeof resolved === 'string') return resolved
   const { action, compile } = resolved
   const spellings = [action.source, configuredPath(action)].map((path) => absolutePath(cwd, path))
+  // clang-tidy starts in one directory and changes to the other, after which it may see either without its symlinks.
+  const folders = [cwd, compile.cwd]
+  const realFolders = await Promise.all(folders.map((folder) => realpath(folder).catch(() => folder)))
+  const configs = [...folders, ...realFolders].map((folder) => absolutePath(folder, CONFIG_NAME))
   const extraInputs = [
+    ...resolved.responseFiles,
+    ...pathsAbove(configs, CONFIG_NAME),
     ...compile.invocation.extraInputs,
     ...spellings,
     ...valuesOf(action.options, 'config-file').map((name) => absolutePath(cwd, name)),
@@ -123,7 +140,7 @@ async function scan(components: TidyComponents, call: Call): Promise<Scanned | L
     }))
   if (packed === undefined) return 'extra-input'
   const tree = { ...packed, request: { ...packed.request, cwd, args: requestArgs(action), outputs: [STDOUT_NAME] } }
-  const description = actionOf(tree, call.began)
+  const description = actionOf({ ...tree, revision: KEY_REVISION }, call.began)
   return description ? { ...resolved, toolchain, tree, description, key: actionKey(description) } : 'tells-time'
 }
 

@@ -3,7 +3,8 @@ import { ANNOUNCE_RESTING_AT_ONCE, ANNOUNCE_RESTING_MAX_MS } from '../../base/id
 import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
-import type { NodeDescription } from '../../protocols/announcement.ts'
+import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
+import type { Announcement, NodeDescription } from '../../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../../protocols/mesh.ts'
 import { AnnounceLink } from './announce-link.ts'
 import type { Attention } from './attention.ts'
@@ -94,8 +95,20 @@ export class AnnouncementRecipients {
     for (const recipient of recipients) {
       const announcement = this.#needsEveryBeat(recipient.peer) ? soon : later
       recipient.dueAt = now + announcement.nextMs
-      recipient.link.offer({ announcement, takesChanges: this.#honoursPauses(recipient.peer) })
+      recipient.link.offer({
+        announcement: this.#suitedTo(recipient.peer, announcement),
+        takesChanges: this.#honoursPauses(recipient.peer),
+      })
     }
+  }
+
+  /** Versions that announce no `analyzers` would fetch clang-tidy, and then fail to use it as a compiler. */
+  #suitedTo(peer: PeerId, announcement: Announcement): Announcement {
+    if (this.#components.peers.get(peer)?.announcement.analyzers !== undefined) return announcement
+    const compilers = announcement.shipsToolchains.filter(({ driver }) => !isClangTidy(driver))
+    return compilers.length < announcement.shipsToolchains.length
+      ? { ...announcement, shipsToolchains: compilers }
+      : announcement
   }
 
   #audience(audience: Audience): readonly Recipient[] {

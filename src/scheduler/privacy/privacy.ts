@@ -196,6 +196,6 @@ export class Privacy {
 }
 
 /** Input trees spell a Windows path as `/C:/code/x.c`. */
-function nativePath(path: string): string {
+export function nativePath(path: string): string {
   return isAmongDrives(path) ? path.slice(1) : path
 }

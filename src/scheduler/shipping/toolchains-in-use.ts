@@ -5,6 +5,7 @@ import {
   type ToolchainReference,
   type UsedToolchain,
 } from '../../compiler/shipping/manifest.ts'
+import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { type Announcement, SHIPPED_DRIVER_MAX_BYTES, SHIPPED_TOOLCHAINS_MAX } from '../../protocols/announcement.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
@@ -75,8 +76,11 @@ export class ToolchainsInUse {
     if (!ships) return false
     const used = [...this.#used.values()].filter((each) => each.id === toolchain && !isUnshippable(each))
     const isNew = used.some(({ since }) => clock.now() - since < NOTICE_MS)
+    const isAnalyzer = used.some(({ driver }) => isClangTidy(driver))
     const fetches = ({ announcement }: KnownPeer) =>
-      couldFetchFrom(announcement, machine) && (isNew || announcement.fetchedPercent !== undefined)
+      couldFetchFrom(announcement, machine) &&
+      (!isAnalyzer || announcement.analyzers !== undefined) &&
+      (isNew || announcement.fetchedPercent !== undefined)
     return used.length > 0 && peers.schedulable().some(fetches)
   }
 }

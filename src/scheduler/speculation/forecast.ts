@@ -77,10 +77,7 @@ export class Forecast<Call extends SeenCall> {
     }
     if (find() === undefined) this.#add(yield* this.#listings.around(call, isIt))
     const entry = find()
-    if (entry === undefined) {
-      this.#bySource.set(source, this.#bySource.get(source) ?? [])
-      return this.#entries.length > known
-    }
+    if (entry === undefined) return this.#entries.length > known
     this.position = entry.order
     const predicted = this.#predict(entry)
     const earlier = this.#recent.get(entry)?.calls.filter(({ output }) => output !== call.output) ?? []
@@ -111,8 +108,7 @@ export class Forecast<Call extends SeenCall> {
       const source = this.pathOf(listed.cwd, listed.source)
       const others = this.#bySource.get(source)
       const isKnown = others?.some((other) => other.listed.output === listed.output && other.listed.cwd === listed.cwd)
-      // A source that the build compiles in some other way is not built by its neighbours' rule as well.
-      if (isKnown || (basis === 'folder' && others !== undefined)) continue
+      if (isKnown) continue
       const entry = { listed, order: this.#entries.length, basis }
       this.#entries.push(entry)
       this.#bySource.set(source, [...(others ?? []), entry])

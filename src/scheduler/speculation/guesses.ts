@@ -22,7 +22,7 @@ interface Held {
 }
 
 /** The less certain a guess is, the fewer of its kind may be waiting for the build. */
-const WEIGHTS: Readonly<Record<Listing['basis'], number>> = { goals: 1, known: 2, folder: 4 }
+const WEIGHTS: Readonly<Record<Listing['basis'], number>> = { goals: 1, known: 2 }
 /** The allowance for each slot of the mesh, and for each compile that the build has needed. */
 const PER_SLOT = 4
 const PER_COMPILE = 4

@@ -1,7 +1,5 @@
 import { dirname, resolve } from 'node:path'
 import { programName } from '../../base/program-name.ts'
-import { GUESSED_FOLDER_MAX } from '../../base/speculation-limits.ts'
-import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
 import { withAncestors } from '../privacy/marker.ts'
 import type { Series } from '../tools/tool.ts'
 import {
@@ -16,7 +14,7 @@ import { isMake, MakeCompiles, makeRunOf } from './build-files/make-compiles.ts'
 import type { MakeRun } from './build-files/makefile.ts'
 import { NinjaCompiles } from './build-files/ninja-compiles.ts'
 import { type EarlierBuilds, earlierCompiles } from './earlier-compiles.ts'
-import { type CommandLine, renaming } from './predicted-call.ts'
+import type { CommandLine } from './predicted-call.ts'
 
 /** The command that the user gave `hgbuild`. */
 export interface BuildCommand {
@@ -37,9 +35,8 @@ export interface Listing {
   readonly compiles: readonly ListedCompile[]
   /**
    * `goals`: the build's goals need them. `known`: they belong to the project, but this build may leave them out.
-   * `folder`: they only lie beside a source of the build.
    */
-  readonly basis: 'goals' | 'known' | 'folder'
+  readonly basis: 'goals' | 'known'
 }
 
 export interface ListingsComponents {
@@ -61,7 +58,7 @@ export class Listings {
   /** What has been read, by kind and directory. */
   readonly #read = new Map<string, readonly ListedCompile[]>()
   readonly #unconfigured: MakeRun[] = []
-  /** The calls that nothing lists, by their directories. */
+  /** The number of calls of each series, by directory and command. */
   readonly #unlisted = new Map<string, number>()
 
   constructor(components: ListingsComponents, command: BuildCommand) {
@@ -115,7 +112,7 @@ export class Listings {
     const { earlierBuilds } = this.#components
     const id = `recipes ${cwd} ${dirname(call.source)}`
     const compiles = earlierBuilds ? yield* this.#once(id, () => earlierCompiles(earlierBuilds, call)) : []
-    return compiles.some(isIt) ? { compiles, basis: 'known' } : this.#beside(call)
+    return compiles.some(isIt) ? { compiles, basis: 'known' } : undefined
   }
 
   *#once(id: string, read: () => Steps<readonly ListedCompile[]>): Steps<readonly ListedCompile[]> {
@@ -163,21 +160,6 @@ export class Listings {
     const calls = (this.#unlisted.get(rule) ?? 0) + 1
     this.#unlisted.set(rule, calls)
     return calls === CALLS_OF_A_RULE
-  }
-
-  /** The other sources in the directory of a call's source, as if one pattern rule made them all. */
-  #beside(call: SeenCall): Listing | undefined {
-    const { cwd, source } = call
-    const folder = source.slice(0, source.length - baseName(source).length)
-    const suffix = source.slice(withSuffix(source, '').length)
-    const outputOf = (other: string) => renaming(call, { source: other })(call.output)
-    const id = JSON.stringify([cwd, folder, suffix, outputOf(`${folder}%${suffix}`)])
-    const names = this.#isSecondCall(id) ? this.#components.buildFiles.names(dirname(resolve(cwd, source))) : []
-    if (names.length === 0 || names.length > GUESSED_FOLDER_MAX) return undefined
-    const sources = names.filter((name) => name.endsWith(suffix)).map((name) => folder + name)
-    const common = { cwd: resolve(cwd), words: [], origin: names, isUncertain: true }
-    const compiles = sources.toSorted().map((each) => ({ ...common, source: each, output: outputOf(each) }))
-    return { compiles, basis: 'folder' }
   }
 }
 

@@ -28,7 +28,7 @@ export function predictedCall(
 }
 
 /** Turns a word that is named after one compile's source or output into the word for another compile. */
-export function renaming(
+function renaming(
   from: Omit<CommandLine, 'words'>,
   to: Pick<CommandLine, 'source'> & Partial<CommandLine>,
 ): (word: string) => string {

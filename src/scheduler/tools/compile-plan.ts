@@ -35,6 +35,8 @@ export async function planCompile(
   if (tree === undefined && hasOtherView(components, call)) {
     return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
   }
+  if (compile.includesSpecialFile)
+    return { ...untouched(call, { reason: 'extra-input', light: false }), subject: source }
   const { identity, ...action } = compile.action(tree)
   call.times.treeMs = components.clock.now() - call.began.now
   const isUnshared = !components

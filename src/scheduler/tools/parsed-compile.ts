@@ -6,6 +6,7 @@ import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { isModuleInterface } from '../../compiler/calls/module-map.ts'
+import { isSpecialFile } from '../../compiler/calls/named-files.ts'
 import { hasRandomName, type RandomNames } from '../../compiler/calls/random-names.ts'
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import { expectedOutputs } from '../../compiler/expected-outputs.ts'
@@ -36,6 +37,8 @@ export class ParsedCompile {
   readonly #init: ParsedCompileInit
   /** What its input tree or its preprocessed source is made from. */
   readonly job: TreeJob
+  /** Whether a scan found a pipe or a device among its headers. */
+  includesSpecialFile = false
   #scanned: { readonly tree: PackedTree; readonly key: string } | undefined
 
   constructor(components: ToolComponents, init: ParsedCompileInit) {
@@ -45,7 +48,20 @@ export class ParsedCompile {
     const shippedEnv = format === undefined ? shippedEnvironment(env) : shippedWithoutLocale(env)
     this.#components = components
     this.#init = init
-    this.job = { hello, invocation, toolchain, env, shippedEnv, format, movable: extent === 'compile', randomNames }
+    const onBlocked = (path: string) => {
+      this.includesSpecialFile ||= isSpecialFile(components.files, hello.cwd, path)
+    }
+    this.job = {
+      hello,
+      invocation,
+      toolchain,
+      env,
+      shippedEnv,
+      format,
+      movable: extent === 'compile',
+      randomNames,
+      onBlocked,
+    }
   }
 
   /** Its input tree. Undefined if only a preprocessor could list the files, or the launcher sees other files than the node. */

@@ -13,13 +13,14 @@ import { type DiagnosticsFormat, formatName } from '../../compiler/diagnostics/f
 import type { ChangeTimes } from '../../compiler/includes/sync-files.ts'
 import { movableRoot, recordsNamesLiterally } from '../../compiler/movable.ts'
 import type { Site } from '../../compiler/moved-dependencies.ts'
+import { recordsPreprocessing } from '../../compiler/preprocessed/preprocess.ts'
 import { isOfMachine } from '../../compiler/sandbox/shown-paths.ts'
 import { epochToSend, honoursEpoch, isStamped } from '../../compiler/source-date-epoch.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { isNameOf } from '../../compiler/toolchain/toolchain-driver.ts'
 import type { Frontend } from '../../compiler/trees/frontend.ts'
 import { localOnlyArguments, type TreeArguments, treeArguments } from '../../compiler/trees/tree-arguments.ts'
-import type { Look, TreeBuilder } from '../../compiler/trees/tree-builder.ts'
+import type { Look, TreeBuilder, TreeContext } from '../../compiler/trees/tree-builder.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../remote/shipment.ts'
@@ -49,6 +50,7 @@ export interface PackedTree extends Packed {
   /** The project's directory, if the result may be shared with other worktrees. */
   readonly site?: Site | undefined
   readonly randomNames?: RandomNames | undefined
+  readonly revision?: ActionDescription['revision']
 }
 
 /** The name that input trees use for a driver, and when that was checked. */
@@ -76,6 +78,7 @@ export interface TreeJob {
   /** For a configure test: the names that its next run will not have. */
   readonly randomNames?: RandomNames | undefined
   readonly frontend?: Frontend | undefined
+  readonly onBlocked?: TreeContext['onBlocked']
 }
 
 /** Builds the input trees of compiles, so that sources and headers can be sent without running a preprocessor. */
@@ -106,7 +109,7 @@ export class TreePacker {
   }
 
   async #pack(
-    { hello, invocation, toolchain, env, shippedEnv, format, movable, look, randomNames, frontend }: TreeJob,
+    { hello, invocation, toolchain, env, shippedEnv, format, movable, look, randomNames, frontend, onBlocked }: TreeJob,
     { args, outputs }: TreeArguments,
     extent: 'apart' | 'whole',
   ): Promise<PackedTree | undefined> {
@@ -123,6 +126,7 @@ export class TreePacker {
       linked,
       look,
       frontend,
+      onBlocked,
       sourceOfPrecompiled: (digest) => this.#components.precompiled.sourceOf(digest),
     })
     if (built.kind === 'unfit') return undefined
@@ -148,6 +152,8 @@ export class TreePacker {
       request: { ...request, ...formatField(format), ...(root && { root }) },
       site: site && { ...site, sharesDebugInfo },
       randomNames,
+      // Up to 0.4.0, such objects from preprocessed mode were stored as exact.
+      revision: !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
@@ -204,7 +210,7 @@ function formatField(format: DiagnosticsFormat | undefined): { readonly format?:
 
 /** Everything that goes into the action key. Undefined if the result depends on more, such as the time. */
 export function actionOf(
-  { request, shipment, clocks, randomNames }: PackedTree,
+  { request, shipment, clocks, randomNames, revision }: PackedTree,
   { wallTime }: Moment,
 ): ActionDescription | undefined {
   if (whyNotLookedUp(clocks) !== undefined) return undefined
@@ -223,5 +229,6 @@ export function actionOf(
     root,
     outputs,
     ...(randomNames && { randomNames }),
+    ...(revision && { revision }),
   }
 }

@@ -3,10 +3,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, suite, type TestContext, test } from 'node:test'
-import { mustRun } from '../../lab/command.ts'
+import { mustRun, runCommand } from '../../lab/command.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { PAUSE, pausedBuild } from './paused-build.ts'
 
+const HG = join(import.meta.dirname, '../../../bin/hg')
 const HGBUILD = [join(import.meta.dirname, '../../../bin/hgbuild'), '--quiet']
 
 const SOURCES = {
@@ -101,6 +102,19 @@ add_library(extra OBJECT EXCLUDE_FROM_ALL other.cc)`
         assert.deepEqual([ours.ending.files, ours.used], [plain.ending.files, 2])
       })
     }
+
+    test('guesses no source that was compiled with --no-remote, until a build has compiled it without', async (t) => {
+      const Makefile = `all: first.o pause plain.o unity.o tuned.o\npause: ; ${PAUSE}; false\n`
+      const cwd = projectOf(t, { Makefile, 'unity.c': '#include "plain.c"' })
+      const why = async (name: string) => (await runCommand([HG, 'why', join(cwd, name)], { cwd, env })).stdout
+      await mustRun([...HGBUILD, '--no-remote', 'gcc', '-shared', './plain.c', 'warned.c'], { cwd, env })
+      await pausedBuild([...HGBUILD, 'make'], { cwd, env, guesses: 1 })
+      assert.match(await why('tuned.c'), /^No build compiled .*\nSent as a guess: to worker/)
+      for (const name of ['plain.c', 'unity.c']) assert.doesNotMatch(await why(name), /guess/)
+      await mustRun([...HGBUILD, 'gcc', '-S', 'plain.c'], { cwd, env })
+      await pausedBuild([...HGBUILD, 'make', '-B', 'CFLAGS=-O1'], { cwd, env, guesses: 3 })
+      assert.match(await why('plain.c'), /Sent as a guess/)
+    })
 
     test('of a script is looked ahead from the recipes of another worktree', async (t) => {
       const script = `gcc -c first.c; ${PAUSE}; gcc -DTUNED -c tuned.c; gcc -O1 -c plain.c`

@@ -153,6 +153,19 @@ for (const tidy of VERSIONS) {
       assert.match((await expectAlike(cwd, command, ['worker'])).stdout, /Other/)
     })
 
+    test("the working directory's configuration and an entry's response file are inputs", async () => {
+      const cwd = newProject()
+      const command = `cd other && ${tidy} -p ../build ${cwd}/src/one.cpp`
+      writeFile(cwd, 'other/.clang-tidy', "Checks: '-*,misc-static-assert'\n")
+      writeFile(cwd, 'build/flags', '')
+      writeDatabase(cwd, '@flags')
+      await expectAlike(cwd, command, ['worker'])
+      rmSync(join(cwd, 'other/.clang-tidy'))
+      await expectAlike(cwd, command, ['worker'])
+      writeFile(cwd, 'build/flags', '-DMORE')
+      assert.match((await expectAlike(cwd, command, ['worker'])).stdout, /More/)
+    })
+
     test('several sources are split, and a repeated finding is printed once', async () => {
       const cwd = newProject()
       const several = `${tidy} -p build src/clean.cpp ./src/two.cpp src/one.cpp --export-fixes=fixes.yaml`
@@ -286,7 +299,7 @@ suite('programs that call clang-tidy', { skip: !VERSIONS.includes('clang-tidy-19
     let round = 0
     await eventually('a guess is used', LOGGED_MAX_MS, async () => {
       round += 1
-      const calls = names.map((name) => `clang-tidy-19 -p build -extra-arg=-DROUND=${round} ${cwd}/${name}.c`)
+      const calls = names.map((name) => `clang-tidy-19 -p build -extra-arg=-DROUND=${round} ./${name}.c`)
       const script = calls.toSpliced(2, 0, 'sleep 0.5').join('\n')
       assert.equal((await run([join(BIN, 'hgbuild'), '--no-fallback', 'sh', '-ec', script], mesh.env)).exitCode, 0)
       return /used by builds +[1-9]/.test((await run([join(BIN, 'hg'), 'stats'], mesh.env)).stdout)

@@ -3,9 +3,11 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 /** The installed versions of clang-tidy. `HG_TIDY` names others. */
-export const VERSIONS = (process.env['HG_TIDY'] ?? 'clang-tidy clang-tidy-19')
+export const ALL_VERSIONS = (process.env['HG_TIDY'] ?? 'clang-tidy clang-tidy-19 clang-tidy-22')
   .split(' ')
   .filter((name) => spawnSync(name, ['--version']).status === 0)
+/** Those that run the long tests with a mesh. */
+export const VERSIONS = ALL_VERSIONS.slice(0, 2)
 
 export const CONFIG = `Checks: '-*,modernize-use-nullptr,modernize-use-using,readability-identifier-naming,google-readability-todo,clang-analyzer-core.*'
 HeaderFilterRegex: 'include/'

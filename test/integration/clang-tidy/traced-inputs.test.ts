@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, realpathSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync, statSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
@@ -19,7 +19,7 @@ import { planSource } from '../../../src/scheduler/clang-tidy/source-plan.ts'
 import { TreePacker } from '../../../src/scheduler/tools/tree-packer.ts'
 import { isHarmless } from '../oracle/harmless-files.ts'
 import { tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
-import { VERSIONS, writeFile, writeProject } from './project.ts'
+import { ALL_VERSIONS, CONFIG, writeFile, writeProject } from './project.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-tidy-traced-')))
 const files = systemSyncFiles()
@@ -28,12 +28,12 @@ const components = {
   clock,
   files: localFiles,
   toolchains,
-  peers: () => [],
+  peers: () => [{ id: 'container', announcement: {} }],
   tidyQueries: new TidyQueries({ clock, files, processes, temporaryFolder: root }),
   treePacker: new TreePacker({
     clock,
     trees: createTreeBuilder({ clock, files, processes, mayBeShown: () => true }),
-    takesTrees: () => true,
+    takesTrees: () => false,
     precompiled: { marked: async (tree) => tree, markedInTime: async (tree) => tree, sourceOf: async () => undefined },
     timeZone: undefined,
   }),
@@ -48,18 +48,13 @@ after(async () => {
 const CHECKED_BY_TOOL = /\/compile_commands\.json$|\/compile_flags\.txt$|\/build\/[^/]+\.model$|\/bin\/[^/]+\.cfg$/
 const skip = spawnSync('strace', ['-qq', '-o', '/dev/null', 'true']).status !== 0 && 'strace does not work here'
 
-for (const name of VERSIONS) {
+for (const name of ALL_VERSIONS) {
   test(`with all checks, ${name} touches no file that its action does not account for`, { skip }, async () => {
-    const project = join(root, name)
+    const project = join(root, name, 'sources/project')
     writeProject(project)
     writeFile(project, 'include/.clang-tidy', 'InheritParentConfig: true\n')
     const compiler = `/usr/bin/${name}`
-    const cwd = join(project, 'build')
-    for (const rest of [
-      ['-p=.', '../src/one.cpp'],
-      ['-p=.', '../src/plain.c'],
-      ['../src/two.cpp', '--', '-I../include'],
-    ]) {
+    for (const [cwd = '', ...rest] of [...callsIn(join(root, name), project), ...removingCalls(compiler, project)]) {
       const args = ['--checks=*', '--header-filter=.*', ...rest]
       const hello = {
         type: 'hello',
@@ -76,6 +71,8 @@ for (const name of VERSIONS) {
       const planned = await planSource(components, call)
       assert.ok(planned.kind === 'action' && planned.action.inputs?.kind === 'tree', JSON.stringify(planned))
       const { tree } = planned.action.inputs
+      assert.ok(planned.action.identity?.description.revision, 'no result of 0.4.0 has its key')
+      assert.equal(planned.policy.localReason, 'no-tidy-peers', 'its only peer takes no input trees')
       const toolchain = (await toolchains.byDriver(compiler)) ?? assert.fail(name)
       const known = new Set([...tree.files.map(({ path }) => path), ...toolchains.partsOf(toolchain).map(withoutLinks)])
       const isAbsent = (path: string): boolean =>
@@ -90,4 +87,35 @@ for (const name of VERSIONS) {
       assert.deepEqual([...new Set(unaccounted?.map(({ use, path }) => `${use} ${path}`))], [], rest.join(' '))
     }
   })
+}
+
+/** Each call is its directory and its arguments. The last ones have a tree each for the call, the database and the compile. */
+function callsIn(top: string, project: string): readonly (readonly string[])[] {
+  const file = '../../../sources/project/src/one.cpp'
+  const entry = { directory: join(top, 'linked'), file: join(project, 'src/one.cpp') }
+  writeFile(
+    top,
+    'data/base/compile_commands.json',
+    JSON.stringify([{ ...entry, command: `c++ -Dlower=1 @flags -c ${entry.file}` }]),
+  )
+  writeFile(top, 'objects/debug/build/flags', '-I../../../sources/project/include')
+  symlinkSync('objects/debug/build', entry.directory)
+  for (const folder of ['work', 'work/in/build', 'objects', 'data'])
+    writeFile(top, `${folder}/.clang-tidy`, 'InheritParentConfig: true\n')
+  const [build, elsewhere] = [join(project, 'build'), join(top, 'work/in/build')]
+  return [
+    [build, '-p=.', '../src/plain.c'],
+    [build, '../src/two.cpp', '--', '-I../include'],
+    [elsewhere, `-p=${top}/data/base`, entry.file],
+    [elsewhere, file, '--', `-I${project}/include`],
+  ]
+}
+
+/** A call that reads another header because of `RemovedArgs`, if this clang-tidy has that key. */
+function removingCalls(tidy: string, project: string): readonly (readonly string[])[] {
+  if (!spawnSync(tidy, ['--help']).stdout.includes('RemovedArgs')) return []
+  writeFile(project, 'stubs/.clang-tidy', `${CONFIG}RemovedArgs: ['-I../include']\n`)
+  writeFile(project, 'stubs/shared.h', '')
+  writeFile(project, 'stubs/user.cpp', '#include <shared.h>\n')
+  return [[join(project, 'build'), '../stubs/user.cpp', '--', '-I../include', '-I../stubs']]
 }

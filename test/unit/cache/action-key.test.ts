@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { sha256 } from '../../../src/base/digest.ts'
-import { type ActionDescription, actionKey } from '../../../src/cache/action-key.ts'
+import { type ActionDescription, actionKey, isKeyComputableByReplicas } from '../../../src/cache/action-key.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { ACTION, treeFile, withFiles } from './actions.ts'
 
@@ -33,6 +33,7 @@ const CHANGES: Readonly<Record<string, ActionDescription>> = {
   'a folder that is a link': { ...ACTION, tree: { ...ACTION.tree, folders: ['/p'], links: [] } },
   date: { ...ACTION, date: '2030-01-01' },
   'another date': { ...ACTION, date: '2030-01-02' },
+  revision: { ...ACTION, revision: 1 },
   'whether it tells times': { ...ACTION, usesTimestamp: true },
 }
 
@@ -42,6 +43,10 @@ test('every change gives another key', () => {
   const names = new Map([...keys].map(([name, key]) => [key, name]))
   const lost = [...keys].filter(([name, key]) => names.get(key) !== name).map(([name, key]) => [name, names.get(key)])
   assert.deepEqual(lost, [])
+})
+
+test('a worker is not asked to look up a revised key, since it would find what an earlier release stored', () => {
+  assert.deepEqual([ACTION, { ...ACTION, revision: 1 }].map(isKeyComputableByReplicas), [true, false])
 })
 
 describe('where the folder of the project does not matter', () => {

@@ -84,6 +84,15 @@ suite('the status pages', () => {
     )
   })
 
+  test('ask for a restart if they cannot be loaded', async (t) => {
+    const fail = () => Promise.reject(new Error('the file is gone'))
+    const server = await startStatusServer({ page: fail, also: [fail], version: '1' }, { host: '127.0.0.1', port: 0 })
+    t.after(() => server.stop())
+    const reply = await fetch(`http://127.0.0.1:${server.port}/healthz`)
+    assert.equal(reply.status, 503)
+    assert.match(await reply.text(), /Restart it/)
+  })
+
   test('move to another port when theirs is taken', async () => {
     const other = createServer()
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve))

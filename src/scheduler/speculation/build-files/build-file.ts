@@ -57,6 +57,8 @@ export class BuildFileReader {
   #workLeft = BUILD_FILE_WORK_MAX
   /** What will be left when the step under way has used up its share. */
   #floor = 0
+  /** The names of work that `ifAffordable` gave up. A recursive variable asks again for every recipe. */
+  readonly #unaffordable = new Set<string>()
 
   constructor(files: BuildFileAccess) {
     this.files = files
@@ -97,6 +99,22 @@ export class BuildFileReader {
     this.#floor = Math.max(outer, this.#workLeft - BUILD_FILE_STEP_WORK_MAX)
     try {
       return work()
+    } finally {
+      this.#floor = outer
+    }
+  }
+
+  /** Runs work that the rest can do without, on half of what its step has left. Undefined if that is not enough. */
+  ifAffordable<T>(name: string, work: () => T): T | undefined {
+    if (this.#unaffordable.has(name)) return undefined
+    const outer = this.#floor
+    this.#floor = this.#workLeft - Math.min(this.#workLeft - outer, BUILD_FILE_STEP_WORK_MAX) / 2
+    try {
+      return work()
+    } catch (error) {
+      if (!(error instanceof UnreadableBuildFile) || error.why !== 'too-large') throw error
+      this.#unaffordable.add(name)
+      return undefined
     } finally {
       this.#floor = outer
     }

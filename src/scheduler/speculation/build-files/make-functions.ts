@@ -121,9 +121,8 @@ export function shellOutput(script: string, folder: MakeFolder): string {
   if (program === 'uname' && options === '-m') return machine()
   const [, roots, name] = /^([^-]+)(?:-type f )?-name (\S+)(?: -type f)?$/.exec(options) ?? []
   if (program !== 'find' || roots === undefined || name === undefined || roots.includes(UNKNOWN)) return UNKNOWN
-  return wordsOf(roots)
-    .flatMap((root) => found({ ...folder, cwd }, root.replace(/(?<=.)\/$/, ''), name))
-    .join(' ')
+  const search = () => wordsOf(roots).flatMap((root) => found({ ...folder, cwd }, root.replace(/(?<=.)\/$/, ''), name))
+  return folder.reader.ifAffordable(resolve(cwd, roots), search)?.join(' ') ?? UNKNOWN
 }
 
 /** `find ROOT -name PATTERN`. */

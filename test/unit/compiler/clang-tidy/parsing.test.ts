@@ -30,10 +30,15 @@ test('a worker refuses options that write files or load code', () => {
     assert.equal(requestedAction([option, 'a.c', '--']), undefined, option)
 })
 
-function reasonFor(compile: string, extraArgs: readonly string[] = [], options: readonly string[] = []): unknown {
+function reasonFor(
+  compile: string,
+  extraArgs: readonly string[] = [],
+  options: readonly string[] = [],
+  removedArgs: readonly string[] = [],
+): unknown {
   const action = { options, source: '/w/a.c', entry: { directory: '/w', file: 'a.c', arguments: compile.split(' ') } }
   const toolchain = { target: 'x86_64-pc-linux-gnu', version: 'clang-tidy 19.1.7' }
-  const init = { toolchain, config: { extraArgs, extraArgsBefore: [] }, cwd: '/w', env: new Map() }
+  const init = { toolchain, config: { extraArgs, extraArgsBefore: [], removedArgs }, cwd: '/w', env: new Map() }
   const result = compileOf(action, init, NO_FILES)
   return typeof result === 'string' ? result : result.invocation.language
 }
@@ -57,6 +62,18 @@ test('extra arguments are read from the printed configuration, or it is refused'
   )
   assert.equal(parseConfig('---\nExtraArgs:\n  - "\\x2DDX"\n...\n'), undefined)
   assert.equal(parseConfig("---\nExtraArgs:\n  - '-DX\n\n-fplugin=x'\n...\n"), undefined)
+})
+
+test('a configuration with an unknown key is refused', () => {
+  assert.deepEqual(parseConfig("---\nCheckOptions:\n  a.B: c\nRemovedArgs:\n  - '-Ia'\n...\n")?.removedArgs, ['-Ia'])
+  assert.equal(parseConfig("---\nChecks: '*'\nCustomChecks:\n  - Name: x\n...\n"), undefined)
+})
+
+test("arguments are removed before the configuration's own are added", () => {
+  const plugin = ['-fplugin=x.so']
+  assert.equal(reasonFor('cc -fplugin=x.so -c a.c', [], ['--extra-arg=-fplugin=x.so'], plugin), 'c')
+  assert.equal(reasonFor('cc -c a.c', plugin, [], plugin), 'plugin')
+  assert.equal(reasonFor('c++ -c a.c', [], [], ['--driver-mode=g++']), 'tidy-config')
 })
 
 test('options that name files for the analyzer are noticed, and its checks are not', () => {

@@ -6,10 +6,18 @@ import { isExact, preprocessCommand, textObjection } from '../../../../src/compi
 import { shippableText } from '../../../../src/compiler/preprocessed/shippable-text.ts'
 import { compileOf } from '../compile-of.ts'
 
-test('a result counts as exact only where debug information does not show the preprocessing', () => {
-  for (const line of ['clang -O2', 'clang -g -g0', 'gcc -g'])
+test('a result counts as exact only where the object does not show the preprocessing', () => {
+  for (const line of ['clang -O2', 'clang -g -g0', 'gcc -g', 'gcc -flto -fno-lto'])
     assert.equal(isExact(compileOf(`${line} -c a.c`)), true, line)
-  for (const line of ['clang -g', 'clang -gline-tables-only', 'gcc -g3', 'gcc -g -fworking-directory'])
+  for (const line of [
+    'clang -g',
+    'clang -gline-tables-only',
+    'gcc -g3',
+    'gcc -g -fworking-directory',
+    'gcc -g -finput-charset=latin1',
+    'gcc -flto -frandom-seed=1',
+    'clang -flto=thin',
+  ])
     assert.equal(isExact(compileOf(`${line} -c a.c`)), false, line)
 })
 

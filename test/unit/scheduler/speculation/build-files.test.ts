@@ -71,6 +71,15 @@ suite('a makefile lists', POSIX, () => {
   ]
   for (const [what, makefile, compiles] of MAKEFILES) test(what, () => assert.deepEqual(ofMake(makefile), compiles))
 
+  test('a find that would take too long as unknown', () => {
+    const files = projectFiles({ ...SOURCES, Makefile: 'CFLAGS = $(shell find lib -name libz.a)\nall: a.o b.o' })
+    const names = (folder: string) => (folder.endsWith('/lib') ? Array(1_000).fill('lib') : files.names(folder))
+    const stat = (path: string) => files.stat(path.replace(/\/lib\/.*/, '/lib'))
+    const make = new MakeCompiles(new BuildFileReader({ ...files, names, stat }))
+    finished(make.add(makeRunOf([], { cwd: FOLDER, overrides: [], env: new Map() }) ?? assert.fail()))
+    assert.deepEqual(make.compiles.map(shown), ['cc ? -c -o a.o a.c', 'cc ? -c -o b.o b.c'])
+  })
+
   test('the goals and variables of its command line', () => {
     const compiles = ofMake('CFLAGS = -O1\nall: a.o\nother: b.o', ['-sj', '4', 'other', 'CFLAGS=-O2 -g'])
     assert.deepEqual(compiles, ['cc -O2 -g -c -o b.o b.c'])

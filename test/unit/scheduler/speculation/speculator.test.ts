@@ -174,12 +174,10 @@ suite('a serial build', POSIX, () => {
     assert.deepEqual([stemsGuessed(), await compile('e', { options })], ['ce', 'guessed'])
   })
 
-  test('that nothing lists is looked ahead from its directory, after two calls', async () => {
+  test('that nothing lists sends no other source of its directory', async () => {
     const { begin, stemsGuessed } = project({ contents: {} })
-    await begin('a')
+    await begin('abc')
     assert.equal(stemsGuessed(), '')
-    await begin('b')
-    assert.match(stemsGuessed(), /^[c-h]{4,}/)
   })
 
   test('learns the options that its makefile does not show', async () => {
