@@ -95,6 +95,10 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy:
       '`hg local-only status` in that project shows the marker. A directory that the node may not enter counts as marked.',
   },
+  'other-mesh': {
+    brief: 'meant for another mesh',
+    remedy: 'Check HG_MESH_KEY. Run `hg node stop`, or give this build its own HG_HOME.',
+  },
   'node-unsafe': {
     brief: 'outdated key or damaged block list',
     counted: 'because of an outdated key or damaged block list',

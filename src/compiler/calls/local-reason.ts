@@ -32,6 +32,7 @@ export const LOCAL_REASONS = {
   // The mesh
   'remote-off': 'compiling on other machines is switched off',
   'local-only': 'it uses files of a project that is marked local-only',
+  'other-mesh': 'the node runs with another mesh key than the build',
   'node-unsafe': 'the node has an outdated mesh key, or cannot read its list of blocked machines',
   'other-files': 'it sees different files or a different compiler than the node does (a container or sandbox)',
   'unknown-compiler': 'its compiler could not be identified',

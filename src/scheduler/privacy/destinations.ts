@@ -43,7 +43,7 @@ export class BuildDestinations {
   readonly #init: BuildDestinationsInit
   readonly #builds = new AgingMap<string, NamedDestinations>(BUILDS_MAX)
   readonly #running = new AgingMap<string, { readonly cwd: string; readonly named: NamedDestinations }>(BUILDS_MAX)
-  readonly #ofCalls = new WeakMap<Call['env'], Destinations | 'node-unsafe'>()
+  readonly #ofCalls = new WeakMap<Call['env'], Destinations | 'other-mesh'>()
   #expectedAt = Number.NEGATIVE_INFINITY
   #calledAt = Number.NEGATIVE_INFINITY
 
@@ -72,8 +72,8 @@ export class BuildDestinations {
     this.#running.delete(build)
   }
 
-  /** `node-unsafe` if the call is meant for another mesh than the node's. */
-  ofCall(call: Call): Destinations | 'node-unsafe' {
+  /** `other-mesh` if the call is meant for another mesh than the node's. */
+  ofCall(call: Call): Destinations | 'other-mesh' {
     const destinations = this.#ofCalls.get(call.env) ?? this.#decide(call)
     this.#ofCalls.set(call.env, destinations)
     return destinations
@@ -93,12 +93,12 @@ export class BuildDestinations {
     return settings && this.#components.storages.of(settings)
   }
 
-  #decide(call: Call): Destinations | 'node-unsafe' {
+  #decide(call: Call): Destinations | 'other-mesh' {
     const { clock, storages } = this.#components
     const { env, hello, launcher } = call
     const build = this.#buildOf(call)
     const named = build ? withinBuild(build, env, hello.cwd) : namedDestinations(Object.fromEntries(env), hello.cwd)
-    if (!this.isInMesh(named)) return 'node-unsafe'
+    if (!this.isInMesh(named)) return 'other-mesh'
     if (build === undefined && launcher !== undefined) this.#calledAt = clock.now()
     const isRecipe = call.guess !== undefined && call.options.build === undefined
     const storage = isRecipe ? storages.recall(env.get(STORAGE_LABEL)) : this.storageOf(named)

@@ -12,7 +12,7 @@ import { namedFolders } from './named-paths.ts'
 import type { ResultFolders } from './result-folders.ts'
 
 /** Why nothing about a call may leave this machine: `--no-remote`, a project's marker, the node's state, or its key. */
-export type PrivateReason = 'remote-off' | 'local-only' | 'node-unsafe'
+export type PrivateReason = 'remote-off' | 'local-only' | 'node-unsafe' | 'other-mesh'
 
 export interface PrivacyComponents {
   readonly files: MarkerFiles

@@ -182,8 +182,8 @@ function notBuilt({ nameOf }: ToolComponents, { name }: Target, declined?: Decli
   const onlyPeers = `only another machine can compile for ${name}`
   if (declined?.reason === 'remote-off')
     return new ImpossibleError(onlyPeers, 'drop `--no-remote`, or install a cross compiler')
-  if (declined?.reason === 'node-unsafe')
-    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS['node-unsafe']}`, 'see `hybridgrid doctor`')
+  if (declined?.reason === 'node-unsafe' || declined?.reason === 'other-mesh')
+    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason]}`, 'see `hybridgrid doctor`')
   if (declined?.reason === 'local-only')
     return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS['local-only']}`, 'install a cross compiler')
   if (declined?.reason === 'write-failed')

@@ -144,7 +144,7 @@ test('jobs that share an automatic node', async (t) => {
     const started = await pid()
     const stranger = await job({ ...two, ...storage.variables('third', 'eve') }).build('echo compiles >&2; make -s a.o')
     assert.match(stranger, /compiling locally because the node runs with another mesh key .*\ncompiles/)
-    assert.match(await job(two).run(HGBUILD, 'cc', '-c', 'a.c'), /^\[local node-unsafe\]/)
+    assert.match(await job(two).run(HGBUILD, 'cc', '-c', 'a.c'), /^\[local other-mesh\]/)
     await Promise.all([first(), second()])
     await hg('cache', 'flush')
     assert.deepEqual(storage.uploads(), ['PUT first ann', 'PUT second bob', 'PUT second bob'])

@@ -63,10 +63,10 @@ test('samples and compiles ahead keep the destinations of a build that has ended
   destinations.storageOf(named)?.prepare()
   destinations.buildEnded('job')
   const sample = destinations.ofCall(call(['HG_BUILD=job', 'HG_MESH_KEY=absent.key']))
-  assert.ok(sample !== 'node-unsafe')
+  assert.ok(sample !== 'other-mesh')
   assert.equal(sample.storage, destinations.storageOf(named))
   assert.deepEqual(ahead(sample.variables), sample)
-  assert.equal(node('/other.key').ahead(sample.variables), 'node-unsafe')
+  assert.equal(node('/other.key').ahead(sample.variables), 'other-mesh')
   assert.partialDeepStrictEqual(node('/job/absent.key').ahead(sample.variables), { storage: undefined })
 })
 
