@@ -35,6 +35,8 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   autoconf: ['autoconf', ['lan']],
   ccache: ['ccache', BOTH],
   sccache: ['sccache', INTEGRATION],
+  tinyproxy: ['tinyproxy-bin', INTEGRATION],
+  openssl: ['openssl', INTEGRATION],
   chromium: ['chromium', INTEGRATION],
   prometheus: ['prometheus', INTEGRATION],
   'clang-tidy': ['clang-tidy', INTEGRATION],
