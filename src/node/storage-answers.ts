@@ -9,6 +9,7 @@ import { type ArchiveProgress, isArchiveRequest, type StorageStatus } from '../s
 import { signatureChecks } from './libp2p/peer-signatures.ts'
 import type { RuledCache, SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { isHexKey } from './settings/mesh-key.ts'
 
 export interface StorageAnswersParts
   extends Pick<SharedCache, 'compiles' | 'storages' | 'destinations' | 'resultFolders' | 'fitFor'> {
@@ -19,6 +20,8 @@ export interface StorageAnswersParts
 
 /** How long a query waits for its work before it reports the progress. Shorter than the request timeout of `hg`. */
 const POLL_MS = 500
+
+const hasOwnKey = fields({ meshKey: isHexKey })
 
 const isStorageQuery = fields({
   waitFor: added(word('uploads', 'probe')),
@@ -83,7 +86,7 @@ export function storageAnswers(
       const parts = {
         cache,
         rules: cache.rules,
-        meshKey,
+        meshKey: hasOwnKey(request) ? Buffer.from(request.meshKey, 'hex') : meshKey,
         signatures: signatureChecks(),
         markedKeys: () => resultFolders.markedKeys(),
         maxBytes: settings.cacheSize,

@@ -10,6 +10,7 @@ import { type StateFileName, stateFile } from '../../node/settings/state-files.t
 import { DistrustedPeers } from '../../scheduler/peers/distrusted-peers.ts'
 import { restrictProducers } from '../../scheduler/peers/provenance.ts'
 import { systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
+import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
 import { type Call, type Command, type Context, JSON_FLAG } from '../command.ts'
@@ -90,7 +91,10 @@ async function runTask(task: ArchiveTask['task'], { argument }: Call, context: C
     umask: process.umask(),
   }
   await requireSharedPath(task === 'import' ? request.file : dirname(request.file), context)
-  let progress = await ask('cache-archive', isArchiveProgress, request)
+  // The node may still have the key of an earlier job.
+  const named = namedDestinations(context.env, cwd).meshKey
+  const meshKey = named?.digest && Buffer.from(await readMeshKey(named.file)).toString('hex')
+  let progress = await ask('cache-archive', isArchiveProgress, { ...request, meshKey })
   if (progress === undefined) return runWithoutNode(request, context)
   while (progress?.done === undefined) {
     if (progress === undefined) throw noNode()

@@ -159,6 +159,15 @@ test('jobs that share an automatic node', async (t) => {
     assert.notEqual(await pid(), started)
   })
 
+  await t.test('export and import with their own key', async () => {
+    await job(one).run(HG, 'cache', 'export', '../archive')
+    assert.match(
+      await job(two).run(HG, 'cache', 'import', '../archive'),
+      /imported 0 .* not exported with this mesh key/,
+    )
+    assert.match(await job(one).run(HG, 'cache', 'import', '../archive'), /imported [1-9][^;]*$/)
+  })
+
   await t.test('make up uploads with renewed credentials, but not for a job without permission', async () => {
     const as = (user: string, bucket = 'first') => job({ ...two, ...storage.variables(bucket, user) })
     await as('reader').build('make a.o b.o c.o')
