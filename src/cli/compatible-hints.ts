@@ -1,3 +1,4 @@
+import type { UnfitReason } from '../compiler/sandbox/sandbox-proof.ts'
 import { OPT_IN } from '../scheduler/compatible/opt-in.ts'
 import { isClang } from '../scheduler/peers/offered-version.ts'
 import { isProbeListing, type OwnClang, type ProbeListing, type ProbeStatus } from '../status/probe-listing.ts'
@@ -12,7 +13,7 @@ export interface CompatibleHint {
   readonly hint: string
 }
 
-type Machine = Pick<WorkerStatus, 'name' | 'os' | 'toolchains'>
+type Machine = Pick<WorkerStatus, 'name' | 'os' | 'toolchains' | 'withdrawn'>
 
 export interface CompatibleView {
   readonly self: Machine
@@ -112,9 +113,39 @@ export function failureHints(peer: Machine, probes: readonly ProbeStatus[]): rea
   })
 }
 
-/** Both kinds of hints, each once. */
+/** Why a peer does not offer a compiler that it has, and that could help this machine. */
+export function withdrawalHint(
+  peer: Machine,
+  self: Machine,
+  major = firstClang(self)?.llvmMajor,
+): CompatibleHint | undefined {
+  const withdrawn = peer.withdrawn?.find(
+    ({ id, llvmMajor }) =>
+      self.toolchains.some((own) => own.id === id) || (major && llvmMajor === major && !hasClang(peer, major)),
+  )
+  if (withdrawn === undefined) return undefined
+  const why = WITHDRAWALS.get(withdrawn.reason) ?? 'it fails the health check'
+  return {
+    problem: `${peer.name} has ${withdrawn.version}, but does not offer it: ${why}`,
+    hint: `see \`hg node logs\` on ${peer.name}, which tests it again every minute`,
+  }
+}
+
+const WITHDRAWALS: ReadonlyMap<string, string> = new Map<UnfitReason, string>([
+  ['hidden-file', 'it reads a file that the sandbox hides'],
+  ['fails', 'it cannot compile a test file'],
+  ['differs', 'two compiles of a test file gave different objects'],
+])
+
+/** All kinds of hints, each once. */
 export function compatibleHints(view: CompatibleView): readonly CompatibleHint[] {
-  const all = [setupHint(view) ?? [], ...view.peers.map((peer) => failureHints(peer, view.probes))].flat()
+  const withdrawal = (peer: Machine) => withdrawalHint(peer, view.self, view.clang?.llvmMajor)
+  const setup = setupHint({ ...view, peers: view.peers.filter((peer) => withdrawal(peer) === undefined) })
+  const all = [
+    setup ?? [],
+    view.peers.flatMap((peer) => withdrawal(peer) ?? []),
+    ...view.peers.map((peer) => failureHints(peer, view.probes)),
+  ].flat()
   return [...new Map(all.map((hint) => [hint.problem, hint])).values()]
 }
 

@@ -115,3 +115,9 @@ const SYSTEMS: readonly (readonly [pattern: RegExp, os: string])[] = [
 
 /** The ABIs other than the default `gnu`. */
 const ABI = /musl\w*|gnueabihf|gnueabi|gnuabi64|gnux32|msvc/
+
+/** Whether a compiler's default target, or one that its arguments name, has Microsoft's ABI. */
+export function mayTargetMsvc(defaultTarget: string, args: readonly string[]): boolean {
+  const named = args.filter((arg, at) => arg.startsWith('--target=') || args[at - 1] === '-target')
+  return [defaultTarget, ...named].some((triple) => /-(?:msvc[\d.]*|windows|win32)$/.test(triple))
+}

@@ -36,6 +36,7 @@ import type { Executor } from '../scheduler/execution/action.ts'
 import { createExecutor } from '../scheduler/execution/executors.ts'
 import { LookupThrottle } from '../scheduler/execution/lookup-throttle.ts'
 import { PeerFailures } from '../scheduler/execution/peer-failures.ts'
+import { PeerRefusals } from '../scheduler/execution/peer-refusals.ts'
 import { PendingOutputs } from '../scheduler/execution/pending-outputs.ts'
 import { LtoTool } from '../scheduler/lto/lto-tool.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
@@ -270,6 +271,7 @@ function clientComponents(
     relativeSpeeds,
     overdueMarginMs: settings.overdueMarginMs,
     reputation: peers,
+    refusals: new PeerRefusals({ clock }),
     peerFailures: new PeerFailures({ log, treeFiles: files }),
     nameOf: (peer: PeerId) => (peer === mesh.self ? 'local' : (peers.get(peer)?.announcement.name ?? peer)),
     producerOf: (id: PeerId) => ({

@@ -4,20 +4,31 @@ import { DriverQueries } from '../compiler/compatible/driver-queries.ts'
 import { llvmMajorOf } from '../compiler/toolchain/llvm-version.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import { toolchainProcessesUntil } from '../compiler/toolchain/toolchain-process.ts'
-import { Qualifications, type QualificationsComponents } from '../scheduler/compatible/qualifications.ts'
+import type { ToolchainRegistry } from '../compiler/toolchain/toolchain-registry.ts'
+import { environmentOf } from '../scheduler/calls/call.ts'
+import { defaultCompilers } from '../scheduler/compatible/default-compilers.ts'
+import { EarlyProbes } from '../scheduler/compatible/early-probes.ts'
+import { Qualifications } from '../scheduler/compatible/qualifications.ts'
 import { type ProbeRunnerComponents, probeRunner } from '../scheduler/compatible/run-probe.ts'
+import type { PeerTable } from '../scheduler/peers/peer-table.ts'
+import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import { type ProbeListing, probeStatus } from '../status/probe-listing.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { stateFile } from './settings/state-files.ts'
 
-export type QualificationParts = Pick<ProbeRunnerComponents, 'files' | 'privacy' | 'compileOn'> &
-  Pick<QualificationsComponents, 'peers'>
+export type QualificationParts = Pick<ProbeRunnerComponents, 'files' | 'privacy' | 'compileOn'> & {
+  readonly peers: Pick<PeerTable, 'schedulable' | 'subscribe'>
+  readonly privacy: Pick<Privacy, 'allowsSendingFrom'>
+  readonly toolchains: Pick<ToolchainRegistry, 'knows' | 'byDriver'>
+  readonly quiet: { readonly isQuiet: boolean }
+}
 
-/** Sets up the probes of compatible compilers. None runs until a build with `--compatible` asks. */
+/** Sets up the probes of compatible compilers. None runs unless the setting is on or a build has opted in. */
 export function startQualification(
-  { clock, log, stateDirectory, stops }: NodeBasics,
-  { peers, ...client }: QualificationParts,
+  basics: NodeBasics,
+  { peers, toolchains, quiet, ...client }: QualificationParts,
 ): Qualifications {
+  const { clock, log, stateDirectory, stops } = basics
   // Their own signal: a process that is killed before `stop` would look like a failed probe.
   const stopping = new AbortController()
   const processes = toolchainProcessesUntil(stopping.signal)
@@ -30,7 +41,19 @@ export function startQualification(
   })
   const file = stateFile(log, stateDirectory, 'compatible.cbor')
   const qualifications = new Qualifications({ clock, log, file, peers, runProbe })
+  const env = environmentOf({ hello: { env: Object.entries(process.env).map((variable) => variable.join('=')) } })
+  const early = new EarlyProbes({
+    clock,
+    log,
+    qualifications,
+    defaultUses: async () =>
+      basics.settings.compatible && quiet.isQuiet ? defaultCompilers(toolchains, { cwd: stateDirectory, env }) : [],
+    mayProbe: ({ cwd }) => quiet.isQuiet && client.privacy.allowsSendingFrom(cwd),
+  })
+  const look = () => void early.look()
+  const unsubscribe = peers.subscribe({ joined: look, changed: look })
   stops.add(() => {
+    unsubscribe()
     const stopped = qualifications.stop()
     stopping.abort(new Error('the node is stopping'))
     return stopped

@@ -112,7 +112,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   stops.add(async () => (await programRunner)?.stop())
   stops.add(() => Promise.all([worker.stop(), fitness.stop(), equivalents.stop()]))
   /** The toolchains to announce: installed, equivalent and shipped ones. */
-  const offered = (): Pick<NodeDescription, 'toolchains' | 'analyzers'> => {
+  const offered = (): Pick<NodeDescription, 'toolchains' | 'analyzers' | 'withdrawn'> => {
     const all = [...fitness.offered(), ...equivalents.offered(), ...(shipping.shipped?.offered() ?? [])]
     // An equivalent toolchain generates no code for links.
     const shipped = all.flatMap(({ id }) => shipping.shipped?.withId(id) ?? []).map(({ manifest }) => manifest)
@@ -131,7 +131,11 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     const { compilers = [], analyzers = [] } = Object.groupBy(distinct, ({ version }) =>
       version.startsWith('clang-tidy ') ? 'analyzers' : 'compilers',
     )
-    return { toolchains: compilers, analyzers: analyzers.slice(0, TOOLCHAINS_MAX).map(({ id }) => id) }
+    const withdrawn = fitness.withdrawn().map((toolchain) => {
+      const { id, version, target, reason } = toolchain
+      return { id, version, target, reason, ...(isClang(toolchain) && { llvmMajor: llvmMajorOf(toolchain) ?? 0 }) }
+    })
+    return { toolchains: compilers, withdrawn, analyzers: analyzers.slice(0, TOOLCHAINS_MAX).map(({ id }) => id) }
   }
   const start = () => Promise.all([equivalents.start(), shipping.shipped?.start()])
   return { worker, fitness, shipping, offered, start }

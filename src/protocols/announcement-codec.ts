@@ -16,6 +16,8 @@ import {
   type Announcement,
   SHIPPED_DRIVER_MAX_BYTES,
   SHIPPED_TOOLCHAINS_MAX,
+  WITHDRAWN_TOOLCHAINS_MAX,
+  type WithdrawnToolchain,
 } from './announcement.ts'
 import { type CodecFailure, frameReader } from './cbor-fields.ts'
 import type { PeerId } from './mesh.ts'
@@ -46,8 +48,10 @@ function isSame(one: unknown, other: unknown): boolean {
 }
 
 function wireFields(announcement: Announcement): Readonly<Record<string, unknown>> {
+  const withdrawn = announcement.withdrawn?.filter(hasValidTarget).slice(0, WITHDRAWN_TOOLCHAINS_MAX)
   return {
     ...announcement,
+    ...(withdrawn && { withdrawn: withdrawn.map((each) => ({ ...withPrintableVersion(each), reason: each.reason })) }),
     name: printable(announcement.name, NAME_MAX_LENGTH),
     version: announcement.version && printable(announcement.version, VERSION_TEXT_MAX_LENGTH),
     slots: Math.min(announcement.slots, SLOTS_MAX),
@@ -82,6 +86,9 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
   const read = <K extends keyof Announcement, T>(name: K, shape: Shape<T>): T | Announcement[K] =>
     before === undefined || fields.has(name) ? field(fields, name, shape) : before[name]
   const analyzers = read('analyzers', added(list(isToolchainId, TOOLCHAINS_MAX)))
+  const withdrawn = fields.has('withdrawn')
+    ? field(fields, 'withdrawn', added(isToolchainList))?.map(decodeWithdrawn)
+    : before?.withdrawn
   return {
     name: read('name', isName),
     version: read('version', added(isVersion)),
@@ -102,6 +109,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
       before === undefined || fields.has('shipsToolchains')
         ? (field(fields, 'shipsToolchains', added(isShippedList)) ?? []).map(decodeUsed)
         : before.shipsToolchains,
+    ...(withdrawn && { withdrawn }),
     ...(analyzers && { analyzers }),
     fetchesToolchains: read('fetchesToolchains', added(flag)) ?? false,
     fetchedPercent: read('fetchedPercent', added(countUpTo(100))),
@@ -135,6 +143,10 @@ function decodeToolchain(value: unknown): AnnouncedToolchain {
     ...(field(fields, 'compilesPartitions', added(flag)) && { compilesPartitions: true }),
     ...(llvmMajor !== undefined && { llvmMajor }),
   }
+}
+
+function decodeWithdrawn(value: unknown): WithdrawnToolchain {
+  return { ...decodeToolchain(value), reason: field(asFields(value, 'withdrawn'), 'reason', isMachineWord) }
 }
 
 function decodeUsed(value: unknown): UsedToolchain {

@@ -22,6 +22,15 @@ export interface AnnouncedToolchain {
   readonly llvmMajor?: number
 }
 
+/** An installed compiler that fails its node's health check. */
+export interface WithdrawnToolchain extends AnnouncedToolchain {
+  /** An `UnfitReason`, or one of a later version. */
+  readonly reason: string
+}
+
+/** Enough to explain why a node does not help. */
+export const WITHDRAWN_TOOLCHAINS_MAX = 8
+
 /** Toolchains that one node offers for shipping, and the length of a driver's path, which keep an announcement small. */
 export const SHIPPED_TOOLCHAINS_MAX = 8
 export const SHIPPED_DRIVER_MAX_BYTES = 1024
@@ -52,6 +61,8 @@ export interface NodeDescription {
   readonly toolchains: readonly AnnouncedToolchain[]
   /** Each clang-tidy that it runs for peers. Versions before 0.4 do not send it. */
   readonly analyzers?: readonly ToolchainId[] | undefined
+  /** Versions before 0.5 do not send it. */
+  readonly withdrawn?: readonly WithdrawnToolchain[] | undefined
   /** The compilers that its builds use, for workers to fetch. Empty without a mesh key. */
   readonly shipsToolchains: readonly UsedToolchain[]
   /** Whether it fetches and runs such compilers, or would if the mesh had a key. */

@@ -176,6 +176,10 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     counted: 'too slow on another machine',
     remedy: '`hg peers` shows which machines are overloaded.',
   },
+  'declined-before': {
+    brief: 'with options that peers decline',
+    remedy: 'These options need a peer with a sandbox and the same platform, compiler and hybridgrid version.',
+  },
   'peers-unable': {
     brief: 'declined by peers',
     remedy:

@@ -28,6 +28,8 @@ const isWorkerStatus = fields({
   freeMemoryBytes: number,
   /** `llvmMajor` is set for a clang that can serve as a compatible compiler. */
   toolchains: list(fields({ id: text, version: text, target: text, llvmMajor: added(number) }), TOOLCHAINS_MAX),
+  /** Its compilers that fail its health check, if there are any. */
+  withdrawn: added(list(fields({ id: text, version: text, llvmMajor: added(number), reason: text }), TOOLCHAINS_MAX)),
   /** How much of a peer's compiler that it is fetching has arrived; null if it fetches none. */
   fetchedPercent: added(nullable(number)),
   /** Its current role; `coordinatorRole` is the configured preference. */
@@ -178,6 +180,7 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
       const llvmMajor = offeredLlvmMajor(toolchain)
       return { id, version, target, ...(llvmMajor !== undefined && { llvmMajor }) }
     }),
+    ...(node.announcement.withdrawn?.length ? { withdrawn: node.announcement.withdrawn } : {}),
     fetchedPercent: node.announcement.fetchedPercent ?? null,
     role: node.id === coordinator ? 'coordinator' : 'worker',
     coordinator: node.id === coordinator,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { sha256 } from '../../src/base/digest.ts'
-import { objectDigest, objectState } from '../../src/compiler/formats/object-formats.ts'
+import { hashesSourcePath, objectDigest, objectState } from '../../src/compiler/formats/object-formats.ts'
 import { SimRandom } from '../sim/random.ts'
 
 const cwd = mkdtempSync(join(tmpdir(), 'hg-formats-'))
@@ -72,4 +72,11 @@ test('the digest of an object for MSVC leaves out its timestamp, and nothing els
   }
   const elf = compiled('clang -c --target=x86_64-linux-gnu', 'a.c')
   assert.equal(objectDigest(elf), sha256(elf))
+})
+
+test('only for MSVC does an anonymous namespace make symbols depend on the path of the source', () => {
+  writeFileSync(join(cwd, 'a.cc'), 'namespace { struct A {}; }\nvoid f() { throw A(); }\n')
+  const targets = ['x86_64-pc-windows-msvc', 'x86_64-pc-windows-msvc -flto', 'x86_64-w64-windows-gnu']
+  const objects = targets.map((target) => compiled(`clang -c --target=${target}`, 'a.cc'))
+  assert.deepEqual(objects.map(hashesSourcePath), [true, true, false])
 })

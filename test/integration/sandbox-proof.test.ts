@@ -60,14 +60,17 @@ for (const tool of ['gcc', 'g++', 'clang']) {
   }
 }
 
-test('a compiler that generates different code outside the sandbox is unfit', async (t) => {
+test('a compiler that generates different code outside the sandbox is unfit, until that ends', async (t) => {
+  const added = ['-fstack-protector-all']
   const processes: ToolchainProcesses = {
-    ask: (argv, init) => toolchainProcesses.ask([...argv, '-fstack-protector-all'], init),
+    ask: (argv, init) => toolchainProcesses.ask([...argv, ...added], init),
   }
   const { prove } = await provingBench(t, { processes })
   const proof = await prove(toolchainAt('/usr/bin/gcc'), SIGNAL)
   assert(proof.kind === 'unfit')
   assert.match(proof.why, /different code/)
+  added.pop()
+  assert.deepEqual(await prove(toolchainAt('/usr/bin/gcc'), SIGNAL), { kind: 'fit' })
 })
 
 test('a compiler that reads a hidden path is unfit, whatever the probe gives', async (t) => {
@@ -78,7 +81,11 @@ test('a compiler that reads a hidden path is unfit, whatever the probe gives', a
   if (bench.runner.sandbox.kind === 'none') return
   const { prove: proveHidden } = await provingBench(t, { parts: [...parts, hidden] })
   const proof = await proveHidden(toolchainAt('/usr/bin/gcc'), SIGNAL)
-  assert.deepEqual(proof, { kind: 'unfit', why: `it reads ${hidden}, which the sandbox does not show` })
+  assert.deepEqual(proof, {
+    kind: 'unfit',
+    reason: 'hidden-file',
+    why: `it reads ${hidden}, which the sandbox does not show`,
+  })
 })
 
 test('a program that is not a compiler is unfit', async (t) => {

@@ -2,6 +2,11 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { systemClock } from '../../src/base/clock.ts'
+import { COMPILE_FAILURES_DOUBTFUL } from '../../src/base/limits.ts'
+import { agentOf } from '../../src/cli/agent-client.ts'
+import { probesOf } from '../../src/cli/compatible-hints.ts'
+import type { WorkerStatus } from '../../src/status/snapshot.ts'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
 import { eventually } from '../lab/eventually.ts'
@@ -16,18 +21,20 @@ const PATIENCE_MS = 60_000
 suite('a simulated Mac beside a simulated PC', { skip: macMissing() || pcMissing() }, () => {
   let lab: Lab
   let mac: Host
+  let pc: WorkerStatus | undefined
   before(async () => {
     lab = createLab({ hosts: 2, macs: [1], pcs: [2] })
     mac = lab.host(1)
     writeFileSync(join(mac.home, 'config.toml'), 'compatible = true\n')
     for (const host of lab.hosts) launchNode(host)
     await compilerSeen(mac, 'h2', 'clang 19', PATIENCE_MS)
+    pc = (await peersOf(mac)).find(({ self }) => !self)
   })
   after(() => lab.destroy())
 
   const compile = (source: string) => {
     writeFileSync(join(mac.folder, 'test.c'), source)
-    return mac.run(['hgbuild', '-v', '--no-fallback', 'cc', '-c', 'test.c'], { stderr: 'pipe' })
+    return mac.run(['hgbuild', 'cc', '-c', 'test.c'], { stderr: 'pipe', env: { HG_PEER: pc?.id ?? '' } })
   }
 
   async function assertCompiledOnPc(source: string): Promise<void> {
@@ -36,14 +43,22 @@ suite('a simulated Mac beside a simulated PC', { skip: macMissing() || pcMissing
     assert.equal(readFileSync(join(mac.folder, 'test.o')).toString('hex', 0, 8), MACH_O_ARM64)
   }
 
-  test('the PC has no sandbox, and its clang targets MSVC', async () => {
-    const pc = (await peersOf(mac)).find(({ self }) => !self)
+  test('the PC has no sandbox, and its clang targets MSVC', () => {
     const targets = pc?.toolchains.filter(({ version }) => version.startsWith('clang ')).map(({ target }) => target)
     assert.deepEqual([pc?.os, pc?.sandboxed, new Set(targets)], ['win32', false, new Set([PC_TARGET])])
   })
 
-  test('it compiles for the Mac', async () => {
-    let count = 0
-    await eventually('it has qualified', PATIENCE_MS, () => assertCompiledOnPc(`int a${count++};\n`).then(() => true))
+  test('its clang is probed before any build, and compiles the very first call', async () => {
+    await eventually('it has qualified', PATIENCE_MS, async () => {
+      const { probes } = await probesOf(agentOf(mac.home, systemClock))
+      return probes?.some(({ language, state }) => language === 'c' && state === 'passed')
+    })
+    await assertCompiledOnPc('int first;\n')
+  })
+
+  test('it keeps helping after sources with errors', async () => {
+    for (let count = 0; count <= COMPILE_FAILURES_DOUBTFUL; count += 1)
+      assert.equal((await compile(`int a${count} = missing;\n`)).exitCode, 1)
+    await assertCompiledOnPc('int last;\n')
   })
 })

@@ -1,5 +1,5 @@
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
-import { compatibleHints, probesAt, probesOf } from '../compatible-hints.ts'
+import { compatibleHints, probesAt, probesOf, withdrawalHint } from '../compatible-hints.ts'
 import { listed } from '../terminal/wording.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 
@@ -11,7 +11,9 @@ export async function checkCompatible({ ask, settings }: CheckContext): Promise<
   const listing = await probesOf(ask)
   const probes = listing.probes ?? []
   const others = workers.filter((worker) => !worker.self && worker.slots > 0)
-  const peers = others.filter((peer) => probesAt(peer, probes).length > 0 || !mayUseSameCompiler(peer, self))
+  const peers = others.filter(
+    (peer) => probesAt(peer, probes).length > 0 || !mayUseSameCompiler(peer, self) || withdrawalHint(peer, self),
+  )
   const qualified = peers.filter((peer) => probesAt(peer, probes).some(({ state }) => state === 'passed'))
   // Whoever has had a compiler qualified knows the option.
   const isOptedIn = settings.compatible || qualified.length > 0

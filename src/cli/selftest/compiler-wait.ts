@@ -1,5 +1,5 @@
 import type { WorkerStatus } from '../../status/snapshot.ts'
-import { failureHints, hasClang, probesAt } from '../compatible-hints.ts'
+import { failureHints, hasClang, probesAt, withdrawalHint } from '../compatible-hints.ts'
 import type { LocalCompile } from './compile-checks.ts'
 import { compilerMismatch, sameVersion } from './explanations.ts'
 import { compilerName, type LocalCompiler } from './local-compiler.ts'
@@ -48,6 +48,8 @@ export class CompilerWait {
   /** What to do after a failed attempt: repeat it, repeat it with a compatible compiler, or give up for a reason. */
   async next(peer: WorkerStatus, attempt: Attempt): Promise<'again' | 'compatible' | Problem> {
     const { compiler, local } = attempt
+    const withdrawal = withdrawalHint(peer, this.#self, compiler.llvmMajor)
+    if (withdrawal !== undefined) return { reason: withdrawal.problem, remedy: withdrawal.hint }
     if (attempt.compatible) return this.#afterProbes(peer, attempt)
     const isAlike = peer.os === this.#self.os
     if (isAlike && (typeof peer.fetchedPercent === 'number' || local.reason === 'toolchain-in-transit')) {

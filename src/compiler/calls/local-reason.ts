@@ -52,6 +52,7 @@ export const LOCAL_REASONS = {
   'remote-printed': 'it printed diagnostics on another machine and was rerun locally to show them exactly',
   overdue: 'another machine took far longer than expected, and the local compile finished first',
   'peers-unable': 'the other machines declined it, because their compilers might not give the same result',
+  'declined-before': 'the other machines have just declined a compile with the same options',
   'peers-lost': 'the other machines were disconnected, had a fault, or do not serve this one',
   'write-failed': 'its output could not be written',
   internal: 'an internal error in hybridgrid; see `hybridgrid node logs`',

@@ -1,4 +1,5 @@
 import { FAMILIES } from '../families/families.ts'
+import { mayTargetMsvc } from '../targets.ts'
 import type { CompileInvocation } from './invocation.ts'
 import { recordsCommandLine } from './recorded-options.ts'
 
@@ -28,7 +29,7 @@ export function mayBeRedirected({ family, args, extraOutputs }: CompileInvocatio
   const has = (option: RegExp) => args.some((arg) => option.test(arg))
   if (extraOutputs.length > 0 || recordsCommandLine(args) || has(NAMES_OUTPUT)) return false
   if (FAMILIES[family].outputs.stampsWithoutSeed && has(/^-flto/)) return false // gcc stores its command line for the link.
-  return !(target.endsWith('msvc') && has(/^-g/)) // CodeView names the object.
+  return !(has(/^-gcodeview/) || (has(/^-g/) && mayTargetMsvc(target, args))) // CodeView names the object.
 }
 
 /** Profiles and split debug information are named after the object. */

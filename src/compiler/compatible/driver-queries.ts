@@ -21,7 +21,7 @@ const ANSWERS_MAX = 512
 /** An SDK or a configuration file may change, and with it the deployment version. */
 const ANSWER_FRESH_MS = 60_000
 /** Variables that select the compiler, its SDK or its configuration, or that it needs to start. */
-const VARIABLES = ['PATH', 'HOME', 'SDKROOT', 'TOOLCHAINS', 'SYSTEMROOT']
+const VARIABLES = ['PATH', 'HOME', 'SDKROOT', 'TOOLCHAINS', 'SYSTEMROOT', 'VCTOOLSINSTALLDIR', 'VCINSTALLDIR']
 /** Options that vary from file to file, and change no default. */
 const IRRELEVANT = /^-(?:W|f[\w-]+-prefix-map=|f[\w-]+-compilation-dir|frandom-seed=)/
 

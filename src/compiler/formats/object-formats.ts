@@ -34,6 +34,14 @@ export function objectDigest(object: Uint8Array): Sha256Hex {
   return sha256(hasTimestamp ? Buffer.from(object).fill(0, at, at + 4) : object)
 }
 
+/**
+ * Whether an object's symbols depend on the path by which its source was compiled. Microsoft's ABI names an anonymous
+ * namespace after a hash of that path, and takes types with equal names for one in `catch` and `dynamic_cast`.
+ */
+export function hashesSourcePath(object: Uint8Array): boolean {
+  return symbolNames(object).some((names) => names.includes('@?A0x'))
+}
+
 interface Format {
   /** The minimum file length that the headers imply. */
   readonly end: (file: Buffer) => number

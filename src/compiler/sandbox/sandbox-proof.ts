@@ -1,10 +1,9 @@
 import { delimiter, normalize } from 'node:path'
 import { type Sha256Hex, sha256 } from '../../base/digest.ts'
 import { messageOf } from '../../base/errors.ts'
-import { TOOLCHAINS_MAX } from '../../base/limits.ts'
 import { type CompilerRunner, hidesFiles, RunnerError, type RunRequest } from '../runner.ts'
 import { programFolders } from '../toolchain/program-folders.ts'
-import type { Toolchain, ToolchainId } from '../toolchain/toolchain.ts'
+import type { Toolchain } from '../toolchain/toolchain.ts'
 import { compileProbe, PROBE, probeArgs, probeDigest } from '../toolchain/toolchain-probe.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
@@ -24,11 +23,14 @@ interface Contents {
   file(digest: Sha256Hex): string | undefined
 }
 
+/** Why a compiler is unfit, as peers are told. */
+export type UnfitReason = 'hidden-file' | 'fails' | 'differs'
+
 /** The result of a probe compile in the sandbox. */
 export type Proof =
   | { readonly kind: 'fit' }
   /** The sandbox works, but not with this compiler. */
-  | { readonly kind: 'unfit'; readonly why: string }
+  | { readonly kind: 'unfit'; readonly reason: UnfitReason; readonly why: string }
   /** The sandbox does not work with any compiler. */
   | { readonly kind: 'broken'; readonly why: string }
 
@@ -41,29 +43,22 @@ export type Prove = (toolchain: Toolchain, signal: AbortSignal) => Promise<Proof
  */
 export function sandboxProof(components: SandboxProofComponents): Prove {
   const { runner, toolchains } = components
-  /** The digest of each toolchain's probe object when compiled outside the sandbox. */
-  const expected = new Map<ToolchainId, Sha256Hex>()
-  const expectedOf = async (toolchain: Toolchain) => {
-    const { id, driver } = toolchain
-    const known =
-      expected.get(id) ?? (await compileProbe({ ...components, pathFolders: programFolders(toolchain) }, driver))
-    if (expected.size === TOOLCHAINS_MAX) expected.clear()
-    expected.set(id, known)
-    return known
-  }
   const hiddenPart = (toolchain: Toolchain) =>
     hidesFiles(runner.sandbox)
       ? toolchains.partsOf(toolchain).find((path) => !runner.shows(normalize(path), toolchain.driver))
       : undefined
   return async (toolchain, signal) => {
     const hidden = hiddenPart(toolchain)
-    if (hidden !== undefined) return { kind: 'unfit', why: `it reads ${hidden}, which the sandbox does not show` }
+    if (hidden !== undefined)
+      return { kind: 'unfit', reason: 'hidden-file', why: `it reads ${hidden}, which the sandbox does not show` }
     try {
-      return await compareIn(components, toolchain, await expectedOf(toolchain), signal)
+      const expected = await compileProbe({ ...components, pathFolders: programFolders(toolchain) }, toolchain.driver)
+      return await compareIn(components, toolchain, expected, signal)
     } catch (error) {
       signal.throwIfAborted()
       const isSandboxFault = error instanceof RunnerError && error.reason.code !== 'RUNNER_COMPILER_REFUSED'
-      return { kind: isSandboxFault ? 'broken' : 'unfit', why: messageOf(error) }
+      const why = messageOf(error)
+      return isSandboxFault ? { kind: 'broken', why } : { kind: 'unfit', reason: 'fails', why }
     }
   }
 }
@@ -79,9 +74,10 @@ async function compareIn(
   const { exitCode, stderr, outputs } = await runner.run({ ...request, libraryFolders }, signal)
   const [object] = outputs
   if (exitCode !== 0 || object === undefined)
-    return { kind: 'unfit', why: `it fails in the sandbox: ${firstLine(stderr)}` }
+    return { kind: 'unfit', reason: 'fails', why: `it fails in the sandbox: ${firstLine(stderr)}` }
   if (probeDigest(toolchain.driver, object.bytes) === expected) return { kind: 'fit' }
-  return { kind: 'unfit', why: 'it generates different code in the sandbox, which hides a file that it reads' }
+  const where = hidesFiles(runner.sandbox) ? 'in the sandbox, which may hide a file that it reads' : 'in each run'
+  return { kind: 'unfit', reason: 'differs', why: `it generates different code ${where}` }
 }
 
 const FOLDER = '/hybridgrid'

@@ -6,11 +6,12 @@ import type { Logger } from '../../base/log.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { allHomes } from '../../base/user-home.ts'
+import { hashesSourcePath } from '../formats/object-formats.ts'
 import { type CompilerRunner, hidesFiles, isOutdated, RunnerError, type RunRequest, type RunResult } from '../runner.ts'
 import { gccTarget } from '../toolchain/gcc-installation.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { collectFiles, placeFiles, placeList } from './job-files.ts'
-import { type JobPaths, jobPaths, pathRefused, plainJobPaths } from './job-paths.ts'
+import { isAbsolutePath, type JobPaths, jobPaths, pathRefused, plainJobPaths } from './job-paths.ts'
 import { confinedOnMac, confinesOnMac } from './mac-sandbox.ts'
 import { plainArguments } from './plain-arguments.ts'
 import { RUN_LIMITS, type RunLimits } from './run-limits.ts'
@@ -246,6 +247,9 @@ class SandboxRunner implements CompilerRunner {
       contents.some((bytes) => bytes !== undefined && containsSandboxPath(bytes, root))
     )
       throw pathRefused('an output contains the path of the sandbox')
+    const isRedirected = this.sandbox.kind !== 'namespaces' && request.files.some(({ path }) => isAbsolutePath(path))
+    if (isRedirected && !request.mayRecordPaths && contents.some((bytes) => bytes && hashesSourcePath(bytes)))
+      throw pathRefused('an output depends on the path of its source')
     const found = request.outputs.flatMap((path, index) => {
       const bytes = contents[index]
       return bytes === undefined ? [] : [{ path, bytes }]

@@ -13,10 +13,17 @@ export interface CompatibleClient {
   readonly env: ReadonlyMap<string, string>
 }
 
+/** A compiler, and a language that it is called for. */
+export interface CompilerUse extends Pick<CompileNeeds, 'language'> {
+  readonly client: CompatibleClient
+}
+
 /** Knows which compilers of peers make objects that work with the client's. */
 export interface QualifiedCompilers {
   /** Records which compiler a build uses, so that hints can name the version that peers need. */
   noteUse(toolchain: Toolchain, build: string | undefined): void
   /** Those of the client's major version of LLVM that have qualified, even if their peers are off now. Starts to probe the others in the background. */
   qualified(client: CompatibleClient, needs: CompileNeeds): readonly AnnouncedToolchain[]
+  /** The same, but if there is none yet, it waits a few seconds for the first probes of peers' compilers. */
+  whenQualified(client: CompatibleClient, needs: CompileNeeds): Promise<readonly AnnouncedToolchain[]>
 }

@@ -142,6 +142,8 @@ export interface RemotePlan {
   actionFor(action: Action, peer: PeerId): Action | undefined
   /** What a peer's answer is worth, or why the local compiler has to run after all. */
   accept(answer: RemoteResult, action: Action, peer: PeerId): Accepted | Promise<Accepted>
+  /** Reports that the local compiler has succeeded where this one's answer was of no use. */
+  blame?(alternative: Alternative): void
   /** Narrows where the action may go. */
   placement?(job: DispatchJob, tried: ReadonlySet<PeerId>): DispatchJob
 }

@@ -14,6 +14,7 @@ import type { Privacy } from '../privacy/privacy.ts'
 import type { RemoteCompile } from '../remote/remote-compile.ts'
 import type { LookupThrottle } from './lookup-throttle.ts'
 import type { PeerFailures } from './peer-failures.ts'
+import type { PeerRefusals } from './peer-refusals.ts'
 import type { PendingOutputs } from './pending-outputs.ts'
 
 /** What the executors use of a node. */
@@ -39,7 +40,8 @@ export interface ExecutorComponents {
   readonly compileOn: RemoteCompile
   readonly treePacker: { refusedBy(peer: PeerId, toolchain: { readonly id: ToolchainId }): void }
   readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }
-  readonly peerFailures?: Pick<PeerFailures, 'retrying'> | undefined
+  readonly peerFailures?: Pick<PeerFailures, 'retrying' | 'onSuccess'> | undefined
+  readonly refusals?: PeerRefusals | undefined
   readonly nameOf: (peer: PeerId) => string
   /** A worker, as the producer of what it compiles. */
   readonly producerOf: (peer: PeerId) => Producer

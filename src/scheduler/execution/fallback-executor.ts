@@ -7,7 +7,7 @@ import type { PeerFailures } from './peer-failures.ts'
 export function fallbackExecutor(
   remote: Executor,
   local: Executor,
-  peerFailures?: Pick<PeerFailures, 'retrying'>,
+  peerFailures?: Pick<PeerFailures, 'retrying' | 'onSuccess'>,
 ): Executor {
   return {
     async execute(job, signal) {
@@ -26,7 +26,8 @@ export function fallbackExecutor(
       const compile = () =>
         local.execute({ ...onlyLocal(job, reason), onResult: mayStore ? job.onResult : undefined }, signal)
       // Another build of a compiler may reject what the local one accepts.
-      if (reason !== 'remote-failed' || alternative || !answer || from === undefined) return compile()
+      if (alternative) return peerFailures?.onSuccess(job, compile, () => job.remote?.blame?.(alternative)) ?? compile()
+      if (reason !== 'remote-failed' || !answer || from === undefined) return compile()
       return peerFailures?.retrying(job, from, answer, compile) ?? compile()
     },
   }

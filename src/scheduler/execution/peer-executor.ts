@@ -85,6 +85,7 @@ function afterError(
   ) {
     return { ...lost(peer, 'too-large'), reason: 'input-too-large' } // Every peer has the same limits.
   }
+  if (refusal === 'inexact' || refusal === 'arguments-refused') components.refusals?.note(peer, action)
   if (refusal === 'inexact') return { ...lost(peer, refusal), reason: 'peers-unable' }
   if (refusal === 'busy') {
     if (policy.priority === 'build') reputation.busy(peer)

@@ -43,15 +43,20 @@ export class PeerFailures {
     return [...this.#failures.values()]
   }
 
+  /** Runs the local compile of a job that has failed on `peer`. */
+  retrying<T>(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<T>): Promise<T> {
+    return this.onSuccess(job, compile, () => this.#note(job, peer, answer))
+  }
+
   /**
-   * Runs the local compile of a job that has failed on `peer`. The launcher becomes the compiler, so its exit code is
-   * unknown; but only a compiler that succeeds leaves a new output.
+   * Runs a job's local compile, and calls `succeeded` unless the source has errors. The launcher becomes the compiler, so
+   * its exit code is unknown; but only a compiler that succeeds leaves a new output.
    */
-  async retrying<T>(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<T>): Promise<T> {
+  async onSuccess<T>(job: Job, compile: () => Promise<T>, succeeded: () => void): Promise<T> {
     const before = this.#outputState(job)
     const outcome = await compile()
     const after = this.#outputState(job)
-    if (after !== undefined && after !== before) this.#note(job, peer, answer)
+    if (after !== undefined && after !== before) succeeded()
     return outcome
   }
 

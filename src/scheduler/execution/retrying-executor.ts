@@ -76,14 +76,18 @@ const UNABLE: ReadonlySet<string> = new Set<WorkerRefusal>(['arguments-refused',
 
 /** What the dispatcher needs to know to place a job. */
 export function placementOf(
-  { costs, memory }: ExecutorComponents,
-  { action: { command, size }, policy, remote, call }: Job,
+  { costs, memory, refusals }: ExecutorComponents,
+  { action, policy, remote, call }: Job,
   tried: ReadonlySet<PeerId> = NOBODY,
 ): DispatchJob {
+  const { command, size } = action
   const estimate = { toolchain: command.toolchain, costMs: costs.estimate(size), memoryBytes: memory.estimate(size) }
   const limited = call.localLimit === undefined ? estimate : { ...estimate, localRoom: call.localLimit.room }
   const job: DispatchJob = policy.where === 'remote' ? { ...limited, remoteOnly: true } : limited
-  return remote?.placement?.(job, tried) ?? job
+  const placed = remote?.placement?.(job, tried) ?? job
+  // A job that may not run locally has nothing to lose by asking again.
+  const refusedBy = placed.remoteOnly || !call.options.fallback ? undefined : refusals?.of(action)
+  return refusedBy === undefined ? placed : { ...placed, refusedBy }
 }
 
 const TAKES_CORE: ReadonlySet<LocalReason> = new Set(['peers-busy', 'toolchain-in-transit'])

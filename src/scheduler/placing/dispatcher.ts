@@ -58,7 +58,7 @@ export interface DispatcherComponents {
 /** What the dispatcher knows of a job. */
 export type DispatchJob = Pick<
   PlacementJob,
-  'toolchain' | 'costMs' | 'memoryBytes' | 'brief' | 'prefersLocal' | 'prefersPeer' | 'compatible'
+  'toolchain' | 'costMs' | 'memoryBytes' | 'brief' | 'prefersLocal' | 'prefersPeer' | 'compatible' | 'refusedBy'
 > & {
   /** The job waits for a peer however long that takes, and never takes a local core. */
   readonly remoteOnly?: true

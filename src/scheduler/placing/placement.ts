@@ -47,6 +47,8 @@ export interface PlacementJob {
   readonly prefersLocal?: boolean
   /** Whether a free peer gets it although a local core is idle and faster. */
   readonly prefersPeer?: boolean
+  /** Peers that have refused a job like it. */
+  readonly refusedBy?: ReadonlySet<PeerId> | undefined
   /** Peers that already failed this job. */
   readonly tried: ReadonlySet<PeerId>
 }
@@ -61,7 +63,10 @@ export interface PlacementLocal {
 
 export type Placement =
   | { readonly to: 'peer'; readonly peer: PeerId }
-  | { readonly to: 'local'; readonly reason: 'no-peers' | 'no-toolchain' | 'peers-busy' | 'peers-lost' }
+  | {
+      readonly to: 'local'
+      readonly reason: 'no-peers' | 'no-toolchain' | 'peers-busy' | 'peers-lost' | 'declined-before'
+    }
   | { readonly to: 'wait' }
 
 /**
@@ -113,6 +118,7 @@ export function place(
   if (responsive.length === 0) return { to: 'local', reason: tried.size > 0 ? 'peers-lost' : 'no-peers' }
   const able = responsive.filter((peer) => hasCompiler(peer, job))
   if (able.length === 0) return { to: 'local', reason: tried.size > 0 ? 'peers-lost' : 'no-toolchain' }
+  if (able.every(({ id }) => job.refusedBy?.has(id))) return { to: 'local', reason: 'declined-before' }
   const untried = able.filter(({ id }) => !tried.has(id))
   if (untried.length === 0) return { to: 'local', reason: 'peers-lost' }
 
@@ -204,9 +210,10 @@ export function takesGuess(
 /** Whether a peer has the job's toolchain, or a compatible one that is worth using. */
 function suits(
   peer: PlacementPeer,
-  { toolchain, compatible, costMs }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'costMs'>,
+  { toolchain, compatible, costMs, refusedBy }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'costMs' | 'refusedBy'>,
   local: Pick<PlacementLocal, 'relativeSpeed'>,
 ): boolean {
+  if (refusedBy?.has(peer.id)) return false
   if (peer.toolchains.has(toolchain)) return true
   if (compatible === undefined || !hasCompatible(peer, compatible)) return false
   return paysOff(compatible, costMs, { peer: peer.relativeSpeed, local: local.relativeSpeed })

@@ -141,6 +141,11 @@ export class Privacy {
     return this.#isNodeUnsafe() ? 'node-unsafe' : undefined
   }
 
+  /** Whether the node may send work of its own accord for the project in this absolute directory. */
+  allowsSendingFrom(folder: string): boolean {
+    return !this.#isNodeUnsafe() && !this.#isInPrivateBuild(withAncestors([folder])) && !this.marksFolders([folder])
+  }
+
   /** Whether one of these files, or what it links to, belongs to a marked project. */
   marksFiles(cwd: string, names: readonly string[]): boolean {
     const paths = names.map((name) => inFolder(cwd, nativePath(name)))

@@ -6,6 +6,7 @@ import { workerCommand } from '../../compiler/compatible/commands.ts'
 import type { DriverDefaults } from '../../compiler/compatible/driver-defaults.ts'
 import { compileNeeds, targetArgs } from '../../compiler/compatible/options.ts'
 import { callsUnknownBuiltin, diagnosticsVerdict } from '../../compiler/compatible/worker-output.ts'
+import { hashesSourcePath } from '../../compiler/formats/object-formats.ts'
 import { llvmMajorOf } from '../../compiler/toolchain/llvm-version.ts'
 import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
@@ -40,7 +41,12 @@ export async function withCompatible(
   if (needs === undefined || privacy.ofJob({ call, action }) !== undefined) return plan
 
   const client = { toolchain, compiler: hello.compiler, cwd: hello.cwd, env }
-  const compilers = compatible.compilers.qualified({ ...client, targetArgs: targetArgs(invocation) }, needs)
+  const targeted = { ...client, targetArgs: targetArgs(invocation) }
+  // A single call that prints its place is a trial of the mesh. A build loses no time waiting for a probe.
+  const compilers =
+    options.announces && call.launcher !== undefined
+      ? await compatible.compilers.whenQualified(targeted, needs)
+      : compatible.compilers.qualified(targeted, needs)
   const llvmMajor = llvmMajorOf(toolchain)
   if (compilers.length === 0 || llvmMajor === undefined) return plan
   const defaults = await compatible.drivers.defaults({ ...client, invocation })
@@ -106,6 +112,7 @@ function compatibleRemote(
   async function judge(answer: RemoteResult, { outputs }: Action, expanded: ExpandedSource): Promise<Accepted> {
     const object = answer.outputs.get(outputs[0]?.path ?? '')
     if (answer.exitCode !== 0 || object === undefined || callsUnknownBuiltin(object)) return 'remote-failed'
+    if (hashesSourcePath(object)) return 'text-unfit'
     const verdict = diagnosticsVerdict(answer.stderr)
     if (verdict === 'doubtful' || answer.stdout.length > 0) return 'remote-printed'
     const { written, warned } = expanded
@@ -156,11 +163,11 @@ function compatibleRemote(
     async accept(answer, action, peer) {
       if (action.alternative === undefined) return exact.accept(answer, action, peer)
       const accepted = typeof source === 'object' ? await judge(answer, action, source) : 'internal'
-      // Sources that are saved between builds often have errors, which say nothing about the compiler.
-      if (call.launcher !== undefined || call.options.build !== undefined)
-        ledger.noteOutcome(keyOf(action.alternative), typeof accepted === 'string' ? 'returned' : 'used')
+      if (typeof accepted !== 'string') ledger.noteOutcome(keyOf(action.alternative), 'used')
       return accepted
     },
+
+    blame: (compiler) => ledger.noteOutcome(keyOf(compiler), 'returned'),
   }
 }
 

@@ -5,6 +5,7 @@ import { isExact, preprocessCommand, textObjection } from '../../compiler/prepro
 import { sdkFolder, sdkIn } from '../../compiler/preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../../compiler/preprocessed/shippable-text.ts'
 import { remoteArguments } from '../../compiler/preprocessed/text-arguments.ts'
+import { mayTargetMsvc } from '../../compiler/targets.ts'
 import type { Call } from '../calls/call.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
 import { type Packed, textShipment } from '../remote/shipment.ts'
@@ -34,6 +35,8 @@ export async function preprocess(
   const folder = sdkFolder(invocation.options)
   const sdk = folder === undefined ? undefined : sdkIn(folder, files)
   if (folder !== undefined && sdk === undefined) return 'host-specific'
+  const msvcVersion = await msvcVersionArgs(components, call, job)
+  if (msvcVersion === undefined) return 'host-specific'
 
   const [main, ...others] = isExact(invocation) ? outputs : []
   const run = await preprocessed(components, call, job, others)
@@ -45,7 +48,7 @@ export async function preprocess(
   return {
     request: {
       toolchain: toolchain.id,
-      args: remote.args,
+      args: [...msvcVersion, ...remote.args],
       cwd,
       env: shippedEnv,
       outputs: remote.outputs,
@@ -55,6 +58,18 @@ export async function preprocess(
     unwritten,
     outputsWith: main !== undefined && written ? (object) => new Map([[main, object], ...written]) : undefined,
   }
+}
+
+/** clang imitates the Visual Studio that it finds, and a worker may have another. Undefined if the driver does not answer. */
+async function msvcVersionArgs(
+  { compatible }: ToolComponents,
+  { hello: { compiler, cwd }, env }: Call,
+  { invocation, toolchain }: TreeJob,
+): Promise<readonly string[] | undefined> {
+  const { args } = invocation
+  if (!mayTargetMsvc(toolchain.target, args) || args.some((arg) => arg.startsWith('-fmsc-version='))) return []
+  const defaults = await compatible?.drivers.defaults({ toolchain, compiler, invocation, cwd, env })
+  return defaults?.args.filter((arg) => arg.startsWith('-fms-compatibility-version='))
 }
 
 async function preprocessed(

@@ -200,6 +200,6 @@ async function compile(
     throw error
   }
   // If the compiler was upgraded while the job waited or ran, nobody knows which version made the result.
-  if (!(await ended(result.exitCode))) throw refused('toolchain-missing')
+  if (!(await ended(result.exitCode, result.stderr))) throw refused('toolchain-missing')
   return result
 }

@@ -31,7 +31,7 @@ export interface RunnableToolchain {
   /** Reports that a compile could not be started. */
   doubt(why: string): void
   /** Reports the end of a compile. Resolves to false if the compiler has changed since the request came. */
-  ended(exitCode: number | undefined): Promise<boolean>
+  ended(exitCode: number | undefined, stderr?: Uint8Array): Promise<boolean>
 }
 
 export interface RunnableToolchainComponents {
@@ -123,9 +123,9 @@ function installed(
     },
     objection: () => fitness.objection(toolchain),
     doubt: (why) => fitness.doubt(toolchain, why),
-    ended: async (exitCode) => {
+    ended: async (exitCode, stderr) => {
       if ((await toolchains.byId(toolchain.id, toolchain.driver))?.driver !== toolchain.driver) return false
-      fitness.ended(toolchain, exitCode)
+      fitness.ended(toolchain, exitCode, stderr)
       return true
     },
   }

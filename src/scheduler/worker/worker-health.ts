@@ -1,3 +1,5 @@
+import { stripVTControlCharacters } from 'node:util'
+import { asBuffer } from '../../base/bytes.ts'
 import type { Clock } from '../../base/clock.ts'
 import {
   COMPILE_FAILURES_DOUBTFUL,
@@ -8,7 +10,7 @@ import {
 import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
-import type { Proof, Prove } from '../../compiler/sandbox/sandbox-proof.ts'
+import type { Proof, Prove, UnfitReason } from '../../compiler/sandbox/sandbox-proof.ts'
 import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 
@@ -30,7 +32,7 @@ export class WorkerHealth {
   readonly #components: WorkerHealthComponents
   readonly #proofs = new Map<ToolchainId, { readonly at: number; readonly proof: Promise<Proof> }>()
   /** Compilers that failed the test, with the reason. */
-  readonly #unfit = new Map<ToolchainId, string>()
+  readonly #unfit = new Map<ToolchainId, Extract<Proof, { kind: 'unfit' }>>()
   /** Consecutive compiles that failed, which may be this machine's fault. */
   #failures = 0
   readonly #stopping = new AbortController()
@@ -47,6 +49,14 @@ export class WorkerHealth {
     return this.#components.toolchains.all().filter(({ id }) => !this.#unfit.has(id))
   }
 
+  /** The compilers that are not offered until they pass the test. */
+  withdrawn(): readonly (Toolchain & { readonly reason: UnfitReason })[] {
+    return this.#components.toolchains.all().flatMap((toolchain) => {
+      const unfit = this.#unfit.get(toolchain.id)
+      return unfit === undefined ? [] : { ...toolchain, reason: unfit.reason }
+    })
+  }
+
   /** Call this once compilers are known. It tests with one of them whether the sandbox works at all. */
   begin(): void {
     const [toolchain] = this.#components.toolchains.all()
@@ -60,8 +70,9 @@ export class WorkerHealth {
     return kind === 'fit' ? undefined : kind === 'unfit' ? 'toolchain-missing' : 'busy'
   }
 
-  /** A compile for a peer has ended. */
-  ended(toolchain: Toolchain, exitCode: number | undefined): void {
+  /** A compile for a peer has ended. An error in the source says nothing about this machine. */
+  ended(toolchain: Toolchain, exitCode: number | undefined, stderr?: Uint8Array): void {
+    if (exitCode === 1 && stderr !== undefined && hasSourceError(stderr)) return
     this.#failures = exitCode === 0 ? 0 : this.#failures + 1
     if (this.#failures < COMPILE_FAILURES_DOUBTFUL) return
     this.doubt(toolchain, `${this.#failures} in a row ended with an error`)
@@ -105,12 +116,12 @@ export class WorkerHealth {
 
   #learn({ id, driver }: Toolchain, proof: Proof): void {
     const { log, changed } = this.#components
-    const before = { trouble: this.trouble, unfit: this.#unfit.get(id) }
+    const before = { trouble: this.trouble, unfit: this.#unfit.get(id)?.why }
     this.trouble = proof.kind === 'broken' ? proof.why : undefined
     if (proof.kind === 'broken') this.#proofs.delete(id) // A broken sandbox says nothing about this compiler.
     if (proof.kind === 'fit') this.#unfit.delete(id)
-    if (proof.kind === 'unfit') this.#unfit.set(id, proof.why)
-    const now = { trouble: this.trouble, unfit: this.#unfit.get(id) }
+    if (proof.kind === 'unfit') this.#unfit.set(id, proof)
+    const now = { trouble: this.trouble, unfit: this.#unfit.get(id)?.why }
 
     if (before.trouble === undefined && now.trouble !== undefined)
       log.warn('compiles for peers cannot be run: none is taken until they can', { why: now.trouble })
@@ -147,6 +158,11 @@ export class WorkerHealth {
   }
 }
 
+function hasSourceError(stderr: Uint8Array): boolean {
+  return /:\d+: error: /.test(stripVTControlCharacters(asBuffer(stderr).toString('latin1', 0, SEARCHED_MAX_BYTES)))
+}
+
+const SEARCHED_MAX_BYTES = 64 * 1024
 const BROKEN_OFF: Proof = { kind: 'broken', why: 'the node is stopping' }
 /** Created once, because `abort` without a reason creates an error with a stack trace on every call. */
 const STOPPED = new Error('the node is stopping')

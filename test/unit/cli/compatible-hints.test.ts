@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
+import { sha256 } from '../../../src/base/digest.ts'
 import { type CompatibleView, compatibleHints } from '../../../src/cli/compatible-hints.ts'
 import { installClang } from '../../../src/cli/install-clang.ts'
+import type { ToolchainId } from '../../../src/compiler/toolchain/toolchain.ts'
+import { decodeAnnouncement, encodeAnnouncement } from '../../../src/protocols/announcement-codec.ts'
 import type { ProbeStatus } from '../../../src/status/probe-listing.ts'
+import { workerList } from '../../../src/status/snapshot.ts'
+import { announcementOf } from '../scheduler/peers/announcements.ts'
 
 const LLVM_MAJORS: Readonly<Record<string, number>> = { 'clang 17.0.0': 19, 'clang 19.1.7': 19, 'clang 22.1.0': 22 }
 
@@ -46,6 +51,21 @@ suite('hints about compatible compilers', () => {
   test('ask for the version of the clang that was used, also from a peer that has another', () => {
     assert.match(lines({ peers: [machine('pc', 'win32', 'clang 22.1.0')] }).join(), /--version 19\.1\.7` on pc$/)
     assert.match(lines({ clang: { version: 'clang 21.1.8', llvmMajor: 21 } }).join(), /install clang-21 .* on pi$/)
+  })
+
+  test('say why a peer has withdrawn its clang, and not that it should be installed', () => {
+    const clang = { id: sha256('pc') as ToolchainId, version: 'clang 19.1.7', target: 'x86_64-pc-windows-msvc' }
+    const sent = announcementOf({ name: 'pc', withdrawn: [{ ...clang, llvmMajor: 19, reason: 'fails' }] })
+    const first = decodeAnnouncement(encodeAnnouncement(sent))
+    const after = (next: typeof sent) => {
+      const self = { id: 'pc', announcement: decodeAnnouncement(encodeAnnouncement(next, sent), first), latencyMs: 0 }
+      return lines({ peers: workerList({ self, peers: [], coordinator: undefined }) })
+    }
+    assert.deepEqual(after(sent), [
+      'pc has clang 19.1.7, but does not offer it: it cannot compile a test file; ' +
+        'see `hg node logs` on pc, which tests it again every minute',
+    ])
+    assert.doesNotMatch(after({ ...sent, withdrawn: [] }).join(), /does not offer/)
   })
 
   test('recommend no version if that of this machine is not known', () => {

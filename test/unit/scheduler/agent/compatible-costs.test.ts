@@ -27,7 +27,7 @@ test('the cost of preprocessing is learned from CPU time, and not from how long 
     compatible: {
       byDefault: true,
       ledger,
-      compilers: { noteUse: () => undefined, qualified: () => [THEIRS] },
+      compilers: { noteUse: () => undefined, qualified: () => [THEIRS], whenQualified: async () => [THEIRS] },
       drivers: { defaults: async () => ({ triple: OURS.target, args: [] }) },
     },
   })

@@ -9,8 +9,13 @@ import { llvmMajorOf } from '../../../../src/compiler/toolchain/llvm-version.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import { PROBES_AT_ONCE, Qualifications } from '../../../../src/scheduler/compatible/qualifications.ts'
-import type { CompatibleClient } from '../../../../src/scheduler/compatible/qualified-compilers.ts'
+import { EarlyProbes } from '../../../../src/scheduler/compatible/early-probes.ts'
+import {
+  PROBE_AWAITED_MS,
+  PROBES_AT_ONCE,
+  Qualifications,
+} from '../../../../src/scheduler/compatible/qualifications.ts'
+import type { CompatibleClient, CompilerUse } from '../../../../src/scheduler/compatible/qualified-compilers.ts'
 import type { Probe, ProbeFailure } from '../../../../src/scheduler/compatible/run-probe.ts'
 import { VERDICTS_MAX } from '../../../../src/scheduler/compatible/verdicts.ts'
 import { SimClock } from '../../../sim/clock.ts'
@@ -56,7 +61,7 @@ function mesh(compilers: Record<string, readonly string[]>, outcome?: (probe: Pr
       },
       runProbe: async (probe, signal) => {
         probes.push(probe)
-        await clock.sleep(PROBE_MS, signal)
+        await clock.sleep(probe.peer === 'silent' ? DAY_MS : PROBE_MS, signal)
         return outcome?.(probe)
       },
     })
@@ -67,6 +72,18 @@ function mesh(compilers: Record<string, readonly string[]>, outcome?: (probe: Pr
     disk,
     probes,
     ask,
+    /** The number of qualified compilers that a waiting call gets, and how long it waits. */
+    wait: async () => {
+      const since = clock.now()
+      const answer = node.whenQualified(CLIENT, C).then(({ length }) => [length, clock.now() - since])
+      await clock.run(2 * MINUTE_MS)
+      return answer
+    },
+    /** Lets a minute pass between builds. */
+    idle: async (defaults: readonly CompilerUse[] = [], mayProbe = () => true) => {
+      const components = { clock, log: silentLog, qualifications: node, defaultUses: async () => defaults, mayProbe }
+      await Promise.all([new EarlyProbes(components).look(), clock.run(MINUTE_MS)])
+    },
     states: (build?: string) => node.states(build)?.map(({ state }) => state),
     /** Asks, and asks again when the probes have ended. */
     settle: async (needs = C, client = CLIENT) => {
@@ -221,4 +238,60 @@ suite('the qualification of compatible compilers', () => {
     await restart()
     assert.equal(states()?.length, VERDICTS_MAX)
   })
+})
+
+suite('probes between builds', () => {
+  const DEFAULTS = (['c', 'c++'] as const).map((language) => ({ client: CLIENT, language }))
+
+  test('qualify the default compilers before the first compile, plain C first', async () => {
+    const { probes, ask, idle } = mesh({ pi: ['clang 19.1.7'] })
+    await idle(DEFAULTS)
+    const order = probes.map(({ language, lto }) => `${language} ${lto}`)
+    assert.deepEqual(order, ['c none', 'c++ none', 'c full', 'c++ full', 'c thin', 'c++ thin'])
+    assert.deepEqual(ask({ language: 'c++', lto: 'thin' }), ['clang 19.1.7'])
+  })
+
+  test('do not run unless the user has opted in and sending is allowed', async () => {
+    const { probes, idle } = mesh({ pi: ['clang 19.1.7'] })
+    await idle()
+    await idle(DEFAULTS, () => false)
+    assert.deepEqual(probes, [])
+  })
+
+  test('cover peers that appear within a day of a build that opted in', async () => {
+    const peers: Record<string, readonly string[]> = {}
+    const { clock, probes, ask, idle } = mesh(peers)
+    ask()
+    peers['pi'] = ['clang 19.1.7']
+    await idle()
+    await clock.run(DAY_MS)
+    peers['pc'] = ['clang 19.1.0']
+    await idle()
+    assert.deepEqual(
+      probes.map(({ peer }) => peer),
+      ['pi', 'pi', 'pi'],
+    )
+  })
+
+  test('that fail are not repeated or reported, and do not keep a compile from probing', async () => {
+    const { probes, idle, settle, states } = mesh({ pi: ['clang 19.1.7'] }, () => WRONG)
+    await idle(DEFAULTS)
+    await idle(DEFAULTS)
+    assert.deepEqual([probes.length, states()], [2, []])
+    await settle()
+    assert.deepEqual(states(), ['failed'])
+  })
+})
+
+test('a single call waits for the first probe to pass, but only once for a peer that fails or is silent', async () => {
+  assert.deepEqual(await mesh({ silent: ['clang 19.1.0'], pi: ['clang 19.1.7'] }).wait(), [1, PROBE_MS])
+  assert.deepEqual(await mesh({}).wait(), [0, 0])
+  for (const [peer, ms] of [
+    ['pi', PROBE_MS],
+    ['silent', PROBE_AWAITED_MS],
+  ] as const) {
+    const { wait } = mesh({ [peer]: ['clang 19.1.7'] }, () => WRONG)
+    assert.deepEqual(await wait(), [0, ms])
+    assert.deepEqual(await wait(), [0, 0])
+  }
 })

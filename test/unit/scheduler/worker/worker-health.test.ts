@@ -14,7 +14,7 @@ import { WorkerHealth } from '../../../../src/scheduler/worker/worker-health.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 const FIT: Proof = { kind: 'fit' }
-const UNFIT: Proof = { kind: 'unfit', why: 'it gives other code' }
+const UNFIT: Proof = { kind: 'unfit', reason: 'differs', why: 'it gives other code' }
 const BROKEN: Proof = { kind: 'broken', why: 'making a cell: EPERM' }
 
 const [GCC, CLANG] = ['gcc', 'clang'].map(
@@ -152,4 +152,21 @@ test('so do compiles that all end with an error, where one that goes well shows 
   for (let job = 0; job < COMPILE_FAILURES_DOUBTFUL; job += 1) fitness.ended(GCC, 1)
   await clock.run(0)
   assert.equal(await fitness.objection(GCC), 'toolchain-missing')
+})
+
+test('errors in sources cause no test, however many there are', (t) => {
+  const { machine, fitness } = machineWith(t)
+  const stderr = Buffer.from('\x1b[1ma.c:1:22: \x1b[0m\x1b[0;1;31merror: \x1b[0muse of undeclared identifier\r\n')
+  for (let count = 0; count < 100; count += 1) fitness.ended(CLANG, 1, stderr)
+  assert.deepEqual(machine.proved, [])
+})
+
+test('a withdrawn compiler is listed with its reason until it passes again', async (t) => {
+  const { clock, machine, fitness } = machineWith(t)
+  machine.clang = UNFIT
+  await fitness.objection(CLANG)
+  assert.deepEqual(fitness.withdrawn(), [{ ...CLANG, reason: 'differs' }])
+  machine.clang = FIT
+  await clock.run(WORKER_RETRY_MAX_MS)
+  assert.deepEqual([fitness.withdrawn(), fitness.offered()], [[], [GCC, CLANG]])
 })
