@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 
-// `node scripts/check-platform.ts [install] [unit] [mesh]`: what CI runs on each platform; all steps if none is named.
+// `node scripts/check-platform.ts [install] [test] [mesh]`: what CI runs on each platform; all steps if none is named.
 // It runs in a fresh checkout, so it imports nothing but Node's own modules. Nodes use loopback only, without mDNS.
 
 const ROOT = join(import.meta.dirname, '..')
@@ -12,7 +12,8 @@ const JOIN_MAX_MS = 60_000
 
 const STEPS: Readonly<Record<string, () => unknown>> = {
   install: () => run('npm ci'),
-  unit: () => run('npm run test:unit'),
+  // The runner of `npm test` needs a POSIX shell.
+  test: () => run(process.platform === 'win32' ? 'npm run test:unit' : 'npm test'),
   mesh: checkMesh,
 }
 

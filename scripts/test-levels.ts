@@ -1,5 +1,6 @@
 import { globSync } from 'node:fs'
 import { RUNS_SLOW_TESTS } from '../test/lab/slow-tests.ts'
+import { namespacesMissing } from '../test/lab/support.ts'
 import { amongNewestCompilers } from './newest-compilers.ts'
 
 /** One part of the tests. */
@@ -7,6 +8,8 @@ export interface Level {
   readonly name: string
   readonly what: string
   readonly commands: readonly Command[]
+  /** Why this system cannot run it; false if it can. */
+  readonly obstacle?: () => string | false
 }
 
 export interface Command {
@@ -18,7 +21,8 @@ export interface Command {
 
 /** A suite that takes longer hangs. A busy machine takes some minutes for the longest. */
 const TIMEOUT = '--test-timeout=1800000'
-const NODE_TEST = ['node', '--test', '--test-reporter=spec', TIMEOUT]
+const TEST_OPTIONS = ['--test-reporter=spec', TIMEOUT]
+const NODE_TEST = ['node', '--test', ...TEST_OPTIONS]
 
 /** Part of the oracle: peers take trees, and what is about our own reading of a command line is left out. */
 const VERSION_MATTERS = [
@@ -41,10 +45,16 @@ export const LEVELS: readonly Level[] = [
   },
   { name: 'unit', what: 'one part at a time', commands: [inOneProcess('sim', 'contract'), inOneProcess('unit')] },
   { name: 'smoke', what: 'one real build on two nodes', commands: filesOf('smoke') },
-  { name: 'integration', what: 'whole programs on this machine', commands: filesOf('integration', 'random-projects') },
+  {
+    name: 'integration',
+    what: 'whole programs on this machine',
+    commands: filesOf('integration', 'random-projects'),
+    obstacle: namespacesMissing,
+  },
   {
     name: 'compilers',
     what: 'command lines of the newest gcc and clang',
+    obstacle: namespacesMissing,
     commands: [
       amongNewest(ORACLE, VERSION_MATTERS, [`HG_ORACLE_EVERY=${RUNS_SLOW_TESTS ? 1 : 3}`]),
       amongNewest('test/integration/compiler-options.test.ts'),
@@ -52,7 +62,7 @@ export const LEVELS: readonly Level[] = [
       amongNewest('test/compilers/thin-lto.test.ts'),
     ],
   },
-  { name: 'lan', what: 'a LAN of namespaces', commands: filesOf('lan') },
+  { name: 'lan', what: 'a LAN of namespaces', commands: filesOf('lan'), obstacle: namespacesMissing },
 ]
 
 /** What takes all cores for long, the longest first. */
@@ -83,8 +93,8 @@ function program(...argv: readonly string[]): Command {
 
 /** Files that start nothing and share nothing: a process for each would take longer than the tests. */
 function inOneProcess(...folders: readonly string[]): Command {
-  const files = folders.map((folder) => `test/${folder}/**/*.test.ts`)
-  return { title: files.join(' '), argv: () => [...NODE_TEST, '--test-isolation=none', ...files] }
+  const title = folders.map((folder) => `test/${folder}`).join(' ')
+  return { title, argv: () => ['node', 'scripts/test-unit.ts', ...TEST_OPTIONS, ...folders] }
 }
 
 function filesOf(...folders: readonly string[]): readonly Command[] {

@@ -55,14 +55,19 @@ async function main(): Promise<number> {
     console.error(`error: no level of tests is called ${unknown.join(', ')}\n  hint: there are ${names}`)
     return 2
   }
-  const levels = LEVELS.filter(({ name }) => asked.length === 0 || asked.includes(name))
-  const unmet = installRequirements(requirementsOf(levels.map(({ name }) => name)))
+  const wanted = LEVELS.filter(({ name }) => asked.length === 0 || asked.includes(name))
+  const checked = wanted.map((level) => ({ level, obstacle: level.obstacle?.() }))
+  const levels = checked.flatMap(({ level, obstacle }) => (obstacle ? [] : level))
+  const unmet = [
+    ...checked.flatMap(({ level, obstacle }) => (obstacle ? { name: `the level ${level.name}`, obstacle } : [])),
+    ...installRequirements(requirementsOf(levels.map(({ name }) => name))),
+  ]
   const missing = ownNetworkMissing()
   if (missing) console.error(`warning: tests share this machine's network, with mDNS off: ${missing}`)
   const begun = performance.now()
   const results = await runLevels(missing ? levels : levels.map(isolated))
   conclude(levels, results, unmet, secondsSince(begun))
-  return results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
+  return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
 }
 
 function isolated(level: Level): Level {

@@ -17,7 +17,8 @@ jobs:
   check:
     name: ${{ matrix.name }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 30
+    container: ${{ matrix.container }}
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -27,6 +28,7 @@ jobs:
           - { name: Windows x64, runner: windows-2025 }
           - { name: Linux arm64, runner: ubuntu-24.04-arm }
           - { name: Linux x64, runner: ubuntu-24.04 }
+          - { name: Docker with default restrictions, runner: ubuntu-24.04, container: 'node:24-bookworm' }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -38,8 +40,8 @@ jobs:
       - name: Install as the README says
         id: install
         run: node scripts/check-platform.ts install
-      - name: Unit tests
-        run: node scripts/check-platform.ts unit
+      - name: Test as the README says
+        run: node scripts/check-platform.ts test
       - name: Two nodes on loopback, and hg selftest
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: node scripts/check-platform.ts mesh

@@ -1,13 +1,22 @@
+import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { cpuGroups } from './cpu-group.ts'
 
 const TOOLS = ['ip', 'nsenter', 'unshare', 'mount', 'hostname', 'script', 'stty']
 const BIN = ['/usr/sbin', '/usr/bin', '/sbin', '/bin']
 
+/** Why workers on this machine cannot have namespaces, and therefore take no input trees; false if they can. */
+export function namespacesMissing(): string | false {
+  if (process.platform !== 'linux') return 'needs the namespaces of Linux'
+  const works = (...options: string[]) => spawnSync('unshare', [...options, '--mount', 'true']).status === 0
+  return !works() && !works('--user', '--map-root-user') && 'needs namespaces, which this system or container forbids'
+}
+
 /** Why no lab can be made on this machine, for a test's `skip`; false where one can. */
 export function labMissing(): string | false {
   if (process.platform !== 'linux') return 'a LAN of namespaces needs Linux'
   if (process.getuid?.() !== 0) return 'a LAN of namespaces needs root'
+  if (spawnSync('unshare', ['--net', '--mount', 'true']).status !== 0) return 'even root cannot make namespaces here'
   const missing = TOOLS.filter((tool) => !BIN.some((folder) => existsSync(`${folder}/${tool}`)))
   return (
     missing.length > 0 &&

@@ -6,11 +6,15 @@ import { test } from 'node:test'
 import { machineEnvironment, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { undo } from '../integration/undo.ts'
 import { describeResult, runCommand } from '../lab/command.ts'
+import { namespacesMissing } from '../lab/support.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 
+/** Otherwise the worker gets preprocessed source, which changes clang's debug information. */
+const TAKES_TREES = !namespacesMissing()
+
 const PROJECT = {
-  Makefile: 'CFLAGS = -g -O1 -Wall\nanswer: answer.o six.o seven.o\n',
+  Makefile: `CFLAGS = ${TAKES_TREES ? '-g' : ''} -O1 -Wall\nanswer: answer.o six.o seven.o\n`,
   'numbers.h': 'int six(void);\nint seven(void);\n',
   'six.c': '#include "numbers.h"\nint six(void) { int unused; return 6; }\n',
   'seven.c': '#include "numbers.h"\nint seven(void) { return 7; }\n',
@@ -23,7 +27,7 @@ test('make compiles on a second node, with the objects and messages of a plain b
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-smoke-')))
   undo(t, () => rmSync(cwd, { recursive: true, force: true }))
   for (const [name, text] of Object.entries(PROJECT)) writeFileSync(join(cwd, name), text)
-  const mesh = await startOracleMesh('trees')
+  const mesh = await startOracleMesh(TAKES_TREES ? 'trees' : 'text')
   undo(t, () => mesh.stop())
 
   const run = async (...words: readonly string[]) => {
@@ -41,7 +45,11 @@ test('make compiles on a second node, with the objects and messages of a plain b
   assert.match(plain.stderr, /unused/)
   const ours = await build(HGBUILD, '--no-fallback')
   const [messages, summary = ''] = ours.stderr.split(/^hybridgrid: /m)
-  assert.match(summary, /^3 compiles: 3 on worker\b/)
+  // In preprocessed mode, the source with a warning is compiled again locally.
+  assert.match(
+    summary,
+    TAKES_TREES ? /^3 compiles: 3 on worker\b/ : /^3 compiles: 2 on worker, 1 here \(1 with warnings\)/,
+  )
   assert.deepEqual({ ...ours, stderr: messages }, plain)
   assert.equal((await run('./answer')).stdout, '42')
 })

@@ -61,7 +61,7 @@ test('directories that cannot be watched are reported once, with the limit to ra
   assert.equal((await finding(t, 'saved files', nodeWith(status)))?.verdict, 'ok')
   const refused = await finding(t, 'saved files', nodeWith({ ...status, refused: 'ENOSPC' }))
   assert.equal(refused?.verdict, 'warn')
-  assert.match(refused?.todo ?? '', /max_user_watches/)
+  assert.match(refused?.todo ?? '', process.platform === 'linux' ? /max_user_watches/ : /close other programs/)
   for (const ask of [nodeWith({ ...status, on: false }), nodeWith(null), async () => undefined]) {
     assert.equal(await finding(t, 'saved files', ask), undefined)
   }

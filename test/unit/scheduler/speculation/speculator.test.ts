@@ -205,7 +205,11 @@ suite('a serial build', POSIX, () => {
         compatible: {
           byDefault: true,
           ledger: new CompatibleLedger({ clock: new SimClock() }),
-          compilers: { noteUse: () => undefined, qualified: () => [...qualified] },
+          compilers: {
+            noteUse: () => undefined,
+            whenQualified: () => assert.fail('a build waits for no probe'),
+            qualified: () => [...qualified],
+          },
           drivers: { defaults: async () => ({ triple: GCC.target, args: [] }) },
         },
       },
