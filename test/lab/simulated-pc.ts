@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { debianMachinesMissing, debianRoot } from '../../scripts/debian-machines.ts'
 import { withoutConfinement } from './container.ts'
@@ -29,6 +29,8 @@ export function simulatedPc(folder: string): HostSystem {
   mkdirSync(bin, { recursive: true })
   for (const name of new Set([DEBIAN_13, '/usr'].flatMap((usr) => readdirSync(join(usr, 'bin')))))
     if (COMPILER.test(name) && !ON_PC.test(name)) symlinkSync('/nonexistent', join(bin, name))
+  // Debian's is a link to a name that ends in the thread model, unlike MSYS2's.
+  if (existsSync(join('/usr/bin', MINGW))) copyFileSync(join('/usr/bin', MINGW), join(bin, MINGW))
   return pcWithLinuxCompilers(folder)
 }
 
@@ -57,5 +59,6 @@ const SUPERVISOR = join(import.meta.dirname, '../../dist/sandbox')
 const DEBIAN_13 = join(debianRoot('amd64'), 'usr')
 /** What the PC adds to /usr. */
 const LAYER = '.system/usr'
+const MINGW = 'x86_64-w64-mingw32-gcc'
 const COMPILER = /(^|-)(gcc|g\+\+|cc|c\+\+|clang|clang\+\+)(-|$)/
 const ON_PC = /^clang(\+\+)?(-19)?$|-mingw32-/

@@ -1,7 +1,7 @@
 import { OPT_IN } from '../../scheduler/compatible/opt-in.ts'
 import { type BuildSummary, isWorkerList } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
-import { compatibleHints, probesOf } from '../compatible-hints.ts'
+import { compatibleHints, hasClang, probesOf } from '../compatible-hints.ts'
 import { isNewHint } from './new-hint.ts'
 
 /** Hints for a build whose compiler no peer has. A node shows each once, unless only the setting is missing. */
@@ -23,7 +23,8 @@ export async function compatibleLines(
   const view = { self, peers, probes: probes ?? [], clang, isOptedIn: probes !== null }
   for (const { problem, hint } of compatibleHints(view)) {
     const line = `${problem}; ${hint}`
-    const isOnlyObstacle = needsOptIn && hint.endsWith(OPT_IN)
+    const isOnlyObstacle =
+      needsOptIn && hint.endsWith(OPT_IN) && peers.every((peer) => hasClang(peer, clang?.llvmMajor))
     if ((await isNewHint(ask, line)) || isOnlyObstacle) lines.push(line)
   }
   return lines
