@@ -8,7 +8,7 @@ import { outputsCollide } from './named-files.ts'
 
 /** The options that clang ignores silently in a call that only links. It warns that others, such as `-Wa,`, are unused. */
 const SILENT_IN_LINKS =
-  /^-(?:[fgDUIOG]|m(?!llvm)|W(?!a,)|-?std=|i(?:system|quote|dirafter|nclude|macros|sysroot)|-?(?:target|sysroot|param)|stdlib=|nostd\w*inc|pedantic|(?:ansi|pg|pipe|pthread|w)$)/
+  /^-(?:[fgDUIOG]|m(?!llvm)|W(?!a,)|-?std=|i(?:system|quote|dirafter|nclude|macros|sysroot)|-?(?:target|sysroot|param)|stdlib=|nostd\w*inc|pedantic|(?:ansi|pg|pipe|pthread|w|Qunused-arguments|-no-default-config|-(?:start|end)-no-unused-arguments)$)/
 
 /** Whether the driver would warn about one of these options if the call only linked, which it does not when it also compiles. */
 export function warnsInLink(family: CompilerFamily, options: readonly ClassifiedOption[]): boolean {
