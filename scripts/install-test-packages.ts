@@ -33,6 +33,8 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   nft: ['nftables', ['lan']],
   meson: ['meson', ['lan']],
   autoconf: ['autoconf', ['lan']],
+  automake: ['automake', ['lan']],
+  'x86_64-w64-mingw32-gcc': ['gcc-mingw-w64-x86-64-win32', ['lan']],
   ccache: ['ccache', BOTH],
   sccache: ['sccache', INTEGRATION],
   tinyproxy: ['tinyproxy-bin', INTEGRATION],
@@ -43,7 +45,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   'clang-tidy-19': ['clang-tidy-19', BOTH],
   'clang-tidy-22': ['clang-tidy-22', INTEGRATION],
   mold: ['mold', INTEGRATION],
-  'aarch64-linux-gnu-gcc': ['gcc-aarch64-linux-gnu libc6-dev-arm64-cross', INTEGRATION],
+  'aarch64-linux-gnu-gcc': ['gcc-aarch64-linux-gnu libc6-dev-arm64-cross', BOTH],
   'arm-none-eabi-gcc': ['gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi', INTEGRATION],
   'avr-gcc': ['gcc-avr', INTEGRATION],
 }

@@ -45,7 +45,7 @@ const PLACES: Readonly<Record<string, readonly RegExp[]>> = {
 
 /** With VICTIM, it compiles one file on that peer, waits for the file `go`, and compiles another anywhere. */
 const MAKEFILE = `
-CFLAGS = -O2
+CFLAGS = -O1
 ifdef VICTIM
 all:
 	HG_PEER=$(VICTIM) cc -c part0.c

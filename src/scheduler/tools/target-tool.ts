@@ -144,7 +144,7 @@ function adapted(
   peer: AnnouncedPeer,
 ): Action {
   const { sandboxed, takesProgramDigests } = peer.announcement
-  const triple = chooseMakers([peer], target)?.toolchain.target ?? target.name
+  const triple = chooseMakers([peer], target, familyOf(inputs.tool))?.toolchain.target ?? target.name
   const asked = { ...action.command, ...inputs }
   const named = program.mode === 'link' && program.outputs.length > 0 ? withProgramSuffix(asked, triple) : asked
   const { args, outputs, files, folders } = sandboxed ? named : withRelativePaths(named)
