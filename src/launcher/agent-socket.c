@@ -146,6 +146,11 @@ bool connect_to_agent(void) {
   return connect_in(private_folder(usual)) || (usual != NULL && connect_in(usual));
 }
 
+void use_as_agent(int fd) {
+  agent = fd;
+  fcntl(fd, F_SETFD, FD_CLOEXEC);
+}
+
 int agent_fd(void) { return agent; }
 
 /* The agent rejects a working directory with `.` or `..` components, so such a PWD is not used. */

@@ -23,6 +23,9 @@ void keep_agent_open(void);
 void disconnect_agent(void);
 
 #ifndef _WIN32
+/* Takes an inherited socket for the connection. */
+void use_as_agent(int fd);
+
 /* Not every system declares this in a header. */
 extern char **environ;
 #endif

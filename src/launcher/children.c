@@ -23,6 +23,7 @@
 
 enum {
   CHUNK_BYTES = 64 * 1024, /* The capacity of a pipe. */
+  OUTPUT_BUFFER_BYTES = 4096,
   /* How long a compiler gets to remove its files after SIGTERM. */
   GRACE_ROUNDS = 1000,
   GRACE_ROUND_MS = 2,
@@ -38,6 +39,7 @@ struct child {
   bool has_group, was_killed, is_last_step;
   int64_t killed_at;
   int pipes[2]; /* stdout, stderr; -1 if not captured. */
+  struct bytes unsent[2]; /* The next frame of each; empty if it has not been begun. */
 };
 
 static struct child children[LAUNCHER_CHILDREN_MAX];
@@ -207,22 +209,34 @@ nfds_t poll_children(struct pollfd *fds) {
   return count;
 }
 
-/* Forwards one chunk of the child's output to the agent. */
+static bool send_output(struct bytes *frame) {
+  if (frame->length == 0) return true;
+  end_frame(frame);
+  bool sent = send_frame(frame);
+  free(frame->at);
+  *frame = (struct bytes){0};
+  return sent;
+}
+
+/* Reads from a child's pipe. More follows a full output buffer, so those are collected before the agent is woken. */
 enum forward_result { FORWARDED, NOTHING_YET, AGENT_LOST };
 static enum forward_result forward(struct child *child, int stream) {
-  static struct bytes frame;
-  begin_frame(&frame, OUTPUT);
-  put_u32(&frame, child->number);
-  put_u8(&frame, (uint8_t)(stream + 1));
-  ssize_t count = read(child->pipes[stream], make_room(&frame, CHUNK_BYTES), CHUNK_BYTES);
+  static char chunk[CHUNK_BYTES];
+  ssize_t count = read(child->pipes[stream], chunk, sizeof chunk);
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return NOTHING_YET;
   if (count <= 0) {
     close_pipe(&child->pipes[stream]);
     return NOTHING_YET;
   }
-  frame.length += (size_t)count;
-  end_frame(&frame);
-  return send_frame(&frame) ? FORWARDED : AGENT_LOST;
+  struct bytes *frame = &child->unsent[stream];
+  if (frame->length == 0) {
+    begin_frame(frame, OUTPUT);
+    put_u32(frame, child->number);
+    put_u8(frame, (uint8_t)(stream + 1));
+  }
+  put(frame, chunk, (size_t)count);
+  bool may_wait = count % OUTPUT_BUFFER_BYTES == 0 && frame->length < CHUNK_BYTES;
+  return may_wait || send_output(frame) ? FORWARDED : AGENT_LOST;
 }
 
 static uint64_t micros(struct timeval time) { return (uint64_t)time.tv_sec * 1000000 + (uint64_t)time.tv_usec; }
@@ -257,7 +271,7 @@ static bool serve_child(struct child *child) {
     do { /* After exit, read only what is already in the pipe: a descendant may hold it open. */
       if (child->pipes[stream] >= 0) forward_result = forward(child, stream);
     } while (ended && forward_result == FORWARDED && child->pipes[stream] >= 0);
-    if (forward_result == AGENT_LOST) return false;
+    if (forward_result == AGENT_LOST || (ended && !send_output(&child->unsent[stream]))) return false;
     if (ended) close_pipe(&child->pipes[stream]);
   }
   return !ended || report_end(child->number, status, &usage);

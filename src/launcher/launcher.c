@@ -17,10 +17,12 @@
 #include "session.h"
 #include "shell-changes.h"
 #include "signals.h"
+#include "spawner.h"
 
 int main(int argc, char **argv) {
   if (argc > 2 && strcmp(argv[1], RESTORE_OPTION) == 0) exec_restored(argv + 2);
   if (argc == 3 && strcmp(argv[1], SHELL_CHANGES_OPTION) == 0) print_shell_changes(argv[2]);
+  if (argc == 2 && strcmp(argv[1], SPAWNER_OPTION) == 0) serve_as_spawner();
   undo_shell_changes();
   char **build = build_arguments(argv);
   if (build != NULL) run_known_build(build);

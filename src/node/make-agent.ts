@@ -30,6 +30,7 @@ import { AgentServer } from '../scheduler/agent/agent-server.ts'
 import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import { NO_BUILD_OBSERVER } from '../scheduler/agent/build-observer.ts'
 import { FollowedWrappers } from '../scheduler/agent/followed-wrappers.ts'
+import { Spawners } from '../scheduler/agent/spawners.ts'
 import { WarmUp } from '../scheduler/agent/warm-up.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Executor } from '../scheduler/execution/action.ts'
@@ -51,7 +52,7 @@ import type { Speculator } from '../scheduler/speculation/speculator.ts'
 import { CompatibleLedger } from '../scheduler/tools/compatible-ledger.ts'
 import { compilerTool } from '../scheduler/tools/compiler-tool.ts'
 import { LinkCosts } from '../scheduler/tools/link-costs.ts'
-import { createRunInNode } from '../scheduler/tools/run-in-node.ts'
+import { createRunInNode, type RunInNode } from '../scheduler/tools/run-in-node.ts'
 import type { LinkComponents } from '../scheduler/tools/tool.ts'
 import { TreePacker } from '../scheduler/tools/tree-packer.ts'
 import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
@@ -220,11 +221,12 @@ function expectingStores(cache: SharedCache['compiles'], inner: Executor): Execu
 
 /** Creates the components shared by the tools and executors. */
 function clientComponents(
-  { clock, random, log, settings, stateDirectory }: NodeBasics,
+  basics: NodeBasics,
   parts: AgentParts,
   treePacker: TreePacker,
   precompiled: PrecompiledHeaders,
 ) {
+  const { clock, random, log, settings, stateDirectory } = basics
   const { mesh, sessions, peers, elsewhere, compilers, files, shared, jobs, localSlots, lightSlots, freeCores } = parts
   const { processes, toolchains } = compilers
   const costs = new JobCosts()
@@ -280,7 +282,7 @@ function clientComponents(
         id === mesh.self ? settings.name : (peers.get(id)?.announcement.name ?? shared.provenance.names.get(id) ?? id),
     }),
     temporaryFolder: temporaryFolder(stateDirectory),
-    runInNode: createRunInNode({ clock }),
+    runInNode: startSpawners(basics, parts),
     treeFiles: files,
     pendingOutputs: new PendingOutputs({ files }),
     cache: shared.compiles,
@@ -299,6 +301,14 @@ function clientComponents(
     precompiled,
     links: process.platform === 'win32' ? undefined : linkComponents({ clock, log, stateDirectory }, parts),
   }
+}
+
+/** Only the native launcher for POSIX systems can spawn programs for the node. */
+function startSpawners({ clock, stops }: NodeBasics, { launcher }: AgentParts): RunInNode {
+  if (process.platform === 'win32' || launcher === undefined || !existsSync(launcher)) return createRunInNode({ clock })
+  const spawners = new Spawners({ launcherPath: launcher })
+  stops.add(() => spawners.stop())
+  return spawners.run
 }
 
 function linkComponents(

@@ -8,15 +8,7 @@ import type { FromLauncher, ToLauncher } from '../../protocols/launcher-messages
 import type { ChildRequest, ChildResult, LauncherConnection, LauncherHello } from '../calls/launcher-connection.ts'
 import { Suspension } from '../calls/suspension.ts'
 import type { BuildLauncher } from './build-launcher.ts'
-
-interface RunningChild {
-  readonly maxBytes: number
-  readonly stdout: Uint8Array[]
-  readonly stderr: Uint8Array[]
-  bytes: number
-  overflowed: boolean
-  readonly settle: (result: ChildResult | undefined) => void
-}
+import { LauncherChildren } from './launcher-children.ts'
 
 const PID = 'HG_LAUNCHER_PID='
 const GONE = new Error('the launcher is gone')
@@ -31,8 +23,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly #socket: Socket
   readonly #coalesce: () => void
   readonly #closing = new AbortController()
-  readonly #children = new Map<number, RunningChild>()
-  #runs = 0
+  readonly #children = new LauncherChildren((message) => this.#send(message), this.#closing.signal)
   /** Resolves a pending `exit`, with false if the launcher could not write a file. */
   #finished: ((written: boolean) => void) | undefined
   #became = false
@@ -47,21 +38,14 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     this.closed = this.#closing.signal
   }
 
-  run({ argv, env = [], stdout, stderr, maxBytes, signal }: ChildRequest): Promise<ChildResult | undefined> {
-    signal?.throwIfAborted()
-    let kill = () => {}
-    const ended = this.#answered(maxBytes, (run) => {
-      kill = () => this.#send({ type: 'kill', run })
-      return { type: 'run', run, stdout, stderr, argv, env }
-    })
-    signal?.addEventListener('abort', kill, { once: true })
-    return ended.finally(() => signal?.removeEventListener('abort', kill))
+  run(request: ChildRequest): Promise<ChildResult | undefined> {
+    return this.#children.run(request)
   }
 
   async sees(pathStates: readonly PathState[]): Promise<boolean> {
     const bytes = pathStates.reduce((sum, state) => sum + Buffer.byteLength(state) + 1, 0)
     if (bytes > PLACES_COMPARED_MAX_BYTES) return false
-    const compared = await this.#answered(0, (run) => ({ type: 'compare', run, pathStates }))
+    const compared = await this.#children.answered(0, (run) => ({ type: 'compare', run, pathStates }))
     return compared?.exitCode === 0
   }
 
@@ -116,9 +100,10 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
 
   /** Handles a message that follows the hello. */
   receive(message: FromLauncher): void {
-    if (message.type === 'output') this.#output(message)
-    else if (message.type === 'exited') this.#exited(message)
-    else if (message.type === 'failed') this.#failed(message)
+    if (message.type === 'failed' && message.operation !== 'run') {
+      this.#finished?.(false)
+      this.#finished = undefined
+    } else this.#children.receive(message)
   }
 
   /** The launcher is gone. */
@@ -127,53 +112,6 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     this.#finished?.(true)
     this.#finished = undefined
     this.#closing.abort(GONE)
-  }
-
-  /** Sends a command that the launcher answers with an `exited` message of the same number. */
-  #answered(maxBytes: number, ask: (run: number) => ToLauncher): Promise<ChildResult | undefined> {
-    this.closed.throwIfAborted()
-    this.#runs += 1
-    const run = this.#runs
-    return new Promise((settle, reject) => {
-      this.closed.addEventListener('abort', () => reject(this.closed.reason), { once: true })
-      this.#children.set(run, { maxBytes, stdout: [], stderr: [], bytes: 0, overflowed: false, settle })
-      this.#send(ask(run))
-    })
-  }
-
-  #output({ run, stream, bytes }: Extract<FromLauncher, { type: 'output' }>): void {
-    const child = this.#children.get(run)
-    if (child === undefined || child.overflowed) return
-    child.bytes += bytes.length
-    if (child.bytes > child.maxBytes) {
-      child.overflowed = true
-      this.#send({ type: 'kill', run })
-    } else {
-      child[stream].push(bytes)
-    }
-  }
-
-  #exited({ run, exitCode, signal, userMicros, systemMicros }: Extract<FromLauncher, { type: 'exited' }>): void {
-    const child = this.#children.get(run)
-    this.#children.delete(run)
-    child?.settle({
-      exitCode: child.overflowed ? undefined : exitCode,
-      signal,
-      stdout: Buffer.concat(child.stdout),
-      stderr: Buffer.concat(child.stderr),
-      overflowed: child.overflowed,
-      cpuMs: (userMicros + systemMicros) / 1000,
-    })
-  }
-
-  #failed({ operation, run }: Extract<FromLauncher, { type: 'failed' }>): void {
-    if (operation !== 'run') {
-      this.#finished?.(false)
-      this.#finished = undefined
-    } else if (run !== undefined) {
-      this.#children.get(run)?.settle(undefined)
-      this.#children.delete(run)
-    }
   }
 
   #sendData(bytes: Uint8Array): boolean {
