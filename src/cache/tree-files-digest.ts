@@ -15,19 +15,14 @@ export type TimesCounted = 'all' | 'twins'
  * lists are shared between trees, so both are memoized by identity; a new list of 300 known files takes about 50 µs.
  */
 export function treeFilesDigest(files: readonly TreeFile[], times: TimesCounted, root?: string): Sha256Hex {
-  const cached = DIGESTS[times].get(files)
-  if (cached !== undefined && cached.root === root) return cached.digest
-  const digest = digestFiles(files, times, root)
-  DIGESTS[times].set(files, { root, digest })
+  const known = DIGESTS[times].get(files) ?? new Map()
+  const digest = known.get(root) ?? digestFiles(files, times, root)
+  DIGESTS[times].set(files, known.set(root, digest))
   return digest
 }
 
-interface CachedDigest {
-  readonly root: string | undefined
-  readonly digest: Sha256Hex
-}
-
-const DIGESTS: Readonly<Record<TimesCounted, WeakMap<readonly TreeFile[], CachedDigest>>> = {
+/** By root: a compile has its project's in one key, and none in the others. */
+const DIGESTS: Readonly<Record<TimesCounted, WeakMap<readonly TreeFile[], Map<string | undefined, Sha256Hex>>>> = {
   all: new WeakMap(),
   twins: new WeakMap(),
 }

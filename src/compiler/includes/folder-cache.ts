@@ -21,11 +21,16 @@ export interface Folder {
   /** The last epoch in which the directory was checked. */
   epoch: number
   /** The cached listing, dropped when the directory changes. */
-  names: ReadonlySet<string> | undefined
+  names: Listing | undefined
   /** Lookups since the last change; a listing pays off only after several. */
   lookups: number
   /** The parent directory, if its listing can show that this one is absent. */
   readonly parent: Folder | undefined
+}
+
+interface Listing {
+  /** Whether the directory certainly has no such entry. */
+  lacks(name: string): boolean
 }
 
 /** A listing costs about 1 µs per name, as does a `stat` of an absent file, so it pays off after this many lookups. */
@@ -94,7 +99,7 @@ export class FolderCache {
     const { state } = this.refresh(folder, epoch)
     if (state === 'absent') return true
     if (state === 'blocked' || (folder.names === undefined && !this.#list(folder, state))) return false
-    return folder.names !== undefined && !folder.names.has(name)
+    return folder.names?.lacks(name) === true
   }
 
   #list(folder: Folder, stat: FileStat): boolean {
@@ -103,13 +108,26 @@ export class FolderCache {
     // A change within the same timestamp tick would go unnoticed, so wait until the directory has settled.
     if (!isSettled(stat, this.#clock.wallTime())) return false
     const names = this.#files.list(folder.path, stat.dev)
-    if (names === undefined) {
+    if (names === undefined || !names.every(isAscii)) {
       folder.lookups = Number.NEGATIVE_INFINITY // Do not retry until the directory changes.
       return false
     }
-    folder.names = new Set(names)
+    folder.names = listingOf(names)
     return true
   }
+}
+
+/**
+ * APFS ignores case, and so can a directory of ext4 or F2FS. Which names are equal beyond ASCII is up to the file system,
+ * so a listing proves nothing about those.
+ */
+function listingOf(names: readonly string[]): Listing {
+  const folded = new Set(names.map((name) => name.toLowerCase()))
+  return { lacks: (name) => !folded.has(name.toLowerCase()) && isAscii(name) }
+}
+
+function isAscii(name: string): boolean {
+  return !/[^ -~]/.test(name)
 }
 
 function nameOf({ path }: Folder): string {

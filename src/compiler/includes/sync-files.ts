@@ -32,6 +32,6 @@ export interface SyncFiles {
   stat(path: string): FileStat | 'blocked' | undefined
   /** The whole file, or undefined if it cannot be read or is larger than `maxBytes`. */
   read(path: string, maxBytes: number): Uint8Array | undefined
-  /** Lists a directory. Undefined if unlisted names may still resolve, or if `stat` would not reveal changes. */
+  /** Lists a directory. Undefined if `stat` would not reveal changes. Its names may also resolve in another case. */
   list(folder: string, dev: number): readonly string[] | undefined
 }

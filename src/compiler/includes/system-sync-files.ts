@@ -41,18 +41,21 @@ export function systemSyncFiles(platform: NodeJS.Platform = process.platform): S
     },
     read: readWhole,
     list: (folder, dev) => {
-      if (platform !== 'linux') return undefined
+      if (platform !== 'linux' && platform !== 'darwin') return undefined
       try {
-        const trusted = trustedDevices.get(dev) ?? TRUSTED_FILE_SYSTEMS.has(statfsSync(folder).type)
+        const trusted = trustedDevices.get(dev) ?? isTrusted(statfsSync(folder).type, platform)
         trustedDevices.set(dev, trusted)
-        if (!trusted) return undefined
-        const names = readdirSync(folder)
-        return ignoresCase(folder, names) ? undefined : names
+        return trusted ? readdirSync(folder) : undefined
       } catch {
         return undefined // The directory is unreadable or was just removed.
       }
     },
   }
+}
+
+/** APFS does so too. Its number is assigned at boot, but macOS always starts from it. */
+function isTrusted(type: number, platform: NodeJS.Platform): boolean {
+  return TRUSTED_FILE_SYSTEMS.has(type) || (platform === 'darwin' && type === statfsSync('/').type)
 }
 
 /** Only symlinks, which are rare, cost three system calls instead of one. */
@@ -116,14 +119,4 @@ function readWhole(path: string, maxBytes: number): Uint8Array | undefined {
   } finally {
     if (file !== undefined) closeSync(file)
   }
-}
-
-/** ext4 and F2FS can be case-insensitive per directory, in which case a name may resolve without being listed. */
-function ignoresCase(folder: string, names: readonly string[]): boolean {
-  const name = names.find((candidate) => /^[\x20-\x7e]*[a-zA-Z][\x20-\x7e]*$/.test(candidate))
-  if (name === undefined) return false
-  const swapped = name.replace(/[a-zA-Z]/g, (letter) =>
-    letter === letter.toLowerCase() ? letter.toUpperCase() : letter.toLowerCase(),
-  )
-  return !names.includes(swapped) && statSync(`${folder}/${swapped}`, NO_THROW) !== undefined
 }

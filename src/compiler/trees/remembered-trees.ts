@@ -104,5 +104,5 @@ function seen(folder: Readonly<Folder>): SeenFolder {
 /** Whether the file is known to be absent from its directory's listing, or because the directory is missing. */
 export function isListed({ state, folder, name }: FileEntry): boolean {
   if (state !== 'absent') return false
-  return folder.state === 'absent' || (folder.names !== undefined && !folder.names.has(name))
+  return folder.state === 'absent' || folder.names?.lacks(name) === true
 }
