@@ -11,6 +11,7 @@ import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from './main-sui
 import { noPeers } from './no-peers.ts'
 import { oneAddress } from './one-address.ts'
 import { scaling } from './scaling.ts'
+import { sending } from './sending.ts'
 import { shippedCompiler } from './shipped-compiler.ts'
 import { singleFile } from './single-file.ts'
 import { storage } from './storage.ts'
@@ -32,6 +33,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   singleFile,
   lastRelease,
   shippedCompiler,
+  sending,
   scaling,
   weakClient,
   warmRebuild,

@@ -29,6 +29,7 @@ import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
 import { SOURCE_TABLES, SourceRecords } from '../scheduler/privacy/source-records.ts'
 import { createRemoteCompile, type RemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import { Speculator, type SpeculatorComponents } from '../scheduler/speculation/speculator.ts'
+import { compileInPlace } from '../scheduler/tools/compile-in-place.ts'
 import type { ToolComponents } from '../scheduler/tools/tool.ts'
 import type { Worker } from '../scheduler/worker/worker.ts'
 import { askBattery } from './machine/battery.ts'
@@ -140,7 +141,9 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
 /** Starts looking ahead of running builds, which works on every system. Undefined if the feature is off. */
 export function startSpeculator(
   { settings, stops }: NodeBasics,
-  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds'> & { readonly sources: SourceRecords },
+  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace'> & {
+    readonly sources: SourceRecords
+  },
   ahead: AheadPart | undefined,
 ): Speculator | undefined {
   if (settings.ahead === 'off') return undefined
@@ -153,7 +156,13 @@ export function startSpeculator(
   const { stat, read } = treeFiles
   const buildFiles = { stat, read, names: namesIn, realPath: systemMarkerFiles.realPath }
   const executor = guessPrivacyExecutor(components, components.executor)
-  const speculator = new Speculator({ ...components, executor, buildFiles, earlierBuilds })
+  const speculator = new Speculator({
+    ...components,
+    executor,
+    buildFiles,
+    earlierBuilds,
+    compileInPlace: (job, signal) => compileInPlace(components, job, signal),
+  })
   stops.add(() => speculator.stop())
   return speculator
 }

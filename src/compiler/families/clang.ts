@@ -49,6 +49,7 @@ export const CLANG: Family = {
   dependencies: {
     acceptsTargetsInWp: false,
     wpIgnoresOutputName: false,
+    listsProbedHeaders: true,
     acceptsMdWithMmd: false,
   },
   outputs: {

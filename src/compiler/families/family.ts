@@ -107,6 +107,8 @@ interface DependencyTraits {
   readonly wpIgnoresOutputName: boolean
   /** Whether it is clear what `-MD` and `-MMD` mean together. */
   readonly acceptsMdWithMmd: boolean
+  /** Whether a header that `__has_include` found is listed even if nothing includes it. */
+  readonly listsProbedHeaders: boolean
 }
 
 /** What it writes, and what that depends on. */

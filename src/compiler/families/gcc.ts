@@ -48,6 +48,7 @@ export const GCC: Family = {
   dependencies: {
     acceptsTargetsInWp: true,
     wpIgnoresOutputName: true,
+    listsProbedHeaders: false,
     acceptsMdWithMmd: true,
   },
   outputs: {

@@ -39,6 +39,8 @@ export interface TreeBuilderComponents {
 export interface Look {
   /** The builder's epoch, set when the first of the trees is built. */
   epoch?: number
+  /** The latest check will do if it began after this time on the monotonic clock. */
+  readonly after?: number | undefined
 }
 
 /** The context of a compile, apart from its command line. */
@@ -131,10 +133,13 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #trees: ClosureTrees
   readonly #remembered: RememberedTrees<BuiltTree>
   readonly #precompiledSources: PrecompiledSources
+  readonly #clock: Clock
   #epoch = 0
+  #epochBegan = Number.NEGATIVE_INFINITY
 
   constructor({ files, clock, processes, mayBeShown, saved = NOTHING_SAVED }: TreeBuilderComponents) {
     this.#files = files
+    this.#clock = clock
     this.#view = new KnownFiles({ files, clock, saved: saved.files })
     this.#searchPaths = new SearchPaths({ files: this.#view, processes, clock, saved: saved.answers })
     this.#scanner = new IncludeScanner({ files: this.#view })
@@ -158,8 +163,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree> {
     // Each call gets a new epoch, because the build may have written a file just before this compile began.
     const { toolchain, compiler, cwd, env, look, frontend } = context
-    const epoch = look?.epoch ?? this.#epoch + 1
-    this.#epoch = Math.max(this.#epoch, epoch)
+    const isRecent = look?.after !== undefined && this.#epochBegan > look.after
+    const epoch = look?.epoch ?? (isRecent ? this.#epoch : this.#epoch + 1)
+    if (epoch > this.#epoch) [this.#epoch, this.#epochBegan] = [epoch, this.#clock.now()]
     if (look !== undefined) look.epoch = epoch
     const { options, language, mode, source, output } = invocation
     if (mode === 'precompile')

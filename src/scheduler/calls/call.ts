@@ -15,12 +15,19 @@ export interface Call {
   /** Undefined when no build waits for it. Nothing is then written, printed or run locally. */
   readonly launcher: LauncherConnection | undefined
   /** Set for a guess at a call of this build or a later one, for which the node itself may run the preprocessor. */
-  readonly guess?: { readonly cancelled: AbortSignal; readonly onText?: (text: EarlyText) => void } | undefined
+  readonly guess?: GuessedCall | undefined
   /** Set for a part of a split call. */
   readonly localLimit?: LocalLimit | undefined
 }
 
 export type LauncherCall = Call & { readonly launcher: LauncherConnection }
+
+export interface GuessedCall {
+  readonly cancelled: AbortSignal
+  readonly onText?: (text: EarlyText) => void
+  /** Its scan may reuse what another one has seen since then. A change in between only makes the guess useless. */
+  readonly scannedAfter?: number
+}
 
 /** Source that was preprocessed for a guess. */
 export interface EarlyText {

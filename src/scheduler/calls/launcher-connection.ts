@@ -25,6 +25,8 @@ export interface ChildResult {
   readonly stderr: Uint8Array
   readonly overflowed: boolean
   readonly cpuMs: number
+  /** Whether `cpuMs` is only the elapsed time. */
+  readonly isElapsed?: boolean | undefined
 }
 
 /** The commands that the agent can give to one launcher. */

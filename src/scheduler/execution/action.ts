@@ -148,7 +148,7 @@ export interface RemotePlan {
   placement?(job: DispatchJob, tried: ReadonlySet<PeerId>): DispatchJob
 }
 
-export type Accepted = Pick<Produced, 'result' | 'readFrom'> | LocalReason
+export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil'> | LocalReason
 
 export interface CachingPlan {
   /** Whether a result surely belongs to the action's key: its inputs may have changed while it ran. Never rejects. */
@@ -188,6 +188,8 @@ export interface Job extends Plan {
   readonly lease?: Lease | undefined
   /** An attempt at the same action that is under way on `lease`, and counts as the first. */
   readonly started?: Attempt | undefined
+  /** A compile of the same action that is under way on this machine. Resolves to undefined if it is of no use. */
+  readonly startedLocally?: Promise<Produced | undefined> | undefined
   /** Peers that have failed this job. */
   readonly tried?: ReadonlySet<PeerId>
   /** Called when the first attempt has begun. */
@@ -215,6 +217,8 @@ export interface Produced {
   readonly format: DiagnosticsFormat | undefined
   /** Whether the compiler read verified copies or the user's files; undefined if the result must not be stored. */
   readonly readFrom: 'copies' | 'files' | undefined
+  /** When the user's files were last read, on the monotonic clock, if that was well before the run ended. */
+  readonly readUntil?: number | undefined
   /** Whether the guess that made it sees to storing it. */
   readonly isStored?: boolean | undefined
   /** A replica of the key that has stored it already. */

@@ -159,9 +159,10 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     }
     const outcome = await inner.execute({ ...job, onResult }, signal)
     if (outcome.kind !== 'finished') return outcome
-    // Without peers, most likely nobody else asks for it soon.
+    // Without peers, or with only compatible ones, most likely nobody else asks for it soon.
     const isAlone = outcome.place.at === 'local' && outcome.place.reason === 'no-peers'
-    return { ...outcome, stored: store?.(isAlone ? 'later' : policy.store) }
+    const isUnshared = policy.isUnshared && job.action.alternatives !== undefined
+    return { ...outcome, stored: store?.(isAlone || isUnshared ? 'later' : policy.store) }
   }
 
   return { execute }

@@ -47,9 +47,9 @@ export interface ExecutorComponents {
   readonly producerOf: (peer: PeerId) => Producer
 
   /** Slots for local compiles. */
-  readonly localSlots: Pick<Slots, 'acquire'>
+  readonly localSlots: Pick<Slots, 'acquire' | 'used'>
   /** Slots for preprocessing and other short work. */
-  readonly lightSlots: Pick<Slots, 'acquire'>
+  readonly lightSlots: Pick<Slots, 'acquire' | 'used'>
   readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
   readonly treeFiles: Pick<SyncFiles, 'stat' | 'read'>
 }

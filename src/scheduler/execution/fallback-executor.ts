@@ -1,7 +1,11 @@
+import { untilAborted } from '../../base/until-aborted.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { announcedPlace, type JobPlace } from '../calls/job-log.ts'
 import type { Declined, Executor, Finished, Job, Outcome, Produced } from './action.ts'
 import type { PeerFailures } from './peer-failures.ts'
+
+/** The place of a job whose result came from `startedLocally`. */
+export const GUESSED_LOCALLY: JobPlace = { at: 'local', reason: 'peers-busy' }
 
 /** Delivers a peer's result, and runs the job locally if there is none that can be used. Only this file decides to fall back. */
 export function fallbackExecutor(
@@ -12,7 +16,9 @@ export function fallbackExecutor(
   return {
     async execute(job, signal) {
       if (job.policy.where === 'local') return local.execute(job, signal)
-      let outcome = await remote.execute(job, signal)
+      const early = job.startedLocally && (await untilAborted(job.startedLocally, signal))
+      const answered = early && ({ kind: 'answered', produced: early, place: GUESSED_LOCALLY } as const)
+      let outcome = answered ?? (await remote.execute(job, signal))
       // What fails with the same compiler on a peer but succeeds locally may depend on more than its key covers.
       const mayStore =
         outcome.kind === 'declined' && (outcome.reason !== 'remote-failed' || outcome.alternative !== undefined)

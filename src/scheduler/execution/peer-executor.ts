@@ -50,8 +50,8 @@ export function peerExecutor(components: ExecutorComponents): Executor {
         answer,
         place: { ...place, ...alternative?.madeBy },
         produced: {
+          ...accepted,
           result: { ...accepted.result, costMs: usage.userMs + usage.systemMs, producer, wasCached: cached },
-          readFrom: accepted.readFrom,
           exitCode: answer.exitCode ?? 128 + (answer.signal ?? 0),
           format: job.reader.format,
           replica: kept ? peer : undefined,

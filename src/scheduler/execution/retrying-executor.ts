@@ -1,4 +1,5 @@
 import { ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
+import { untilAborted } from '../../base/until-aborted.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -29,7 +30,8 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const prospect = job.lease ?? (policy.where === 'any' ? dispatcher.look(placementOf(components, job)) : undefined)
       const local = prospect?.to === 'local' ? prospect.reason : undefined
       // A job that gets an idle local core is placed like any other, so that the next job does not count on that core.
-      const obstacle = local === undefined ? await remote?.prepare?.() : TAKES_CORE.has(local) ? undefined : local
+      const likely = prospect?.to === 'peer' && job.started === undefined ? prospect.peer : undefined
+      const obstacle = local === undefined ? await remote?.prepare?.(likely) : TAKES_CORE.has(local) ? undefined : local
       if (obstacle !== undefined) return declined(obstacle)
 
       for (let { lease: held, started } = job; tried.size < ATTEMPTS_MAX; held = started = undefined) {
@@ -46,6 +48,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         try {
           const obstacle = started === undefined ? await remote?.prepare?.(lease.peer) : undefined
           if (obstacle !== undefined) return declined(obstacle)
+          if (lease.take !== undefined && started === undefined) await untilAborted(lease.take(), signal)
           const outcome = await inner.execute({ ...job, lease, started, tried }, signal)
           if (outcome.kind !== 'declined') return outcome
           for (const [peer, why] of outcome.failures ?? []) {

@@ -17,7 +17,7 @@ export interface CompatibleTerms {
 }
 
 /** A job must cost this many times what the client spends on sending it. */
-const GAIN_MIN = 1.5
+const GAIN_MIN = 1.25
 
 /** Whether a peer has one of the compatible compilers. */
 export function hasCompatible({ toolchains, exactOnly }: PeerToolchains, terms: CompatibleTerms | undefined): boolean {

@@ -24,6 +24,8 @@ export interface Lease {
   readonly peer: PeerId
   /** How long the job should take there. */
   readonly expectedMs: number
+  /** Set if the slot is taken only when the job is ready to be sent. Resolves once the peer has room. */
+  readonly take?: () => Promise<void>
   /** Whether the job is surely still queued there: the peer has as many earlier jobs of ours as it has slots. */
   readonly waits?: () => boolean
   /** Reports how long the job waited for a slot at the peer. */

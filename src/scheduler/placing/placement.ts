@@ -85,8 +85,8 @@ const TOO_SLOW = 1.25
 const LOCAL_TIMES = 2
 /** How many jobs may queue at a full peer, so that the next starts while the last result is on its way. */
 const EXTRA_JOBS = 1
-/** Up to this share of a peer's slots may be booked twice while guesses are preprocessed, which takes about that share of their time. */
-const OVERBOOKED_SHARE = 1 / 3
+/** A large peer ends several compiles within one round trip, so this many guesses may queue for each of its slots. */
+const QUEUED_GUESSES_PER_SLOT = 1 / 4
 /** Compiles with a higher relative speed have a core to themselves. */
 const WHOLE_CORE = 0.75
 /** Longer waits at peers that look free mean that other clients compete for the same slots. */
@@ -170,7 +170,9 @@ export function placeIdle(
       fits(peer, job) &&
       hasFreeSlot(peer),
   )
-  if (idle.length > 0) return { to: 'peer', peer: best(identicalFirst(asFast(idle), job), random).id }
+  const faster =
+    local.freeCores >= 1 ? idle.filter((peer) => LOCAL_TIMES * peer.relativeSpeed > local.relativeSpeed) : idle
+  if (faster.length > 0) return { to: 'peer', peer: best(identicalFirst(asFast(faster), job), random).id }
   return local.freeCores >= 1 ? { to: 'here' } : undefined
 }
 
@@ -183,19 +185,17 @@ export function hasCompiler(
 }
 
 /**
- * The room that a peer has for a guess: an idle slot, or a place behind one that will be idle soon. `unsent` of our jobs
- * there are still being preprocessed, so their slots are idle for now.
+ * How many more guesses a peer can take now: in idle slots, and behind slots that will be idle soon. Undefined if it
+ * should get none at all.
  */
-export function spareRoom(peer: PlacementPeer, unsent = 0): 'free' | 'queued' | undefined {
-  if (peer.silentMs >= PEER_QUIET_MS || peer.failures >= FAILURES_AVOIDED || capacity(peer) === 0) return undefined
-  if (load(peer) + peer.lent < capacity(peer)) return 'free'
-  const overbooked = Math.min(unsent, Math.floor(OVERBOOKED_SHARE * capacity(peer)))
-  if (peer.queued === 0 && load(peer) + peer.lent < capacity(peer) + overbooked) return 'queued'
+export function spareRoom(peer: PlacementPeer): { readonly free: number; readonly queued: number } | undefined {
+  const slots = capacity(peer)
+  if (peer.silentMs >= PEER_QUIET_MS || peer.failures >= FAILURES_AVOIDED || slots === 0) return undefined
+  const free = Math.max(0, slots - load(peer) - peer.lent)
   // Behind other clients' guesses, one of ours may always wait, or we would never get a turn.
-  const isSoon = peer.inFlight === 0 || waitMs(peer) <= SOON_MS
-  return isSoon && peer.queued === 0 && load(peer) < capacity(peer) + EXTRA_JOBS && peer.inFlight + peer.lent > 0
-    ? 'queued'
-    : undefined
+  const isSoon = peer.inFlight === 0 ? peer.lent > 0 : waitMs(peer) / slots <= SOON_MS
+  const places = Math.ceil(QUEUED_GUESSES_PER_SLOT * slots) + slots - load(peer) - free
+  return { free, queued: isSoon && peer.queued === 0 ? Math.max(0, places) : 0 }
 }
 
 /** Whether a peer with room may get this guess. */

@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path'
+import { asBuffer } from '../../base/bytes.ts'
 
 /** Options whose value is a directory, joined or as the next argument. */
 const FOLDER_OPTION = /^-(?:[ILFBC]|isystem|iquote|idirafter)(.*)$/s
@@ -26,17 +27,30 @@ export function preprocessedFiles(text: Uint8Array): readonly string[] {
   return [...markedFiles(text).keys()]
 }
 
+type MarkedFiles = ReadonlyMap<string, { readonly isSystem: boolean }>
+
+/** A guess's text is checked twice: for private files, and for files that no scan saw. */
+const parsed = new WeakMap<Uint8Array, MarkedFiles>()
+
 /** The same, each with whether it is a system header. */
-export function markedFiles(text: Uint8Array): ReadonlyMap<string, { readonly isSystem: boolean }> {
-  const lines = Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1')
+export function markedFiles(text: Uint8Array): MarkedFiles {
+  const files = parsed.get(text) ?? parseMarkers(asBuffer(text).toString('latin1'))
+  parsed.set(text, files)
+  return files
+}
+
+function parseMarkers(lines: string): MarkedFiles {
   const files = new Map<string, boolean>()
-  for (const [, name = '', flag] of lines.matchAll(LINE_MARKER))
-    files.set(name, flag !== undefined && files.get(name) !== false)
+  for (let at = lines.indexOf('#'); at >= 0; at = lines.indexOf('#', at + 1)) {
+    LINE_MARKER.lastIndex = at
+    const [, name, flag] = LINE_MARKER.exec(lines) ?? []
+    if (name !== undefined) files.set(name, flag !== undefined && files.get(name) !== false)
+  }
   return new Map([...files].map(([name, isSystem]) => [unescaped(name), { isSystem }]))
 }
 
 /** Flag 3 marks a system header: https://gcc.gnu.org/onlinedocs/cpp/Preprocessor-Output.html */
-const LINE_MARKER = /^#(?:line)? \d+ "((?:[^"\\\n]|\\.)*)"((?: [12])? 3)?/gm
+const LINE_MARKER = /^#(?:line)? \d+ "([^"\\\n]*(?:\\.[^"\\\n]*)*)"((?: [12])? 3)?/my
 
 /** Compilers escape quotes and backslashes in a file's name, and clang writes other bytes in octal. */
 function unescaped(name: string): string {

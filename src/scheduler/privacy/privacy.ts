@@ -10,6 +10,7 @@ import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, projectRoot, withAnces
 import type { NamedDestinations } from './named-destinations.ts'
 import { namedFolders } from './named-paths.ts'
 import type { ResultFolders } from './result-folders.ts'
+import { fileFinder } from './scanned-files.ts'
 
 /** Why nothing about a call may leave this machine: `--no-remote`, a project's marker, the node's state, or its key. */
 export type PrivateReason = 'remote-off' | 'local-only' | 'node-unsafe' | 'other-mesh'
@@ -146,9 +147,10 @@ export class Privacy {
     return !this.#isNodeUnsafe() && !this.#isInPrivateBuild(withAncestors([folder])) && !this.marksFolders([folder])
   }
 
-  /** Whether one of these files, or what it links to, belongs to a marked project. */
-  marksFiles(cwd: string, names: readonly string[]): boolean {
-    const paths = names.map((name) => inFolder(cwd, nativePath(name)))
+  /** Whether one of these files, or what it links to, belongs to a marked project. Those of `checked` do not. */
+  marksFiles(cwd: string, names: readonly string[], checked?: Files): boolean {
+    const find = checked && fileFinder(checked, { cwd, realPath: this.#files.realPath })
+    const paths = names.filter((name) => find?.(name) === undefined).map((name) => inFolder(cwd, nativePath(name)))
     const folders = paths.flatMap((path) => [dirname(resolve(path)), dirname(this.#files.realPath(path))])
     return this.#hasMarker(withAncestors(folders))
   }

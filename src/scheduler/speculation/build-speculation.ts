@@ -5,25 +5,26 @@ import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
-import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
-import type { CompileSize } from '../placing/job-costs.ts'
-import { hasCompiler, takesGuess } from '../placing/placement.ts'
+import { capacity, hasCompiler, type PlacementPeer, takesGuess } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { Planned } from '../tools/tool.ts'
 import type { Steps } from './build-files/build-file.ts'
+import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type GuessedJob, planGuess } from './guess.ts'
+import { GuessSpeeds } from './guess-speeds.ts'
 import { Guesses } from './guesses.ts'
-import type { BuildCommand, ListingsComponents, SeenCall } from './listings.ts'
+import type { BuildCommand, ListingsComponents } from './listings.ts'
+import { LocalCores } from './local-cores.ts'
+import { canGuessLocally } from './local-guess.ts'
 import { nextGuess } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
-import type { SpareSlot, SpareSlots } from './spare-slots.ts'
+import type { SpareLease, SpareSlot, SpareSlots } from './spare-slots.ts'
 
 export type BuildSpeculationComponents = GuessComponents &
   ExecutorComponents &
@@ -36,22 +37,11 @@ export type BuildSpeculationComponents = GuessComponents &
     readonly cores: number
   }
 
-type Seen = SeenCall & { readonly job: Job }
-
 type CallFiles = Pick<CompileInvocation, 'source' | 'output'>
-
-interface Candidate extends Prediction<Seen> {
-  readonly size: CompileSize
-  /** Updated as compiles end, because libtool and others compile a source several times. */
-  costMs: number
-  /** Whether the build only needs it if one of its headers has changed. */
-  readonly isMaybe: boolean
-  tries: number
-}
 
 /** Build files are read for this long at a time. */
 const SLICE_MS = 4
-/** How often to check a guess for changed inputs, and to look for room without an announcement. */
+/** How often to look for room, or for an output's directory, without an event. */
 const TICK_MS = 100
 /** A build that has called no compiler for this long was killed, or is doing something else. */
 const SILENT_MS = 300_000
@@ -68,6 +58,7 @@ export class BuildSpeculation {
   readonly #forecast: Forecast<Seen>
   readonly #outdated: Outdated
   readonly guesses: Guesses
+  readonly localCores: LocalCores
   readonly #stopping = new AbortController()
   /** The outputs that the build has asked for. */
   readonly #asked = new Set<string>()
@@ -83,12 +74,10 @@ export class BuildSpeculation {
   readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
-  #checkedAt = 0
   /** The work that is left for each slot of the peers, as of the last guess. 0 if they had room and got no guess. */
   #backlogMs = 0
   #hasFailed = false
-  /** The peer that ran the last compile which was not guessed; undefined if this machine did. */
-  #ownPeer: PeerId | undefined
+  readonly #speeds: GuessSpeeds
   #awake = new AbortController()
   #loop: Promise<void> | undefined
 
@@ -96,6 +85,8 @@ export class BuildSpeculation {
     this.#components = components
     this.#forecast = new Forecast(components, command)
     this.#outdated = new Outdated({ files: components.treeFiles })
+    this.#speeds = new GuessSpeeds(components)
+    this.localCores = new LocalCores(components)
     this.guesses = new Guesses(components)
   }
 
@@ -113,6 +104,7 @@ export class BuildSpeculation {
     this.#hasFailed = false
     this.#counts.running += 1
     this.#counts.mostRunning = Math.max(this.#counts.mostRunning, this.#counts.running)
+    this.guesses.noteCall()
     return this.guesses.take(id)
   }
 
@@ -138,7 +130,8 @@ export class BuildSpeculation {
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
   ended(outcome: Outcome | undefined, guess: Guess | undefined): void {
     const { exitCode, place } = outcome?.kind === 'finished' ? outcome : {}
-    if (guess === undefined && place?.at !== 'cache') this.#ownPeer = place?.at === 'peer' ? place.peer : undefined
+    if (guess === undefined && place?.at !== 'cache')
+      this.#speeds.lastPeer = place?.at === 'peer' ? place.peer : undefined
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
     if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
@@ -188,10 +181,14 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const { spare: all, slots } = this.#components.spareSlots.find()
     const examples = new Set([...this.#examples, ...this.#unlearned.slice(-1)])
     const placements = new Map([...examples].map((seen) => [seen, placementOf(this.#components, seen.job)]))
-    const spare = all.filter(({ peer }) => [...placements.values()].some((job) => hasCompiler(peer, job)))
+    const isAble = (peer: PlacementPeer) => [...placements.values()].some((job) => hasCompiler(peer, job))
+    const needsText = ({ id }: PlacementPeer) =>
+      [...examples].some(({ job }) => job.remote?.actionFor(job.action, id)?.inputs?.kind !== 'tree')
+    const found = this.#components.spareSlots.find(needsText)
+    const [peers, spare] = [found.all.filter(isAble), found.spare.filter(({ peer }) => isAble(peer))]
+    const slots = peers.reduce((sum, peer) => sum + capacity(peer), 0)
     // Build files are only read for a peer that could use them.
     if (spare.length > 0) {
       for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
@@ -201,21 +198,32 @@ export class BuildSpeculation {
         return true
       }
     }
-    const { failures, vainScans, compiles } = this.#counts
+    const { failures, vainScans, compiles, mostRunning: jobs } = this.#counts
     const isHopeful = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
-    for (const slot of isHopeful && this.guesses.mayAdd('goals', { slots, compiles }) ? spare : []) {
-      const candidate = this.#choose(slot, slots, placements)
+    const mayGuess = spare.length > 0 && isHopeful && this.guesses.mayAdd('goals', { slots, compiles })
+    if (mayGuess) for (const each of this.#candidates.values()) each.costMs = this.#components.costs.estimate(each.size)
+    const critical = mayGuess
+      ? this.localCores.choose(this.#candidates.values(), { jobs, peers, needsText })
+      : undefined
+    if (critical !== undefined) {
+      await this.#start(critical, undefined)
+      return true
+    }
+    for (const slot of mayGuess ? spare : []) {
+      // Beside local guesses, one preprocessor keeps a peer fed, and a second fills its idle slots.
+      const hasEnough = this.#components.spareSlots.preparing >= (slot.isFree ? 2 : 1)
+      if (this.localCores.room <= 0 && hasEnough && needsText(slot.peer)) continue
+      const candidate = this.#choose(slot, slots, placements, peers)
       if (candidate === undefined) continue
       await this.#start(candidate, slot)
       this.#backlogMs = [...this.#candidates.values()].reduce((sum, { costMs }) => sum + costMs, 0) / slots
       return true
     }
-    if (spare.some(({ queues }) => !queues)) this.#backlogMs = 0
+    if (spare.some(({ isFree }) => isFree)) this.#backlogMs = 0
     return this.#checkOne()
   }
 
   async #predict(): Promise<void> {
-    const { treeFiles, costs } = this.#components
     this.#mustPredict = false
     const candidateFor = (prediction: Prediction<Seen>): Candidate | undefined => {
       const { id, cwd, like } = prediction
@@ -226,12 +234,7 @@ export class BuildSpeculation {
         args: prediction.words.slice(1),
         stderrIsTerminal: like.job.call.hello.stderrIsTerminal,
       })
-      const { size, identity } = like.job.action
-      const headerBytes = size.bytes - (identity?.description.tree.files[0]?.bytes ?? 0)
-      const file = treeFiles.stat(source)
-      const bytes = (typeof file === 'object' ? file.size : 0) + headerBytes
-      const own = { ...size, source: prediction.like.series ? prediction.output : source, bytes }
-      return { ...prediction, size: own, costMs: costs.estimate(own), isMaybe: due === 'maybe', tries: 0 }
+      return candidateOf(this.#components, prediction, due)
     }
     const all = await this.#inSlices(this.#forecast.predictions(candidateFor))
     this.#predicted = new Map(all.toReversed().map((candidate) => [candidate.id, candidate]))
@@ -248,9 +251,13 @@ export class BuildSpeculation {
     return !this.#asked.has(id) && !this.guesses.has(id)
   }
 
-  #choose({ peer }: SpareSlot, slots: number, placements: ReadonlyMap<Seen, DispatchJob>): Candidate | undefined {
-    const { clock, relativeSpeeds, cores, costs, treeFiles } = this.#components
-    for (const candidate of this.#candidates.values()) candidate.costMs = costs.estimate(candidate.size)
+  #choose(
+    { peer }: SpareSlot,
+    slots: number,
+    placements: ReadonlyMap<Seen, DispatchJob>,
+    peers: readonly PlacementPeer[],
+  ): Candidate | undefined {
+    const { clock, relativeSpeeds, cores, treeFiles } = this.#components
     const { compiles, running, mostRunning } = this.#counts
     // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
     const folders = new Map<string, boolean>()
@@ -266,37 +273,48 @@ export class BuildSpeculation {
       idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
       localJobs: Math.min(mostRunning, cores),
       slots,
-      speed:
-        peer.relativeSpeed /
-        Math.min(relativeSpeeds.local, this.#ownPeer ? relativeSpeeds.of(this.#ownPeer) : Infinity),
+      speed: this.#speeds.of(peer, peers),
       accepts,
     })
   }
 
-  /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
-  async #start(candidate: Candidate, slot: SpareSlot): Promise<void> {
+  /** Without a slot it runs locally. Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
+  async #start(candidate: Candidate, slot: SpareSlot | undefined): Promise<void> {
     const { spareSlots, attention, tasks } = this.#components
     const { id, like, costMs, basis, isMaybe } = candidate
     this.#candidates.delete(id)
-    const lease = spareSlots.lease(slot, { ...placementOf(this.#components, like.job), costMs })
+    const lease = slot && spareSlots.lease(slot, { ...placementOf(this.#components, like.job), costMs })
     const guess = new Guess(this.#components, helloOf(candidate))
     this.guesses.add(id, guess, basis)
     const job = await guess.planned
     const isUpToDate = isMaybe && !this.#outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])
     if (job === undefined || isUpToDate || this.#stopping.signal.aborted) {
-      lease.release()
+      lease?.release()
       guess.cancel()
       this.#counts.vainScans += 1
       if (isUpToDate) this.#asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
+    if (lease === undefined) return void tasks.track(this.#runLocally(candidate, guess, job))
     const running = attention.during(() => guess.run(job, lease))
-    void tasks.track(running.then((end) => this.#onEnd(candidate, guess, slot, end)))
+    void tasks.track(running.then((end) => this.#onEnd(candidate, guess, lease, end)))
   }
 
-  #onEnd(candidate: Candidate, guess: Guess, slot: SpareSlot, end: GuessEnd): void {
+  async #runLocally(candidate: Candidate, guess: Guess, job: GuessedJob): Promise<void> {
+    this.localCores.running += 1
+    if (canGuessLocally(job)) await guess.runLocally(job)
+    else guess.cancel()
+    this.localCores.running -= 1
+    candidate.tries += 1
+    if (await guess.localRun) this.guesses.ready(candidate.id, guess)
+    else this.#redo(candidate.id, guess)
+    this.wake()
+  }
+
+  #onEnd(candidate: Candidate, guess: Guess, lease: SpareLease, end: GuessEnd): void {
     const { id } = candidate
-    if (end === 'busy') this.#components.spareSlots.refused(slot)
+    if (end === 'busy') lease.refused()
+    if (end === 'ready') this.#speeds.noteAnswer(lease.peer)
     if (end === 'cached') this.#counts.vainScans += 1
     if (end === 'ready' || end === 'cached') {
       this.#counts.failures = 0
@@ -318,17 +336,13 @@ export class BuildSpeculation {
     if (candidate !== undefined && this.#isOpen(id) && candidate.tries < TRIES_MAX) this.#candidates.set(id, candidate)
   }
 
-  /** Redoes a guess whose inputs have changed, as they do when the build generates a header. Resolves to whether it did. */
+  /** Redoes a guess whose inputs have changed, as they do when the build generates a header. False if none is due. */
   async #checkOne(): Promise<boolean> {
-    const now = this.#components.clock.now()
-    const [id, guess] = (now - this.#checkedAt >= TICK_MS && this.guesses.nextToCheck()) || []
+    const [id, guess] = this.guesses.nextToCheck() ?? []
     if (id === undefined || guess === undefined) return false
     const keyOf = (job: GuessedJob | undefined) => job?.action.identity?.key
     const present = await planGuess(this.#components, guess.hello, { cancelled: this.#stopping.signal })
-    if (keyOf(present) === keyOf(await guess.planned)) {
-      this.#checkedAt = now
-      return false
-    }
+    if (keyOf(present) === keyOf(await guess.planned)) return true
     this.#counts.failures = 0
     this.#redo(id, guess)
     return true
@@ -349,11 +363,3 @@ export class BuildSpeculation {
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
 const WOKEN = new Error('there is something else to do')
-
-/** What the launcher of a predicted call will say. */
-function helloOf({ like, cwd, words }: Prediction<Seen>): LauncherHello {
-  const { hello } = like.job.call
-  const isElsewhere = cwd !== hello.cwd
-  const env = isElsewhere ? [...hello.env.filter((variable) => !variable.startsWith('PWD=')), `PWD=${cwd}`] : hello.env
-  return { ...hello, cwd, env, args: words.slice(1) }
-}

@@ -1,8 +1,8 @@
-import { resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import type { TreeFile } from '../../compiler/trees/input-tree.ts'
 import type { EarlyText } from '../calls/call.ts'
 import { markedFiles } from '../privacy/named-paths.ts'
+import { type FileNames, fileFinder } from '../privacy/scanned-files.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
 
 /** Whether a file tests for headers. A file's object is replaced when it changes. */
@@ -18,12 +18,12 @@ const testsForHeaders = new WeakMap<TreeFile, boolean>()
 export function doubtsAbout(
   { text, again }: EarlyText,
   { tree, contents }: TreeShipment,
-  { cwd, realPath }: { readonly cwd: string; readonly realPath: (path: string) => string },
+  names: FileNames,
 ): (() => Promise<boolean>) | undefined {
-  const indexes = new Map(tree.files.map(({ path }, index) => [path, index]))
+  const find = fileFinder(tree, names)
   const isCertain = ([name, { isSystem }]: readonly [string, { readonly isSystem: boolean }]) => {
     if (/^<.*>$|\/$/.test(name)) return true // `<built-in>`, or the working directory.
-    const index = indexes.get(resolve(cwd, name)) ?? indexes.get(realPath(resolve(cwd, name))) ?? -1
+    const index = find(name) ?? -1
     const file = tree.files[index]
     if (file === undefined || isSystem) return file !== undefined
     const tests = testsForHeaders.get(file) ?? Buffer.from(contents(index) ?? HAS_INCLUDE).includes(HAS_INCLUDE)

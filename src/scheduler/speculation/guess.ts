@@ -7,11 +7,12 @@ import { type Call, callOf, type EarlyText } from '../calls/call.ts'
 import type { JobTimes } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import { planSource } from '../clang-tidy/source-plan.ts'
-import type { Answered, Attempt, Executor, Job, Outcome } from '../execution/action.ts'
+import type { Answered, Attempt, Executor, Job, Outcome, Produced } from '../execution/action.ts'
+import { GUESSED_LOCALLY } from '../execution/fallback-executor.ts'
 import { compilerTool } from '../tools/compiler-tool.ts'
 import type { Planned, ToolComponents } from '../tools/tool.ts'
-import type { BuildFileAccess } from './build-files/build-file.ts'
 import { doubtsAbout } from './early-text.ts'
+import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
 import type { SpareLease } from './spare-slots.ts'
 
 /** What became of the guesses that were sent to peers. Times are those that the peers spent. */
@@ -22,11 +23,11 @@ export interface GuessTotals {
   unusedMs: number
 }
 
-export type GuessComponents = ToolComponents & {
-  readonly executor: Executor
-  readonly totals: GuessTotals
-  readonly buildFiles: Pick<BuildFileAccess, 'realPath'>
-}
+export type GuessComponents = ToolComponents &
+  LocalGuessComponents & {
+    readonly executor: Executor
+    readonly totals: GuessTotals
+  }
 
 /** A call that no launcher has made yet, with its plan. */
 export type GuessedJob = Planned & { readonly call: Call }
@@ -37,6 +38,8 @@ export type GuessedJob = Planned & { readonly call: Call }
  */
 export type GuessEnd = 'ready' | 'cached' | 'failed' | 'busy' | 'lost'
 
+/** A guess trusts file checks of this age. The call that takes it over checks all files itself. */
+const SCAN_REUSE_MS = 100
 const NOT_WANTED = new Error('no build waits for it')
 /** Makes the job that took a guess over start afresh, without blaming the peer. */
 const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }
@@ -61,7 +64,7 @@ export async function planGuess(
   }
 }
 
-/** One compile that runs on a peer before its build asks for it. It writes nothing but the cache. */
+/** One compile that runs before its build asks for it. It writes nothing but the cache. */
 export class Guess {
   readonly #components: GuessComponents
   readonly #cancelled = new AbortController()
@@ -75,7 +78,9 @@ export class Guess {
   #confirm: (() => Promise<boolean>) | undefined
   #sentAt: number | undefined
   #endedAt: number | undefined
-  #answered: Answered | undefined
+  #answered: Pick<Answered, 'produced' | 'place'> | undefined
+  /** Set if it runs on this machine instead of a peer. */
+  localRun: Promise<Produced | undefined> | undefined
   /** The CPU time that the peer reported. */
   #cpuMs: number | undefined
 
@@ -84,6 +89,7 @@ export class Guess {
     this.hello = hello
     this.planned = planGuess(components, hello, {
       cancelled: this.#cancelled.signal,
+      scannedAfter: components.clock.now() - SCAN_REUSE_MS,
       onText: (text) => this.#noteText(text),
     })
   }
@@ -121,14 +127,14 @@ export class Guess {
       const { produced } = outcome
       const readFiles = produced.readFrom !== 'copies'
       if (readFiles && !(await isValid({ ...produced, readFrom: 'files' }, momentOf(clock)))) return TRY_AGAIN
-      this.#answered = {
+      const answered = {
         ...outcome,
         produced: { ...produced, isStored: policy.cache !== undefined && this.#confirm === undefined },
       }
-      return this.#answered
+      this.#answered = answered
+      return answered
     }
     const onAttempt = (attempt: Attempt) => {
-      lease.sent()
       totals.started += 1
       this.#sentAt = attempt.since
       checked = attempt.outcome.then(check).catch(() => TRY_AGAIN) // It was cancelled.
@@ -150,6 +156,23 @@ export class Guess {
     }
   }
 
+  /** Runs the planned job on this machine. Never rejects. */
+  async runLocally(job: GuessedJob): Promise<void> {
+    const { clock, totals, compileInPlace } = this.#components
+    const compile: typeof compileInPlace = (...args) => {
+      totals.started += 1
+      this.#sentAt = clock.now()
+      return compileInPlace(...args)
+    }
+    this.#attempt.resolve(undefined)
+    const running = guessLocally({ ...this.#components, compileInPlace: compile }, job, this.#cancelled.signal)
+    this.localRun = running.catch(() => undefined) // The build compiles it then.
+    const produced = await this.localRun
+    this.#endedAt = clock.now()
+    this.#answered = produced && { produced, place: GUESSED_LOCALLY }
+    job.call.times.localMs = this.spentMs
+  }
+
   /** Whether a job has exactly the same action, and would judge a peer's answer in the same way. */
   async isFor({ action, call }: Job): Promise<boolean> {
     const own = await this.planned
@@ -163,6 +186,7 @@ export class Guess {
 
   /** Its request to a peer, once that has been made. Releasing the lease cancels the compile. */
   async attempt(): Promise<Attempt | undefined> {
+    this.#lease?.hurry()
     const attempt = await this.#attempt.promise
     const isConfirmed = attempt && ((await this.#confirm?.().catch(() => false)) ?? true) // An error is no proof.
     if (!isConfirmed) return undefined
@@ -170,7 +194,7 @@ export class Guess {
   }
 
   get isRunning(): boolean {
-    return this.#sentAt !== undefined && !this.hasEnded
+    return this.#lease !== undefined && this.#sentAt !== undefined && !this.hasEnded
   }
 
   get hasEnded(): boolean {

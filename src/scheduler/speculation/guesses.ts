@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/log.ts'
 import { GUESSES_MAX, GUESSES_MAX_BYTES } from '../../base/speculation-limits.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
@@ -7,7 +6,6 @@ import type { Guess, GuessTotals } from './guess.ts'
 import type { Listing } from './listings.ts'
 
 export interface GuessesComponents {
-  readonly clock: Clock
   readonly log: Logger
   readonly totals: GuessTotals
 }
@@ -17,8 +15,8 @@ interface Held {
   /** How much of the build's allowance it takes. */
   weight: number
   bytes: number
-  /** When to look whether its inputs have changed, and the pause after that, if it is to be repeated. */
-  check?: { readonly at: number; readonly pauseMs?: number } | undefined
+  /** At which call to look whether its inputs have changed, and the calls since the last look if there will be more. */
+  check?: { readonly at: number; readonly pause?: number } | undefined
 }
 
 /** The less certain a guess is, the fewer of its kind may be waiting for the build. */
@@ -26,9 +24,8 @@ const WEIGHTS: Readonly<Record<Listing['basis'], number>> = { goals: 1, known: 2
 /** The allowance for each slot of the mesh, and for each compile that the build has needed. */
 const PER_SLOT = 4
 const PER_COMPILE = 4
-/** The pauses between checks of a guess that came to nothing. Each check scans its includes. */
-const CHECK_FIRST_MS = 100
-const CHECK_MAX_MS = 2_000
+/** A guess that came to nothing is scanned again after 1, 2, 4 … calls of the build, up to this many. */
+const CHECK_MAX_CALLS = 16
 
 /** The guesses that one build has not asked for yet, by output, and how many more it may have. */
 export class Guesses {
@@ -37,6 +34,7 @@ export class Guesses {
   /** The weight of the held guesses, and of those that were wrong. */
   #weight = 0
   #bytes = 0
+  #calls = 0
 
   constructor(components: GuessesComponents) {
     this.#components = components
@@ -68,25 +66,28 @@ export class Guesses {
   /** Records that a guess came to nothing, which may change when the build generates a file. */
   failed(id: string, guess: Guess): void {
     const held = this.#held.get(id)
-    if (held?.guess === guess)
-      held.check = { at: this.#components.clock.now() + CHECK_FIRST_MS, pauseMs: CHECK_FIRST_MS }
+    if (held?.guess === guess) held.check = { at: this.#calls + 1, pause: 1 }
   }
 
   /** Has all results checked once, because the build has changed a file that one of them read. */
   doubtAll(): void {
-    for (const held of this.#held.values()) if (held.guess.hasEnded) held.check ??= { at: this.#components.clock.now() }
+    for (const held of this.#held.values()) if (held.guess.hasEnded) held.check ??= { at: this.#calls }
   }
 
-  /** The guess whose check is most overdue. */
+  /** The build has made a call, and may have generated a file before it. */
+  noteCall(): void {
+    this.#calls += 1
+  }
+
+  /** A guess whose check is due. */
   nextToCheck(): readonly [id: string, guess: Guess] | undefined {
-    const now = this.#components.clock.now()
-    const due = [...this.#held].filter(([, { check }]) => check !== undefined && check.at <= now)
-    const [first] = due.sort(([, a], [, b]) => (a.check?.at ?? 0) - (b.check?.at ?? 0))
-    if (first === undefined) return undefined
-    const [id, held] = first
-    const pauseMs = held.check?.pauseMs && Math.min(CHECK_MAX_MS, 2 * held.check.pauseMs)
-    held.check = pauseMs ? { at: now + pauseMs, pauseMs } : undefined
-    return [id, held.guess]
+    for (const [id, held] of this.#held) {
+      if (held.check === undefined || held.check.at > this.#calls) continue
+      const pause = held.check.pause && Math.min(CHECK_MAX_CALLS, 2 * held.check.pause)
+      held.check = pause ? { at: this.#calls + pause, pause } : undefined
+      return [id, held.guess]
+    }
+    return undefined
   }
 
   /** The guesses that peers are working on. The latest comes first, because it has cost the least. */

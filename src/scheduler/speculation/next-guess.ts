@@ -66,3 +66,22 @@ export function nextGuess<T extends Candidate>(all: readonly T[], init: NextGues
 function costliestOf<T extends Candidate>(all: readonly T[]): T | undefined {
   return all.reduce<T | undefined>((most, each) => (most && most.costMs >= each.costMs ? most : each), undefined)
 }
+
+/** A shorter compile gains too little from a faster core. */
+const CRITICAL_MIN_MS = 1_500
+/** Estimates from a source's size can be five times too low, so this share of a build's time may be all of it. */
+const CRITICAL_SHARE = 0.2
+
+/** The costliest compile, if it may take as long as the whole build does in these `slots`. */
+export function criticalGuess<T extends Candidate>(
+  all: readonly T[],
+  { slots, elapsedMs }: { readonly slots: number; readonly elapsedMs: number },
+): T | undefined {
+  const totalMs = all.reduce((sum, { costMs }) => sum + costMs, 0)
+  const leastMs = Math.max(
+    CRITICAL_MIN_MS,
+    CRITICAL_SHARE * (elapsedMs + totalMs / slots),
+    (LONG_TIMES_MEAN * totalMs) / all.length,
+  )
+  return costliestOf(all.filter(({ costMs }) => costMs >= leastMs))
+}

@@ -4,7 +4,6 @@ import { GUESSED_BUILDS_MAX } from '../../base/speculation-limits.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import type { Attempt, Executor, Job, Outcome } from '../execution/action.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
-import type { Dispatcher } from '../placing/dispatcher.ts'
 import { hasOtherView } from '../tools/other-view.ts'
 import type { Planned } from '../tools/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
@@ -13,9 +12,9 @@ import type { BuildCommand } from './listings.ts'
 import { SpareSlots, type SpareSlotsComponents } from './spare-slots.ts'
 
 export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'spareSlots' | 'tasks' | 'totals'> &
-  SpareSlotsComponents & { readonly dispatcher: Pick<Dispatcher, 'subscribe'> }
+  SpareSlotsComponents
 
-/** A guess on a slow peer is given up if this machine would be this many times quicker, starting from nothing. */
+/** A guess on a slow peer is given up if another machine would be this many times quicker, starting from nothing. */
 const GIVE_UP_TIMES = 2
 
 /**
@@ -77,14 +76,14 @@ export class Speculator implements Executor {
     }
     let outcome: Outcome | undefined
     try {
-      const started = guess && isEligible ? await untilAborted(this.#takeOver(build, guess, job), signal) : undefined
-      if (started === undefined) guess?.cancel()
+      const taken = guess && isEligible ? await untilAborted(this.#takeOver(build, guess, job), signal) : undefined
+      if (taken === undefined) guess?.cancel()
       const learnFromMiss = () => {
-        if (started === undefined) onMiss()
+        if (taken === undefined) onMiss()
         missed()
       }
       const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
-      outcome = await executor.execute({ ...job, ...hooks, lease: started?.lease, started }, signal)
+      outcome = await executor.execute({ ...job, ...hooks, ...taken }, signal)
       return outcome
     } finally {
       build.ended(outcome, guess)
@@ -105,19 +104,29 @@ export class Speculator implements Executor {
   }
 
   /** The attempt of a guess, if that is the job's very action and worth waiting for. */
-  async #takeOver(build: BuildSpeculation, guess: Guess, job: Job): Promise<Attempt | undefined> {
-    const { clock, dispatcher, relativeSpeeds } = this.#components
+  async #takeOver(
+    build: BuildSpeculation,
+    guess: Guess,
+    job: Job,
+  ): Promise<Pick<Job, 'lease' | 'started' | 'startedLocally'> | undefined> {
     if (!(await guess.isFor(job))) {
       if (!isDeepStrictEqual(guess.hello.args, job.call.hello.args)) build.guesses.wasWrong()
       else if (guess.spentMs > 0) build.guesses.doubtAll()
       return undefined
     }
-    const attempt = await guess.attempt()
-    if (attempt === undefined || guess.hasEnded) return attempt
+    const started = await guess.attempt()
+    if (started === undefined) return guess.localRun && { startedLocally: guess.localRun }
+    return guess.hasEnded || !this.#isHopeless(started, job) ? { started, lease: started.lease } : undefined
+  }
+
+  /** Whether the machine that would get the job now is sure to overtake an attempt. In doubt, hedging decides later. */
+  #isHopeless({ since, lease }: Attempt, job: Job): boolean {
+    const { clock, dispatcher, relativeSpeeds } = this.#components
     const placement = placementOf(this.#components, job)
-    const leftMs = attempt.since + placement.costMs / relativeSpeeds.of(attempt.lease.peer) - clock.now()
-    const isSlow = leftMs > (GIVE_UP_TIMES * placement.costMs) / relativeSpeeds.local
-    return isSlow && dispatcher.look(placement).to !== 'wait' ? undefined : attempt
+    const leftMs = since + placement.costMs / relativeSpeeds.of(lease.peer) - clock.now()
+    const other = dispatcher.look(placement)
+    const speed = other.to === 'peer' ? relativeSpeeds.of(other.peer) : relativeSpeeds.local
+    return other.to !== 'wait' && leftMs > (GIVE_UP_TIMES * placement.costMs) / speed
   }
 }
 
@@ -129,7 +138,9 @@ function besideGuesses({ remote, call }: Job, build: BuildSpeculation): Job['rem
       placement(given, tried) {
         const job = remote.placement?.(given, tried) ?? given
         if (!call.options.fallback) return { ...job, localRoom: () => 0 }
-        return build.leavesPeersToGuesses(job) ? { ...job, prefersLocal: true } : job
+        const localRoom = (idle: number) =>
+          Math.min(job.localRoom?.(idle) ?? idle, build.localCores.room - (job.compatible ? 1 : 0)) // One core preprocesses.
+        return { ...job, localRoom, prefersLocal: build.leavesPeersToGuesses(job) }
       },
     }
   )

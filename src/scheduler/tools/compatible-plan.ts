@@ -91,7 +91,7 @@ function compatibleRemote(
   const { clock, peers } = components
   const { invocation, remote: exact, reader } = plan
   const { toolchain: own, outputs: ownOutputs } = plan.action.command
-  const [main = invocation.output, ...others] = ownOutputs
+  const [main = invocation.output] = ownOutputs
   const clientKey = `${own} ${invocation.language}`
   const keyOf = ({ toolchain }: Alternative) => `${clientKey} ${toolchain}`
   /** The user has ruled out the local compiler, so neither cost nor earlier outcomes count. */
@@ -118,10 +118,11 @@ function compatibleRemote(
     const { written, warned } = expanded
     const checked = verdict === 'silent' && !warned ? SILENT : await checkSyntax(components, call, invocation, reader)
     if (checked === undefined) return 'remote-printed'
-    ledger.noteClientCost(clientKey, expanded.cpuMs + checked.cpuMs, call.launcher === undefined ? 'elapsed' : 'cpu')
+    ledger.noteClientCost(clientKey, expanded.cpuMs + checked.cpuMs, expanded.isElapsed ? 'elapsed' : 'cpu')
     return {
       result: { outputs: new Map([[main, object], ...(written ?? [])]), stdout: answer.stdout, stderr: checked.stderr },
       readFrom: written && 'files',
+      readUntil: checked === SILENT ? expanded.madeAt : undefined,
     }
   }
 
@@ -129,7 +130,10 @@ function compatibleRemote(
     placement(job, tried): DispatchJob {
       const costs = isForced
         ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
-        : { clientMs: isTrial ? 0 : ledger.clientMs(clientKey), slackMs: ledger.slackMs(call.options.build) }
+        : {
+            clientMs: isTrial || source !== undefined ? 0 : ledger.clientMs(clientKey),
+            slackMs: ledger.slackMs(call.options.build),
+          }
       const compatible = { toolchains: usable().map(({ toolchain }) => toolchain), ...costs }
       return { ...(exact.placement?.(job, tried) ?? job), compatible, prefersPeer: isTrial }
     },
@@ -140,7 +144,7 @@ function compatibleRemote(
       if (compatible === undefined) return exact.prepare?.(peer)
       if (source === undefined) {
         const begun = clock.now()
-        source = await expandSource(components, call, invocation, others)
+        source = await expandSource(components, call, invocation, plan.action)
         call.times.preprocessMs = clock.now() - begun
       }
       return typeof source === 'string' ? source : undefined

@@ -4,40 +4,51 @@ import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../../compiler/compatible/commands.ts'
 import { compatibleText } from '../../compiler/compatible/compatible-text.ts'
 import type { Call } from '../calls/call.ts'
-import type { DiagnosticsReader } from '../execution/action.ts'
+import type { ChildResult } from '../calls/launcher-connection.ts'
+import type { Action, DiagnosticsReader } from '../execution/action.ts'
 import { preprocessedFiles } from '../privacy/named-paths.ts'
 import { type Shipment, textShipment } from '../remote/shipment.ts'
 import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { ToolComponents } from './tool.ts'
 
 /** A source as the client's compiler has expanded it. */
-export interface ExpandedSource {
+export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'> {
   readonly shipment: Shipment
   /** The dependency file that preprocessing wrote, if any. Undefined if another call may have written it. */
   readonly written: ReadonlyMap<string, Uint8Array> | undefined
   /** Whether the preprocessor or the driver printed a warning. */
   readonly warned: boolean
-  readonly cpuMs: number
+  /** On the monotonic clock. */
+  readonly madeAt: number
 }
 
-/** Expands a source locally for compatible compilers. `others` are the call's outputs apart from the object. */
+/** Expands a source locally for compatible compilers. */
 export async function expandSource(
   components: ToolComponents,
   call: Call,
   invocation: CompileInvocation,
-  others: readonly string[],
+  { command, inputs }: Action,
 ): Promise<ExpandedSource | LocalReason> {
-  const { privacy } = components
+  const { clock, privacy } = components
   const { cwd } = call.hello
+  const others = command.outputs.slice(1)
+  const tree = inputs?.kind === 'tree' ? inputs.tree : undefined
   const run = await runPreprocessor(components, call, { invocation, argsFor: preprocessArgs, others })
   const { child, others: written } = run ?? {}
   if (child?.overflowed) return 'input-too-large'
   if (child?.exitCode !== 0) return 'preprocess-failed'
-  if (privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(child.stdout)])) return 'local-only'
+  if (privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(child.stdout)], tree)) return 'local-only'
   const text = compatibleText(child.stdout)
   if (text.kind === 'local') return text.reason
   const shipment = await textShipment(textPath(invocation), text.bytes)
-  return { shipment, written, warned: child.stderr.length > 0, cpuMs: child.cpuMs }
+  return {
+    madeAt: clock.now(),
+    shipment,
+    written,
+    warned: child.stderr.length > 0,
+    cpuMs: child.cpuMs,
+    isElapsed: child.isElapsed,
+  }
 }
 
 /** The local compiler's own diagnostics, at a fraction of a compile's cost. Undefined if only a compile can report them. */

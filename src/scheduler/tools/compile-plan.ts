@@ -31,7 +31,7 @@ export async function planCompile(
   const { source, output, mode } = invocation
   const reader = readerOf(components, call, toolchain, invocation.args)
   const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
-  const tree = await compile.scan()
+  const tree = await compile.scan({ after: call.guess?.scannedAfter })
   if (tree === undefined && hasOtherView(components, call)) {
     return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
   }

@@ -75,7 +75,8 @@ export class ParsedCompile {
 
   #pack(look?: Look): Promise<PackedTree | undefined> {
     const { treePacker } = this.#components
-    return this.#init.extent === 'whole' ? treePacker.packLocalOnly({ ...this.job, look }) : treePacker.pack(this.job)
+    const job = { ...this.job, look }
+    return this.#init.extent === 'whole' ? treePacker.packLocalOnly(job) : treePacker.pack(job)
   }
 
   /** The action, with an identity if its result depends on nothing but `tree`. */
@@ -101,14 +102,14 @@ export class ParsedCompile {
    * Whether the compiler surely read what the key of the last `action` describes. Never rejects. It takes a scan before the compile,
    * to notice a header that disappears, and one right after it: a later one left a sixth of redis' results unprovable.
    */
-  async isValid({ result, readFrom }: Produced, ended: Moment): Promise<boolean> {
+  async isValid({ result, readFrom, readUntil }: Produced, ended: Moment): Promise<boolean> {
     if (this.#scanned === undefined || readFrom === undefined) return false
     const { tree, key } = this.#scanned
     if (result.stderr.length > 0 && importsModules(tree.shipment.tree)) return false
     // If the module declaration was skipped by `#if`, the supposed output may have been an input.
     if (tree.request.outputs.some((path) => isModuleInterface(path) && !result.outputs.has(path))) return false
     if (spellsRandomName(tree)) return false
-    const inputs = readFrom === 'copies' ? [] : await this.#changeTimes(key).catch(() => undefined) // Then it is not known.
+    const inputs = readFrom === 'copies' ? [] : await this.#changeTimes(key, readUntil).catch(() => undefined) // Then it is not known.
     const run = {
       clock: tree.clocks,
       exitCode: 0,
@@ -120,9 +121,9 @@ export class ParsedCompile {
   }
 
   /** When its inputs were last changed, if the call still has this key: a new header may shadow one that it read. */
-  async #changeTimes(key: string): Promise<ReturnType<PackedTree['changes']>> {
+  async #changeTimes(key: string, after: number | undefined): Promise<ReturnType<PackedTree['changes']>> {
     // The launcher may have exited by now. Its view of the files was compared before the compile.
-    const tree = (await this.#meansTheSame()) ? await this.#pack() : undefined
+    const tree = (await this.#meansTheSame()) ? await this.#pack({ after }) : undefined
     const description: ActionDescription | undefined = tree && actionOf(tree, this.#init.call.began)
     return description && actionKey(description) === key ? tree?.changes() : undefined
   }

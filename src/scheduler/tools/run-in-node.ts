@@ -25,6 +25,8 @@ export function createRunInNode({ clock }: { readonly clock: Clock }): RunInNode
     const { error, ...output } = await runToEnd(argv, { cwd, env, signal, maxBuffer: maxBytes })
     const overflowed = error?.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER'
     const isKnown = output.exitCode !== undefined || overflowed
-    return isKnown ? { ...output, signal: undefined, overflowed, cpuMs: clock.now() - begun } : undefined
+    return isKnown
+      ? { ...output, signal: undefined, overflowed, cpuMs: clock.now() - begun, isElapsed: true }
+      : undefined
   }
 }

@@ -23,7 +23,7 @@ test('the cost of preprocessing is learned from CPU time, and not from how long 
   Object.assign(components, {
     toolchains: { ...components.toolchains, byDriver: async () => OURS },
     peers: () => [{ ...peer, silentMs: 0, failures: 0 }],
-    runInNode: async () => ({ ...PREPROCESSED, exitCode: 0, stderr: new Uint8Array() }),
+    runInNode: async () => ({ ...PREPROCESSED, isElapsed: true, exitCode: 0, stderr: new Uint8Array() }),
     compatible: {
       byDefault: true,
       ledger,

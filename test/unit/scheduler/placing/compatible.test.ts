@@ -59,11 +59,11 @@ suite('placement on compatible compilers', () => {
     assert.deepEqual([trial(1, [PI, PC]), trial(1, [PI]), trial(3_000, [PI])], ['pc', 'pi', 'peers-busy'])
   })
 
-  test('books up to a third of the slots twice while their guesses are preprocessed', () => {
-    const room = (inFlight: number, unsent: number, queued = 0) =>
-      spareRoom({ ...PC, slots: 6, inFlight, queued, remainingMs: 60_000 }, unsent)
-    assert.deepEqual([room(6, 0), room(6, 1), room(7, 4)], [undefined, 'queued', 'queued'])
-    assert.deepEqual([room(7, 1), room(8, 4), room(6, 2, 1)], [undefined, undefined, undefined])
+  test('queues a guess for every fourth slot of a full peer that will soon have room', () => {
+    const queued = (changes: Partial<PlacementPeer>) =>
+      spareRoom({ ...PC, slots: 8, inFlight: 8, remainingMs: 8_000, ...changes })?.queued
+    assert.deepEqual([{}, { inFlight: 9 }, { inFlight: 10 }].map(queued), [2, 1, 0])
+    assert.deepEqual([{ remainingMs: 80_000 }, { queued: 1 }].map(queued), [0, 0])
   })
 
   test('gives a Pi no second attempt at a long compile', () => {

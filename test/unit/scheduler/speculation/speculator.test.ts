@@ -99,6 +99,7 @@ function project({
   const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker, runInNode, ...changes }
   const speculator = new Speculator({
     ...{ ...agent, buildFiles, earlierBuilds, cores: 1 },
+    compileInPlace: () => assert.fail('a serial build gets no local guess'),
     executor: createExecutor(agent),
     attention: { during: (work) => work() },
   })
@@ -272,7 +273,7 @@ suite('a guess', POSIX, () => {
     await clock.run(10_000)
     assert.equal(guessed.filter((output) => output === 'h.o').length, 1)
     files.write(`${FOLDER}/made.h`, '')
-    await clock.run(3_000)
+    await begin('b')
     assert.equal(await compile('h'), 'guessed')
   })
 

@@ -1,0 +1,43 @@
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { LauncherHello } from '../calls/launcher-connection.ts'
+import type { Job } from '../execution/action.ts'
+import type { ExecutorComponents } from '../execution/components.ts'
+import type { CompileSize } from '../placing/job-costs.ts'
+import type { Prediction } from './forecast.ts'
+import type { SeenCall } from './listings.ts'
+
+export type Seen = SeenCall & { readonly job: Job }
+
+/** A predicted call that may become a guess. */
+export interface Candidate extends Prediction<Seen> {
+  readonly size: CompileSize
+  /** Updated as compiles end, because libtool and others compile a source several times. */
+  costMs: number
+  /** Whether the build only needs it if one of its headers has changed. */
+  readonly isMaybe: boolean
+  tries: number
+}
+
+/** Its cost is estimated without a scan, as if it had the headers of the call that it is derived from. */
+export function candidateOf(
+  { treeFiles, costs }: Pick<ExecutorComponents, 'treeFiles' | 'costs'>,
+  prediction: Prediction<Seen>,
+  due: 'yes' | 'maybe',
+): Candidate {
+  const { cwd, like } = prediction
+  const source = inFolder(cwd, prediction.source)
+  const { size, identity } = like.job.action
+  const headerBytes = size.bytes - (identity?.description.tree.files[0]?.bytes ?? 0)
+  const file = treeFiles.stat(source)
+  const bytes = (typeof file === 'object' ? file.size : 0) + headerBytes
+  const own = { ...size, source: like.series ? prediction.output : source, bytes }
+  return { ...prediction, size: own, costMs: costs.estimate(own), isMaybe: due === 'maybe', tries: 0 }
+}
+
+/** What the launcher of a predicted call will say. */
+export function helloOf({ like, cwd, words }: Prediction<Seen>): LauncherHello {
+  const { hello } = like.job.call
+  const isElsewhere = cwd !== hello.cwd
+  const env = isElsewhere ? [...hello.env.filter((variable) => !variable.startsWith('PWD=')), `PWD=${cwd}`] : hello.env
+  return { ...hello, cwd, env, args: words.slice(1) }
+}

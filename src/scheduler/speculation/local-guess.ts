@@ -1,0 +1,64 @@
+import { momentOf } from '../../cache/cacheable.ts'
+import { formatName } from '../../compiler/diagnostics/format.ts'
+import { FAMILIES } from '../../compiler/families/families.ts'
+import { prerequisites } from '../../compiler/includes/reported-includes.ts'
+import type { Executor, Job, Produced } from '../execution/action.ts'
+import { cachingExecutor } from '../execution/caching-executor.ts'
+import type { ExecutorComponents } from '../execution/components.ts'
+import { privacyExecutor } from '../execution/privacy-executor.ts'
+import { fileFinder } from '../privacy/scanned-files.ts'
+import type { CompiledInPlace } from '../tools/compile-in-place.ts'
+import type { Planned } from '../tools/tool.ts'
+import type { BuildFileAccess } from './build-files/build-file.ts'
+
+export type LocalGuessComponents = ExecutorComponents & {
+  readonly compileInPlace: (
+    job: Job & { listsInputs: true },
+    signal: AbortSignal,
+  ) => Promise<CompiledInPlace | undefined>
+  readonly buildFiles: Pick<BuildFileAccess, 'realPath'>
+}
+
+/**
+ * Whether a compile like this one can be guessed on this machine. Other recipes may create and remove a header while it
+ * runs, so the compiler must report every file that it found.
+ */
+export function canGuessLocally({ call, invocation, comparison, reader }: Job & Pick<Planned, 'invocation'>): boolean {
+  if (!call.options.fallback || invocation === undefined || comparison?.redirectedTo === undefined) return false
+  const { family, dependency, needsTree } = invocation
+  const listsAll = FAMILIES[family].dependencies.listsProbedHeaders && !dependency?.args.includes('-MMD')
+  return listsAll && needsTree === undefined && formatName(reader.ownFormat) === formatName(reader.format)
+}
+
+/** Compiles a guess in a local slot. Undefined if its result is cached, or if the build has to compile it itself. */
+export async function guessLocally(
+  components: LocalGuessComponents,
+  job: Job,
+  signal: AbortSignal,
+): Promise<Produced | undefined> {
+  const { clock, costs, localSlots, compileInPlace, buildFiles } = components
+  const { action, call, caching } = job
+  if (action.inputs?.kind !== 'tree' || !(await isMiss(components, job, signal))) return undefined
+  const slot = await localSlots.acquire(signal)
+  const produced = await compileInPlace({ ...job, listsInputs: true }, signal).finally(slot.release)
+  if (produced?.readFrom === undefined || produced.dependencies === undefined) return undefined
+  costs.learn(action.size, produced.result.costMs ?? 0)
+  const find = fileFinder(action.inputs.tree, { cwd: call.hello.cwd, realPath: buildFiles.realPath })
+  const [rule = ''] = Buffer.from(produced.dependencies)
+    .toString()
+    .split(/(?<!\\)\n/) // `-MP` adds further rules.
+  const read = prerequisites(rule)
+  const wereScanned = read.length > 0 && read.every((name) => find(name) !== undefined)
+  return wereScanned && (await caching?.isValid(produced, momentOf(clock))) ? produced : undefined
+}
+
+/** False for a private job, too. It claims nothing, because the call that takes the guess over stores the result. */
+async function isMiss(components: ExecutorComponents, job: Job, signal: AbortSignal): Promise<boolean> {
+  const cache = job.call.options.cache ? ({ lookup: 'mesh', store: 'never' } as const) : undefined
+  const missed = { kind: 'declined', reason: 'peers-busy' } as const
+  const inner: Executor = { execute: async () => missed }
+  const lookup = privacyExecutor(components, cachingExecutor(components, inner))
+  return (
+    (await lookup.execute({ ...job, policy: { where: 'remote', priority: 'speculative', cache } }, signal)) === missed
+  )
+}
