@@ -159,7 +159,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     }
     const outcome = await inner.execute({ ...job, onResult }, signal)
     if (outcome.kind !== 'finished') return outcome
-    // Without peers, or with only compatible ones, most likely nobody else asks for it soon.
+    // Without peers, or if they only have alternatives, most likely nobody else asks for it soon.
     const isAlone = outcome.place.at === 'local' && outcome.place.reason === 'no-peers'
     const isUnshared = policy.isUnshared && job.action.alternatives !== undefined
     return { ...outcome, stored: store?.(isAlone || isUnshared ? 'later' : policy.store) }

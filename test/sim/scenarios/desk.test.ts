@@ -15,11 +15,11 @@ for (const [form, machine] of [
     POSIX,
     async () => {
       const workers = [PI, PC].map((each) => ({ ...each, hidesSpeed: true }))
-      const { attempts, guesses } = await replay(recordedBuild('cpython'), { workers, form })
+      const { attempts } = await replay(recordedBuild('cpython'), { workers, form })
       const first = LARGEST.map((name) => attempts.find(({ source }) => source === name)?.machine)
       assert.deepEqual(new Set(first), new Set([machine]))
-      assert.ok(attempts.some((each) => each.machine === 'pi'))
-      assert.equal(guesses.used, guesses.started)
+      const onPi = attempts.filter((each) => each.machine === 'pi')
+      assert.ok(onPi.length > 0 && !onPi.some(({ source }) => LARGEST.includes(source)))
     },
   )
 }

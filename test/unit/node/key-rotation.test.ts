@@ -142,5 +142,5 @@ test('the first meeting with a member outlasts a restart and a new name', async 
     meetings.met({ id: 'a', name })
     await meetings.flush()
   }
-  assert.deepEqual(started(3).get('a'), { id: 'a', name: 'laptop', at: 1 })
+  assert.deepEqual(started(3).get('a'), { id: 'a', name: 'laptop', at: 1, excluded: false })
 })
