@@ -67,7 +67,7 @@ There are two kinds of settings. Those [of a node](#settings-of-a-node) say what
 
 ## Settings of a node
 
-${PRECEDENCE} These three do the same:
+${PRECEDENCE} A build brings [its own mesh key and storage](security.md#jobs-that-share-a-node). These three do the same:
 
 \`\`\`sh
 hg node start --slots 4 --cache-size 20G --no-mdns --peer build-box:9000
