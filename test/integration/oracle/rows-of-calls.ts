@@ -69,7 +69,7 @@ export const CALL_ROWS = oracleTable(`
   stdin by its path                      | gcc clang | -x c -c /dev/stdin -o out/in.o | stdin-source
   nothing to compile                     | gcc clang | -x c -c /dev/null -o out/none.o | configure-test
   no such source                         | gcc clang | -c absent.c | preprocess-failed
-  a folder for a source                  | gcc | -x c -c include -o out/x.o | preprocess-failed
+  a folder for a source                  | gcc | -x c -c include -o out/x.o | stdin-source
   a source without a name we know        | gcc clang | -x c -c odd.name | tree
   a source that only the linker knows    | gcc clang | -c odd.name | unknown-language
   the language apart and glued           | gcc clang | -xc++ -c main.c -o out/main.o | tree
