@@ -5,6 +5,7 @@ import { amongDrives, belowOneRoot, isOnDrive } from '../../base/windows-path.ts
 import { shippedEnvironment } from '../../compiler/calls/environment.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import { LOCAL_REASONS } from '../../compiler/calls/local-reason.ts'
+import { outputsCollide } from '../../compiler/calls/named-files.ts'
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import type { ExpectedOutput } from '../../compiler/expected-outputs.ts'
 import { familyOf, type ProgramCall, readProgramCall } from '../../compiler/programs/program-call.ts'
@@ -127,12 +128,21 @@ function readCall(components: ToolComponents, call: Call, target: Target) {
   const args = isWindows ? withoutDrives(cwd, given) : given
   const program = readProgramCall(tool, family, args)
   if ('refused' in program) throw refuse(program.refused)
+  protectInputs(components, hello.cwd, program)
   const files = components.programFiles.gather(program, { family, cwd, env })
   if ('refused' in files) throw refuse(files.refused)
   const read = { ...files, cwd, args, outputs: program.outputs }
   const { files: sent, folders } = isWindows ? withRelativePaths(read) : read
   const inputs: ProjectShipment = { kind: 'project', target: target.name, tool, files: sent, folders, byDigest: false }
   return { program, args, inputs, remoteCwd: isWindows ? belowOneRoot(hello.cwd) : cwd }
+}
+
+/** Throws if an output is an input. The peer gets copies, so its compiler cannot tell that two names lead to one file. */
+function protectInputs({ files }: ToolComponents, cwd: string, program: ProgramCall): void {
+  const inputs = [...program.sources.map(({ name }) => name), ...program.inputs]
+  const output = program.outputs.find((name) => outputsCollide(files, cwd, { inputs, outputs: [name] }))
+  if (output !== undefined)
+    throw new ImpossibleError(`the output ${output} is the same file as an input`, 'name another output file')
 }
 
 /** The action for one peer: with its compiler's exact target and suffix for programs, and with paths that it can use. */

@@ -12,11 +12,15 @@ const LINK = ['hello.c', '-o', 'hello']
 const built = (name = 'hello') => compiled({ outputs: new Map([[name, Buffer.from('PROGRAM')]]) })
 
 /** Builds for a target in a mesh whose peers all have a compiler for `triple`. */
-async function build(world: AgentWorld, { target = 'arm64', triple = 'aarch64-linux-gnu', env = [] as string[] } = {}) {
+async function build(
+  world: AgentWorld,
+  { target = 'arm64', triple = 'aarch64-linux-gnu', env = [] as string[], files = {} } = {},
+) {
   const clock = new SimClock()
   const agent = agentBench({ peers: [PI, BOX], clock, ...world })
   const offer: Partial<Announcement> = { makesPrograms: true, toolchains: [{ ...GCC, target: triple }] }
   Object.assign(agent.components, { peers: () => [PI, BOX].map((id) => ({ id, announcement: announcementOf(offer) })) })
+  Object.assign(agent.components.files, files)
   const launcher = new FakeLauncher(LINK, [`${TARGET_VARIABLE}=${target}`, ...env])
   const serving = agent.serve(launcher)
   await clock.run(10_000)
@@ -67,6 +71,13 @@ test('when no peer can, the error names each with its reason', async () => {
 test('with --no-remote no source leaves the machine', async () => {
   const { verbs } = await build({ compileOn: () => assert.fail('it was sent') }, { env: ['HG_REMOTE=off'] })
   assert.match(verbs[0] ?? '', /only another machine can compile for arm64/)
+  assert.deepEqual(verbs.slice(1), ['exit 1'])
+})
+
+test('an output that is a source under another name is not written', async () => {
+  const files = { identify: () => ({ id: 'one file', isRegular: true }) }
+  const { verbs } = await build({ compileOn: async () => built() }, { files })
+  assert.match(verbs[0] ?? '', /the output hello is the same file as an input/)
   assert.deepEqual(verbs.slice(1), ['exit 1'])
 })
 
