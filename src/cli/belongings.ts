@@ -75,6 +75,7 @@ const STATE = new Set([
   'sampling.cbor',
   'serial-builds.json', // Written by versions up to 0.3.0.
   'service-variables.cjs',
+  'service.env',
   'service.xml',
   'settings',
   'shipped-toolchains',
@@ -85,5 +86,5 @@ const STATE = new Set([
 ])
 
 function isState(name: string): boolean {
-  return STATE.has(name) || /^(identity(-\w+)?\.key|(history|recipes|result-folders)\.sqlite.*)$/.test(name)
+  return STATE.has(name) || /^(identity(-\w+)?\.key|(history|recipes|result-folders|sources)\.sqlite.*)$/.test(name)
 }

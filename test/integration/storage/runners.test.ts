@@ -77,7 +77,9 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     const report = (await project.hg('doctor', '--report')).stdout
     assert.match(report, /storage: s3:\/\/results\/refused refuses access/)
     await project.stopNode()
-    const files = globSync(`${project.path}/state/**`).filter((file) => statSync(file).isFile())
+    const files = globSync(`${project.path}/state/**`).filter((file) =>
+      statSync(file, { throwIfNoEntry: false })?.isFile(),
+    )
     const texts = [summary, flush.stderr, report, ...files.map((file) => readFileSync(file, 'latin1'))]
     for (const secret of Object.values(secrets)) assert.ok(!texts.some((text) => text.includes(secret)))
   })
