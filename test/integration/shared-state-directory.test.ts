@@ -53,7 +53,7 @@ test('two machines with one home folder are two nodes of one mesh, and each buil
   await eventually(
     'the second has left',
     SEEN_MAX_MS,
-    async () => !(await one.run(join(BIN, 'hg'), 'peers')).stdout.includes('two'),
+    async () => JSON.parse((await one.run(join(BIN, 'hg'), 'peers', '--json')).stdout).peers.length === 1,
   )
   await one.run(join(BIN, 'hg'), 'node', 'stop')
   assert.equal((await one.start('again')).id, first.id, 'the first keeps its identity')
