@@ -142,7 +142,7 @@ export function place(
   const firstMs = Math.min(...ends.values())
   const inTime = candidates.filter((peer) => (ends.get(peer) ?? 0) <= TOO_SLOW * firstMs)
   const free = inTime.filter(hasRoom)
-  const isCrowded = unseenWaitMs > CROWDED_MS
+  const isCrowded = unseenWaitMs > CROWDED_MS && !job.prefersPeer
   const isFirst = freeCores >= 1 && costMs / relativeSpeed <= firstMs + (isCrowded ? unseenWaitMs : 0)
   const isSpare = job.prefersLocal === true && freeCores >= 1 && costMs / relativeSpeed <= LOCAL_TIMES * firstMs
   if (isSpare || (isFirst && (isCrowded || !candidates.some(hasRoom)))) return { to: 'local', reason: 'peers-busy' }

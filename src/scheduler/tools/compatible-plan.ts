@@ -96,7 +96,7 @@ function compatibleRemote(
   const keyOf = ({ toolchain }: Alternative) => `${clientKey} ${toolchain}`
   /** The user has ruled out the local compiler, so neither cost nor earlier outcomes count. */
   const isForced = !call.options.fallback || call.options.peer !== undefined
-  /** `hgbuild cc` outside a build is how people try the mesh, so even the smallest source is sent. */
+  /** `hgbuild cc` outside a build is how people try the mesh, so any source is sent, even to a slow peer. */
   const isTrial = call.hello.announcesPlace && call.options.build === undefined && !call.env.has('MAKELEVEL')
   let source: ExpandedSource | LocalReason | undefined
 
@@ -128,12 +128,13 @@ function compatibleRemote(
 
   return {
     placement(job, tried): DispatchJob {
-      const costs = isForced
-        ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
-        : {
-            clientMs: isTrial || source !== undefined ? 0 : ledger.clientMs(clientKey),
-            slackMs: ledger.slackMs(call.options.build),
-          }
+      const costs =
+        isForced || isTrial
+          ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
+          : {
+              clientMs: source !== undefined ? 0 : ledger.clientMs(clientKey),
+              slackMs: ledger.slackMs(call.options.build),
+            }
       const compatible = { toolchains: usable().map(({ toolchain }) => toolchain), ...costs }
       return { ...(exact.placement?.(job, tried) ?? job), compatible, prefersPeer: isTrial }
     },

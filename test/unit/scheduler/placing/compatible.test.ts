@@ -53,10 +53,11 @@ suite('placement on compatible compilers', () => {
     assert.equal(where(job(300), [PI], { ...BUSY, freeCores: 1 }), 'peers-busy')
   })
 
-  test('gives a trial compile to the fastest free peer, unless that would take much longer than a local core', () => {
+  test('gives a trial compile to the fastest free peer, although a local core would be quicker', () => {
+    const free = { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
     const trial = (costMs: number, peers: readonly PlacementPeer[]) =>
-      where({ ...job(costMs, { clientMs: 0 }), prefersPeer: true }, peers, { ...BUSY, freeCores: 4 })
-    assert.deepEqual([trial(1, [PI, PC]), trial(1, [PI]), trial(3_000, [PI])], ['pc', 'pi', 'peers-busy'])
+      where({ ...job(costMs, free), prefersPeer: true }, peers, { ...BUSY, freeCores: 4, unseenWaitMs: 500 })
+    assert.deepEqual([trial(1, [PI, PC]), trial(1, [PI]), trial(3_000, [PI])], ['pc', 'pi', 'pi'])
   })
 
   test('queues a guess for every fourth slot of a full peer that will soon have room', () => {
