@@ -32,7 +32,7 @@ export function CompileView({ node, id }: { readonly node: string; readonly id: 
 function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullable<JobPage> }) {
   useTitle(job.subject)
   const total = job.phases['totalMs'] ?? 0
-  const here = job.reason === null ? undefined : localReason(job.reason)
+  const here = job.reason === null ? undefined : localReason(job.reason, job.cause)
   const miss = missOfJob(job)
   return (
     <>

@@ -30,6 +30,8 @@ export const isJobStatus = fields({
   /** The version of the compatible compiler that made the object, which is then not the local compiler's byte for byte. */
   compatible: added(text),
   reason: nullable(text),
+  /** The option or the environment variable behind `reason`. */
+  cause: added(text),
   /** The reason for a cache miss: `header-changed: /usr/include/zlib.h`. Null for a hit, or without a lookup. */
   miss: nullable(text),
   /** The compiler's exit code; null if unknown. */
@@ -98,6 +100,7 @@ export function jobStatus({
     ...(producer && { producer: producer.name, producerId: producer.id }),
     ...(place.at !== 'local' && place.compatible !== undefined && { compatible: place.compatible }),
     reason: place.at === 'local' ? place.reason : null,
+    ...(place.at === 'local' && place.cause !== undefined && { cause: place.cause }),
     miss: miss === undefined ? null : missText(miss),
     exitCode: exitCode ?? (place.at === 'local' ? null : 0),
     phases: Object.fromEntries(Object.entries(phases).filter(([, ms]) => ms !== undefined)),

@@ -1,5 +1,5 @@
 import type { MissReason } from '../cache/miss-reason.ts'
-import { LOCAL_REASONS, type LocalReason } from '../compiler/calls/local-reason.ts'
+import { LOCAL_REASONS, type LocalReason, withCause } from '../compiler/calls/local-reason.ts'
 import type { JobStatus } from './job-listing.ts'
 
 /** The user-facing text of a reason, shared by the CLI and the web page. */
@@ -277,10 +277,13 @@ export function briefMiss(miss: string): string {
 }
 
 /** The explanation and remedy for a local reason; undefined for an unknown code. */
-export function localReason(reason: string): { readonly why: string; readonly remedy: string } | undefined {
+export function localReason(
+  reason: string,
+  cause?: string,
+): { readonly why: string; readonly remedy: string } | undefined {
   const text = lookUp(LOCAL, reason)
   const why = lookUp<string>(LOCAL_REASONS, reason)
-  return text === undefined || why === undefined ? undefined : { why, remedy: text.remedy }
+  return text === undefined || why === undefined ? undefined : { why: withCause(why, cause), remedy: text.remedy }
 }
 
 /** The explanation and remedy for a job's cache miss, such as `header-changed: /usr/include/zlib.h`. */

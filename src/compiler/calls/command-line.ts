@@ -48,6 +48,8 @@ export interface CommandLine {
   readonly needsTree: LocalReason | undefined
   /** The first reason found why the call must run locally. */
   readonly refusal: LocalReason | undefined
+  /** The option that gave that reason, if a single one did. */
+  readonly refusedOption: string | undefined
 }
 
 /** Classifies the arguments of one call. Response files in `args` must already be expanded. */
@@ -59,7 +61,7 @@ export function parseCommandLine(family: CompilerFamily, args: readonly string[]
   for (let at = 0; at < args.length; ) {
     const arg = args[at] ?? ''
     if (at === optionsEnd) {
-      if (!acceptsEndOfOptions) reader.refuse('unknown-option')
+      if (!acceptsEndOfOptions) reader.refuse('unknown-option', [arg])
       at += 1
     } else if (at > optionsEnd || arg === '-' || !arg.startsWith('-')) {
       reader.input(arg)
@@ -67,7 +69,7 @@ export function parseCommandLine(family: CompilerFamily, args: readonly string[]
     } else {
       const match = matchOption(table, args, at)
       if (match === undefined) {
-        reader.refuse('unknown-option')
+        reader.refuse('unknown-option', args.slice(at, at + (table.whole.has(arg) ? 2 : 1)))
         at += 1
       } else {
         reader.option(match, args.slice(at, at + match.argCount))
@@ -109,6 +111,9 @@ class WordReader implements CommandLine {
   modules: ModuleUse | undefined
   needsTree: LocalReason | undefined
   refusal: LocalReason | undefined
+  refusedOption: string | undefined
+  /** The arguments of the option that is being read. */
+  #current: readonly string[] | undefined
   readonly #family: CompilerFamily
   readonly #cxxDriver: boolean
   #inputs = 0
@@ -127,8 +132,10 @@ class WordReader implements CommandLine {
     this.#cxxDriver = cxxDriver
   }
 
-  refuse(reason: LocalReason): void {
-    this.refusal ??= reason
+  refuse(reason: LocalReason, option = this.#current): void {
+    if (this.refusal !== undefined) return
+    this.refusal = reason
+    this.refusedOption = option?.join(' ')
   }
 
   need(reason: LocalReason | undefined): void {
@@ -157,6 +164,7 @@ class WordReader implements CommandLine {
   }
 
   option({ name, meaning, value }: OptionMatch, args: readonly string[]): void {
+    this.#current = args
     if ('local' in meaning) this.refuse(meaning.local)
     else if ('role' in meaning) ROLES[meaning.role](this, this.#family, name, value ?? '', args)
     else {
@@ -171,6 +179,7 @@ class WordReader implements CommandLine {
         this.forcedIncludes.push(value)
       }
     }
+    this.#current = undefined
   }
 
   namePrecompiled(path: string): void {
@@ -270,14 +279,14 @@ class WordReader implements CommandLine {
     if (this.#timeTrace !== undefined) this.#nameTimeTrace(this.#timeTrace)
     if (this.#moduleOptions.values.size > 0 || this.#moduleOptions.isInterface) this.#resolveModules()
     if (this.#listsUnknownSources()) this.refuse('extra-input')
-    if (this.#innerOption !== undefined) this.refuse('unknown-option')
+    if (this.#innerOption !== undefined) this.refuse('unknown-option', ['-Xclang', this.#innerOption])
     // It changes the default name of the output, and cannot be used in a link.
     const emitsLlvm = this.options.some(({ args: [option] }) => option === '-emit-llvm')
     if (emitsLlvm && (this.output === undefined || this.mode === 'link' || this.precompiles))
-      this.refuse('extra-output')
+      this.refuse('extra-output', ['-emit-llvm'])
     if (this.#emitsPrecompiled && !this.precompiles) this.refuse('precompiled-header')
     // Compilers warn that an `-x` after the last input has no effect.
-    if (this.#inputs > 0 && this.#inputsBeforeLanguage === this.#inputs) this.refuse('unknown-option')
+    if (this.#inputs > 0 && this.#inputsBeforeLanguage === this.#inputs) this.refuse('unknown-option', ['-x'])
   }
 
   stopAt(mode: CommandLine['mode']): void {

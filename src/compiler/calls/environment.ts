@@ -82,9 +82,9 @@ function changesMore(variable: string): boolean {
   return !DIAGNOSTICS_VARIABLES.has(variable.slice(0, variable.indexOf('=')))
 }
 
-/** Whether a variable that must be sent exceeds the length limit. */
-export function isTooLongToShip(env: ReadonlyMap<string, string>): boolean {
-  return [...SHIPPED_VARIABLES].some((name) => (env.get(name)?.length ?? 0) > VALUE_MAX_LENGTH)
+/** The name of a variable whose value is too long to send with a compile, if any. */
+export function oversizedVariable(env: ReadonlyMap<string, string>): string | undefined {
+  return [...SHIPPED_VARIABLES].find((name) => (env.get(name)?.length ?? 0) > VALUE_MAX_LENGTH)
 }
 
 /** The worker's side: whether a variable that a peer sent may reach a compiler. */

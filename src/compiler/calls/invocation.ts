@@ -117,6 +117,8 @@ export type OptionTrait =
 export interface LocalInvocation {
   readonly kind: 'local'
   readonly reason: LocalReason
+  /** The option or the environment variable behind `reason`, if there is one. */
+  readonly cause?: string | undefined
   readonly light: boolean
   /** The call, including any link step, as a local-only action, if its result can be cached. */
   readonly localOnly?: CompileInvocation

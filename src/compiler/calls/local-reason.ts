@@ -1,3 +1,5 @@
+import { printable } from '../../base/printable.ts'
+
 /** Why a call ran on the local compiler. Each message follows "why: ". The codes are a fixed set of metric labels. */
 export const LOCAL_REASONS = {
   // The command line
@@ -61,6 +63,11 @@ export const LOCAL_REASONS = {
 export type LocalReason = keyof typeof LOCAL_REASONS
 
 /** The line printed for a local compile: the code for scripts, then the message for people. */
-export function announcedReason(reason: LocalReason): string {
-  return `[local ${reason}] ${LOCAL_REASONS[reason]}\n`
+export function announcedReason(reason: LocalReason, cause?: string): string {
+  return `[local ${reason}] ${withCause(LOCAL_REASONS[reason], cause)}\n`
+}
+
+/** A reason's message, followed by the option or variable that caused it. */
+export function withCause(message: string, cause: string | undefined): string {
+  return cause === undefined ? message : `${message}: ${printable(cause)}`
 }

@@ -16,7 +16,7 @@ import { exportedInterface } from './module-map.ts'
 import { hasReproducibleInterfaces } from './module-options.ts'
 import { isSpecialFile, outputsCollide } from './named-files.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
-import { hasSpecsInLibraryPath, isRefusedEnvironment } from './refused-environment.ts'
+import { hasSpecsInLibraryPath, refusedVariable } from './refused-environment.ts'
 import { expandResponseFiles } from './response-file.ts'
 import { separateCalls } from './separate-compiles.ts'
 import { isPreprocessed } from './source-language.ts'
@@ -46,8 +46,11 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
   )
 }
 
-function local(reason: LocalReason, weight: 'light' | 'heavy'): LocalInvocation {
-  return { kind: 'local', reason, light: weight === 'light' }
+/** Enough to recognize an option in a message. */
+const CAUSE_MAX_LENGTH = 120
+
+function local(reason: LocalReason, weight: 'light' | 'heavy', cause?: string): LocalInvocation {
+  return { kind: 'local', reason, light: weight === 'light', ...(cause && { cause: cause.slice(0, CAUSE_MAX_LENGTH) }) }
 }
 
 /** Recognizes calls that are not compiles, whatever their other options are. */
@@ -220,20 +223,23 @@ function severalCompiles(
 function refusedCall(call: CompilerCall, files: FileReader, line: CommandLine): LocalInvocation | undefined {
   const { sources, refusal, precompiles, mode, linkerInputs } = line
   if (sources.length > 1 || (mode !== 'link' && linkerInputs.length > 0)) return local('several-sources', 'heavy')
-  if (refusal !== undefined) return local(refusal, 'heavy')
+  if (refusal !== undefined) return local(refusal, 'heavy', line.refusedOption)
   if (precompiles) return local('precompiled-header', 'heavy')
   if (line.modules?.kind === 'named' && !hasReproducibleInterfaces(call.toolchain?.version))
     return local('modules', 'heavy')
   if (!sources.every(({ name }) => isFileName(name))) return local('no-source', 'heavy')
   if (sources.some(({ name }) => isSpecialFile(files, call.cwd, name))) return local('stdin-source', 'heavy')
   if (line.forcedIncludes.some((name) => isSpecialFile(files, call.cwd, name))) return local('extra-input', 'heavy')
+  const variable = variableObjection(call, files, line)
+  return variable === undefined ? undefined : local('environment', 'heavy', variable)
+}
+
+/** The environment variable that keeps this call local, if any. */
+function variableObjection(call: CompilerCall, files: FileReader, line: CommandLine): string | undefined {
   const args = line.options.flatMap((option) => option.args)
-  return isRefusedEnvironment(call.env) ||
-    takesDeploymentTargetFromEnvironment({ ...call, args }) ||
-    hasSpecsInLibraryPath(call, files) ||
-    takesSdkFromEnvironment(call, line)
-    ? local('environment', 'heavy')
-    : undefined
+  if (takesDeploymentTargetFromEnvironment({ ...call, args })) return 'MACOSX_DEPLOYMENT_TARGET'
+  if (hasSpecsInLibraryPath(call, files)) return 'LIBRARY_PATH'
+  return takesSdkFromEnvironment(call, line) ? 'SDKROOT' : refusedVariable(call.env)
 }
 
 /** `SDKROOT` only matters for Apple's targets, and to clang only without `-isysroot`, which `ImplicitOptions` adds where it can. */
@@ -289,7 +295,8 @@ function readCompile(
   const extraOutputs = [...suffixes.map((suffix) => withSuffix(output, suffix)), ...namedOutputs]
   const exported = modules?.kind === 'map' && exportedInterface(files, cwd, modules.map, name)
   if (exported) extraOutputs.push(exported)
-  if (told === 'unclear') return local('unknown-option', 'heavy')
+  if (told === 'unclear')
+    return local('unknown-option', 'heavy', args.filter((arg) => /^(?:-Wp,)?-M/.test(arg)).join(' '))
   // Compilers write no dependency file for sources that need no preprocessing.
   const dependency = isPreprocessed(language) || language === 'assembler' ? undefined : told
   const reason = outputObjection(

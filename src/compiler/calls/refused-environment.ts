@@ -2,7 +2,7 @@ import { delimiter } from 'node:path'
 import { hasDotParts } from '../../base/dot-parts.ts'
 import { FAMILIES } from '../families/families.ts'
 import { choosesXcode } from '../toolchain/xcode-choice.ts'
-import { isTooLongToShip } from './environment.ts'
+import { oversizedVariable } from './environment.ts'
 import { baseName, inFolder } from './file-name.ts'
 import type { CompilerCall } from './invocation.ts'
 import type { FileReader } from './local-files.ts'
@@ -50,16 +50,25 @@ const PRELOADS = ['LD_PRELOAD', 'LD_AUDIT', 'DYLD_INSERT_LIBRARIES'] as const
 const HARMLESS_PRELOAD =
   /^(?:lib(?:fakeroot|eatmydata|gtk3-nocsd|stdbuf|jemalloc|tcmalloc|mimalloc)|mold-wrapper)[\w.+-]*$/
 
-function preloadsAnything(env: ReadonlyMap<string, string>): boolean {
-  const libraries = PRELOADS.flatMap((name) => (env.get(name) ?? '').split(/[\s:]+/)).filter((path) => path !== '')
-  return libraries.some((path) => !HARMLESS_PRELOAD.test(baseName(path)))
+function preloadsAnything(libraries = ''): boolean {
+  return libraries.split(/[\s:]+/).some((path) => path !== '' && !HARMLESS_PRELOAD.test(baseName(path)))
 }
 
 /** Whether the environment forces every compile to run locally. */
 export function isRefusedEnvironment(env: ReadonlyMap<string, string>): boolean {
-  if (REFUSED_VARIABLES.some((name) => env.has(name)) || preloadsAnything(env) || choosesXcode(env)) return true
+  return refusedVariable(env) !== undefined
+}
+
+/** The name of a variable that forces every compile to run locally, if any. */
+export function refusedVariable(env: ReadonlyMap<string, string>): string | undefined {
+  if (choosesXcode(env)) return 'TOOLCHAINS'
   // Compilers copy PWD into debug info verbatim, including `.` and `..`, if it names their working directory.
-  return hasDotParts(env.get('PWD') ?? '') || isTooLongToShip(env)
+  if (hasDotParts(env.get('PWD') ?? '')) return 'PWD'
+  return (
+    REFUSED_VARIABLES.find((name) => env.has(name)) ??
+    PRELOADS.find((name) => preloadsAnything(env.get(name))) ??
+    oversizedVariable(env)
+  )
 }
 
 /** Whether a link starts another linker than its driver names. `mold -run` preloads a library that starts this one. */

@@ -3,7 +3,7 @@ import { type CommandLine, parseCommandLine } from '../calls/command-line.ts'
 import { dependencyOutput } from '../calls/dependency-options.ts'
 import { baseName, isDevice, isFileName, withSuffix } from '../calls/file-name.ts'
 import type { CompilerFamily } from '../calls/invocation.ts'
-import { LOCAL_REASONS } from '../calls/local-reason.ts'
+import { LOCAL_REASONS, withCause } from '../calls/local-reason.ts'
 import { compilerFamily, isCxxDriver } from '../toolchain/compiler-names.ts'
 import { unsafeLinkOption } from './link-args.ts'
 
@@ -45,7 +45,7 @@ export function readProgramCall(tool: string, family: CompilerFamily, args: read
 
 function refusalReason(commandLine: CommandLine): string | undefined {
   const { refusal, sources, linkerInputs, readsStdin, mode, options, precompiles, profilesUsed } = commandLine
-  if (refusal !== undefined) return LOCAL_REASONS[refusal]
+  if (refusal !== undefined) return withCause(LOCAL_REASONS[refusal], commandLine.refusedOption)
   if (readsStdin) return LOCAL_REASONS['stdin-source']
   if (precompiles) return LOCAL_REASONS['precompiled-header']
   if (profilesUsed.length > 0) return LOCAL_REASONS.profile

@@ -10,7 +10,8 @@ export type JobPlace =
   | ({ readonly at: 'peer'; readonly peer: PeerId; readonly name: string; readonly way: 'tree' | 'text' } & MadeBy)
   /** A cache hit on this node ('local') or on the named peer, and who compiled it if that is known. */
   | ({ readonly at: 'cache'; readonly name: string; readonly producer?: Producer } & MadeBy)
-  | { readonly at: 'local'; readonly reason: LocalReason }
+  /** `cause` is the option or the environment variable behind the reason. */
+  | { readonly at: 'local'; readonly reason: LocalReason; readonly cause?: string }
 
 export interface MadeBy {
   /** The version of the compatible compiler that made the object, if it was not an identical one. */

@@ -1,7 +1,7 @@
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { withStdoutAsOutput } from '../../cache/compile-result.ts'
 import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
-import { announcedReason, LOCAL_REASONS, type LocalReason } from '../../compiler/calls/local-reason.ts'
+import { announcedReason, LOCAL_REASONS, type LocalReason, withCause } from '../../compiler/calls/local-reason.ts'
 import { PLAIN_FORMAT } from '../../compiler/diagnostics/format.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
@@ -32,6 +32,7 @@ type Command = PreparedRun['command']
 
 export interface LocalRun {
   readonly reason: LocalReason
+  readonly cause?: string | undefined
   readonly light: boolean
   readonly prepareLocalRun?: PrepareLocalRun | undefined
   readonly hintFor?: Job['hintFor']
@@ -55,13 +56,13 @@ export function runLocally(
 async function runInSlot(
   { clock, localSlots, lightSlots, pendingOutputs }: ExecutorComponents,
   call: LauncherCall,
-  { reason, light, capture, prepareLocalRun, hintFor }: LocalRun,
+  { reason, cause, light, capture, prepareLocalRun, hintFor }: LocalRun,
   signal: AbortSignal,
 ): Promise<Finished> {
   const { launcher, options, times } = call
-  const finished = { kind: 'finished', place: { at: 'local', reason } } as const
+  const finished = { kind: 'finished', place: { at: 'local', reason, ...(cause && { cause }) } } as const
   if (!options.fallback && !ALWAYS_LOCAL.has(reason)) {
-    await refuseFallback(launcher, reason)
+    await refuseFallback(launcher, reason, cause)
     return finished
   }
   const begun = clock.now()
@@ -74,7 +75,7 @@ async function runInSlot(
   try {
     prepared = await prepareLocalRun?.(slot)
     const command: Command = prepared?.command ?? ((argv) => argv)
-    if (options.announces) launcher.print('stderr', announcedReason(reason))
+    if (options.announces) launcher.print('stderr', announcedReason(reason, cause))
     const hint = options.announces ? hintFor?.(reason) : undefined
     if (hint !== undefined) launcher.print('stderr', `  hint: ${hint}\n`)
     if (capture !== undefined) return { ...finished, exitCode: await capture.run(writing, command) }
@@ -89,8 +90,11 @@ async function runInSlot(
 }
 
 /** Fails a call because `--no-fallback` forbids a local compile. */
-export async function refuseFallback(launcher: LauncherConnection, reason: LocalReason): Promise<void> {
-  launcher.print('stderr', `hgbuild: error: not compiled in the mesh: ${LOCAL_REASONS[reason]} (${reason})\n`)
+export async function refuseFallback(launcher: LauncherConnection, reason: LocalReason, cause?: string): Promise<void> {
+  launcher.print(
+    'stderr',
+    `hgbuild: error: not compiled in the mesh: ${withCause(LOCAL_REASONS[reason], cause)} (${reason})\n`,
+  )
   launcher.print('stderr', '  hint: without --no-fallback it would have been compiled locally\n')
   await launcher.exit(NO_FALLBACK_EXIT)
 }

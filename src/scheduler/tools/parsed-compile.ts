@@ -176,8 +176,11 @@ export function runsOtherPrograms(
 }
 
 /** Leaves a call to the local compiler. One that names a single source counts as a compile, even if it was refused. */
-export function untouched({ hello }: Call, { reason, light }: Pick<LocalInvocation, 'reason' | 'light'>): Untouched {
-  return { kind: 'untouched', subject: hello.tool, isCompile: !NO_COMPILES.has(reason), reason, light }
+export function untouched(
+  { hello }: Call,
+  { reason, cause, light }: Pick<LocalInvocation, 'reason' | 'cause' | 'light'>,
+): Untouched {
+  return { kind: 'untouched', subject: hello.tool, isCompile: !NO_COMPILES.has(reason), reason, cause, light }
 }
 
 const NO_COMPILES: ReadonlySet<LocalReason> = new Set([

@@ -74,6 +74,8 @@ export interface Series extends Pick<CompileInvocation, 'source' | 'output'> {
 export interface Untouched extends Described {
   readonly kind: 'untouched'
   readonly reason: LocalReason
+  /** The option or the environment variable behind `reason`. */
+  readonly cause?: string | undefined
   readonly light: boolean
   readonly prepareLocalRun?: PrepareLocalRun | undefined
   /** It is tried first. The call runs as one only if that fails. */

@@ -273,7 +273,8 @@ export class History {
         (subject.startsWith('/') ? subject : `${cwd}/${subject}`).replace(TIDY_SUFFIX, ''),
         Number(compile),
         at,
-        peer ?? cache,
+        // The machine, or for a local job the option or variable that kept it here.
+        record.place.at === 'local' ? (record.place.cause ?? null) : record.place.name,
         way,
         reason,
         miss,
@@ -362,6 +363,7 @@ function toJob(row: Row): JobStatus {
     ...(producerId !== null && { producer: String(row['producer_name']), producerId }),
     ...(typeof row['compatible'] === 'string' && { compatible: row['compatible'] }),
     reason: textOrNull(reason),
+    ...(at === 'here' && typeof name === 'string' && { cause: name }),
     miss: textOrNull(miss),
     exitCode: numberOrNull(exit_code),
     phases: JSON.parse(String(phases)),

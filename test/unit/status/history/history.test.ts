@@ -65,6 +65,18 @@ test('jobs and builds outlive the node', async (context) => {
   await second.stop()
 })
 
+test('remembers the option that kept a compile local', async (context) => {
+  const history = historyIn(context).open()
+  history.add(record({ place: { at: 'local', reason: 'unknown-option', cause: '-fnew' } }), CALLED)
+  history.add(record({}), CALLED)
+  const jobs = history.jobsOf('b', 10).map(({ peer, cause }) => [peer, cause])
+  assert.deepEqual(jobs, [
+    [null, '-fnew'],
+    ['pi', undefined],
+  ])
+  await history.stop()
+})
+
 test('lists the objects that came from a machine, directly or through the cache', async (context) => {
   const history = historyIn(context).open()
   history.beginBuild({ id: 'b', command: 'make', cwd: '/project' })
