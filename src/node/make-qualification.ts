@@ -42,14 +42,17 @@ export function startQualification(
   const file = stateFile(log, stateDirectory, 'compatible.cbor')
   const qualifications = new Qualifications({ clock, log, file, peers, runProbe })
   const env = environmentOf({ hello: { env: Object.entries(process.env).map((variable) => variable.join('=')) } })
-  const early = new EarlyProbes({
-    clock,
-    log,
-    qualifications,
-    defaultUses: async () =>
-      basics.settings.compatible && quiet.isQuiet ? defaultCompilers(toolchains, { cwd: stateDirectory, env }) : [],
-    mayProbe: ({ cwd }) => quiet.isQuiet && client.privacy.allowsSendingFrom(cwd),
-  })
+  const early = new EarlyProbes(
+    {
+      clock,
+      log,
+      qualifications,
+      defaultUses: async () =>
+        basics.settings.compatible && quiet.isQuiet ? defaultCompilers(toolchains, { cwd: stateDirectory, env }) : [],
+      mayProbe: ({ cwd }) => quiet.isQuiet && client.privacy.allowsSendingFrom(cwd),
+    },
+    { hasKey: basics.settings.meshKey !== undefined },
+  )
   const look = () => void early.look()
   const unsubscribe = peers.subscribe({ joined: look, changed: look })
   stops.add(() => {

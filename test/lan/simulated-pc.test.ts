@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
@@ -26,6 +26,8 @@ suite('a simulated Mac beside a simulated PC', { skip: macMissing() || pcMissing
     lab = createLab({ hosts: 2, macs: [1], pcs: [2] })
     mac = lab.host(1)
     writeFileSync(join(mac.home, 'config.toml'), 'compatible = true\n')
+    await mac.run(['hg', 'mesh', 'key', 'new'])
+    copyFileSync(join(mac.home, 'mesh.key'), join(lab.host(2).home, 'mesh.key'))
     for (const host of lab.hosts) launchNode(host)
     await compilerSeen(mac, 'h2', 'clang 19', PATIENCE_MS)
     pc = (await peersOf(mac)).find(({ self }) => !self)

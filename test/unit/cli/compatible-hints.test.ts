@@ -35,7 +35,7 @@ suite('hints about compatible compilers', () => {
         'run `sudo apt install clang-19 || wget -qO- https://apt.llvm.org/llvm.sh | sudo bash -s 19` on pi and ' +
         '`winget install --id LLVM.LLVM --exact --force --version 19.1.7` on pc, ' +
         'then run `hg config set compatible true` if you accept that objects are valid but not byte-equal to local ones, ' +
-        'and peers get your preprocessed sources with their system headers',
+        'peers get your preprocessed sources with their system headers, and test programs that they compile run on this machine',
     ])
     const commands = [
       ['linux', 'gcc 15.1.1', 'x86_64-redhat-linux', /^sudo dnf install 'clang\(major\) = 22'$/],
