@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, suite, test } from 'node:test'
+import { systemClock as clock } from '../../src/base/clock.ts'
+import { silentLog } from '../../src/base/log.ts'
+import { localFiles } from '../../src/compiler/calls/local-files.ts'
+import { systemSyncFiles } from '../../src/compiler/includes/system-sync-files.ts'
+import { toolchainProcesses as processes } from '../../src/compiler/toolchain/toolchain-process.ts'
+import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
+import { createTreeBuilder } from '../../src/compiler/trees/tree-builder.ts'
+import { systemMarkerFiles } from '../../src/scheduler/privacy/marker.ts'
+import { Guess, type GuessComponents, planGuess } from '../../src/scheduler/speculation/guess.ts'
+import { canGuessLocally } from '../../src/scheduler/speculation/local-guess.ts'
+import { compileInPlace } from '../../src/scheduler/tools/compile-in-place.ts'
+import { createRunInNode } from '../../src/scheduler/tools/run-in-node.ts'
+import { TreePacker } from '../../src/scheduler/tools/tree-packer.ts'
+import { programsMissing } from '../lab/support.ts'
+import { agentBench } from '../unit/scheduler/agent/agent-rig.ts'
+import { FakeLauncher } from '../unit/scheduler/agent/fake-launcher.ts'
+
+const COMPILER = '/usr/bin/clang++'
+const ARGS = ['-g', '-O2', '-Wall', '-Igenerated', '-Iinclude', '-c', 'main.cpp', '-o', 'main.o']
+const HEADER = 'template <class T> T value() { return 1; }\ninline const char *file() { return __FILE__; }\n'
+const EDITED = HEADER.replace('1', '2')
+const SOURCE = '#include "value.h"\nconst char *name() { int unused; return file() + value<int>(); }\n'
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-local-guesses-')))
+const toolchains = new ToolchainRegistry({ clock, log: silentLog }, { cacheFile: join(root, 'toolchains.json') })
+const treeFiles = systemSyncFiles()
+const trees = createTreeBuilder({ clock, files: treeFiles, processes, mayBeShown: () => true })
+
+after(async () => {
+  await toolchains.stop()
+  rmSync(root, { recursive: true, force: true })
+})
+
+/** New contents by path. Null removes the file. */
+type Edits = Readonly<Record<string, string | null>>
+
+interface Story {
+  readonly source?: string
+  readonly options?: readonly string[]
+  /** After the guess has been planned. */
+  readonly beforeCompiler?: Edits
+  /** Before its result is checked. */
+  readonly afterCompiler?: Edits
+  readonly beforeCall?: Edits
+}
+
+/** Runs a guess with the real scanner and compiler. `taken` is the result that the build's own call would get from it. */
+async function play({ source = SOURCE, options = [], beforeCompiler, afterCompiler, beforeCall }: Story) {
+  const cwd = mkdtempSync(join(root, 'project-'))
+  const edit = (edits: Edits = {}) => {
+    for (const [path, text] of Object.entries(edits)) {
+      if (text === null) rmSync(join(cwd, path))
+      else writeFileSync(join(cwd, path), text)
+    }
+  }
+  for (const folder of ['generated', 'include']) mkdirSync(join(cwd, folder))
+  edit({ 'main.cpp': source, 'include/value.h': HEADER })
+  let exitCode: number | undefined
+  const { components: rig } = agentBench()
+  const components: GuessComponents = {
+    ...rig,
+    toolchains,
+    treeFiles,
+    files: localFiles,
+    buildFiles: systemMarkerFiles,
+    temporaryFolder: root,
+    runInNode: createRunInNode({ clock }),
+    treePacker: new TreePacker({
+      clock,
+      trees,
+      takesTrees: () => false,
+      precompiled: {
+        marked: async (tree) => tree,
+        markedInTime: async (tree) => tree,
+        sourceOf: async () => undefined,
+      },
+      timeZone: undefined,
+    }),
+    totals: { started: 0, used: 0, usedMs: 0, unusedMs: 0 },
+    async compileInPlace(job, signal) {
+      edit(beforeCompiler)
+      const compiled = await compileInPlace(components, job, signal)
+      exitCode = compiled?.exitCode
+      edit(afterCompiler)
+      return compiled
+    },
+  }
+  const launcher = new FakeLauncher([...options, ...ARGS], ['PATH=/usr/bin'])
+  const hello = { ...launcher.hello, cwd, tool: 'clang++', compiler: COMPILER }
+  const planCall = async () => (await planGuess(components, hello, undefined)) ?? assert.fail('it has no action')
+  assert.ok(canGuessLocally(await planCall()))
+  const guess = new Guess(components, hello)
+  await guess.runLocally((await guess.planned) ?? assert.fail('it has no action'))
+  assert.deepEqual(readdirSync(cwd).sort(), ['generated', 'include', 'main.cpp'], 'it writes nothing to the project')
+  edit(beforeCall)
+  const taken = (await guess.isFor(await planCall())) ? await guess.localRun : undefined
+  return { cwd, exitCode, taken: taken?.result }
+}
+
+suite('a guess that clang compiles on this machine', { skip: programsMissing('clang++') }, () => {
+  for (const [options, outputs] of [
+    [[], ['main.o']],
+    [
+      ['-MD', '-MP'],
+      ['main.o', 'main.d'],
+    ],
+  ] as const) {
+    test(`has the warning and the ${outputs.join(' and ')} of a plain compile`, async () => {
+      const { cwd, taken } = await play({ options })
+      const plain = spawnSync(COMPILER, [...options, ...ARGS], { cwd, env: { PATH: '/usr/bin', LC_ALL: 'C.UTF-8' } })
+      assert.match(plain.stderr.toString(), /unused variable/)
+      assert.deepEqual(taken?.outputs, new Map(outputs.map((name) => [name, readFileSync(join(cwd, name))])))
+      assert.deepEqual(taken?.stderr, plain.stderr)
+    })
+  }
+
+  test('leaves a source with an error to the build', async () => {
+    const { exitCode, taken } = await play({ source: `${SOURCE}int broken = missing;\n` })
+    assert.deepEqual([exitCode, taken], [1, undefined])
+  })
+
+  for (const [change, story] of Object.entries<Story>({
+    'changes while it runs': { afterCompiler: { 'include/value.h': EDITED } },
+    'changes after it has ended': { beforeCall: { 'include/value.h': EDITED } },
+    'changes and changes back': {
+      beforeCompiler: { 'include/value.h': EDITED },
+      afterCompiler: { 'include/value.h': HEADER },
+    },
+    'is hidden by another for a while': {
+      beforeCompiler: { 'generated/value.h': EDITED },
+      afterCompiler: { 'generated/value.h': null },
+    },
+    'that is only tested for comes and goes': {
+      source: '#if __has_include("extra.h")\nint extra;\n#endif\n',
+      beforeCompiler: { 'generated/extra.h': '' },
+      afterCompiler: { 'generated/extra.h': null },
+    },
+  })) {
+    test(`is not used if a header ${change}`, async () => {
+      const { exitCode, taken } = await play(story)
+      assert.deepEqual([exitCode, taken], [0, undefined])
+    })
+  }
+})
