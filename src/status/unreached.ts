@@ -11,6 +11,8 @@ export type UnreachedReason =
   | 'local-network-denied'
   /** It accepts the connection, but does not complete the handshake. */
   | 'no-answer'
+  /** It completes the handshake and then hangs up, as a node without a key does on a network that it does not trust. */
+  | 'refused'
   | 'other-version'
   /** For a static peer, the two causes cannot be distinguished. */
   | 'other-key-or-version'

@@ -69,6 +69,9 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
     await eventually('the laptop is heard', NOTICED_MS, () => packets().includes(`/ip4/${laptop.address}/`))
     assert.doesNotMatch(packets(), /name=h1/)
     assert.deepEqual(await peersSeenBy(stranger), ['h3'])
+    await eventually('the stranger is told why', NOTICED_MS, async () =>
+      /refuses this node.*`hg network trust`/s.test(await succeeds(stranger, 'hg', 'peers')),
+    )
     const traces = await stranger.run(['grep', '-rlE', 'UNPUBLISHED|"h1"|=h1\\b', stranger.folder])
     assert.equal(traces.stdout, '')
   })

@@ -10,5 +10,6 @@ export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary)
   const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined) // Older nodes lack this query.
   const [first] = (unreached ?? []).filter(({ reason }) => reason !== 'other-key')
   if (first?.reason === 'not-there') return first.problem
+  if (first?.reason === 'refused') return `${first.problem}; ${first.hint}`
   return first && `${first.name ?? first.address} cannot join the mesh: \`hg peers\` shows why`
 }

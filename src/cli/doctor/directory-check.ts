@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { ifThere } from '../../base/if-there.ts'
-import { fields, nullable, text } from '../../base/shape.ts'
+import { seenLocally } from '../../base/path-states.ts'
+import { fields, flag, nullable, text } from '../../base/shape.ts'
 import { AgentError } from '../agent-client.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 
@@ -12,13 +13,31 @@ export async function checkDirectory(
   directory: string,
 ): Promise<readonly Diagnosis[]> {
   if (ifThere(() => readdirSync(directory)) === undefined) return []
-  const access = await ask('can-read', isAccess, { directory }).catch((error: unknown) => {
-    if (error instanceof AgentError) return undefined // An older node, or a silent one, which another check reports.
-    throw error
-  })
-  if (access === undefined || access.refused === null) return []
+  const access = await ask('can-read', isAccess, { directory }).catch(unanswered)
+  if (access === undefined) return []
+  const isDenied = access.refused !== null && access.refused !== 'ENOENT'
+  const compared = process.platform !== 'linux' ? [] : isDenied ? ['/usr'] : ['/usr', directory]
+  for (const path of compared) {
+    const isShared = await ask('sees', flag, { places: [seenLocally(path)] }).catch(unanswered)
+    if (isShared === false) return [seenDifferently(path)]
+  }
+  if (access.refused === null) return []
   const found = `the node cannot read ${directory} (${access.refused}), so builds in it are not cached`
   const restart = 'start the node from this terminal: `hg service remove`, `hg node stop`, `hg node start --detach`'
   const allow = 'allow "node" in System Settings > Privacy & Security > Files & Folders, and answer any open prompt'
   return [{ verdict: 'warn', found, todo: process.platform === 'darwin' ? `${allow}; or ${restart}` : restart }]
+}
+
+function seenDifferently(path: string): Diagnosis {
+  return {
+    verdict: 'warn',
+    found: `the node does not see the same ${path}, because it or this command runs in a container or sandbox; it cannot help with builds here`,
+    todo: 'leave that node running, and start another one here: unset HG_HOME and run `hg node start --detach`, with HG_MESH_KEY set if the mesh has a key',
+  }
+}
+
+/** An older node lacks the request, and another check reports a silent one. */
+function unanswered(error: unknown): undefined {
+  if (error instanceof AgentError) return undefined
+  throw error
 }

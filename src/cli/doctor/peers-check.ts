@@ -1,4 +1,5 @@
 import { systemClock } from '../../base/clock.ts'
+import { isContainer } from '../../node/networks/system-networks.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
 import { askLost, lostNotice } from '../lost-notices.ts'
@@ -19,13 +20,14 @@ export async function checkPeers({ ask, settings }: CheckContext): Promise<reado
   })
   if (others > 0) return [{ verdict: 'ok', found: `${counted(others, 'other node')} in the mesh` }, ...troubles]
   if (troubles.length > 0) return troubles
+  const withMdns = isContainer()
+    ? 'mDNS does not leave a container’s network: set HG_PEERS to a member’s HOST:9000 and HG_MESH_KEY to its key file, and restart the node'
+    : 'if there are any, a firewall may be blocking mDNS (UDP port 5353); or name one with `--peer HOST:9000`'
   return [
     {
       verdict: 'ok',
       found: 'no other node was discovered',
-      todo: settings.mdns
-        ? 'if there are any, a firewall may be blocking mDNS (UDP port 5353); or name one with `--peer HOST:9000`'
-        : 'name one with `--peer HOST:9000`, or switch mDNS on',
+      todo: settings.mdns ? withMdns : 'name one with `--peer HOST:9000`, or switch mDNS on',
     },
   ]
 }

@@ -295,6 +295,7 @@ class MeshOverLibp2p implements Libp2pMesh {
     this.#protocols.add(protocol)
     const limits = { maxInboundStreams: SESSIONS_PER_PEER_MAX, maxOutboundStreams: SESSIONS_PER_PEER_MAX }
     const serve = (stream: Stream, connection: Connection) => {
+      if (connection.status === 'open') this.#unreached.admitted(peerIdOf(connection.remotePeer))
       return this.#serving.track(serveSession(this.#components.log, { protocol, handler }, stream, connection))
     }
     this.#node.handle(protocol, serve, limits).catch((error) => {

@@ -34,7 +34,7 @@ export class PeerConnector {
   async dialStatic(address: string, reportAs: string | undefined, signal: AbortSignal): Promise<PeerId> {
     if (reportAs !== undefined) this.#expect(reportAs)
     const peer = await this.#dial([address], { peer: undefined, reportAs }, signal)
-    if (reportAs !== undefined) this.#components.unreached.reached(reportAs)
+    if (reportAs !== undefined) this.#components.unreached.reached(reportAs, peer)
     return peer
   }
 

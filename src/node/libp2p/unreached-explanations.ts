@@ -96,6 +96,10 @@ const EXPLANATIONS: { readonly [Reason in UnreachedReason]: Explain } = {
     problem: `${who} accepts connections but does not answer as a node`,
     hint: 'check `hg node logs` on that machine, and restart its node',
   }),
+  refused: (who) => ({
+    problem: `${who} refuses this node: without a mesh key, it admits only the networks that it trusts, and a container’s bridge or a VPN is a separate network`,
+    hint: 'give both the same mesh key, or run `hg network trust` on that machine',
+  }),
   'other-version': (who, { version }, local) => ({
     problem: `${who} runs ${version === undefined ? 'another version' : `version ${version}`}, which this node (${local.version}) cannot work with`,
     hint: 'install the same version on both',

@@ -15,6 +15,10 @@ interface Entry {
   candidate: Candidate
   seenAt: number
   isReached: boolean
+  /** The peer that last answered a dial. */
+  peer?: string
+  /** Whether its last connection ended before it had opened a session. */
+  hungUp?: boolean
   /** When a dial last failed; undefined while the peer is connected or has not been dialed. */
   failedAt: number | undefined
   reason: UnreachedReason | undefined
@@ -29,6 +33,8 @@ export class UnreachedPeers {
   readonly #components: UnreachedPeersComponents
   /** By peer id, the address of a named peer, or the tag of another mesh; at most PEERS_MAX. */
   readonly #entries = new Map<string, Entry>()
+  /** The connected peers that have opened a session, and so have admitted this node. */
+  readonly #admitting = new Set<string>()
   #logged = 0
 
   constructor(components: UnreachedPeersComponents) {
@@ -54,9 +60,11 @@ export class UnreachedPeers {
   }
 
   /** Records a failed dial. */
-  failed(id: string, reason: UnreachedReason): void {
+  failed(id: string, failure: UnreachedReason): void {
     const entry = this.#entries.get(id)
     if (entry === undefined) return
+    // After a refusal, a node also fails the caller's next handshakes (peer-gate.ts).
+    const reason = failure === 'no-answer' && entry.hungUp ? 'refused' : failure
     const isConclusive = CONCLUSIVE.has(reason) || (entry.failedAt !== undefined && entry.seenAt > entry.failedAt)
     entry.failedAt = this.#components.clock.now()
     if (!isConclusive) return
@@ -64,18 +72,31 @@ export class UnreachedPeers {
     this.#log(entry)
   }
 
-  /** Records that the peer is connected. */
-  reached(id: string): void {
+  /** Records that the peer is connected. A refusal stands until `admitted`, because it follows the handshake. */
+  reached(id: string, peer = id): void {
     // It may have joined from another mesh, under whose tag it was listed.
     for (const [tag, { candidate }] of this.#entries) if (candidate.peer === id) this.#entries.delete(tag)
     const entry = this.#entries.get(id)
-    if (entry !== undefined) Object.assign(entry, { isReached: true, failedAt: undefined, reason: undefined })
+    if (entry === undefined) return
+    const isRefused = entry.reason === 'refused' && !this.#admitting.has(peer)
+    Object.assign(entry, { peer, isReached: true, failedAt: undefined, reason: isRefused ? 'refused' : undefined })
+  }
+
+  /** Records that a connected peer has opened a session. */
+  admitted(peer: string): void {
+    if (this.#admitting.has(peer)) return
+    this.#admitting.add(peer)
+    for (const entry of this.#entries.values()) if (entry.peer === peer) entry.reason = undefined
   }
 
   /** Records that the peer has disconnected. */
-  lost(id: string): void {
-    const entry = this.#entries.get(id)
-    if (entry !== undefined) entry.isReached = false
+  lost(peer: string): void {
+    const hungUp = !this.#admitting.delete(peer) && !this.#components.local().hasKey
+    for (const [id, entry] of this.#entries) {
+      if (entry.peer !== peer) continue
+      if (hungUp && entry.hungUp) this.failed(id, 'refused') // The first time, it may have been stopping.
+      Object.assign(entry, { isReached: false, hungUp })
+    }
   }
 
   /** Drops the entries with a reason that may no longer hold. */
@@ -104,7 +125,8 @@ export class UnreachedPeers {
     const all = this.#present().flatMap(([, entry]) => this.#explained(entry) ?? [])
     // A peer that is both static and discovered is listed once, under its name.
     const heard = new Set(all.flatMap(({ name, address }) => (name === null ? [] : [address])))
-    return all.filter(({ name, address }) => name !== null || !heard.has(address))
+    const unnamed = new Map(all.filter(({ address }) => !heard.has(address)).map((peer) => [peer.address, peer]))
+    return all.filter((peer) => peer.name !== null || unnamed.get(peer.address) === peer)
   }
 
   #present(): readonly (readonly [string, Entry])[] {
@@ -134,6 +156,7 @@ export class UnreachedPeers {
 const CONCLUSIVE: ReadonlySet<UnreachedReason> = new Set([
   'other-key',
   'other-version',
+  'refused',
   'same-identity',
   'untrusted-network',
 ])

@@ -111,7 +111,8 @@ async function probeGateway(clock: Clock, { gateway, zone, addresses }: Attachme
   return hasAnswered
 }
 
-function isContainer(): boolean {
+/** See `Networks`. */
+export function isContainer(): boolean {
   const isMarked =
     ['/.dockerenv', '/run/.containerenv'].some(existsSync) || process.env.KUBERNETES_SERVICE_HOST !== undefined
   return isMarked && !Object.keys(interfaces()).some((name) => existsSync(`/sys/class/net/${name}/device`))

@@ -86,3 +86,26 @@ test('a machine that has joined is no longer listed as a member of its former me
   unreached.reached('box')
   assert.deepEqual(unreached.list(), [])
 })
+
+for (const id of ['box', '/ip4/10.0.0.9/tcp/9000']) {
+  test(`${id} is listed as refusing while it hangs up after every handshake`, () => {
+    const { unreached } = aNode()
+    const reasons = () => unreached.list().map(({ reason }) => reason)
+    const hangUp = () => {
+      unreached.reached(id, 'box')
+      unreached.lost('box')
+    }
+    unreached.heard(id, BOX)
+    hangUp()
+    assert.deepEqual(reasons(), [], 'it may have been stopping')
+    for (const redial of [hangUp, () => unreached.failed(id, 'no-answer'), () => unreached.reached(id, 'box')]) {
+      redial()
+      assert.deepEqual(reasons(), ['refused'])
+    }
+    unreached.admitted('box')
+    assert.deepEqual(reasons(), [])
+    unreached.lost('box')
+    unreached.failed(id, 'no-answer')
+    assert.deepEqual(reasons(), [], 'a member that leaves has not refused')
+  })
+}
