@@ -1,5 +1,6 @@
 import { type SpawnOptions, spawn } from 'node:child_process'
 import { rmSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { constants } from 'node:os'
 import { join } from 'node:path'
 import { killGroup } from '../../base/child-processes.ts'
@@ -53,7 +54,7 @@ export function spawnedSandboxes(
         }
         return running.track(runChild(clock, limits, root, bounded, AbortSignal.any([signal, stopping.signal])))
       },
-      discard: () => rmSync(root, { recursive: true, force: true, maxRetries: 3 }),
+      discard: () => void running.track(remove(root)),
     }
   }
   return {
@@ -67,6 +68,15 @@ export function spawnedSandboxes(
       stopping.abort(stopped())
       await running.ended()
     },
+  }
+}
+
+/** Windows refuses while a killed compiler or a virus scanner holds a file. That must neither block the node nor fail a job. */
+async function remove(root: string): Promise<void> {
+  try {
+    rmSync(root, { recursive: true, force: true })
+  } catch {
+    await rm(root, { recursive: true, force: true, maxRetries: 5 }).catch(() => undefined) // The next start removes it.
   }
 }
 

@@ -16,7 +16,8 @@ export async function inScratchFolder<T>(parent: string, work: (folder: string) 
   try {
     return await work(folder)
   } finally {
-    await rm(folder, REMOVAL)
+    // On Windows a virus scanner may hold a file, which is no reason to withdraw a compiler. The next start removes it.
+    await rm(folder, REMOVAL).catch(() => undefined)
   }
 }
 
