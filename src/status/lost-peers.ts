@@ -42,12 +42,14 @@ export class LostPeers {
     return this.#losses.filter(({ lostAt, returnedAt }) => returnedAt === null && lostAt > since).map(withoutBuilds)
   }
 
-  /** The machines that a build was using when they were lost. It may end before they leave the peer table. */
+  /** The machines that were lost while a build used them or was short of help. It may end before they leave the peer table. */
   during({ id, startedAt }: { readonly id: string; readonly startedAt: number }): readonly LostPeer[] {
     const totals = this.#components.jobs.build(id)
-    // A job may have failed over before the peer table heard of the loss.
-    const wasUsed = ({ name, builds }: Loss) =>
-      builds.has(id) || totals?.byPeer.has(name) || totals?.byReason.has('peers-lost')
+    // A job may have failed over before the peer table heard of the loss, and a machine that ran only guesses has no jobs.
+    const lackedHelp = (['peers-lost', 'peers-busy', 'no-peers'] as const).some((reason) =>
+      totals?.byReason.has(reason),
+    )
+    const wasUsed = ({ name, builds }: Loss) => builds.has(id) || totals?.byPeer.has(name) || lackedHelp
     return [...this.#losses, ...[...this.#members.values()].flatMap(({ loss }) => loss ?? [])]
       .filter((loss) => loss.lostAt >= startedAt && wasUsed(loss))
       .slice(-LOSSES_MAX)

@@ -25,7 +25,7 @@ function building() {
   join()
   const build = { id: 'build', startedAt: clock.wallTime() }
   jobs.begin({ build: build.id, startedAt: build.startedAt, subject: 'a.c', progress: { at: PI } })
-  return { clock, peers, lost, logged, join, wait, build }
+  return { clock, jobs, peers, lost, logged, join, wait, build }
 }
 
 test('a silent machine is missed until it returns, even with another id', async () => {
@@ -54,4 +54,12 @@ test('a loss concerns only the builds that used the machine, and is forgotten af
   assert.deepEqual([lost.missing().length, lost.during({ ...build, id: 'other' })], [1, []])
   await wait(86_400_000)
   assert.deepEqual(lost.missing(), [])
+})
+
+test('a loss concerns a build that was short of help, although none of its calls had reached the machine', (t) => {
+  const { jobs, peers, lost, build } = building()
+  peers.disconnected(PI)
+  t.mock.method(jobs, 'build', (reason: string) => ({ byPeer: new Map(), byReason: new Map([[reason, 1]]) }))
+  const named = ['peers-busy', 'no-peers', 'no-toolchain'].map((id) => lost.during({ ...build, id }).length)
+  assert.deepEqual(named, [1, 1, 0])
 })
