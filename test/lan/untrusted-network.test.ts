@@ -11,7 +11,7 @@ import { launchNode, meshComplete, peersSeenBy, startMesh } from '../lab/mesh.ts
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const NOTICED_MS = 20_000
-const NOT_TRUSTED = /this network \(10\.77\.0\.0\/24 on eth0\) is not trusted.*`hg network trust`/s
+const NOT_TRUSTED = /this network \(10\.77\.0\.0\/24 on eth0\) is not trusted/
 
 suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('make', 'curl') }, () => {
   let lab: Lab
@@ -64,6 +64,10 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
     assert.match(summary, NOT_TRUSTED)
     assert.match(await succeeds(laptop, 'hg', 'peers'), NOT_TRUSTED)
     assert.match((await laptop.run(['hg', 'doctor'])).stdout, NOT_TRUSTED)
+    // The advice differs while the system has dropped the old router's address and not yet learned the new one.
+    await eventually('the remedy is named', NOTICED_MS, async () =>
+      /is not trusted.*`hg network trust`/s.test(await succeeds(laptop, 'hg', 'peers')),
+    )
     assert.match(await pageForStranger(), /^\{"error":"this network is not trusted/)
 
     await eventually('the laptop is heard', NOTICED_MS, () => packets().includes(`/ip4/${laptop.address}/`))
