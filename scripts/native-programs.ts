@@ -53,7 +53,7 @@ const NATIVE: readonly NativeProgram[] = [
   {
     name: 'preload.so',
     kind: 'library',
-    sources: (platform) => (platform === 'linux' ? ['src/launcher/preload/*.c'] : []),
+    sources: (platform) => (platform === 'linux' ? ['src/launcher/preload/*.c', 'src/launcher/compiler-name.c'] : []),
     without: 'compilers that a build calls by their own path then run locally',
   },
   {

@@ -1,11 +1,11 @@
 #include "compiler-name.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "text.h"
 
-static const char *const COMPILERS[] = {"cc", "gcc", "c++", "g++", "clang", "clang++"};
+static const char *const COMPILERS[] = {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL};
+static const char *const VARIANTS[] = {"posix", "win32", "mp", "devel", NULL};
 
 /* The length without the optional `.exe` on Windows. */
 static size_t name_length(const char *name) {
@@ -16,16 +16,27 @@ static size_t name_length(const char *name) {
   return length;
 }
 
-bool looks_like_compiler(const char *arg) {
-  const char *name = base_name(arg);
-  size_t length = name_length(name);
-  size_t unversioned = length;
-  while (unversioned > 0 && (isdigit((unsigned char)name[unversioned - 1]) || name[unversioned - 1] == '.')) unversioned--;
-  if (unversioned < length && unversioned > 0 && name[unversioned - 1] == '-') length = unversioned - 1;
-  for (size_t i = 0; i < sizeof COMPILERS / sizeof *COMPILERS; i++) {
-    size_t wanted = strlen(COMPILERS[i]);
-    if (length < wanted || strncmp(name + length - wanted, COMPILERS[i], wanted) != 0) continue;
-    if (length == wanted || name[length - wanted - 1] == '-') return true;
+static bool is_among(const char *const *words, const char *word, size_t length) {
+  while (*words != NULL && (strlen(*words) != length || strncmp(*words, word, length) != 0)) words++;
+  return *words != NULL;
+}
+
+/* Where the driver's own name begins, after any prefix. NULL if this is no compiler's name. */
+static const char *find_driver(const char *name) {
+  for (const char *end = name + name_length(name);;) {
+    const char *word = end;
+    while (word > name && word[-1] != '-') word--;
+    size_t length = (size_t)(end - word);
+    if (is_among(COMPILERS, word, length)) return word;
+    bool is_version = length > 0 && strspn(word, "0123456789.") >= length;
+    if (word == name || !(is_version || is_among(VARIANTS, word, length))) return NULL;
+    end = word - 1;
   }
-  return false;
+}
+
+bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL; }
+
+bool has_target_triple(const char *arg) {
+  const char *name = base_name(arg), *driver = find_driver(name);
+  return driver != NULL && driver > name && strchr(name, '-') + 1 < driver;
 }

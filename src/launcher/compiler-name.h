@@ -1,4 +1,4 @@
-/* Recognizes compilers by name. */
+/* Recognizes compilers by name. Mirrored in src/base/compiler-name.ts. */
 #ifndef HG_COMPILER_NAME_H
 #define HG_COMPILER_NAME_H
 
@@ -6,5 +6,8 @@
 
 /* Whether this is a compiler's name: gcc, aarch64-linux-gnu-g++-12, /usr/bin/clang-14, gcc.exe. */
 bool looks_like_compiler(const char *arg);
+
+/* Whether a compiler's name has a prefix of several words: arm-linux-gcc, but not gen-cc. */
+bool has_target_triple(const char *arg);
 
 #endif

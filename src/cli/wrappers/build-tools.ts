@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs'
-import { delimiter, isAbsolute, join, resolve } from 'node:path'
+import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
 import { headOf } from '../../base/file-head.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { namesIn } from '../../base/names-in.ts'
@@ -10,12 +10,11 @@ import { findProgram } from './programs-in-path.ts'
  * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). Our
  * library (preload.ts) is loaded only into these, never into compilers or a project's tests.
  */
-const BUILD_TOOL = new RegExp(
-  `^(?:${[
+export const BUILD_TOOL_NAMES = [
     'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
     'make|gmake|bmake|remake|ninja|ninja-build|samu|cmake|ctest|cpack|meson|scons|perl|python|ruby|node',
-  ].join('|')})[\\d.]*$`,
-)
+  ].join('|')
+const BUILD_TOOL = new RegExp(`^(?:${BUILD_TOOL_NAMES})[\\d.]*$`)
 
 export function isBuildTool(name: string): boolean {
   return BUILD_TOOL.test(name)
@@ -41,7 +40,7 @@ export function buildTools(path: string): readonly string[] {
  * the shell is not a dynamically linked ELF program, since most tools start programs through it.
  */
 export function preloadableTools(tools: readonly string[]): readonly string[] {
-  const loader = loaderOf(headOf(SHELL, HEAD_BYTES))
+  const loader = shellLoader()
   if (loader === undefined) return []
   // Most tools have several paths, such as /bin/sh and /usr/bin/dash.
   const files = tools.map((tool) => ifThere(() => realpathSync.native(tool)))
@@ -52,12 +51,17 @@ export function preloadableTools(tools: readonly string[]): readonly string[] {
   return tools.filter((_, at) => preloadable.includes(files[at]))
 }
 
+/** The shell's dynamic loader; undefined if it has none. */
+export function shellLoader(): string | undefined {
+  return loaderOf(headOf(SHELL, HEAD_BYTES))
+}
+
 /** The absolute entries of PATH, plus the standard directories. */
 export function foldersOf(path: string): readonly string[] {
   return [...new Set([...path.split(delimiter), ...USUAL_FOLDERS])].filter(isAbsolute)
 }
 
-/** Whether a command starts with one of the tools, or with a script that one of them runs. */
+/** Whether a command starts with a build tool, or with a script that one runs. `tools` are those in PATH. */
 export function isRunByTool(
   program: string,
   tools: ReadonlySet<string>,
@@ -66,7 +70,7 @@ export function isRunByTool(
   const file = program.includes('/') ? resolve(at.cwd, program) : findProgram(program, at.path)
   if (file === undefined) return false
   const [, interpreter = ''] = /^#![ \t]*([^\s]+)/.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
-  return tools.has(file) || tools.has(interpreter)
+  return [file, interpreter].some((each) => tools.has(each) || (isBuildTool(basename(each)) && preloadableTools([each]).length > 0))
 }
 
 /** Enough to include the names of a program's shared libraries, which linkers put near the start. */

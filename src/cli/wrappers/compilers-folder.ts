@@ -112,7 +112,8 @@ export class CompilersFolder {
    * in `named`. Undefined if preloading is not available.
    */
   preload(tools: readonly string[], led: string, named: readonly string[]): Preload | undefined {
-    const library = this.#launcher?.kind === 'native' ? this.#launcher.preload : undefined
+    if (this.#launcher?.kind !== 'native') return undefined
+    const { file: launcher, preload: library } = this.#launcher
     if (library === undefined) return undefined
     const [folder = ''] = led.split(delimiter)
     const inPath = [...readRecord(folder).keys()].filter((name) => isWrappedName(name))
@@ -130,6 +131,7 @@ export class CompilersFolder {
     return preloadLibrary(this.#components, {
       root: this.#open(),
       library,
+      launcher,
       path: led,
       tools,
       wrappers,

@@ -2,6 +2,8 @@ import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { realName, wrappedCompiler } from '../../base/wrapper-record.ts'
+import { hasDriverMarkerSync } from '../../compiler/toolchain/driver-marker.ts'
+import { targetPrefix } from './compiler-commands.ts'
 import { compilersInPath, isProgram } from './programs-in-path.ts'
 
 /**
@@ -29,7 +31,16 @@ export function compilerAt(program: string, launcher: string | undefined): strin
   if (isOurName || isOfMsys(program)) return undefined
   const compiler = wrappedCompiler(program)
   if (compiler !== undefined) return isProgram(compiler) ? compiler : undefined
+  if (isOtherProgram(program)) return undefined
   return launcher !== undefined && realpathSync(program) === realpathSync(launcher) ? undefined : program
+}
+
+/**
+ * A prefix of one word may be a target, as in `avr-gcc`, so the file decides. Programs such as `c99-gcc` and `afl-clang`
+ * call a compiler, and so reach a wrapper anyway.
+ */
+function isOtherProgram(program: string): boolean {
+  return /^[^-]*-$/.test(targetPrefix(program) ?? '') && !hasDriverMarkerSync(program)
 }
 
 /**

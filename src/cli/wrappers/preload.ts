@@ -6,7 +6,7 @@ import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
-import { foldersOf, preloadableTools, SHELL } from './build-tools.ts'
+import { BUILD_TOOL_NAMES, foldersOf, preloadableTools, SHELL, shellLoader } from './build-tools.ts'
 import { isShellSafe } from './compilers-root.ts'
 import { stampOf } from './wrapper-files.ts'
 
@@ -27,6 +27,8 @@ export interface PreloadInit {
   readonly root: string
   /** The path of the unconfigured library. */
   readonly library: string
+  /** The native launcher, which runs in place of compilers that have no wrapper. */
+  readonly launcher: string
   readonly path: string
   /** Candidate programs to load the library into. */
   readonly tools: readonly string[]
@@ -43,9 +45,10 @@ export interface PreloadInit {
  */
 export function preloadLibrary(
   { clock, random }: PreloadComponents,
-  { root, library, path, tools, wrappers, mirrors }: PreloadInit,
+  { root, library, launcher, path, tools, wrappers, mirrors }: PreloadInit,
 ): Preload | undefined {
   const compilers = listed([
+['=launcher', launcher],
     ...byEveryPath(wrappers, path),
     ...[...mirrors].map(([entry, mirror]) => [`:${entry}`, mirror] as const),
   ])
@@ -56,9 +59,10 @@ export function preloadLibrary(
   if (!isShellSafe(file)) return undefined
   if (!existsSync(toolsFile)) {
     const preloadable = preloadableTools(tools)
+    const toolRule = listed([['=tools', `|${BUILD_TOOL_NAMES}|`], ['=loader', shellLoader() ?? '']])
     const copy = copyWith(
       library,
-      `${file}\0${listed(preloadable.map((tool) => [tool, identityOf(tool)]))}${compilers}\0`,
+      `${file}\0${toolRule}${listed(preloadable.map((tool) => [tool, identityOf(tool)]))}${compilers}\0`,
     )
     if (copy === undefined || preloadable.length === 0) return undefined
     makeFolder(folder, 0o700)

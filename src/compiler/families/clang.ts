@@ -22,7 +22,7 @@ export const CLANG: Family = {
     isSelfContained: true,
     isBasedOnLlvm: true,
     // The name of `-cc1as`, which is always in the driver's own file; all else may be in libraries.
-    driverSignature: () => 'Clang Integrated Assembler',
+    driverMarker: 'Clang Integrated Assembler',
   },
   shipping: {
     compilers: undefined,

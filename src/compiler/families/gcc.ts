@@ -21,6 +21,7 @@ export const GCC: Family = {
     programs: ['cc1', 'cc1plus', 'as', 'objcopy'],
     isSelfContained: false,
     isBasedOnLlvm: false,
+    driverMarker: 'COLLECT_GCC_OPTIONS',
     driverSignature: (versionOutput) => /^Configured with: (.+?)\s*$/m.exec(versionOutput)?.[1],
   },
   shipping: {

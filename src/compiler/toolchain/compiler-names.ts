@@ -1,3 +1,4 @@
+import { parseCompilerName } from '../../base/compiler-name.ts'
 import type { CompilerFamily } from '../calls/invocation.ts'
 
 /** `cc` and `c++` are missing because they can link to either family; resolve them first. */
@@ -33,6 +34,5 @@ export function isClangTidy(tool: string): boolean {
 /** Strips the directory, target, version and extension: `/usr/bin/aarch64-linux-gnu-g++-12.exe` becomes `g++`. */
 function plainName(tool: string): string {
   const name = tool.slice(Math.max(tool.lastIndexOf('/'), tool.lastIndexOf('\\')) + 1)
-  const bare = name.replace(/\.exe$/i, '').replace(/-[0-9]+(\.[0-9]+)*$/, '')
-  return bare.slice(bare.lastIndexOf('-') + 1)
+  return parseCompilerName(name.replace(/\.exe$/i, ''))?.driver ?? name
 }

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { basename, join, posix, win32 } from 'node:path'
+import { parseCompilerName } from '../../base/compiler-name.ts'
 import { TOOLCHAIN_CANDIDATES_MAX } from '../../base/limits.ts'
 import { isClangTidy } from './compiler-names.ts'
 import { findBehindWrappers } from './toolchain-driver.ts'
@@ -15,12 +16,6 @@ const USUAL_ON_WINDOWS = [
   ...['ucrt64', 'mingw64', 'clang64', 'clangarm64'].map((kind) => `C:\\msys64\\${kind}\\bin`),
   ...['C:\\mingw64\\bin', 'C:\\MinGW\\bin', 'C:\\Program Files\\LLVM\\bin'],
 ] as const
-
-/**
- * Matches `gcc`, `g++-12`, `x86_64-linux-gnu-gcc-12.2`, `clang++` and a wrapped `gcc.br_real`, but not `gcc-ar` or `clang-format`. The group
- * captures the target prefix.
- */
-const COMPILER_NAME = /^((?:[\w.]+-)*)(?:gcc|g\+\+|cc|c\+\+|clang|clang\+\+)(?:-\d+(?:\.\d+)*)?(?:\.exe|\.\w*real)?$/i
 
 /** The directories to search for compilers: PATH, the common locations and `more`, without duplicates. */
 export function searchFolders(
@@ -44,17 +39,23 @@ export function discoverDrivers(folders: readonly string[]): readonly string[] {
     if (behind === undefined) continue
     const { called, driver } = behind
     const name = basename(called)
-    const key = basename(driver).startsWith(COMPILER_NAME.exec(name)?.[1] ?? '') ? driver : `${driver}\0${name}`
+    const key = basename(driver).startsWith(prefixOf(name) ?? '') ? driver : `${driver}\0${name}`
     if (!found.has(key)) found.set(key, key === driver ? driver : called)
   }
   return [...found.values()]
 }
 
+/** The target prefix of a compiler's file name, also of a wrapped `gcc.br_real`. Undefined for other programs. */
+function prefixOf(name: string): string | undefined {
+  const parsed = parseCompilerName(name.toLowerCase().replace(/\.(?:exe|\w*real)$/, ''))
+  return parsed && name.slice(0, parsed.prefix.length)
+}
+
 function compilersIn(folder: string): readonly string[] {
   try {
-    const names = readdirSync(folder).filter((name) => COMPILER_NAME.test(name) || isClangTidy(name))
+    const names = readdirSync(folder).filter((name) => prefixOf(name) !== undefined || isClangTidy(name))
     const { plain = [], cross = [] } = Object.groupBy(names.sort(), (name) =>
-      COMPILER_NAME.exec(name)?.[1] === '' ? 'plain' : 'cross',
+      prefixOf(name) === '' ? 'plain' : 'cross',
     )
     return [...plain, ...cross].map((name) => join(folder, name))
   } catch {

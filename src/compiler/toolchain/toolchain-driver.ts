@@ -73,7 +73,10 @@ const LINKS_MAX = 40
  * selects the driver's behaviour: `clang++` and `aarch64-linux-gnu-clang` link to `clang` but act differently.
  */
 function followLinks(path: string): string | undefined {
-  let current = resolve(path)
+  // `resolve` alone would drop `link/..`, and so lead to another file.
+  const folder = path.includes('/../') ? ifThere(() => realpathSync.native(dirname(path))) : dirname(path)
+  if (folder === undefined) return undefined
+  let current = resolve(folder, basename(path))
   for (let count = 0; count < LINKS_MAX; count += 1) {
     const target = linkTarget(current)
     if (target === undefined) return withRealParent(current)

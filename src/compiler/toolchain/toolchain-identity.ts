@@ -4,6 +4,7 @@ import type { CompilerFamily } from '../calls/invocation.ts'
 import { FAMILIES, FAMILY_NAMES } from '../families/families.ts'
 import { isCxxDriver } from './compiler-names.ts'
 import type { ConfigFolder } from './config-folders.ts'
+import { hasDriverMarker } from './driver-marker.ts'
 import { askDriverMode } from './driver-mode.ts'
 import { versionSchemeOf } from './llvm-version.ts'
 import type { Toolchain, ToolchainId } from './toolchain.ts'
@@ -55,7 +56,7 @@ export async function identifyToolchain(
   components: ToolchainComponents,
   driver: string,
 ): Promise<IdentifiedToolchain | undefined> {
-  if (!isBinary(driver)) return undefined
+  if (!isBinary(driver) || !(isAppleShim(driver) || (await hasDriverMarker(driver)))) return undefined
   const ask = questions(components, driver)
   const combinedArgs = CLANG_NAME.test(basename(driver)) ? [CLANG_QUESTION] : []
   const first = await ask('-v', ...combinedArgs)
@@ -131,10 +132,15 @@ function detectFamily(text: string): { readonly family: CompilerFamily; readonly
  * real compiler's output but may add arguments from the environment or a file.
  */
 async function containsSignature(driver: string, family: CompilerFamily, text: string): Promise<boolean> {
-  // Apple's drivers are shims for the selected Xcode, in a directory that only the system can write to.
-  if (process.platform === 'darwin' && dirname(driver) === '/usr/bin') return true
-  const signature = FAMILIES[family].identity.driverSignature(text)
+  if (isAppleShim(driver)) return true
+  const { driverMarker, driverSignature } = FAMILIES[family].identity
+  const signature = driverSignature === undefined ? driverMarker : driverSignature(text)
   return signature !== undefined && hasText(driver, signature)
+}
+
+/** Apple's drivers are shims for the selected Xcode, in a directory that only the system can write to. */
+function isAppleShim(driver: string): boolean {
+  return process.platform === 'darwin' && dirname(driver) === '/usr/bin'
 }
 
 /** Lines of `-v` output that describe locations on this machine rather than the compiler itself. */

@@ -1,6 +1,6 @@
 /*
- * An LD_PRELOAD library for build tools only. When a tool runs a compiler by its absolute path, which bypasses PATH,
- * this runs the compiler wrapper instead. Anything unusual is run unchanged.
+ * An LD_PRELOAD library for build tools only. When a tool runs a compiler, this runs its wrapper instead, or the
+ * launcher if it has none. Anything unusual is run unchanged.
  */
 #include "../platform.h"
 
@@ -8,12 +8,15 @@
 #include <errno.h>
 #include <spawn.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "build-variables.h"
 #include "hidden.h"
 #include "programs.h"
+#include "table.h"
+#include "unlisted-compiler.h"
 #include "wrapper-path.h"
 
 typedef int exec_function(const char *, char *const *, char *const *);
@@ -50,8 +53,8 @@ static int start_as(const struct start *start, const char *file, char *const *en
   return spawn(start->pid, file, start->actions, start->attributes, start->argv, env);
 }
 
-/* The longest PATH that is copied to the stack. */
-enum { PATH_VARIABLE_MAX_BYTES = 32 * 1024 };
+/* The longest PATH and the most arguments that are copied to the stack. */
+enum { PATH_VARIABLE_MAX_BYTES = 32 * 1024, ARGS_MAX = 8192 };
 
 /* Starts a program that runs without this library. It finds the wrappers in PATH. */
 static int start_other(const struct start *start, const char *file, char *const *env) {
@@ -86,14 +89,30 @@ static int start_tool(const struct start *start, const char *file, char *const *
   return start_in_build(start, file, copy, FOR_TOOL);
 }
 
+/* Starts the launcher, which takes its argv[0] for the compiler. */
+static int start_launcher(struct start start, const char *compiler, char *const *env) {
+  const char *launcher = table_lookup("=launcher");
+  size_t count = 0;
+  while (start.argv[count] != NULL) count++;
+  if (launcher == NULL || count > ARGS_MAX) return -1;
+  char *argv[count + 1];
+  memcpy(argv, start.argv, sizeof argv);
+  argv[0] = (char *)compiler;
+  start.argv = argv;
+  return start_in_build(&start, launcher, env, FOR_WRAPPER);
+}
+
 static int start_routed(const struct start *start, const char *file, char *const *env) {
   int error = errno;
-  struct route route = route_of(file, start->is_searched);
+  char buffer[PATH_MAX];
+  const char *path = start->is_searched ? find_program(buffer, file, getenv("PATH")) : file;
+  struct route route = route_of(path);
   errno = error;
   if (route.is_tool) return start_tool(start, file, env);
   /* Without the build's variables, a nested hgbuild would forget --no-remote. */
   if (is_hgbuild(file) && add_build_variables(env, FOR_WRAPPER, NULL) > 0) return start_in_build(start, file, env, FOR_WRAPPER);
   if (route.wrapper != NULL && start_in_build(start, route.wrapper, env, FOR_WRAPPER) == 0) return 0;
+  if (route.wrapper == NULL && is_unlisted_compiler(path, start->argv, env) && start_launcher(*start, path, env) == 0) return 0;
   errno = error;
   return route.wrapper != NULL || is_driver(file) ? start_as(start, file, env) : start_other(start, file, env);
 }

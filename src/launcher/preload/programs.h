@@ -4,6 +4,8 @@
 
 #include "../platform.h"
 
+#include <limits.h>
+
 /* Marks a function that replaces the C library's. */
 #define REPLACES __attribute__((visibility("default")))
 
@@ -14,8 +16,11 @@ struct route {
   bool is_tool;
 };
 
-/* Classifies a path, or a name to be searched in PATH. */
-struct route route_of(const char *file, bool is_searched);
+/* `file` if it has a slash, or else its first match in the PATH `folders`, stored in `buffer`. NULL if there is none. */
+const char *find_program(char buffer[PATH_MAX], const char *file, const char *folders);
+
+/* Classifies the program at `path`, which may be NULL. */
+struct route route_of(const char *path);
 
 /*
  * Whether this is named like a compiler driver, such as `gfortran-12`. With wrappers in PATH, its errors would show our

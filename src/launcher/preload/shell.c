@@ -19,7 +19,7 @@ enum { COMMAND_MAX_BYTES = 128 * 1024 };
 /* Returns a new command that runs `command` in a shell with this library loaded, or NULL if that is not possible. */
 static char *in_loaded_shell(const char *command) {
   static const char BEFORE[] = "LD_PRELOAD=${LD_PRELOAD+$LD_PRELOAD:}", SHELL[] = " exec /bin/sh -c -- '", AFTER[] = "' sh";
-  if (command == NULL || !route_of("/bin/sh", false).is_tool || access(own_path(), R_OK) < 0) return NULL;
+  if (command == NULL || !route_of("/bin/sh").is_tool || access(own_path(), R_OK) < 0) return NULL;
   char *wrapped = malloc(sizeof BEFORE + strlen(own_path()) + sizeof SHELL + 4 * strlen(command) + sizeof AFTER);
   if (wrapped == NULL) return NULL;
   char *end = stpcpy(stpcpy(stpcpy(wrapped, BEFORE), own_path()), SHELL);

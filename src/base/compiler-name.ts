@@ -1,0 +1,18 @@
+/** A compiler's name in its parts: `x86_64-w64-mingw32-` and `g++` for `x86_64-w64-mingw32-g++-12-posix`. */
+export interface CompilerName {
+  /** Empty, or ends with a hyphen. */
+  readonly prefix: string
+  readonly driver: string
+}
+
+/**
+ * Splits a program name without directory or extension; undefined if no compiler is called so. Other programs may have
+ * such a name too. Mirrored in src/launcher/compiler-name.c.
+ */
+export function parseCompilerName(name: string): CompilerName | undefined {
+  const [, prefix = '', driver] = NAME.exec(name) ?? []
+  return driver === undefined ? undefined : { prefix, driver }
+}
+
+/** Suffixes are versions, MinGW's thread models and MacPorts' variants. Other words name other tools, as in `gcc-ar`. */
+const NAME = /^(.*-)?(cc|gcc|c\+\+|g\+\+|clang|clang\+\+)(?:-(?:[\d.]+|posix|win32|mp|devel))*$/
