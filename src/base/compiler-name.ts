@@ -14,5 +14,8 @@ export function parseCompilerName(name: string): CompilerName | undefined {
   return driver === undefined ? undefined : { prefix, driver }
 }
 
-/** Suffixes are versions, MinGW's thread models and MacPorts' variants. Other words name other tools, as in `gcc-ar`. */
-const NAME = /^(.*-)?(cc|gcc|c\+\+|g\+\+|clang|clang\+\+)(?:-(?:[\d.]+|posix|win32|mp|devel))*$/
+/**
+ * Suffixes are versions, MinGW's thread models and MacPorts' variants; other words name other tools, as in `gcc-ar`.
+ * Hidden files, such as a wrapper's `.real-gcc`, do not count.
+ */
+const NAME = /^(?!\.)(.*-)?(cc|gcc|c\+\+|g\+\+|clang|clang\+\+)(?:-(?:[\d.]+|posix|win32|mp|devel))*$/

@@ -23,6 +23,7 @@ static bool is_among(const char *const *words, const char *word, size_t length) 
 
 /* Where the driver's own name begins, after any prefix. NULL if this is no compiler's name. */
 static const char *find_driver(const char *name) {
+  if (*name == '.') return NULL;
   for (const char *end = name + name_length(name);;) {
     const char *word = end;
     while (word > name && word[-1] != '-') word--;

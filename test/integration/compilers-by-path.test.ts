@@ -46,20 +46,37 @@ test('a compiler that a build calls by its path compiles in the mesh', { skip: m
 test('a compiler outside PATH is caught when it starts', { skip: missing() }, async (t) => {
   const project = new BuildFolder(t, ONE)
   const sdk = join(project.path, 'sdk')
-  const names = ['gcc', 'riscv-none-elf-gcc', 'x86_64-w64-mingw32-gcc-12-posix', 'arm64-apple-darwin20.0.0-cc', 'gcc-mp-14']
+  const names = [
+    'gcc',
+    'riscv-none-elf-gcc',
+    'x86_64-w64-mingw32-gcc-12-posix',
+    'arm64-apple-darwin20.0.0-cc',
+    'gcc-mp-14',
+  ]
   project.write('sdk/tool', `#!${sdk}/sh\n${GCC} "$@"\n`)
-  await project.run('sh', '-ec', `cd sdk; cp /bin/sh .; chmod +x tool; for n in ${names.join(' ')}; do ln -s ${GCC} $n; done`)
+  await project.run(
+    'sh',
+    '-ec',
+    `cd sdk; cp /bin/sh .; chmod +x tool; for n in ${names.join(' ')}; do ln -s ${GCC} $n; done`,
+  )
   assert.match(await project.hgbuild('sdk/tool', '-c', 'one.c'), COMPILED, 'from a tool with its own interpreter')
   const calls = [...names.map((name) => `${sdk}/${name}`), 'sdk/gcc', `PATH=${sdk}:$PATH gcc`, 'sdk/tool']
   const said = await project.hgbuild('sh', '-ec', calls.map((call) => `${call} -c one.c`).join('\n'))
   assert.match(said, new RegExp(`: ${calls.length} compiles: ${calls.length} cached`))
+  // stdbuf is no build tool: the library does not see what it starts.
+  const missed = await project.hgbuild('stdbuf', '-oL', `${sdk}/gcc`, '-c', 'one.c')
+  assert.match(missed, /this build wrote "one.o" without the mesh/)
+  assert.doesNotMatch(missed, /no compiles/)
   const relative = await project.hgbuild('sh', '-c', 'sdk/gcc -no-canonical-prefixes -v')
   assert.match(relative, /^COLLECT_GCC=sdk\/gcc$/m, 'a relative path that may reach the outputs stays as it is')
 })
 
 test('a program that is only named like a compiler runs once per call, as typed', { skip: missing() }, async (t) => {
   const project = new BuildFolder(t, ONE)
-  project.write('gen.c', `#include <stdio.h>\nint main(int n, char **v) { fprintf(fopen("${project.path}/runs", "a"), "%s\\n", v[0]); }\n`)
+  project.write(
+    'gen.c',
+    `#include <stdio.h>\nint main(int n, char **v) { fprintf(fopen("${project.path}/runs", "a"), "%s\\n", v[0]); }\n`,
+  )
   await project.run('sh', '-ec', `${GCC} gen.c -o gen-cc; cp gen-cc my-gen-cc; ln -s ${GCC} cc`)
   const calls = ['./gen-cc', `${project.path}/gen-cc`, `${project.path}/my-gen-cc`, './cc']
   // The build also replaces a real compiler by that program.

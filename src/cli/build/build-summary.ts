@@ -47,18 +47,22 @@ export function sortedByCount(counts: Readonly<Record<string, number>>): readonl
   return Object.entries(counts).sort(([a, some], [b, others]) => others - some || (a < b ? -1 : 1))
 }
 
-/** Prints the summary of a build and returns its counts; undefined if the node no longer has them. */
+/**
+ * Prints the summary of a build and returns its counts; undefined if the node no longer has them. What `findMissed`
+ * returns is printed instead of "no compiles".
+ */
 export async function printSummary(
   ask: AskAgent,
   build: string,
   ms: number,
   report: (line: string) => void,
+  findMissed: () => string | undefined,
 ): Promise<BuildSummary | undefined> {
   const counts = await ask('build-summary', isBuildSummary, { build }).catch(() => undefined)
+  const bypassed = counts?.compiles === 0 && !counts.linksCached ? findMissed() : undefined
   // Mirrored in src/launcher/known-build.c.
-  report(
-    counts === undefined ? 'the node stopped during the build; the rest was compiled locally' : summaryLine(counts, ms),
-  )
+  if (counts === undefined) report('the node stopped during the build; the rest was compiled locally')
+  else report(bypassed ?? summaryLine(counts, ms))
   if (counts?.compatible)
     report(
       `${counted(counts.compatible, 'object')} from compatible compilers: valid, but not byte-equal to a local build`,

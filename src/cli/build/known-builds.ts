@@ -13,6 +13,7 @@ import { buildBeginning } from './build-beginning.ts'
 import { finishStorage } from './build-storage.ts'
 import { BUILD_ID_BYTES, printSummary } from './build-summary.ts'
 import { environmentDigest, isKnownBuild, type KnownBuild, stampFiles } from './known-build.ts'
+import { missedCompiles } from './missed-compiles.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { withProgress } from './watched-build.ts'
 
@@ -63,6 +64,7 @@ export class KnownBuilds implements BuildStarter {
     const build = random.hex(BUILD_ID_BYTES)
     const { words, changes, isQuiet, showsProgress } = known
     const begun = clock.now()
+    const begunAt = clock.wallTime()
     const { cwd, env: given } = launcher.hello
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
     const beginning = buildBeginning(build, { words, cwd, env })
@@ -90,7 +92,9 @@ export class KnownBuilds implements BuildStarter {
     }
     if (launcher.closed.aborted) return
     const storageLines = await finishStorage({ ask, clock }, { build, cwd, env, begun, mayWait: exitCode !== null })
-    if (!isQuiet) await printSummary(ask, build, clock.now() - begun, report)
+    const durationMs = clock.now() - begun
+    const findMissed = () => missedCompiles({ words, env, cwd, catchesPaths: true, begunAt, durationMs })
+    if (!isQuiet) await printSummary(ask, build, durationMs, report, findMissed)
     for (const line of storageLines) report(line)
     await launcher.exit(0)
   }

@@ -1,79 +1,96 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, isAbsolute, join } from 'node:path'
+import { basename, isAbsolute, join, relative } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
+import type { RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildFolders } from '../wrappers/cmake-launcher.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
-export interface MissedCompilesInit {
-  readonly words: readonly string[]
+export interface MissedCompilesInit extends Pick<RoutedBuild, 'words' | 'env' | 'catchesPaths'> {
   readonly cwd: string
   /** When the build began, in milliseconds since 1970. */
   readonly begunAt: number
+  readonly durationMs: number
 }
 
 /**
- * Explains why a build produced objects without sending any compile to the node: it calls its compiler by absolute
- * path, which bypasses the wrappers. Undefined if there are no new objects or no build file names such a path.
+ * The hint for a build that wrote objects without sending any compile to the node. Undefined if there are no new
+ * objects, or if another compiler cache may have supplied them.
  */
-export function missedCompiles({ words, cwd, begunAt }: MissedCompilesInit): string | undefined {
+export function missedCompiles(build: MissedCompilesInit): string | undefined {
+  const { words, env, cwd, catchesPaths } = build
+  if ([...words, env['CC'], env['CXX'], env['PATH']].some((text) => OTHER_CACHE.test(text ?? ''))) return undefined
   for (const folder of buildFolders(words, cwd).toReversed()) {
-    const named = namedIn(folder)
-    if (named === undefined || !hasNewObject(folder, begunAt)) continue
-    return `this build calls ${named.compiler} by absolute path, so no compiles went to the mesh; ${named.remedy}`
+    const object = findNewObject(folder, build)
+    if (object === undefined) continue
+    const { compiler, remedy, hasOtherCache } = readSetup(folder)
+    if (hasOtherCache || (compiler !== undefined && OTHER_CACHE.test(realName(compiler)))) return undefined
+    return !catchesPaths && compiler !== undefined && isAbsolute(compiler) && isCompilerName(realName(compiler))
+      ? `this build calls ${compiler} by absolute path, so no compiles went to the mesh; ${remedy}`
+      : `this build wrote ${JSON.stringify(relative(cwd, object))} without the mesh; if gcc or clang compiled that, ${remedy}`
   }
   return undefined
 }
 
-interface Named {
-  readonly compiler: string
+interface Setup {
+  readonly compiler?: string | undefined
   readonly remedy: string
+  readonly hasOtherCache: boolean
 }
 
-function namedIn(folder: string): Named | undefined {
+function readSetup(folder: string): Setup {
   const cache = textOf(join(folder, 'CMakeCache.txt'))
   if (cache !== undefined) {
-    const compiler = CMAKE_COMPILER.exec(cache)?.[1]
-    if (CMAKE_OTHER_LAUNCHER.test(cache) || !isCompiler(compiler)) return undefined
     return {
-      compiler,
+      compiler: CMAKE_COMPILER.exec(cache)?.[1],
       remedy: 'reconfigure it with `-DCMAKE_C_COMPILER_LAUNCHER=hgbuild -DCMAKE_CXX_COMPILER_LAUNCHER=hgbuild`',
+      hasOtherCache: CMAKE_OTHER_LAUNCHER.test(cache),
     }
   }
-  for (const name of MAKEFILES) {
-    const [, variable = '', compiler] = MAKE_COMPILER.exec(textOf(join(folder, name)) ?? '') ?? []
-    if (isCompiler(compiler)) return { compiler, remedy: `write \`${variable}=${basename(compiler)}\`` }
+  const makefiles = MAKEFILES.map((name) => textOf(join(folder, name))).join('\n')
+  const [, variable = 'CC', compiler] = MAKE_COMPILER.exec(makefiles) ?? []
+  return {
+    compiler,
+    // The compiler's bare name might lead to another one in PATH.
+    remedy: `put hgbuild before the compiler, as in \`${variable}="hgbuild ${compiler ?? '/path/to/cc'}"\``,
+    hasOtherCache: OTHER_CACHE.test(makefiles),
   }
-  return undefined
 }
 
+const OTHER_CACHE = /\bs?ccache\b/
 const CMAKE_COMPILER = /^CMAKE_(?:C|CXX)_COMPILER:\w+=(.+)$/m
 const CMAKE_OTHER_LAUNCHER = /^CMAKE_\w+_COMPILER_LAUNCHER:\w+=./m
 const MAKEFILES = ['GNUmakefile', 'makefile', 'Makefile', 'config.mk', 'config.mak']
 const MAKE_COMPILER = /^[ \t]*(?:export[ \t]+)?(CC|CXX)[ \t]*[:?]{0,2}=[ \t]*(\/\S+)/m
 
-/** Resolves symlinks first: a `gcc` that is really ccache may have served every compile from its own cache. */
-function isCompiler(path: string | undefined): path is string {
-  return path !== undefined && isAbsolute(path) && isCompilerName(ifThere(() => realpathSync(path)) ?? '')
+/** A `gcc` may be a link to ccache. */
+function realName(path: string): string {
+  return basename(ifThere(() => realpathSync(path)) ?? '')
 }
 
 function textOf(file: string): string | undefined {
   return ifThere(() => readFileSync(file, 'utf8'))
 }
 
-function hasNewObject(top: string, since: number): boolean {
+function findNewObject(top: string, { begunAt, durationMs }: MissedCompilesInit): string | undefined {
+  const entriesMax = Math.min(ENTRIES_MAX, durationMs * ENTRIES_PER_BUILD_MS)
   const left = [top]
   let looked = 0
-  for (let folder = left.pop(); folder !== undefined && looked < ENTRIES_MAX; folder = left.pop()) {
+  for (let folder = left.pop(); folder !== undefined && looked < entriesMax; folder = left.pop()) {
     const entries = ifThere(() => readdirSync(folder, { withFileTypes: true })) ?? []
     looked += entries.length
     for (const entry of entries) {
+      if (SKIPPED.test(entry.name)) continue
       const path = join(folder, entry.name)
       if (entry.isDirectory()) left.push(path)
-      else if (/\.(?:o|obj)$/.test(entry.name) && (ifThere(() => statSync(path).mtimeMs) ?? 0) >= since) return true
+      else if (/\.(?:o|obj)$/.test(entry.name) && (ifThere(() => statSync(path).mtimeMs) ?? 0) >= begunAt) return path
     }
   }
-  return false
+  return undefined
 }
 
 /** Limits the search to about 50 ms. Larger trees may get no hint. */
 const ENTRIES_MAX = 20_000
+/** Keeps the search from slowing down a build that has nothing to do. */
+const ENTRIES_PER_BUILD_MS = 10
+/** Directories with objects that are not the build's compiles: CMake's probes and rustc's incremental state. */
+const SKIPPED = /^(?:\.git|CompilerId\w+|incremental)$/

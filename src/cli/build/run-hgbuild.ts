@@ -255,15 +255,15 @@ async function runBuild(
   const mayWait = exitCode !== null && !isOneCompile(command)
   const storageLines = await finishStorage(components, { build, cwd, env, begun, mayWait })
   if (!printsMessages(init, command)) return ending
-  const counts = await printSummary(ask, build, clock.now() - begun, report)
-  for (const line of storageLines) report(line)
+  const durationMs = clock.now() - begun
   const last = await ask('status', isNodeStatus).catch(() => undefined)
-  if (counts !== undefined && last !== undefined && last.startedAt !== node.status.startedAt) {
+  const hasRestarted = last !== undefined && last.startedAt !== node.status.startedAt
+  const findMissed = () =>
+    hasRestarted ? undefined : missedCompiles({ ...routed, words: command, env, cwd, begunAt, durationMs })
+  const counts = await printSummary(ask, build, durationMs, report, findMissed)
+  for (const line of storageLines) report(line)
+  if (counts !== undefined && hasRestarted)
     report('the node restarted during the build, so only the compiles since then are counted')
-    return ending
-  }
-  const missed = counts?.compiles === 0 && !routed.catchesPaths && missedCompiles({ words: command, cwd, begunAt })
-  if (missed) report(missed)
   return ending
 }
 

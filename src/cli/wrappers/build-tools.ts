@@ -11,9 +11,9 @@ import { findProgram } from './programs-in-path.ts'
  * library (preload.ts) is loaded only into these, never into compilers or a project's tests.
  */
 export const BUILD_TOOL_NAMES = [
-    'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
-    'make|gmake|bmake|remake|ninja|ninja-build|samu|cmake|ctest|cpack|meson|scons|perl|python|ruby|node',
-  ].join('|')
+  'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
+  'make|gmake|bmake|remake|ninja|ninja-build|samu|cmake|ctest|cpack|meson|scons|perl|python|ruby|node',
+].join('|')
 const BUILD_TOOL = new RegExp(`^(?:${BUILD_TOOL_NAMES})[\\d.]*$`)
 
 export function isBuildTool(name: string): boolean {
@@ -70,7 +70,9 @@ export function isRunByTool(
   const file = program.includes('/') ? resolve(at.cwd, program) : findProgram(program, at.path)
   if (file === undefined) return false
   const [, interpreter = ''] = /^#![ \t]*([^\s]+)/.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
-  return [file, interpreter].some((each) => tools.has(each) || (isBuildTool(basename(each)) && preloadableTools([each]).length > 0))
+  return [file, interpreter].some(
+    (each) => tools.has(each) || (isBuildTool(basename(each)) && preloadableTools([each]).length > 0),
+  )
 }
 
 /** Enough to include the names of a program's shared libraries, which linkers put near the start. */

@@ -36,10 +36,10 @@ export function compilerAt(program: string, launcher: string | undefined): strin
 }
 
 /**
- * A prefix of one word may be a target, as in `avr-gcc`, so the file decides. Programs such as `c99-gcc` and `afl-clang`
- * call a compiler, and so reach a wrapper anyway.
+ * Whether a program is only named like a cross compiler. A prefix of one word may be a target, as in `avr-gcc`, so the
+ * file decides. Programs such as `c99-gcc` and `afl-clang` call a compiler, and so reach a wrapper anyway.
  */
-function isOtherProgram(program: string): boolean {
+export function isOtherProgram(program: string): boolean {
   return /^[^-]*-$/.test(targetPrefix(program) ?? '') && !hasDriverMarkerSync(program)
 }
 

@@ -4,6 +4,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { programName } from '../../base/program-name.ts'
 import { isBuildTool } from './build-tools.ts'
 import { targetPrefix } from './compiler-commands.ts'
+import { isOtherProgram } from './compilers-in-path.ts'
 
 /** A directory of wrappers, and the real directory that it mirrors. */
 export interface Mirror {
@@ -42,7 +43,8 @@ export function siblingsIn(folder: string): readonly string[] {
   const names = namesIn(folder)
   const isShared = process.platform === 'win32' || names.some(isBuildTool)
   if (!isShared) return names
-  const prefixes = [...new Set(names.flatMap((name) => targetPrefix(name) ?? []))]
+  const compilers = names.filter((name) => targetPrefix(name) !== undefined && !isOtherProgram(join(folder, name)))
+  const prefixes = [...new Set(compilers.flatMap((name) => targetPrefix(name) ?? []))]
   const isTool = (name: string) => TOOLCHAIN_TOOL.test(name) || prefixes.some((prefix) => name.startsWith(prefix))
   return names.filter((name) => isTool(programName(name)))
 }

@@ -48,7 +48,7 @@ export function preloadLibrary(
   { root, library, launcher, path, tools, wrappers, mirrors }: PreloadInit,
 ): Preload | undefined {
   const compilers = listed([
-['=launcher', launcher],
+    ['=launcher', launcher],
     ...byEveryPath(wrappers, path),
     ...[...mirrors].map(([entry, mirror]) => [`:${entry}`, mirror] as const),
   ])
@@ -59,7 +59,10 @@ export function preloadLibrary(
   if (!isShellSafe(file)) return undefined
   if (!existsSync(toolsFile)) {
     const preloadable = preloadableTools(tools)
-    const toolRule = listed([['=tools', `|${BUILD_TOOL_NAMES}|`], ['=loader', shellLoader() ?? '']])
+    const toolRule = listed([
+      ['=tools', `|${BUILD_TOOL_NAMES}|`],
+      ['=loader', shellLoader() ?? ''],
+    ])
     const copy = copyWith(
       library,
       `${file}\0${toolRule}${listed(preloadable.map((tool) => [tool, identityOf(tool)]))}${compilers}\0`,

@@ -19,22 +19,37 @@ function said(file: string, text: string, objectMadeAt = 101): string | undefine
   writeFileSync(join(tree, file), text)
   writeFileSync(join(tree, 'sub/one.o'), '')
   utimesSync(join(tree, 'sub/one.o'), objectMadeAt, objectMadeAt)
-  return missedCompiles({ words: ['make', '-C', tree], cwd: scratch, begunAt: 100_000 })
+  return missedCompiles({
+    words: ['make', '-C', tree],
+    cwd: join(scratch, 'masked'),
+    env: {},
+    catchesPaths: false,
+    begunAt: 100_000,
+    durationMs: 2000,
+  })
 }
 
 suite('a build that made objects past the mesh', () => {
   const cause = `this build calls ${gcc} by absolute path, so no compiles went to the mesh;`
 
   test('gets an explanation and a remedy', () => {
-    assert.equal(said('Makefile', `all:\nCC = ${gcc} -m32\n`), `${cause} write \`CC=gcc\``)
+    assert.equal(
+      said('Makefile', `all:\nCC = ${gcc} -m32\n`),
+      `${cause} put hgbuild before the compiler, as in \`CC="hgbuild ${gcc}"\``,
+    )
     assert.equal(
       said('CMakeCache.txt', `CMAKE_C_COMPILER:FILEPATH=${gcc}\n`),
       `${cause} reconfigure it with \`-DCMAKE_C_COMPILER_LAUNCHER=hgbuild -DCMAKE_CXX_COMPILER_LAUNCHER=hgbuild\``,
     )
   })
 
+  test('gets a remedy even if no build file names the compiler', () => {
+    assert.match(said('build.sh', '') ?? '', /wrote ".*one\.o" without the mesh; .*CC="hgbuild /)
+    assert.match(said('CMakeCache.txt', '') ?? '', /without the mesh; .*-DCMAKE_C_COMPILER_LAUNCHER=hgbuild/)
+  })
+
   for (const [why, file, text] of [
-    ['a name', 'Makefile', 'CC = gcc\n'],
+    ['ccache in the makefile', 'Makefile', 'CC = ccache gcc\n'],
     [
       'ccache before it',
       'CMakeCache.txt',

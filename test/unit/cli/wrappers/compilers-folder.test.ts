@@ -66,10 +66,10 @@ suite('names of compilers', () => {
     'x86_64-linux-gnu-gcc-12',
     'arm-none-eabi-g++',
     'avr-gcc',
-'riscv-none-elf-gcc',
-'x86_64-w64-mingw32-g++-12-posix',
-'arm64-apple-darwin20.0.0-cc',
-'gcc-mp-14',
+    'riscv-none-elf-gcc',
+    'x86_64-w64-mingw32-g++-12-posix',
+    'arm64-apple-darwin20.0.0-cc',
+    'gcc-mp-14',
     '/usr/bin/cc',
   ]) {
     test(`${name} is one`, () => assert(isCompilerName(name)))

@@ -183,9 +183,15 @@ test('what configuration files include is part of clang', async (context) => {
   assert.notEqual(other, one)
 })
 
+test('a program whose file is no driver is never run', async (context) => {
+  const machine = new FakeMachine(context)
+  assert.equal(await identify(machine, machine.program('bin/gen-cc', undefined)), undefined)
+  assert.deepEqual(machine.asked, [])
+})
+
 describe('identification rejects for', () => {
   const UNSURE: readonly (readonly [string, FakeCompiler | undefined, string])[] = [
-    ['a program that does not answer', undefined, 'TOOLCHAIN_SILENT'],
+    ['a compiler that does not answer', { about: GCC_ABOUT, silentOn: '-v' }, 'TOOLCHAIN_SILENT'],
     ['a compiler that cannot compile', { about: GCC_ABOUT }, 'TOOLCHAIN_BROKEN'],
     ['a compiler that ends with an error', { about: GCC_ABOUT, exitCode: 127, object: 'o' }, 'TOOLCHAIN_BROKEN'],
   ]
