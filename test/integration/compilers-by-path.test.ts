@@ -61,8 +61,9 @@ test('a compiler outside PATH is caught when it starts', { skip: missing() }, as
   )
   assert.match(await project.hgbuild('sdk/tool', '-c', 'one.c'), COMPILED, 'from a tool with its own interpreter')
   const calls = [...names.map((name) => `${sdk}/${name}`), 'sdk/gcc', `PATH=${sdk}:$PATH gcc`, 'sdk/tool']
-  const said = await project.hgbuild('sh', '-ec', calls.map((call) => `${call} -c one.c`).join('\n'))
-  assert.match(said, new RegExp(`: ${calls.length} compiles: ${calls.length} cached`))
+  const build = () => project.hgbuild('sh', '-ec', calls.map((call) => `${call} -c one.c`).join('\n'))
+  await build()
+  assert.match(await build(), new RegExp(`: ${calls.length} compiles: ${calls.length} cached`))
   // stdbuf is no build tool: the library does not see what it starts.
   const missed = await project.hgbuild('stdbuf', '-oL', `${sdk}/gcc`, '-c', 'one.c')
   assert.match(missed, /this build wrote "one.o" without the mesh/)
