@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { FAMILIES } from '../src/compiler/families/families.ts'
 import { matchOption } from '../src/compiler/option-allowlist/option.ts'
 import { compilerFamily } from '../src/compiler/toolchain/compiler-names.ts'
@@ -13,20 +15,31 @@ export interface ToldOption {
 /** Options of a compiler that keep its compiles local only because nobody has looked at them yet. */
 export function unknownOptions(compiler: string): readonly ToldOption[] {
   const table = FAMILIES[compilerFamily(compiler) ?? 'gcc'].driver.options
-  return compilerOptions(compiler).filter(
-    ({ name }) =>
-      /^-[fgmW]/.test(name) && !table.whole.has(name) && matchOption(table, [name, 'value'], 0) === undefined,
+  const unknown = compilerOptions(compiler).filter(
+    ({ name }) => !table.whole.has(name) && matchOption(table, [name, 'value'], 0) === undefined,
   )
+  // clang 14 also lists the options of clang-cl.
+  const rejected = rejectedOptions(compiler, unknown)
+  return unknown.filter(({ name }) => !rejected.has(name))
+}
+
+function rejectedOptions(compiler: string, options: readonly ToldOption[]): ReadonlySet<string | undefined> {
+  const args = ['-###', ...options.flatMap(({ name }) => [name, '-w'])]
+  const { stderr } = spawnSync(compiler, args, { encoding: 'utf8' })
+  return new Set([...stderr.matchAll(/unknown argument:? '([^']+)'/g)].map(([, name]) => name))
 }
 
 /** All options that a compiler says it has, by name. */
 export function compilerOptions(compiler: string): readonly ToldOption[] {
-  const told = compilerFamily(compiler) === 'clang' ? clangOptions(compiler) : gccOptions(compiler)
+  const told =
+    compilerFamily(compiler) === 'clang'
+      ? [...clangOptions(compiler), ...driverOptions(compiler)]
+      : gccOptions(compiler)
   const options = new Map<string, ToldOption>()
   for (const { name, says } of told) {
     // `-falign-loops=<number>`, `-fstrub=all`; what holds a colon is for a driver that speaks to Windows.
     const plain = name.replace(/[<[{].*/, '').replace(/=.+/, '=')
-    if (!plain.includes(':') && says.length >= (options.get(plain)?.says.length ?? 0)) {
+    if (/^--?[^-:][^:]*$/.test(plain) && says.length >= (options.get(plain)?.says.length ?? 0)) {
       options.set(plain, { name: plain, says })
     }
   }
@@ -41,9 +54,33 @@ function clangOptions(compiler: string): readonly ToldOption[] {
     .map(([name = '', says = '']) => ({ name, says }))
 }
 
+/** An entry of the option table that clang's driver was built from. */
+export interface DriverOption extends ToldOption {
+  /** Whether its value is always the next argument. */
+  readonly isSeparate: boolean
+  readonly aliasOf: string | undefined
+}
+
+/** Includes the aliases that `--autocomplete` leaves out. Empty without the development headers of clang 18 or 19. */
+export function driverOptions(clang: string): readonly DriverOption[] {
+  const file = join(printed(clang, ['-print-resource-dir']).trim(), '../../../include/clang/Driver/Options.inc')
+  const entries = existsSync(file) ? [...readFileSync(file, 'utf8').matchAll(DRIVER_OPTION)] : []
+  const names = new Map(entries.map(([, name, id]) => [id, name]))
+  return entries.map(([, name = '', , kind, alias]) => {
+    const aliasOf = names.get(alias)
+    return { name, says: aliasOf === undefined ? '' : `Same as ${aliasOf}.`, isSeparate: kind === 'Separate', aliasOf }
+  })
+}
+
+/** Prefix, name, id, kind, group, alias, the alias's arguments, flags and visibility. */
+const DRIVER_OPTION =
+  /^OPTION\(\w+, "(-[^"]+)", (\w+), (\w+), \w+, (\w+), (?:nullptr|"[^"]*"), [^,]*, [^,]*DefaultVis/gm
+
 /** `  -fNAME   What it does`, and more of that on further lines that are indented deeper. */
 function gccOptions(compiler: string): readonly ToldOption[] {
-  const classes = ['common', 'optimizers', 'warnings', 'c', 'c++', 'target'].map((name) => `--help=${name}`)
+  const classes = ['common', 'optimizers', 'warnings', 'c', 'c++', 'target', 'undocumented'].map(
+    (name) => `--help=${name}`,
+  )
   const entries = printed(compiler, classes).matchAll(/^ {2}(-\S+)(.*(?:\n {8,}.*)*)/gm)
   return [...entries].map(([, name = '', says = '']) => ({ name, says: says.replace(/\s+/g, ' ').trim() }))
 }

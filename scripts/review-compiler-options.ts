@@ -5,6 +5,7 @@ import { unknownOptions } from './compiler-options.ts'
 // An option that no table knows keeps a compile local. For a new compiler:
 // - `node scripts/review-compiler-options.ts clang-99` lists what it says of such options (without a name: gcc and clang)
 // - those that read or write a file, load code or look at the machine get a row in src/compiler/option-allowlist
+// - those that are not worth supporting go into unsupported.ts there
 // - `node scripts/review-compiler-options.ts --harmless -fNAME -mNAME=` puts the others into harmless-names.ts
 
 const LIST = join(import.meta.dirname, '../src/compiler/option-allowlist/harmless-names.ts')

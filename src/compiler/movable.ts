@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { inFolder } from './calls/file-name.ts'
-import type { ClassifiedOption, CompileInvocation, CompilerFamily } from './calls/invocation.ts'
+import type { ClassifiedOption, CompileInvocation } from './calls/invocation.ts'
 import { LANGUAGES } from './calls/source-language.ts'
 import { FAMILIES } from './families/families.ts'
 import type { Site } from './moved-dependencies.ts'
@@ -49,15 +49,15 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   if (LANGUAGES[invocation.language].objectiveC) return false
   if (belowRoot(compiler, root) !== undefined || env.some((variable) => variable.includes(root))) return false
   if (!outputs.every((name) => staysInside(name, { cwd, root }))) return false
-  const paths = [source, ...options.flatMap((option) => pathIn(option) ?? [])]
+  const paths = [source, ...options.flatMap(({ path }) => path ?? [])]
   if (!paths.every((path) => staysInside(path, { cwd, root }))) return false
-  if (!options.every((option) => isKnown(option, family, root))) return false
+  if (!options.every((option) => isKnown(option, root))) return false
 
   const isTold = paths.some((path) => path.startsWith(root))
   const isRelative = paths.some((path) => !path.startsWith('/'))
   // gcc uses the canonical absolute path of a system header if that is shorter.
   const marks =
-    naming.marksSystem || options.some((option) => isSystemFolder(option) && !pathIn(option)?.startsWith('/'))
+    naming.marksSystem || options.some((option) => option.paths === 'system-headers' && !option.path?.startsWith('/'))
   if (isRelative && marks) return false
   const maps = options.flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? [])
   // Mapping a prefix of the root leaves the rest of the root's path in the output.
@@ -73,14 +73,14 @@ function isMovable(question: MovableQuestion, root: string): boolean {
 
 /** Whether the names of a call's directories reach its outputs only as they are spelt, where they can be replaced. */
 export function recordsNamesLiterally(
-  { mode, options, extraOutputs, extraInputs, family }: CompileInvocation,
+  { mode, options, extraOutputs, extraInputs }: CompileInvocation,
   naming: FileNaming,
 ): boolean {
   if (extraOutputs.length + extraInputs.length > 0) return false
   if (mode === 'dependencies') return true
   // The compiler may compute with `__FILE__`, and split a long string over several lines of assembly.
   if (mode === 'assembly' || namesFiles(options, naming)) return false
-  return options.every((option) => option.stage === 'link' || isKnown(option, family, NO_PATH))
+  return options.every((option) => option.stage === 'link' || isKnown(option, NO_PATH))
 }
 
 /** No argument contains it. */
@@ -115,26 +115,12 @@ function staysInside(path: string, { cwd, root }: Site): boolean {
   return isOfMachine || belowRoot(posix.normalize(inFolder(cwd, path)), root) !== undefined
 }
 
-/** The file or directory that an option names. */
-function pathIn({ args: [arg = '', next] }: ClassifiedOption): string | undefined {
-  const [option] = PATH_OPTION.exec(arg) ?? []
-  return option === undefined ? undefined : arg.slice(option.length) || next
-}
-
-const PATH_OPTION = /^-(?:I|isystem|iquote|idirafter|include|imacros)/
-
-function isSystemFolder({ args: [arg = ''] }: ClassifiedOption): boolean {
-  return arg.startsWith('-isystem') || arg.startsWith('-idirafter')
-}
-
-function isKnown(option: ClassifiedOption, family: CompilerFamily, root: string): boolean {
-  const { args } = option
-  const [arg = ''] = args
-  if (pathIn(option) !== undefined) return true
-  const map = prefixMap(arg)
+function isKnown({ args, paths, path }: ClassifiedOption, root: string): boolean {
+  // clang takes a version and a name from the last `*.sdk` in a sysroot's path, which must not be in the part that moves.
+  if (path !== undefined) return !(path.startsWith(root) && root.includes('.sdk'))
+  const map = prefixMap(args[0] ?? '')
   if (map !== undefined) return !map.to.includes(root)
-  if (arg === '-fopenmp') return !FAMILIES[family].outputs.namesOpenMpAfterInodes
-  return KNOWN.test(arg) && !args.some((each) => each.includes(root))
+  return paths === 'none' && !args.some((each) => each.includes(root))
 }
 
 function hasDebugInfo(options: readonly ClassifiedOption[]): boolean {
@@ -143,26 +129,3 @@ function hasDebugInfo(options: readonly ClassifiedOption[]): boolean {
 }
 
 const DEBUG_LEVEL = /^-g(?:gdb)?[0-3]?$|^-gdwarf(?:-[2-5])?$/
-
-/** Options that do not record the directory, hash file names or put them into sections that cannot be searched. */
-const KNOWN = new RegExp(
-  [
-    '^-(?:[ODUm]|W(?![alp],)|Wp,-[DU]|-?std=|-?target|f(?:file|debug)-compilation-dir=)',
-    '^-(?:ansi|w|pipe|pthread|nostdinc|nostdinc\\+\\+|trigraphs|undef|pedantic|pedantic-errors|Qunused-arguments)$',
-    '^-Wa,--noexecstack$',
-    '^--(?:no-default-config|(?:start|end)-no-unused-arguments)$',
-    DEBUG_LEVEL.source,
-    `^-f(?:no-)?(?:${[
-      'PIC|PIE|pic|pie|plt|common|exceptions|rtti|permissive|wrapv|trapv|freestanding|hosted|openmp-simd',
-      'strict-(?:aliasing|overflow|enums|flex-arrays.*)|omit-frame-pointer|visibility.*|stack-(?:protector|clash|check).*',
-      'cf-protection.*|(?:data|function)-sections|(?:un)?signed-char|short-(?:enums|wchar)|(?:color-)?diagnostics-.*',
-      'color-diagnostics|caret-diagnostics|message-length=0|max-errors=.*|track-macro-expansion=.*|math-errno',
-      'fast-math|(?:un)?safe-math-optimizations|(?:trapping|rounding|finite|associative|reciprocal)-math.*|signed-zeros',
-      'fp-contract=.*|excess-precision=.*|float-store|threadsafe-statics|use-cxa-atexit|operator-names|char8_t',
-      'sized-deallocation|aligned-new|coroutines|concepts|(?:template|constexpr).*|gnu89-inline|ms-extensions|ident',
-      'builtin.*|inline.*|unroll-(?:all-)?loops|tree-.*|(?:asynchronous-)?unwind-tables|semantic-interposition',
-      'delete-null-pointer-checks|optimize-sibling-calls|merge-(?:all-)?constants|zero-(?:initialized|call).*',
-      'trivial-auto-var-init=.*|tls-model=.*|abi-version=.*|jump-tables|align-.*|reorder-.*|ipa-.*|gcse.*|ivopts',
-    ].join('|')})$`,
-  ].join('|'),
-)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { suite, test } from 'node:test'
-import { compilerOptions, unknownOptions } from '../../scripts/compiler-options.ts'
+import { compilerOptions, driverOptions, unknownOptions } from '../../scripts/compiler-options.ts'
 import { FAMILIES } from '../../src/compiler/families/families.ts'
 import { matchOption } from '../../src/compiler/option-allowlist/option.ts'
 import { compilerFamily } from '../../src/compiler/toolchain/compiler-names.ts'
@@ -10,7 +10,7 @@ import { compilerFamily } from '../../src/compiler/toolchain/compiler-names.ts'
 const NAMES_A_FILE = /(?<!=)<(?:file|path|dir)|\b(?:path|file) to\b|\bto file\b|\b(?:in|from|into) (?:the )?<?file\b/i
 
 suite('the options that compilers say they have', () => {
-  for (const compiler of ['gcc', 'clang']) {
+  for (const compiler of ['gcc', 'aarch64-linux-gnu-gcc', 'arm-none-eabi-gcc', 'clang', 'clang-19', 'clang-22']) {
     const skip = spawnSync(compiler, ['--version']).status === 0 ? false : `${compiler} is not installed`
 
     test(`${compiler}: each was looked at, and is distributable or not for a reason`, { skip }, () => {
@@ -27,4 +27,27 @@ suite('the options that compilers say they have', () => {
       assert.deepEqual(harmless, [])
     })
   }
+})
+
+suite('the option table of clang’s driver', () => {
+  const options = spawnSync('clang-19', ['--version']).status === 0 ? driverOptions('clang-19') : []
+  const skip = options.length > 0 ? false : 'libclang-19-dev is not installed'
+  const match = (name: string) => matchOption(FAMILIES.clang.driver.options, [name, 'value'], 0)
+  const isAllowed = (name: string) => 'stage' in (match(name)?.meaning ?? {})
+
+  test('no alias is allowed where its option is refused, unless it turns that off', { skip }, () => {
+    const aliases = options.filter(({ aliasOf }) => aliasOf !== undefined && 'local' in (match(aliasOf)?.meaning ?? {}))
+    assert.deepEqual(
+      aliases.map(({ name }) => name).filter((name) => isAllowed(name) && !name.startsWith('-fno-')),
+      [],
+    )
+  })
+
+  test('no separate value is taken for an input file', { skip }, () => {
+    const names = options.filter(({ isSeparate }) => isSeparate).map(({ name }) => name)
+    assert.deepEqual(
+      names.filter((name) => isAllowed(name) && match(name)?.argCount !== 2),
+      [],
+    )
+  })
 })

@@ -1,7 +1,7 @@
 import { FAMILIES } from '../families/families.ts'
-import { assemblerObjection, listingOf } from '../option-allowlist/assembler.ts'
-import { CLANG_FLAGS } from '../option-allowlist/inner-names.ts'
-import { matchOption, type OptionMatch, type OptionRole } from '../option-allowlist/option.ts'
+import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-allowlist/assembler.ts'
+import { FRONTEND_OPTIONS } from '../option-allowlist/inner-names.ts'
+import { matchOption, type OptionMatch, type OptionRole, pathUseOf } from '../option-allowlist/option.ts'
 import {
   type DependencyOptions,
   noDependencyOptions,
@@ -163,13 +163,16 @@ class WordReader implements CommandLine {
     }
   }
 
-  option({ name, meaning, value }: OptionMatch, args: readonly string[]): void {
+  option(match: OptionMatch, args: readonly string[]): void {
+    const { name, meaning, value } = match
     this.#current = args
     if ('local' in meaning) this.refuse(meaning.local)
     else if ('role' in meaning) ROLES[meaning.role](this, this.#family, name, value ?? '', args)
     else {
       const { stage, trait, writes, names, needsTree } = meaning
-      this.options.push(trait === undefined ? { args, stage } : { args, stage, trait })
+      const paths = pathUseOf(match)
+      const path = paths && paths !== 'none' && value
+      this.options.push({ args, stage, ...(trait && { trait }), ...(paths && { paths }), ...(path && { path }) })
       this.need(needsTree)
       if (names === 'input' && value !== undefined) this.namedInputs.push(value)
       if (names === 'output' && value !== undefined) this.namedOutputs.push(value)
@@ -194,14 +197,14 @@ class WordReader implements CommandLine {
   innerArg(arg: string, args: readonly string[]): void {
     const option = this.#innerOption
     this.#innerOption = undefined
-    if (option === undefined && CLANG_FLAGS.has(arg)) {
-      this.need('unknown-option')
-      this.options.push({ args, stage: 'both' })
+    const match = option === undefined ? matchOption(FRONTEND_OPTIONS, [arg], 0) : undefined
+    if (match !== undefined) {
+      this.option(match, args)
       return
     }
     this.need(option === FEATURE || arg === FEATURE ? 'host-specific' : 'precompiled-header')
     if (option !== undefined) {
-      this.options.push({ args: ['-Xclang', option, ...args], stage: 'both' })
+      this.options.push({ args: ['-Xclang', option, ...args], stage: 'both', ...(option === FEATURE && NO_PATHS) })
       if (option === '-include-pch') this.namePrecompiled(arg)
       if (option === FEATURE && !/^[+-][\w.-]+$/.test(arg)) this.refuse('unknown-option')
     } else if (INNER_OPTIONS.has(arg)) this.#innerOption = arg
@@ -217,7 +220,7 @@ class WordReader implements CommandLine {
     if (reason !== undefined) this.refuse(reason)
     else if (listings.some(({ hasSource }) => hasSource))
       this.options.push({ args, stage: 'compile', trait: 'lists-source' })
-    else this.options.push({ args, stage: 'compile' })
+    else this.options.push({ args, stage: 'compile', ...(!assemblerUsesPaths(passed) && NO_PATHS) })
     for (const { path } of listings) {
       if (this.#hasListing) this.refuse('extra-output') // Only the last one is written.
       this.#hasListing = true
@@ -294,6 +297,8 @@ class WordReader implements CommandLine {
   }
 }
 
+const NO_PATHS = { paths: 'none' } as const
+
 /** Enables or disables a CPU feature: `+avx`, `-avx`. */
 const FEATURE = '-target-feature'
 const INNER_OPTIONS: ReadonlySet<string> = new Set(['-include-pch', '-include', FEATURE])
@@ -321,7 +326,7 @@ const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
   language: (reader, _family, _name, value) => reader.language(value),
   architecture: (reader, _family, _name, _value, args) => {
     reader.architectures += 1
-    reader.options.push({ args, stage: 'both' })
+    reader.options.push({ args, stage: 'both', ...NO_PATHS })
     if (reader.architectures > 1) reader.refuse('several-architectures')
   },
   dependencies: (reader, _family, name, value, args) => {
@@ -334,7 +339,7 @@ const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
   'preprocessor-args': (reader, family, _name, value, args) => {
     const parts = value.split(',')
     if (noteDependencyArgs(reader.dependencies, family, parts)) return
-    if (parts.every((part) => /^-[DU]./.test(part))) reader.options.push({ args, stage: 'macro' })
+    if (parts.every((part) => /^-[DU]./.test(part))) reader.options.push({ args, stage: 'macro', ...NO_PATHS })
     else if (parts.every((part) => tunesCode(family, part))) {
       reader.options.push({ args, stage: 'both' })
       reader.need('host-specific') // Preprocessed source is compiled without it.

@@ -91,7 +91,21 @@ export interface ClassifiedOption {
   readonly stage: OptionStage
   /** A property that restricts how the compile can be distributed. */
   readonly trait?: OptionTrait
+  readonly paths?: PathUse
+  /** The option's value, if `paths` says that it is a path. */
+  readonly path?: string
 }
+
+/**
+ * How an option can bring a path into the output. An option without this property may record the directory, hash a file
+ * name or compress it, so its results are not used in other directories.
+ */
+export type PathUse =
+  | 'none'
+  /** Its value is a header or a directory of headers, whose names are recorded as they are written. */
+  | 'headers'
+  /** The same for system headers, whose names gcc may shorten. */
+  | 'system-headers'
 
 /** `macro` options define macros, so the compile needs them whenever the source is sent with macros unexpanded. */
 export type OptionStage = 'preprocess' | 'macro' | 'compile' | 'both' | 'link'

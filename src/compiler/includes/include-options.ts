@@ -75,7 +75,7 @@ const ROWS: readonly Row[] = [
   { value: 'either', names: '-imultilib -imultiarch', role: 'target' },
   { value: 'next', names: '-target -arch -resource-dir', role: 'target' },
   { value: 'glued', names: '-m --target= -stdlib= -resource-dir= --gcc-toolchain=', role: 'target' },
-  { value: 'none', names: '-nostdinc -nostdinc++ -nobuiltininc -nostdlibinc -ibuiltininc', role: 'target' },
+  { value: 'none', names: '-EB -EL -nostdinc -nostdinc++ -nobuiltininc -nostdlibinc -ibuiltininc', role: 'target' },
   { value: 'none', names: '--no-standard-includes -ffreestanding', role: 'target' },
   { value: 'glued', names: '--gcc-triple= --gcc-install-dir=', role: 'target' },
   { value: 'none', names: '--no-default-config -no-canonical-prefixes -canonical-prefixes', role: 'target' },
@@ -117,9 +117,16 @@ const PLAIN_CHARSET = /^(?:utf-?8|us-ascii|ascii|iso-?8859-?\d+|latin-?\d+)$/i
 /** Extracts the include options from a parsed command line, ignoring all other options. */
 export function includeOptions(options: readonly { readonly args: readonly string[] }[]): IncludeOptions {
   const reader = new OptionReader()
-  for (const { args } of options) reader.readOne(args[0] === '-Xclang' ? frontendArgs(args) : args, 0)
+  for (const { args } of options) {
+    const [option, passed = ''] = args
+    if (option !== '-Xclang') reader.readOne(args, 0)
+    else if (passed.startsWith(`${WITH_SYSROOT}/`)) reader.belowSysroot.push(passed.slice(WITH_SYSROOT.length))
+    else reader.readOne(frontendArgs(args), 0)
+  }
   return reader.done()
 }
+
+const WITH_SYSROOT = '-iwithsysroot'
 
 /** Unwraps `-Xclang -include -Xclang x.h` into the arguments that the frontend receives. */
 function frontendArgs(args: readonly string[]): readonly string[] {
@@ -130,6 +137,8 @@ class OptionReader {
   quote: string[] = []
   bracket: string[] = []
   readonly system: string[] = []
+  /** The driver passes `-Xclang` options last, so these follow every `-isystem`. */
+  readonly belowSysroot: string[] = []
   readonly cxxSystem: string[] = []
   readonly after: string[] = []
   readonly embed: string[] = []
@@ -161,9 +170,12 @@ class OptionReader {
   }
 
   done(): IncludeOptions {
-    const { quote, bracket, system, after, embed, frameworks, systemFrameworks, skipsIncluder } = this
-    const { cxxSystem, forcedIncludes, defines, targetArgs, unsupported } = this
+    const { quote, bracket, after, embed, frameworks, systemFrameworks, skipsIncluder } = this
+    const { cxxSystem, forcedIncludes, defines, targetArgs, belowSysroot } = this
     const sysroot = this.isysroot ?? this.sysroot
+    const system = [...this.system, ...belowSysroot.map((path) => `${sysroot}${path}`)]
+    // A compiler does not report its built-in sysroot.
+    const unsupported = this.unsupported ?? (belowSysroot.length > 0 && !sysroot ? WITH_SYSROOT : undefined)
     const folders = { quote, bracket, system, after, embed, frameworks, systemFrameworks, skipsIncluder, sysroot }
     return { ...folders, cxxSystem, forcedIncludes, defines, targetArgs, unsupported }
   }

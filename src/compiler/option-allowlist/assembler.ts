@@ -1,18 +1,21 @@
 import type { LocalReason } from '../calls/local-reason.ts'
-import { matchOption, type OptionRow, optionTable } from './option.ts'
+import { matchOption, type OptionRow, optionTable, pathUseOf } from './option.ts'
 
 /** Options passed with `-Wa,`. A remote assembler may read only its own input. */
 const ASSEMBLER_ROWS: readonly OptionRow[] = [
   {
     value: 'none',
     names: '--execstack --noexecstack --fatal-warnings --warn --no-warn -W',
-    means: { stage: 'compile' },
+    means: { stage: 'compile', paths: 'none' },
   },
   { value: 'none', names: '--32 --64 --x32 --divide --relax --no-relax -L --keep-locals', means: { stage: 'compile' } },
   { value: 'none', names: '--strip-local-absolute --reduce-memory-overheads', means: { stage: 'compile' } },
   { value: 'none', names: '--compress-debug-sections --nocompress-debug-sections', means: { stage: 'compile' } },
+  { value: 'none', names: '--crel --no-crel --allow-experimental-crel', means: { stage: 'compile', paths: 'none' } },
+  { value: 'none', names: '--gsframe --gsframe=no --trap -EB -EL', means: { stage: 'compile' } },
   { value: 'next', names: '--defsym', means: { stage: 'compile' } },
-  { value: 'glued', names: '-m --gdwarf- -gdwarf- --size-check=', means: { stage: 'compile', plain: true } },
+  { value: 'glued', names: '-m', means: { stage: 'compile', paths: 'none', plain: true } },
+  { value: 'glued', names: '--gdwarf- -gdwarf- --size-check=', means: { stage: 'compile', plain: true } },
   { value: 'glued', names: '--compress-debug-sections= --elf-stt-common=', means: { stage: 'compile', plain: true } },
   { value: 'glued', names: '--generate-missing-build-notes= --hash-size=', means: { stage: 'compile', plain: true } },
   { value: 'glued', names: '-a -o --MD --statistics', means: { local: 'extra-output' } },
@@ -53,4 +56,12 @@ export function assemblerObjection(args: readonly string[]): LocalReason | undef
     at += match.argCount
   }
   return undefined
+}
+
+/** Whether the arguments of one `-Wa,ARG,ARG` can bring a path into the object. */
+export function assemblerUsesPaths(args: readonly string[]): boolean {
+  return args.some((_, at) => {
+    const match = matchOption(ASSEMBLER_OPTIONS, args, at)
+    return match === undefined || pathUseOf(match) !== 'none'
+  })
 }

@@ -1,6 +1,7 @@
 import { LLVM_NAMES } from './inner-names.ts'
 import { type OptionRow, optionTable } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
+import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
 
 const CLANG_ROWS: readonly OptionRow[] = [
   { value: 'none', names: '--help-hidden', means: { role: 'ask' } },
@@ -10,24 +11,43 @@ const CLANG_ROWS: readonly OptionRow[] = [
   { value: 'either', names: '-cxx-isystem -isystem-after -stdlib++-isystem', means: { stage: 'preprocess' } },
   { value: 'either', names: '-iframework -iwithsysroot -iframeworkwithsysroot', means: { stage: 'preprocess' } },
   { value: 'either', names: '-ivfsoverlay', means: { stage: 'preprocess' } },
-  { value: 'none', names: '-nobuiltininc -nostdlibinc -ibuiltininc', means: { stage: 'preprocess' } },
+  { value: 'none', names: '-nobuiltininc -nostdlibinc -ibuiltininc', means: { stage: 'preprocess', paths: 'none' } },
 
-  { value: 'next', names: '-target -meabi -mthread-model', means: { stage: 'both' } },
+  { value: 'next', names: '-target -meabi -mthread-model', means: { stage: 'both', paths: 'none' } },
   {
     value: 'glued',
     names: '--target= -stdlib= -fclang-abi-compat= -fms-compatibility-version=',
-    means: { stage: 'both' },
+    means: { stage: 'both', paths: 'none' },
   },
   { value: 'next', names: '-fdebug-compilation-dir', means: { stage: 'both' } },
-  { value: 'glued', names: '-ffile-compilation-dir= -fcoverage-compilation-dir=', means: { stage: 'both' } },
-  { value: 'none', names: '-integrated-as -Qunused-arguments', means: { stage: 'both' } },
+  { value: 'glued', names: '-ffile-compilation-dir=', means: { stage: 'both', paths: 'none' } },
+  { value: 'glued', names: '-fcoverage-compilation-dir=', means: { stage: 'both' } },
+  {
+    value: 'none',
+    names: '-integrated-as -Qunused-arguments -Qn -Qy -no-cpp-precomp',
+    means: { stage: 'both', paths: 'none' },
+  },
+  {
+    value: 'none',
+    names: '-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang',
+    means: { stage: 'both', paths: 'none', trait: 'one-call' },
+  },
   // An external assembler is not part of the toolchain: it may differ on a peer, or change over time.
   { value: 'none', names: '-no-integrated-as -fno-integrated-as', means: { local: 'host-specific' } },
   { value: 'none', names: '-fno-integrated-objemitter', means: { local: 'host-specific' } },
-  { value: 'none', names: '--start-no-unused-arguments --end-no-unused-arguments', means: { stage: 'both' } },
-  { value: 'none', names: '--no-default-config', means: { stage: 'both' } },
+  {
+    value: 'none',
+    names: '--start-no-unused-arguments --end-no-unused-arguments',
+    means: { stage: 'both', paths: 'none' },
+  },
+  { value: 'none', names: '--no-default-config', means: { stage: 'both', paths: 'none' } },
   // These select the gcc whose headers are used. Distributions set them in clang's configuration files.
-  { value: 'glued', names: '--gcc-triple= --gcc-install-dir= --gcc-toolchain=', means: { stage: 'preprocess' } },
+  { value: 'glued', names: '--gcc-triple=', means: { stage: 'preprocess', paths: 'none' } },
+  {
+    value: 'glued',
+    names: '--gcc-install-dir= --gcc-toolchain=',
+    means: { stage: 'preprocess', paths: 'system-headers' },
+  },
   // The directory of the built-in headers and the sanitizers' ignore lists. Nix's wrapper sets it.
   { value: 'next', names: '-resource-dir', means: { stage: 'preprocess' } },
   { value: 'glued', names: '-resource-dir=', means: { stage: 'preprocess' } },
@@ -75,7 +95,13 @@ const CLANG_ROWS: readonly OptionRow[] = [
     names: '--analyze -fproc-stat-report',
     means: { local: 'extra-output' },
   },
-  { value: 'glued', names: '-fcrash-diagnostics-dir= -gen-reproducer', means: { local: 'extra-output' } },
+  // Written only after a crash, and a compile that fails on a peer is repeated locally.
+  {
+    value: 'glued',
+    names: '-fcrash-diagnostics-dir=',
+    means: { stage: 'both', paths: 'none', trait: 'one-call', needsTree: 'extra-output' },
+  },
+  { value: 'glued', names: '-gen-reproducer', means: { local: 'extra-output' } },
   { value: 'none', names: '-emit-llvm', means: { stage: 'both', trait: 'one-call', needsTree: 'extra-output' } },
   { value: 'none', names: '-emit-ast -emit-interface-stubs', means: { local: 'extra-output' } },
   { value: 'glued', names: '-fdepfile-entry= -objcmt- -object', means: { local: 'extra-output' } },
@@ -94,7 +120,7 @@ const CLANG_ROWS: readonly OptionRow[] = [
     '-fsanitize-coverage-whitelist= -fsanitize-coverage-blacklist= -fsanitize-coverage-blocklist=',
     '-fxray-always-instrument= -fxray-never-instrument= -fxray-attr-list=',
     '-frandomize-layout-seed-file= -fbasic-block-sections=list= -fprofile-list=',
-    '-fprofile-instr-use= -fprofile-sample-use=',
+    '-fprofile-instr-use= -fprofile-sample-use= --warning-suppression-mappings=',
   ].map(
     (names): OptionRow => ({
       value: 'glued',
@@ -104,6 +130,7 @@ const CLANG_ROWS: readonly OptionRow[] = [
   ),
   { value: 'next', names: '-fopenmp-host-ir-file-path', means: { local: 'extra-input' } },
 
+  { value: 'none', names: '-fprofile-sample-accurate', means: { stage: 'both' } },
   { value: 'glued', names: '-fpass-plugin=', means: { local: 'plugin' } },
   { value: 'next', names: '-load -add-plugin -plugin', means: { local: 'plugin' } },
   {
@@ -162,7 +189,14 @@ const CLANG_ROWS: readonly OptionRow[] = [
     value: 'next',
     names: '-mllvm',
     // In a link-only command, clang warns that this option is unused.
-    means: { stage: 'both', trait: 'one-call', known: LLVM_NAMES, plain: true, needsTree: 'unknown-option' },
+    means: {
+      stage: 'both',
+      paths: 'none',
+      trait: 'one-call',
+      known: LLVM_NAMES,
+      plain: true,
+      needsTree: 'unknown-option',
+    },
   },
   { value: 'next', names: '-mmlir', means: { local: 'unknown-option' } },
   { value: 'glued', names: '-Xclang= -mllvm= -cc1 -ObjC', means: { local: 'unknown-option' } },
@@ -188,4 +222,4 @@ const CLANG_ROWS: readonly OptionRow[] = [
 ]
 
 /** The option table for clang: the shared options plus those specific to clang. */
-export const CLANG_OPTIONS = optionTable(SHARED_OPTIONS, CLANG_ROWS)
+export const CLANG_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, CLANG_ROWS)

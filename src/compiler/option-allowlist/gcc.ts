@@ -1,9 +1,12 @@
 import { type OptionRow, optionTable } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
+import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
 
 const GCC_ROWS: readonly OptionRow[] = [
   { value: 'either', names: '-A', means: { stage: 'macro' } },
   { value: 'either', names: '-imultilib -imultiarch', means: { stage: 'preprocess' } },
+  // Unlike clang, gcc does not name anything after the source's inode.
+  { value: 'none', names: '-fopenmp', means: { stage: 'both', paths: 'none' } },
 
   { value: 'none', names: '-gas-loc-support -gas-locview-support -gdescribe-dies', means: { stage: 'both' } },
   { value: 'none', names: '-ginline-points -gstatement-frontiers -gvariable-location-views', means: { stage: 'both' } },
@@ -85,4 +88,4 @@ const GCC_ROWS: readonly OptionRow[] = [
 ]
 
 /** The option table for gcc: the shared options plus those specific to gcc. */
-export const GCC_OPTIONS = optionTable(SHARED_OPTIONS, GCC_ROWS)
+export const GCC_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, GCC_ROWS)

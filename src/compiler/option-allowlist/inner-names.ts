@@ -1,21 +1,35 @@
+import { type KnownNames, optionTable } from './option.ts'
+
 /**
  * Options for clang's front end (`-Xclang`) and for LLVM (`-mllvm`) that only affect code generation. Hundreds of
  * others read or write files, load code or print, so only options seen in real builds are listed.
  */
 
-/** The allowed `-Xclang` arguments, matched exactly. */
-export const CLANG_FLAGS: ReadonlySet<string> = new Set(
-  `
--disable-O0-optnone -disable-lifetime-markers -disable-noundef-analysis -enable-noundef-analysis -disable-red-zone
--fuse-ctor-homing -fmerge-functions -vectorize-loops -vectorize-slp -no-opaque-pointers -opaque-pointers
--debug-info-kind=constructor -fexperimental-assignment-tracking=disabled
-`
-    .trim()
-    .split(/\s+/),
-)
+/** The allowed options of a single `-Xclang`. */
+export const FRONTEND_OPTIONS = optionTable([
+  {
+    value: 'none',
+    names: `-disable-O0-optnone -disable-lifetime-markers -disable-noundef-analysis -enable-noundef-analysis
+      -disable-red-zone -fmerge-functions -vectorize-loops -vectorize-slp -no-opaque-pointers -opaque-pointers
+      -debug-info-kind=constructor -debug-info-kind=limited -fexperimental-assignment-tracking=disabled`,
+    means: { stage: 'both', needsTree: 'unknown-option' },
+  },
+  { value: 'none', names: '-fuse-ctor-homing', means: { stage: 'both', paths: 'none', needsTree: 'unknown-option' } },
+  // A directory below the sysroot. Emscripten passes it.
+  {
+    value: 'glued',
+    names: '-iwithsysroot/',
+    means: { stage: 'both', paths: 'none', trait: 'one-call', needsTree: 'unknown-option' },
+  },
+  {
+    value: 'glued',
+    names: '--warning-suppression-mappings=',
+    means: { stage: 'both', trait: 'one-call', names: 'input', needsTree: 'extra-input' },
+  },
+])
 
 /** The allowed `-mllvm` options. LLVM accepts one or two dashes, with or without a plain value. */
-export const LLVM_NAMES: ReadonlySet<string> = new Set(
+export const LLVM_NAMES: KnownNames = new Map(
   `
 asan-constructor-kind asan-destructor-kind asan-detect-invalid-pointer-pair asan-force-dynamic-shadow asan-globals
 asan-globals-live-support asan-initialization-order asan-instrument-atomics asan-instrument-byval
@@ -41,9 +55,14 @@ x86-asm-syntax x86-branches-within-32B-boundaries x86-pad-for-align
 enable-ext-tsp-block-placement enable-gvn-hoist enable-gvn-sink enable-loop-distribute enable-loop-flatten
 enable-loopinterchange enable-machine-outliner enable-matrix enable-merge-functions enable-newgvn enable-shrink-wrap
 enable-tail-merge enable-unroll-and-jam hot-cold-split
-disable-partial-inlining disable-tail-calls disable-tail-duplicate
+disable-partial-inlining disable-tail-calls disable-tail-duplicate disable-lsr disable-auto-upgrade-debug-info
+combiner-global-alias-analysis split-threshold-for-reg-with-hint
+
+enable-emscripten-cxx-exceptions emscripten-cxx-exceptions-allowed enable-emscripten-sjlj wasm-enable-eh wasm-enable-sjlj
+wasm-use-legacy-eh
 `
     .trim()
     .split(/\s+/)
-    .flatMap((name) => [`-${name}`, `-${name}=`, `--${name}`, `--${name}=`]),
+    .flatMap((name) => [`-${name}`, `-${name}=`, `--${name}`, `--${name}=`])
+    .map((name) => [name, undefined]),
 )

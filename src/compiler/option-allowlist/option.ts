@@ -1,4 +1,4 @@
-import type { OptionStage, OptionTrait } from '../calls/invocation.ts'
+import type { OptionStage, OptionTrait, PathUse } from '../calls/invocation.ts'
 import type { LocalReason } from '../calls/local-reason.ts'
 
 /**
@@ -29,6 +29,7 @@ export type OptionMeaning =
   | {
       readonly stage: OptionStage
       readonly trait?: OptionTrait
+      readonly paths?: PathUse
       /** The suffix of an extra file that the option makes the compiler write next to the output. */
       readonly writes?: string
       /** The kind of file that the value names: an extra input, an extra output or a precompiled header. */
@@ -36,12 +37,15 @@ export type OptionMeaning =
       /** Rules out preprocessed mode: the compile is sent as an input tree, or runs locally with this reason. */
       readonly needsTree?: LocalReason
       /** If set, only these values are allowed. */
-      readonly known?: ReadonlySet<string>
+      readonly known?: KnownNames
       /** The option matches only if its value does not look like a file name. */
       readonly plain?: true
     }
   | { readonly local: LocalReason }
   | { readonly role: OptionRole }
+
+/** The values that an option allows. A `PathUse` overrides that of the option's row. */
+export type KnownNames = ReadonlyMap<string, PathUse | undefined>
 
 /** One row of an option table: space-separated names that share a value syntax and a meaning. */
 export interface OptionRow {
@@ -111,14 +115,20 @@ export function matchOption(table: OptionTable, args: readonly string[], at: num
 
 function holdsFor(meaning: OptionMeaning, value: string): boolean {
   if (!('stage' in meaning)) return true
-  if (meaning.known !== undefined && !isKnown(meaning.known, value)) return false
+  if (meaning.known !== undefined && !meaning.known.has(listedName(meaning.known, value))) return false
   return !meaning.plain || isPlain(value)
 }
 
-/** Looks a value up, ignoring a `no-` prefix and anything after `=`: `sanitize=address` matches `sanitize=`. */
-function isKnown(known: ReadonlySet<string>, value: string): boolean {
+/** How an option can bring a path into the output. */
+export function pathUseOf({ meaning, value = '' }: OptionMatch): PathUse | undefined {
+  if (!('stage' in meaning)) return undefined
+  return meaning.known?.get(listedName(meaning.known, value)) ?? meaning.paths
+}
+
+/** The name to look a value up by, without a `no-` prefix and anything after `=`: `sanitize=` for `sanitize=address`. */
+function listedName(known: KnownNames, value: string): string {
   const name = value.slice(0, value.indexOf('=') + 1) || value
-  return known.has(name) || (name.startsWith('no-') && known.has(name.slice(3)))
+  return name.startsWith('no-') && !known.has(name) ? name.slice(3) : name
 }
 
 /** Whether a value looks like a keyword or a number (`10.9`) rather than a file name (`list.txt`). */

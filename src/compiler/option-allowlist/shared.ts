@@ -30,18 +30,20 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { value: 'glued', names: '-Wa,', means: { role: 'assembler-args' } },
 
   // --- read by the preprocessor alone
-  { value: 'either', names: '-D -U', means: { stage: 'macro' } },
-  { value: 'none', names: '-undef', means: { stage: 'macro' } },
-  { value: 'either', names: '-I -isystem -iquote -idirafter', means: { stage: 'preprocess' } },
+  { value: 'either', names: '-D -U', means: { stage: 'macro', paths: 'none' } },
+  { value: 'none', names: '-undef', means: { stage: 'macro', paths: 'none' } },
+  { value: 'either', names: '-I -iquote', means: { stage: 'preprocess', paths: 'headers' } },
+  { value: 'either', names: '-isystem -idirafter', means: { stage: 'preprocess', paths: 'system-headers' } },
   { value: 'either', names: '-iprefix -iwithprefix -iwithprefixbefore', means: { stage: 'preprocess' } },
   // In a call that only links, clang warns that it is unused, except for Apple's targets.
   { value: 'either', names: '-F', means: { stage: 'preprocess', trait: 'one-call' } },
-  { value: 'next', names: '--sysroot', means: { stage: 'preprocess' } },
-  { value: 'glued', names: '--sysroot= -finput-charset=', means: { stage: 'preprocess' } },
-  { value: 'none', names: '-nostdinc -nostdinc++ -remap -fworking-directory', means: { stage: 'preprocess' } },
-  { value: 'none', names: '-fno-working-directory', means: { stage: 'preprocess' } },
-  { value: 'either', names: '-include', means: { stage: 'preprocess', trait: 'forced-include' } },
-  { value: 'either', names: '-imacros', means: { stage: 'preprocess', trait: 'forced-macros' } },
+  { value: 'next', names: '--sysroot', means: { stage: 'preprocess', paths: 'system-headers' } },
+  { value: 'glued', names: '--sysroot=', means: { stage: 'preprocess', paths: 'system-headers' } },
+  { value: 'glued', names: '-finput-charset=', means: { stage: 'preprocess', paths: 'none' } },
+  { value: 'none', names: '-nostdinc -nostdinc++', means: { stage: 'preprocess', paths: 'none' } },
+  { value: 'none', names: '-remap -fworking-directory -fno-working-directory', means: { stage: 'preprocess' } },
+  { value: 'either', names: '-include', means: { stage: 'preprocess', paths: 'headers', trait: 'forced-include' } },
+  { value: 'either', names: '-imacros', means: { stage: 'preprocess', paths: 'headers', trait: 'forced-macros' } },
   { value: 'none', names: '-traditional-cpp', means: { stage: 'preprocess', trait: 'resolves-macros' } },
   { value: 'none', names: '-I-', means: { local: 'unknown-option' } },
   { value: 'none', names: '-P -C -CC', means: { local: 'preprocess-only' } },
@@ -49,28 +51,45 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { value: 'next', names: '-Xpreprocessor', means: { local: 'unknown-option' } },
 
   // --- read by both stages
-  { value: 'none', names: '-ansi -trigraphs -pipe -pthread -pthreads -w -p -pg', means: { stage: 'both' } },
-  { value: 'none', names: '-no-canonical-prefixes -canonical-prefixes', means: { stage: 'both' } },
-  { value: 'glued', names: '-std= --std=', means: { stage: 'both' } },
-  { value: 'none', names: '-pedantic -pedantic-errors -Wpedantic', means: { stage: 'both', trait: 'pedantic' } },
-  { value: 'none', names: '-Wtraditional -Wsystem-headers', means: { stage: 'both', trait: 'pedantic' } },
+  { value: 'none', names: '-ansi -trigraphs -pipe -pthread -w -p -pg', means: { stage: 'both', paths: 'none' } },
+  { value: 'none', names: '-no-canonical-prefixes -canonical-prefixes', means: { stage: 'both', paths: 'none' } },
+  // With any other length, the line breaks in a message depend on the length of its path.
+  { value: 'none', names: '-fmessage-length=0', means: { stage: 'both', paths: 'none' } },
+  { value: 'glued', names: '-std= --std=', means: { stage: 'both', paths: 'none' } },
+  {
+    value: 'none',
+    names: '-pedantic -pedantic-errors --pedantic -Wpedantic',
+    means: { stage: 'both', paths: 'none', trait: 'pedantic' },
+  },
+  {
+    value: 'none',
+    names: '-Wtraditional -Wsystem-headers',
+    means: { stage: 'both', paths: 'none', trait: 'pedantic' },
+  },
   { value: 'glued', names: '-fdebug-prefix-map= -ffile-prefix-map= -fmacro-prefix-map=', means: { stage: 'both' } },
-  { value: 'glued', names: '-fcoverage-prefix-map= -fprofile-prefix-map= -frandom-seed=', means: { stage: 'both' } },
-  { value: 'glued', names: '-fdebug-compilation-dir=', means: { stage: 'both' } },
+  { value: 'glued', names: '-fcoverage-prefix-map= -fprofile-prefix-map=', means: { stage: 'both' } },
+  { value: 'glued', names: '-fdebug-compilation-dir= -frandom-seed=', means: { stage: 'both', paths: 'none' } },
   { value: 'glued', names: '-finstrument-functions-exclude-file-list=', means: { stage: 'compile' } },
   {
     value: 'glued',
     names: '-fbuiltin- -fno-builtin- -ffixed- -fcall-used- -fcall-saved- -ftemplate-depth- -finline-limit-',
-    means: { stage: 'both', plain: true },
+    means: { stage: 'both', paths: 'none', plain: true },
   },
-  { value: 'next', names: '--param', means: { stage: 'both', plain: true } },
-  { value: 'glued', names: '--param=', means: { stage: 'both', plain: true } },
+  { value: 'next', names: '--param', means: { stage: 'both', paths: 'none', plain: true } },
+  { value: 'glued', names: '--param=', means: { stage: 'both', paths: 'none', plain: true } },
   { value: 'either', names: '-G', means: { stage: 'both' } },
+  { value: 'none', names: '-pthreads', means: { stage: 'both' } },
+  // The byte order, which may select other headers.
+  { value: 'none', names: '-EB -EL', means: { stage: 'both', needsTree: 'unknown-option' } },
 
   // --- debug info
-  { value: 'none', names: '-g -g0 -g1 -g2 -ggdb -ggdb0 -ggdb1 -ggdb2', means: { stage: 'both' } },
-  { value: 'none', names: '-g3 -ggdb3', means: { stage: 'both', trait: 'macro-debug' } },
-  { value: 'none', names: '-gcolumn-info -gstrict-dwarf -gpubnames -ggnu-pubnames', means: { stage: 'both' } },
+  { value: 'none', names: '-g0 -g1 -g2 -ggdb -ggdb0 -ggdb1 -ggdb2', means: { stage: 'both', paths: 'none' } },
+  { value: 'none', names: '-g3 -ggdb3', means: { stage: 'both', paths: 'none', trait: 'macro-debug' } },
+  {
+    value: 'none',
+    names: '-gcolumn-info -gstrict-dwarf -gpubnames -ggnu-pubnames',
+    means: { stage: 'both', paths: 'none' },
+  },
   { value: 'none', names: '-gsplit-dwarf -gsplit-dwarf=split', means: { stage: 'both', writes: '.dwo' } },
   { value: 'none', names: '-gsplit-dwarf=single', means: { stage: 'both' } },
   { value: 'glued', names: '-gsplit-dwarf=', means: { local: 'extra-output' } },
@@ -85,12 +104,12 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   {
     value: 'none',
     names: '-fdiagnostics-format=text -fdiagnostics-format=json -fdiagnostics-format=json-stderr',
-    means: { stage: 'both', needsTree: 'extra-output' },
+    means: { stage: 'both', paths: 'none', needsTree: 'extra-output' },
   },
   {
     value: 'none',
     names: '-fdiagnostics-format=sarif-stderr -fdiagnostics-format=clang -fdiagnostics-format=msvc',
-    means: { stage: 'both', needsTree: 'extra-output' },
+    means: { stage: 'both', paths: 'none', needsTree: 'extra-output' },
   },
   { value: 'none', names: '-time', means: { local: 'extra-output' } },
 
@@ -103,7 +122,7 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   // Also matches `native+crypto`.
   { value: 'glued', names: '-march=native -mtune=native -mcpu=native', means: { local: 'host-specific' } },
   { value: 'either', names: '-B -b', means: { local: 'host-specific' } },
-  { value: 'either', names: '-isysroot', means: { stage: 'both', trait: 'sdk' } },
+  { value: 'either', names: '-isysroot', means: { stage: 'both', paths: 'system-headers', trait: 'sdk' } },
   { value: 'glued', names: '-specs= --specs=', means: { local: 'host-specific' } },
   { value: 'next', names: '-specs --specs -wrapper', means: { local: 'host-specific' } },
   {
@@ -141,9 +160,10 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { value: 'none', names: '-fprofile-update=atomic -fprofile-update=single', means: { stage: 'compile' } },
   { value: 'glued', names: '-fmodule -fcxx-modules -fimplicit-module -fprebuilt-', means: { local: 'modules' } },
   { value: 'glued', names: '-fpch', means: { local: 'precompiled-header' } },
+  { value: 'none', names: '-Winvalid-pch', means: { stage: 'both', paths: 'none', needsTree: 'precompiled-header' } },
   {
     value: 'none',
-    names: '-Winvalid-pch -fpch-instantiate-templates',
+    names: '-fpch-instantiate-templates',
     means: { stage: 'both', needsTree: 'precompiled-header' },
   },
 
@@ -163,10 +183,11 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
 
   // --- known to be harmless; an unlisted option might read or write files
   { value: 'glued', names: '-f', means: { stage: 'both', known: HARMLESS_NAMES['-f'], plain: true } },
-  { value: 'glued', names: '-m', means: { stage: 'both', known: HARMLESS_NAMES['-m'], plain: true } },
+  { value: 'glued', names: '-m', means: { stage: 'both', paths: 'none', known: HARMLESS_NAMES['-m'], plain: true } },
   { value: 'glued', names: '-g', means: { stage: 'both', known: HARMLESS_NAMES['-g'], plain: true } },
-  { value: 'none', names: '-O -O0 -O1 -O2 -O3 -O4 -O5 -O6 -O7 -O8 -O9', means: { stage: 'both' } },
-  { value: 'none', names: '-Os -Oz -Og -Ofast', means: { stage: 'both' } },
+  { value: 'none', names: '-g', means: { stage: 'both', paths: 'none' } },
+  { value: 'none', names: '-O -O0 -O1 -O2 -O3 -O4 -O5 -O6 -O7 -O8 -O9', means: { stage: 'both', paths: 'none' } },
+  { value: 'none', names: '-Os -Oz -Og -Ofast', means: { stage: 'both', paths: 'none' } },
   // `-W` is reserved for warnings, except for `-Wa,`, `-Wl,` and `-Wp,`, which have rows above.
-  { value: 'glued', names: '-W', means: { stage: 'both', plain: true } },
+  { value: 'glued', names: '-W', means: { stage: 'both', paths: 'none', plain: true } },
 ]

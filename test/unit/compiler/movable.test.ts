@@ -46,6 +46,9 @@ describe('the folder of a project does not matter', () => {
     'gcc -fopenmp -c ../src/a.c',
     'clang -g -fdebug-compilation-dir=. -c ../src/a.c',
     'gcc ../src/a.c -o a',
+    'clang -arch arm64 -isysroot /SDKs/MacOSX.sdk -stdlib=libc++ -fno-lto -ferror-limit=5 -c /w/src/a.c',
+    'gcc --sysroot=/w/sysroot --param max-unroll-times=2 -frandom-seed=1 -fmessage-length=0 -c /w/src/a.c',
+    'clang --sysroot /sdk -Xclang -iwithsysroot/include/compat -mllvm -disable-lsr -Wa,--crel -c ../src/a.c',
   ]) {
     test(line, () => assert.equal(rootOf(line), '/w'))
   }
@@ -75,6 +78,11 @@ describe('it may matter', () => {
     ['gcc --coverage -c ../src/a.c', 'data is written to it'],
     ['gcc -fsanitize=address -c ../src/a.c', 'programs name files when they fail'],
     ['gcc -isystem ../include -c ../src/a.c', 'gcc takes the shorter of two names'],
+    ['gcc --sysroot=../sysroot -c ../src/a.c', 'also in a sysroot'],
+    ['gcc -fmessage-length=72 -c /w/src/a.c', 'messages wrap at other words'],
+    ['gcc -Wa,--noexecstack,--gdwarf-5 -c ../src/a.c', 'the assembler records the directory'],
+    ['clang -funique-internal-linkage-names -c /w/src/a.c', 'symbols end in a hash of the path'],
+    ['clang -Xclang -debug-info-kind=constructor -c ../src/a.c', 'there is debug information without -g'],
     ['gcc -I../../include -c ../src/a.c', 'another folder has other neighbours'],
     ['gcc -c ../src/a.c -o ../../a.o', 'an output lies beside it'],
     ['clang -fopenmp -c ../src/a.c', 'clang tells the inode of the source'],
