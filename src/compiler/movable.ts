@@ -4,6 +4,7 @@ import type { ClassifiedOption, CompileInvocation } from './calls/invocation.ts'
 import { LANGUAGES } from './calls/source-language.ts'
 import { FAMILIES } from './families/families.ts'
 import type { Site } from './moved-dependencies.ts'
+import { mayTargetMsvc } from './targets.ts'
 import type { InputTree } from './trees/input-tree.ts'
 import { belowRoot, treeRoot } from './trees/tree-root.ts'
 
@@ -47,6 +48,8 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   if (mode === 'dependencies' || extraOutputs.length + extraInputs.length + precompiled.length > 0) return false
   // The GNU runtimes of Objective-C record the source's path, and no prefix map applies to it.
   if (LANGUAGES[invocation.language].objectiveC) return false
+  // Microsoft's ABI names anonymous namespaces after a hash of the source's path.
+  if (LANGUAGES[invocation.language].cxx && source.startsWith('/') && mayTargetMsvc('', invocation.args)) return false
   if (belowRoot(compiler, root) !== undefined || env.some((variable) => variable.includes(root))) return false
   if (!outputs.every((name) => staysInside(name, { cwd, root }))) return false
   const paths = [source, ...options.flatMap(({ path }) => path ?? [])]

@@ -82,6 +82,7 @@ describe('it may matter', () => {
     ['gcc -fmessage-length=72 -c /w/src/a.c', 'messages wrap at other words'],
     ['gcc -Wa,--noexecstack,--gdwarf-5 -c ../src/a.c', 'the assembler records the directory'],
     ['clang -funique-internal-linkage-names -c /w/src/a.c', 'symbols end in a hash of the path'],
+    ['clang --target=x86_64-pc-windows-msvc -c /w/src/a.cpp', 'so do anonymous namespaces'],
     ['clang -Xclang -debug-info-kind=constructor -c ../src/a.c', 'there is debug information without -g'],
     ['gcc -I../../include -c ../src/a.c', 'another folder has other neighbours'],
     ['gcc -c ../src/a.c -o ../../a.o', 'an output lies beside it'],
