@@ -121,7 +121,7 @@ export const CALL_ROWS = oracleTable(`
   with words for LLVM's ears, and a link | clang | -mllvm -inline-threshold=9 bare.c -shared -o out/bare.so | not-a-compile
   with words for LLVM's ears, unknown    | clang | -mllvm -stats -c main.c | unknown-option
   with harmless words for clang's ears   | clang | -Xclang -disable-O0-optnone -Xclang -fuse-ctor-homing -c main.c | tree | unknown-option
-  the NDK's debug options                | clang | -g -fno-limit-debug-info -fno-addrsig -c main.c | tree
+  the NDK's debug options                | clang | -g -fno-limit-debug-info -fno-addrsig -c main.c | tree | text but debug info
   Chromium's directory for crashes       | clang | -fcrash-diagnostics-dir=out/crashes -c main.c | tree | extra-output
   Emscripten's headers below the sysroot | clang | --sysroot=sdk -mllvm -disable-lsr -Xclang -iwithsysroot/compat -isystem sdk/first -include e.h -MD -c bare.c | tree | unknown-option | before: mkdir -p sdk/compat sdk/first sdk/usr/include; for d in compat first; do echo '#include_next <e.h>' >sdk/$d/e.h; done; echo 'int e;' >sdk/usr/include/e.h
   specs                                  | gcc | -specs=absent.specs -c main.c | host-specific
