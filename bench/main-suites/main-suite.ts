@@ -57,6 +57,8 @@ export interface Entry {
   readonly sendOnly?: true
   /** For a tool that cannot use the workers' compilers, and keeps every compile on the client. */
   readonly staysLocal?: true
+  /** Keeps a build on one machine from running beside others of its kind. */
+  readonly needsHost?: true
   /** Roughly how many compiles it can distribute, if not all. */
   readonly distributable?: number
   /** The timed builds. Without `cold`, an untimed build comes first. */

@@ -20,10 +20,11 @@ export function planSessions(
   )
   const runsOf = ({ suite, entry }: SessionPlan) =>
     entry.runs === 'every round' ? (rounds ?? (quick ? 1 : suite.rounds.full)) : 1
-  const alone = chosen.filter(({ entry }) => (entry.machines === 1 || entry.staysLocal) && entry.runs !== 'every round')
-  const others = chosen.filter((session) => !alone.includes(session))
-  const inTurns = Array.from({ length: Math.max(0, ...others.map(runsOf)) }, (_, round) =>
-    others.filter((session) => round < runsOf(session)),
-  )
-  return [...(alone.length > 0 ? [alone] : []), ...inTurns.flat().map((session) => [session])]
+  const inTurn = (round: number): readonly Stage[] => {
+    const due = chosen.filter((session) => round < runsOf(session))
+    const together = due.filter(({ entry }) => (entry.machines === 1 || entry.staysLocal) && !entry.needsHost)
+    const others = due.filter((session) => !together.includes(session))
+    return [...(together.length > 0 ? [together] : []), ...others.map((session) => [session])]
+  }
+  return Array.from({ length: Math.max(0, ...chosen.map(runsOf)) }, (_, round) => inTurn(round)).flat()
 }

@@ -158,7 +158,8 @@ export class Session {
         for (const program of programs) hash.update(await readFile(join(this.#tree, program)))
       }
       this.#digest = hash.digest('hex')
-      await this.#project.prove(this.#lab.field.client, this.#tree)
+      const { client } = this.#lab.field
+      await client.unlimited(() => this.#project.prove(client, this.#tree))
     } catch (error) {
       return `its programs do not work: ${messageOf(error).split('\n', 1)[0]}`
     }

@@ -32,19 +32,19 @@ function deskSuite(
   steps: readonly Step[],
   forDistcc: Pick<Entry, 'distributable'> = {},
 ): MainSuite {
-  const common = { machines: MACHINES, jobs: JOBS, steps, runs: 'once' } as const
+  const common = { machines: MACHINES, jobs: JOBS, steps, runs: 'every round' } as const
   return {
     name,
     title: `The simulated desk: ${title}`,
     question: `${title} with its default flags on the [simulated desk](#the-simulated-desk): \`make -j${JOBS}\`, or \`-j${DISTCC_JOBS}\` for distcc. The first column is \`hgbuild --compatible\`, and ${OURS_EXACT} is \`hgbuild\` without an option.`,
     quick: { title: 'A tiny project on the simulated desk', question: 'Thirteen small files, linked with LTO.' },
-    rounds: { full: 1 },
+    rounds: { full: 3 },
     project,
     setting: deskMachines,
     entries: [
       { ...common, contender: plain, machines: 1 },
-      { ...common, contender: { ...hybridgrid, name: OURS_EXACT }, staysLocal: true },
-      { ...common, contender: hybridgridCompatible, runs: 'every round' },
+      { ...common, contender: { ...hybridgrid, name: OURS_EXACT }, staysLocal: true, runs: 'once' },
+      { ...common, contender: hybridgridCompatible },
       {
         ...common,
         contender: { ...hybridgridCompatible, name: WITHOUT_PI },

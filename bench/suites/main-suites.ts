@@ -75,7 +75,7 @@ export const fourCoresSuite: MainSuite = {
   setting: equalMachines(CORES),
   // Such short builds feel every change in the host's speed, so both take turns.
   rounds: { full: 3 },
-  entries: [{ ...PLAIN, runs: 'every round' }, OURS],
+  entries: [{ ...PLAIN, runs: 'every round', needsHost: true }, OURS],
 }
 
 /** `make` without `-j`, where only looking ahead can keep more than one machine busy. */

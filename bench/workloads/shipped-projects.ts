@@ -56,8 +56,14 @@ export const cpython: ShippedProject = {
   compiles: 330,
   programs: ['python', 'Modules/*.so'],
   prove: async (host, tree) => {
-    const result = await host.run([join(tree, 'python'), '-c', 'import _decimal, _json'])
-    assert.equal(result.exitCode, 0, describeResult(result))
+    const tests = ['test_grammar', 'test_dict', 'test_struct', 'test_types']
+    for (const args of [
+      ['-c', 'import _decimal, _json'],
+      ['-m', 'test', ...tests],
+    ]) {
+      const result = await host.run([join(tree, 'python'), ...args], { timeoutMs: 120_000 })
+      assert.equal(result.exitCode, 0, describeResult(result))
+    }
   },
 }
 

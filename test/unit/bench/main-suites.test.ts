@@ -8,6 +8,7 @@ import { keptResults } from '../../../bench/document/write-results.ts'
 import type { Step } from '../../../bench/main-suites/main-suite.ts'
 import { planSessions } from '../../../bench/main-suites/plan.ts'
 import { Recorder } from '../../../bench/main-suites/recorder.ts'
+import { DESK_SUITES } from '../../../bench/suites/desk.ts'
 import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from '../../../bench/suites/main-suites.ts'
 
 describe('the plan of the main suites', () => {
@@ -31,6 +32,11 @@ describe('the plan of the main suites', () => {
     assert.deepEqual(planned(['distcc'], 1), ['redis distcc', 'curl distcc'])
     assert.equal(planned(['sccache']), 'none of the chosen main suites has sccache')
     assert.deepEqual(planned(['hybridgrid-serial']), ['redis hybridgrid-serial'])
+  })
+
+  test('repeats the plain builds of the desk in every round', () => {
+    const round = ['desk-curl plain, desk-cpython plain', 'desk-curl distcc', 'desk-cpython distcc']
+    assert.deepEqual(planned(['plain', 'distcc'], 2, DESK_SUITES.slice(1)), [...round, ...round])
   })
 
   test('runs the plain serial builds side by side', () => {
