@@ -10,13 +10,14 @@ import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
-import { capacity, hasCompiler, type PlacementPeer, takesGuess } from '../placing/placement.ts'
+import { takesGuess } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { Planned } from '../tools/tool.ts'
 import type { Steps } from './build-files/build-file.ts'
 import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type GuessedJob, planGuess } from './guess.ts'
+import { type GuessMesh, meshFor } from './guess-mesh.ts'
 import { GuessSpeeds } from './guess-speeds.ts'
 import { Guesses } from './guesses.ts'
 import type { BuildCommand, ListingsComponents } from './listings.ts'
@@ -181,46 +182,46 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const examples = new Set([...this.#examples, ...this.#unlearned.slice(-1)])
-    const placements = new Map([...examples].map((seen) => [seen, placementOf(this.#components, seen.job)]))
-    const isAble = (peer: PlacementPeer) => [...placements.values()].some((job) => hasCompiler(peer, job))
-    const needsText = ({ id }: PlacementPeer) =>
-      [...examples].some(({ job }) => job.remote?.actionFor(job.action, id)?.inputs?.kind !== 'tree')
-    const found = this.#components.spareSlots.find(needsText)
-    const [peers, spare] = [found.all.filter(isAble), found.spare.filter(({ peer }) => isAble(peer))]
-    const slots = peers.reduce((sum, peer) => sum + capacity(peer), 0)
+    const mesh = meshFor(this.#components, new Set([...this.#examples, ...this.#unlearned.slice(-1)]))
     // Build files are only read for a peer that could use them.
-    if (spare.length > 0) {
-      for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
-        if (await this.#inSlices(this.#forecast.learn(seen))) this.#mustPredict = true
-      if (this.#mustPredict || (this.#hasMore && this.#candidates.size < PREDICTIONS_MAX / 2)) {
-        await this.#predict()
-        return true
-      }
-    }
-    const { failures, vainScans, compiles, mostRunning: jobs } = this.#counts
+    if (mesh.spare.length > 0 && ((await this.#updateForecast()) || (await this.#guessOne(mesh)))) return true
+    if (mesh.spare.some(({ isFree }) => isFree)) this.#backlogMs = 0
+    return this.#checkOne()
+  }
+
+  /** Learns from the build's latest calls. Resolves to whether the candidates were renewed. */
+  async #updateForecast(): Promise<boolean> {
+    for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
+      if (await this.#inSlices(this.#forecast.learn(seen))) this.#mustPredict = true
+    const isDue = this.#mustPredict || (this.#hasMore && this.#candidates.size < PREDICTIONS_MAX / 2)
+    if (isDue) await this.#predict()
+    return isDue
+  }
+
+  /** Resolves to whether a guess was started. */
+  async #guessOne(mesh: GuessMesh): Promise<boolean> {
+    const { costs, spareSlots } = this.#components
+    const { spare, slots, needsText } = mesh
+    const { failures, vainScans, compiles, mostRunning } = this.#counts
     const isHopeful = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
-    const mayGuess = spare.length > 0 && isHopeful && this.guesses.mayAdd('goals', { slots, compiles })
-    if (mayGuess) for (const each of this.#candidates.values()) each.costMs = this.#components.costs.estimate(each.size)
-    const critical = mayGuess
-      ? this.localCores.choose(this.#candidates.values(), { jobs, peers, needsText })
-      : undefined
+    if (!isHopeful || !this.guesses.mayAdd('goals', { slots, compiles })) return false
+    for (const candidate of this.#candidates.values()) candidate.costMs = costs.estimate(candidate.size)
+    const critical = this.localCores.choose(this.#candidates.values(), mostRunning, mesh)
     if (critical !== undefined) {
       await this.#start(critical, undefined)
       return true
     }
-    for (const slot of mayGuess ? spare : []) {
+    for (const slot of spare) {
       // Beside local guesses, one preprocessor keeps a peer fed, and a second fills its idle slots.
-      const hasEnough = this.#components.spareSlots.preparing >= (slot.isFree ? 2 : 1)
+      const hasEnough = spareSlots.preparing >= (slot.isFree ? 2 : 1)
       if (this.localCores.room <= 0 && hasEnough && needsText(slot.peer)) continue
-      const candidate = this.#choose(slot, slots, placements, peers)
+      const candidate = this.#choose(slot, mesh)
       if (candidate === undefined) continue
       await this.#start(candidate, slot)
       this.#backlogMs = [...this.#candidates.values()].reduce((sum, { costMs }) => sum + costMs, 0) / slots
       return true
     }
-    if (spare.some(({ isFree }) => isFree)) this.#backlogMs = 0
-    return this.#checkOne()
+    return false
   }
 
   async #predict(): Promise<void> {
@@ -251,12 +252,7 @@ export class BuildSpeculation {
     return !this.#asked.has(id) && !this.guesses.has(id)
   }
 
-  #choose(
-    { peer }: SpareSlot,
-    slots: number,
-    placements: ReadonlyMap<Seen, DispatchJob>,
-    peers: readonly PlacementPeer[],
-  ): Candidate | undefined {
+  #choose({ peer }: SpareSlot, { slots, placements, peers }: GuessMesh): Candidate | undefined {
     const { clock, relativeSpeeds, cores, treeFiles } = this.#components
     const { compiles, running, mostRunning } = this.#counts
     // An output's directory is part of the key, and libtool creates it only just before the first compile into it.

@@ -1,7 +1,8 @@
 import { dirname } from 'node:path'
 import type { ExecutorComponents } from '../execution/components.ts'
-import { capacity, type PlacementPeer } from '../placing/placement.ts'
+import type { PlacementPeer } from '../placing/placement.ts'
 import type { Candidate } from './candidate.ts'
+import type { GuessMesh } from './guess-mesh.ts'
 import { canGuessLocally } from './local-guess.ts'
 import { criticalGuess } from './next-guess.ts'
 import type { SpareSlots } from './spare-slots.ts'
@@ -9,13 +10,6 @@ import type { SpareSlots } from './spare-slots.ts'
 export type LocalCoresComponents = Pick<ExecutorComponents, 'clock' | 'localSlots' | 'lightSlots' | 'treeFiles'> & {
   readonly spareSlots: Pick<SpareSlots, 'preparing'>
   readonly cores: number
-}
-
-export interface LocalChoice {
-  /** How many compiles the build has run at once. */
-  readonly jobs: number
-  readonly peers: readonly PlacementPeer[]
-  readonly needsText: (peer: PlacementPeer) => boolean
 }
 
 /** Gives this machine's cores to the compiles that may decide when one build ends, and keeps other work off them. */
@@ -37,14 +31,16 @@ export class LocalCores {
     return cores - localSlots.used - Math.max(lightSlots.used, spareSlots.preparing)
   }
 
-  /** The next guess for this machine. A serial build gets none, because its user wants one compiler at a time here. */
-  choose(candidates: Iterable<Candidate>, { jobs, peers, needsText }: LocalChoice): Candidate | undefined {
+  /**
+   * The next guess for this machine, for a build that has run `jobs` compiles at once. A serial build gets none, because
+   * its user wants one compiler at a time here.
+   */
+  choose(candidates: Iterable<Candidate>, jobs: number, { peers, slots, needsText }: GuessMesh): Candidate | undefined {
     const { clock, cores, treeFiles } = this.#components
     const own = Math.min(jobs, cores)
     const isAsGood = (peer: PlacementPeer) => peer.speed > 1 || (peer.speed === 1 && !needsText(peer))
     if (own < 2 || this.running >= own || peers.some(isAsGood)) return undefined
-    const slots = peers.reduce((sum, peer) => sum + capacity(peer), own)
-    const critical = criticalGuess([...candidates], { slots, elapsedMs: clock.now() - this.#buildBegan })
+    const critical = criticalGuess([...candidates], { slots: slots + own, elapsedMs: clock.now() - this.#buildBegan })
     const isSure = critical?.basis === 'goals' && critical.tries === 0 && treeFiles.stat(dirname(critical.id))
     return isSure && canGuessLocally(critical.like.job) ? critical : undefined
   }
