@@ -146,7 +146,7 @@ const NO_FOLDERS = { quote: [], system: [], absent: [] }
 
 /** Whether a path belongs to the operating system or a package manager, and so differs between machines. */
 export function isInstalled(path: string): boolean {
-  const normal = posix.normalize(path)
+  const normal = /\/[./]/.test(path) ? posix.normalize(path) : path // Most paths are normal, and this runs for every header.
   return isSystemHeader(normal) || isOfMachine(normal) || INSTALLED.test(normal)
 }
 

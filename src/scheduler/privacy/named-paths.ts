@@ -54,6 +54,7 @@ const LINE_MARKER = /^#(?:line)? \d+ "([^"\\\n]*(?:\\.[^"\\\n]*)*)"((?: [12])? 3
 
 /** Compilers escape quotes and backslashes in a file's name, and clang writes other bytes in octal. */
 function unescaped(name: string): string {
+  if (!/[\\\x80-\xff]/.test(name)) return name
   const bytes = name.replace(/\\(?:([0-7]{3})|(.))/g, (_, octal: string | undefined, plain: string) =>
     octal === undefined ? (CONTROLS[plain] ?? plain) : String.fromCharCode(Number.parseInt(octal, 8)),
   )
