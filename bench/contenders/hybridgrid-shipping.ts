@@ -1,6 +1,4 @@
-import { randomBytes } from 'node:crypto'
 import { globSync, realpathSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Host } from '../../test/lab/host.ts'
 import type { Contender, Deployed, Field } from './contender.ts'
@@ -35,15 +33,13 @@ export const hybridgridAfterShipping: Contender = {
 /** What `hybridgridAfterShipping` is compared with. */
 export const hybridgridInstalledEverywhere: Contender = { ...hybridgrid, name: 'hybridgrid, compiler installed' }
 
-async function startWithoutCompilers(field: Field): Promise<Deployed> {
-  const key = join(field.shared, 'mesh.key')
-  await writeFile(key, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600 })
+function startWithoutCompilers(field: Field): Promise<Deployed> {
   const launch = (host: Host) => {
-    const node = ['hg', 'node', 'start', '--mesh-key', key]
+    const node = ['hg', 'node', 'start']
     const options = { log: join(host.folder, 'node.log'), timeoutMs: DAEMON_MAX_MS }
     return host.spawn(host === field.client ? node : withoutCompilers(node), options)
   }
-  return startNodes(field, { launch, compilers: 0 })
+  return startNodes(field, { launch, withKey: true, compilers: 0 })
 }
 
 /** Hides the directories of gcc and clang, and the programs that gcc starts, from a command. */

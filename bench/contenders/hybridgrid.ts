@@ -1,4 +1,5 @@
-import { mkdir, rm } from 'node:fs/promises'
+import { randomBytes } from 'node:crypto'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
 import { describeResult, type Running } from '../../test/lab/command.ts'
@@ -33,10 +34,10 @@ export const hybridgrid: Contender = {
 /** hybridgrid on workers that have another build of the client's clang. */
 export const hybridgridCompatible: Contender = {
   ...hybridgrid,
-  settings: [...hybridgrid.settings, '`hgbuild --compatible`'],
+  settings: [...hybridgrid.settings, '`hgbuild --compatible`, in a mesh with a key'],
   mixesCompilers: true,
   start: async (field) => {
-    const deployed = await startNodes(field, { options: ['--compatible'] })
+    const deployed = await startNodes(field, { options: ['--compatible'], withKey: true })
     await warmNodes(field, deployed)
     return deployed
   },
@@ -45,6 +46,8 @@ export const hybridgridCompatible: Contender = {
 export interface NodesInit {
   /** Further options of `hgbuild`. */
   readonly options?: readonly string[]
+  /** Gives the nodes a new mesh key. */
+  readonly withKey?: boolean
   readonly launch?: (host: Host) => Running
   /** How many compilers each node must announce before the mesh counts as ready. */
   readonly compilers?: number
@@ -55,12 +58,14 @@ export interface NodesInit {
 /** Starts a node with an empty state directory on each host. */
 export async function startNodes(
   { client, workers }: Field,
-  { launch, compilers, bin = '', options = [] }: NodesInit = {},
+  { launch, withKey, compilers, bin = '', options = [] }: NodesInit = {},
 ): Promise<Deployed> {
   const hosts = [client, ...workers]
+  const key = `${randomBytes(32).toString('hex')}\n`
   for (const { home } of hosts) {
     await rm(home, { recursive: true, force: true })
     await mkdir(home)
+    if (withKey) await writeFile(join(home, 'mesh.key'), key, { mode: 0o600 })
   }
   const nodes = hosts.map((host) => launch?.(host) ?? launchNode(host, ...(workers.length === 0 ? ['--no-mdns'] : [])))
   await meshWhole(hosts, compilers).catch(async (error) => {
