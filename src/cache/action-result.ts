@@ -40,7 +40,7 @@ export interface ActionResult {
 export interface ActionResults {
   /** Looks up a result synchronously, from memory if recently used. A result with a missing blob is dropped. */
   find(key: ActionKey): ActionResult | undefined
-  /** Like `find`, but not counted as a hit or miss. */
+  /** The same as `find`. */
   peek(key: ActionKey): ActionResult | undefined
   /** Removes a result, so that another can be stored in its place. */
   discard(key: ActionKey): void

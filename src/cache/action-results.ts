@@ -18,7 +18,6 @@ export class DiskResults implements ActionResults {
   readonly #files: CacheFiles
   readonly #blobs: BlobStore
   readonly #recent = new AgingMap<ActionKey, ActionResult>(RESULTS_RECENT_MAX / 2)
-  readonly counts = { hits: 0, misses: 0 }
 
   constructor({ files, blobs }: DiskResultsComponents) {
     this.#files = files
@@ -26,10 +25,7 @@ export class DiskResults implements ActionResults {
   }
 
   find(key: ActionKey): ActionResult | undefined {
-    const result = this.#find(key)
-    if (result === undefined) this.counts.misses += 1
-    else this.counts.hits += 1
-    return result
+    return this.#find(key)
   }
 
   peek(key: ActionKey): ActionResult | undefined {

@@ -26,8 +26,6 @@ export interface CacheStats {
   readonly maxBytes: number
   readonly blobs: number
   readonly results: number
-  readonly hits: number
-  readonly misses: number
   readonly evicted: number
   /** Files found corrupt or missing. */
   readonly dropped: number
@@ -80,7 +78,6 @@ export function createCache(components: CacheComponents, init: CacheInit): Cache
       ...init,
       bytes: files.index.bytes,
       ...files.index.counts,
-      ...results.counts,
       ...files.counts,
       loaded: files.loaded,
     }),

@@ -86,8 +86,10 @@ function unknownFlag(command: Command, key: string, known: readonly Flag[]): Com
 function unknownCommand(argv: readonly string[], words: readonly string[], choices: ReadonlySet<string>): CommandError {
   const given = argv.slice(0, words.length + 1)
   const unknown = given.at(-1) ?? ''
-  const equivalents = new Set([EQUIVALENTS.get(unknown) ?? [], equivalentOptions(argv)].flat())
   const suggestion = nearest(unknown, choices)
+  // `hg cache status` is a misspelling of `hg cache stats`, and not about the node.
+  const equivalent = words.length > 0 && suggestion !== undefined ? undefined : EQUIVALENTS.get(unknown)
+  const equivalents = new Set([equivalent ?? [], equivalentOptions(argv)].flat())
   const hint =
     suggestion === undefined
       ? `see \`${['hg', ...words, '--help'].join(' ')}\``

@@ -163,7 +163,7 @@ export function answers({
     ['ahead-words', (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null],
     ['unidentified-compilers', () => toolchains.unidentified()],
     ['program-makers', (args) => ({ makers: programMakers(text(args, 'target') ?? '') })],
-    ['cache-stats', () => cacheStatus(cache.stats())],
+    ['cache-stats', () => cacheStatus(cache.stats(), jobs.totals)],
     ['cache-begin', (args) => cache.begin(choreOf(args))],
     ['cache-progress', () => cache.progress()],
     [

@@ -1,6 +1,6 @@
 import type { NodeActivity } from '../status/activity.ts'
 import type { JobStatus } from '../status/job-listing.ts'
-import { hasFailed } from '../status/reasons.ts'
+import { showsAsFailed } from '../status/reasons.ts'
 
 export type Outcome = 'peer' | 'cache' | 'here' | 'failed' | 'running'
 
@@ -19,8 +19,9 @@ export interface Bar {
   readonly count: number
 }
 
-export function outcomeOf({ peer, cache, reason, exitCode = null }: JobStatus): Exclude<Outcome, 'running'> {
-  if (hasFailed({ reason, exitCode })) return 'failed'
+export function outcomeOf(job: JobStatus): Exclude<Outcome, 'running'> {
+  const { peer, cache } = job
+  if (showsAsFailed(job)) return 'failed'
   if (peer !== null) return 'peer'
   return cache === null ? 'here' : 'cache'
 }

@@ -1,5 +1,6 @@
 import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
+import { busySlots, jobsOn } from '../status/machine-jobs.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 import { dayAndTime, span } from './labels.ts'
 import type { Mesh } from './store.ts'
@@ -40,7 +41,11 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
                 </small>
               </th>
               <td>
-                {node.failing ? <span class="bad">cannot compile</span> : `${node.running} of ${node.slots} busy`}
+                {node.failing ? (
+                  <span class="bad">cannot compile</span>
+                ) : (
+                  `${busySlots(node, activity.values())} of ${node.slots} busy`
+                )}
               </td>
               <td class="files">{filesOn(node.name, activity.values())}</td>
               <td class="side">{node.load.toFixed(1)} cores</td>
@@ -84,10 +89,7 @@ function Compilers({ toolchains }: Pick<WorkerStatus, 'toolchains'>) {
 
 /** The files being compiled on a machine for any client, longest-running first. */
 function filesOn(machine: string, activity: Iterable<NodeActivity>): string {
-  const files = [...activity]
-    .flatMap(({ name, running }) => running.filter(({ runs, peer }) => runs && (peer ?? name) === machine))
-    .sort((a, b) => a.startedAt - b.startedAt)
-    .map(({ subject }) => subject.split('/').at(-1) ?? '')
+  const files = jobsOn(machine, activity).map(({ subject }) => subject.split('/').at(-1) ?? '')
   const more = files.length - FILES_SHOWN
   if (files.length === 0) return '–'
   return `${files.slice(0, FILES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`

@@ -1,6 +1,7 @@
 import { render } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { LiveNews } from '../status/live-feed.ts'
+import { busySlots } from '../status/machine-jobs.ts'
 import { BuildView } from './build-page.tsx'
 import { Builds } from './builds.tsx'
 import { CompileView } from './compile-page.tsx'
@@ -35,7 +36,7 @@ function Page() {
     }
   }, [])
   const slots = mesh.nodes.reduce((sum, node) => sum + node.slots, 0)
-  const running = mesh.nodes.reduce((sum, node) => sum + node.running, 0)
+  const running = mesh.nodes.reduce((sum, node) => sum + busySlots(node, mesh.activity.values()), 0)
   return (
     <>
       <header class="top">

@@ -1,6 +1,7 @@
 import { fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/shape.ts'
 import type { CacheStats } from '../cache/cache.ts'
 import { CHORES, type ChoreProgress } from '../cache/store/cache-maintenance.ts'
+import type { JobTotals } from '../scheduler/calls/job-log.ts'
 
 /** The output of `hg cache stats`. Counters start when the node does, and are null if no node is running. */
 export const isCacheStatus = fields({
@@ -28,9 +29,9 @@ export const isChoreProgress: Shape<ChoreProgress> = fields({
   removedBytes: number,
 })
 
-/** The status of a running node's cache. */
-export function cacheStatus(stats: CacheStats): CacheStatus {
-  return stats
+/** The status of a running node's cache. Hits and misses count compiler calls, not the lookups of guesses or peers. */
+export function cacheStatus(stats: CacheStats, { cached, byMiss }: JobTotals): CacheStatus {
+  return { ...stats, hits: cached, misses: [...byMiss.values()].reduce((sum, count) => sum + count, 0) }
 }
 
 /** The status of a cache without a running node, which has no counters. */

@@ -35,14 +35,14 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy: '`clang-tidy --dump-config FILE --` shows any errors in it.',
   },
   'no-report': { brief: 'clang-tidy ran again', remedy: 'See what it printed.' },
-  'stdin-source': { brief: 'source from stdin', remedy: 'Compile from a file.' },
+  'stdin-source': { brief: 'source from stdin', counted: 'from stdin', remedy: 'Compile from a file.' },
   'assembler-source': { brief: 'assembly', remedy: HARMLESS },
   'unknown-language': {
     brief: 'other languages',
     one: 'in another language',
     remedy: 'Only C, C++, Objective-C and assembly are distributed.',
   },
-  'output-not-a-file': { brief: 'output is not a file', remedy: HARMLESS },
+  'output-not-a-file': { brief: 'output is not a file', counted: 'without an output file', remedy: HARMLESS },
   'system-folder': {
     brief: 'in system directories',
     remedy: 'Build elsewhere, for example under your home directory.',
@@ -65,20 +65,35 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   'extra-input': { brief: 'extra input files', counted: 'with extra input files', remedy: NOT_YET },
   'recorded-command-line': {
     brief: 'records its command line',
+    counted: 'with a recorded command line',
     remedy: 'Build without `-frecord-gcc-switches` or `-grecord-command-line`.',
   },
-  profile: { brief: 'profiling', remedy: NOT_YET },
-  modules: { brief: 'C++ modules', remedy: NOT_YET },
+  profile: { brief: 'profiling', counted: 'with profiling', remedy: NOT_YET },
+  modules: { brief: 'C++ modules', counted: 'with C++ modules', remedy: NOT_YET },
   'precompiled-header': { brief: 'precompiled headers', one: 'precompiled header', remedy: NOT_YET },
-  'assembler-input': { brief: 'files that only the assembler reads', remedy: NOT_YET },
-  'response-file': { brief: 'unreadable response file', remedy: 'Check that the file named after `@` exists.' },
+  'assembler-input': {
+    brief: 'files that only the assembler reads',
+    counted: 'with files that only the assembler reads',
+    remedy: NOT_YET,
+  },
+  'response-file': {
+    brief: 'unreadable response file',
+    counted: 'with an unreadable response file',
+    remedy: 'Check that the file named after `@` exists.',
+  },
   environment: {
     brief: 'environment variables',
+    counted: 'because of environment variables',
     remedy: 'Unset variables that change what the compiler writes, such as LD_PRELOAD or GCC_EXEC_PREFIX.',
   },
-  'not-utf8': { brief: 'names that are not UTF-8', remedy: 'Rename the files, or build in a UTF-8 locale.' },
+  'not-utf8': {
+    brief: 'names that are not UTF-8',
+    counted: 'with names that are not UTF-8',
+    remedy: 'Rename the files, or build in a UTF-8 locale.',
+  },
   'several-architectures': {
     brief: 'several architectures at once',
+    counted: 'for several architectures',
     remedy: 'Compile for one architecture at a time.',
   },
   'configure-test': {
@@ -88,6 +103,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'remote-off': {
     brief: 'remote compiles disabled',
+    counted: 'with remote compiles disabled',
     remedy: 'Omit `--no-remote`, or unset HG_REMOTE. While such a build runs, it covers every call in its directories.',
   },
   'local-only': {
@@ -110,10 +126,12 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'unknown-compiler': {
     brief: 'unknown compiler',
+    counted: 'with an unknown compiler',
     remedy: '`hg doctor` explains why the compiler could not be identified.',
   },
   'other-programs': {
     brief: 'other programs in PATH',
+    counted: 'with other programs in PATH',
     remedy: 'Remove directories that contain another `as` or `ld` from the front of PATH.',
   },
   'no-peers': {
@@ -130,11 +148,13 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'no-lto-peers': {
     brief: 'no machine for LTO partitions',
+    counted: 'with no machine for LTO partitions',
     remedy:
       'A worker needs hybridgrid 0.3.0 or later with the full sandbox, and the same gcc, either installed or shipped.',
   },
   'no-tidy-peers': {
     brief: 'no machine for clang-tidy',
+    counted: 'with no machine for clang-tidy',
     remedy: 'A worker needs Linux with the full sandbox, which most containers lack. Run `hg doctor` on the worker.',
   },
   'toolchain-in-transit': {
@@ -148,6 +168,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'tells-time': {
     brief: 'uses the date or time',
+    counted: 'using the date or time',
     remedy: 'Set SOURCE_DATE_EPOCH, or keep __DATE__ and __TIME__ in one small file.',
   },
   'text-unfit': {
@@ -191,6 +212,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'write-failed': {
     brief: 'output not writable',
+    counted: 'with an unwritable output',
     remedy: 'Check the free space and permissions of the build directory.',
   },
   internal: { brief: 'internal errors', one: 'internal error', remedy: 'See `hg node logs`, and please report it.' },
@@ -311,4 +333,10 @@ export function hasFailed({ reason, exitCode = null }: Pick<JobStatus, 'reason' 
 
 function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T | undefined {
   return Object.hasOwn(table, name) ? table[name] : undefined
+}
+
+/** Whether to mark a job as failed. For a configure test, cached or not, failing is an ordinary answer. */
+export function showsAsFailed(job: Pick<JobStatus, 'reason' | 'exitCode' | 'compile' | 'cache'>): boolean {
+  const isProbe = job.reason === 'configure-test' || (job.cache !== null && !job.compile)
+  return hasFailed(job) && !isProbe
 }

@@ -112,6 +112,9 @@ export const isBuildSummary = fields({
   /** Calls that only link, and the cache hits among them. They are no compiles. */
   links: added(number),
   linksCached: added(number),
+  /** Configure tests, and the cache hits among them. Nodes before 0.5.0 count them as compiles. */
+  probes: added(number),
+  probesCached: added(number),
   /** The duration of the longest link with clang's full LTO. */
   serialLtoMs: added(number),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
@@ -235,15 +238,15 @@ export interface BuildTotals {
   readonly linksCached?: number
   readonly serialLtoMs?: number
   readonly needsOptIn?: boolean
-  readonly byPeer: ReadonlyMap<string, number>
-  /** All local calls, and those among them that are compiles. */
-  readonly byReason: ReadonlyMap<LocalReason, number>
+  readonly probes: number
+  readonly probesCached: number
+  readonly compilesByPeer: ReadonlyMap<string, number>
   readonly compilesByReason: ReadonlyMap<LocalReason, number>
 }
 
 /**
- * The summary that `hgbuild` prints; all zeros for an unknown build. Links and compiler queries do not count as
- * compiles; configure tests do, although they always run locally.
+ * The summary that `hgbuild` prints; all zeros for an unknown build. Every compile is in exactly one of `cached`,
+ * `byPlace` and `localReasons`.
  */
 export function buildSummary(totals: BuildTotals | undefined, ms: number): BuildSummary {
   if (totals === undefined) return { compiles: 0, cached: 0, byPlace: {}, localReasons: {}, ms: Math.round(ms) }
@@ -256,24 +259,22 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     linksCached = 0,
     serialLtoMs,
     needsOptIn,
-    byPeer,
-    byReason,
+    probes,
+    probesCached,
+    compilesByPeer,
     compilesByReason,
   } = totals
-  const counted = compilesByReason.get('configure-test') ?? 0
-  const tests = byReason.get('configure-test') ?? 0
-  const localReasons = new Map(compilesByReason)
-  if (tests > 0) localReasons.set('configure-test', tests)
   return {
-    compiles: compiles + tests - counted,
+    compiles,
     cached: compilesCached,
     ...(ahead > 0 && { ahead }),
     ...(compatible > 0 && { compatible }),
     ...(links > 0 && { links, linksCached }),
+    ...(probes > 0 && { probes, probesCached }),
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(needsOptIn && { needsOptIn }),
-    byPlace: Object.fromEntries(byPeer),
-    localReasons: Object.fromEntries(localReasons),
+    byPlace: Object.fromEntries(compilesByPeer),
+    localReasons: Object.fromEntries(compilesByReason),
     ms: Math.round(ms),
   }
 }

@@ -91,7 +91,7 @@ test('a cleared environment stays empty, and keeps the options of hgbuild', { sk
   const script = `env -i bash --norc -c 'sh -c env; printenv'; env -i PATH=/usr/bin sh -c 'gcc -c one.c'`
   const said = await project.hgbuild('--no-remote', '--no-cache', 'sh', '-c', script)
   assert.doesNotMatch(said, /^(?:HG_|LD_PRELOAD)/m)
-  assert.match(said, /1 remote compiles disabled/)
+  assert.match(said, /1 with remote compiles disabled/)
 })
 
 test('what sccache does not know compiles in the mesh, however its compiler is named', {

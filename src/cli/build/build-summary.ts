@@ -16,9 +16,14 @@ export const BUILD_ID_BYTES = 8
 /** How many reasons fit on the summary line; `hg jobs` shows them all. */
 const REASONS_SHOWN = 4
 
-/** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (4 configure tests, 2 with no other machine) · 12.3 s` */
+/** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (6 with warnings) · 4 configure tests · 12.3 s` */
 export function summaryLine(summary: BuildSummary, ms: number): string {
-  return [compilesPart(summary), ...linksPart(summary), elapsed(ms)].join(' · ')
+  return [compilesPart(summary), ...probesPart(summary), ...linksPart(summary), elapsed(ms)].join(' · ')
+}
+
+function probesPart({ probes = 0, probesCached = 0 }: BuildSummary): readonly string[] {
+  if (probes === 0) return []
+  return [`${counted(probes, 'configure test')}${probesCached > 0 ? ` (${probesCached} cached)` : ''}`]
 }
 
 /** Most links are too quick to be cached, so they are only mentioned after a hit. */
@@ -59,7 +64,7 @@ export async function printSummary(
   findMissed: () => string | undefined,
 ): Promise<BuildSummary | undefined> {
   const counts = await ask('build-summary', isBuildSummary, { build }).catch(() => undefined)
-  const bypassed = counts?.compiles === 0 && !counts.linksCached ? findMissed() : undefined
+  const bypassed = counts?.compiles === 0 && !counts.linksCached && !counts.probes ? findMissed() : undefined
   // Mirrored in src/launcher/known-build.c.
   if (counts === undefined) report('the node stopped during the build; the rest was compiled locally')
   else report(bypassed ?? summaryLine(counts, ms))

@@ -1,6 +1,6 @@
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { isJobList, JOBS_LISTED_MAX, type JobStatus, placeOf } from '../../status/job-listing.ts'
-import { briefMiss, briefReason, hasFailed } from '../../status/reasons.ts'
+import { briefMiss, briefReason, showsAsFailed } from '../../status/reasons.ts'
 import { isProducedObjectList } from '../../status/verification.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { noNode } from '../command-error.ts'
@@ -55,8 +55,9 @@ export function jobsTable(listed: readonly JobStatus[], now: number, paint: Pain
 }
 
 /** Uses the same colours as the status page. */
-function emphasisOf({ peer, cache, reason, exitCode }: JobStatus, paint: Paint): (text: string) => string {
-  if (hasFailed({ reason, exitCode })) return paint.bad
+function emphasisOf(job: JobStatus, paint: Paint): (text: string) => string {
+  const { peer, cache } = job
+  if (showsAsFailed(job)) return paint.bad
   if (peer !== null) return paint.remote
   return cache === null ? paint.warn : paint.good
 }

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import { GATHERING_MAX_MS } from '../../base/idle-limits.ts'
 import { printable, printableLines } from '../../base/printable.ts'
 import { pause } from '../../base/repeat.ts'
 import { type DistrustStatus, isDistrustList } from '../../status/distrust-listing.ts'
@@ -91,9 +92,12 @@ export function peersTable(
   paint: Paint = PLAIN,
 ): string {
   const own = workers.find(({ self }) => self)?.toolchains ?? []
-  const compilers = workers.map(({ toolchains, fetchedPercent }) => {
+  const compilers = workers.map(({ toolchains, fetchedPercent, upMs }) => {
     const fetching = typeof fetchedPercent === 'number' ? [`fetching one (${fetchedPercent}%)`] : []
-    return [...describeToolchains(toolchains, own), ...fetching].join(', ') || 'none'
+    return (
+      [...describeToolchains(toolchains, own), ...fetching].join(', ') ||
+      (upMs < GATHERING_MAX_MS ? 'none found yet' : 'none')
+    )
   })
   const rows = workers.map((worker) => rowOf(worker, paint))
   const head = HEAD.map((text) => ({ text, paint: paint.muted }))

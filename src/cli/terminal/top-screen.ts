@@ -1,6 +1,7 @@
 import { printable } from '../../base/printable.ts'
 import type { NodeActivity } from '../../status/activity.ts'
 import { buildProgress } from '../../status/history/builds.ts'
+import { busySlots, jobsOn } from '../../status/machine-jobs.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { type Paint, PLAIN } from './paint.ts'
 import { counted, cut, elapsed } from './wording.ts'
@@ -20,13 +21,14 @@ export interface TopSize {
 /** Renders the screen of `hg top`: each machine with its running jobs, then the builds. */
 export function topScreen({ now, nodes, activity }: TopView, { columns, rows }: TopSize, paint: Paint = PLAIN): string {
   const slots = nodes.reduce((sum, node) => sum + node.slots, 0)
-  const running = nodes.reduce((sum, node) => sum + node.running, 0)
+  const running = nodes.reduce((sum, node) => sum + busySlots(node, activity), 0)
   const head = `${counted(nodes.length, 'machine')}, ${running} of ${slots} slots busy`
   const width = Math.min(24, Math.max(8, ...nodes.map(({ name }) => name.length)))
   const machines = nodes.flatMap((node) => {
     const files = filesOn(node.name, activity, now)
-    const bar = `[${'#'.repeat(Math.min(node.slots, node.running))}${'.'.repeat(Math.max(0, node.slots - node.running))}]`
-    const load = node.failing === true ? paint.bad('cannot compile') : `${node.running}/${node.slots}`
+    const busy = busySlots(node, activity)
+    const bar = `[${'#'.repeat(Math.min(node.slots, busy))}${'.'.repeat(Math.max(0, node.slots - busy))}]`
+    const load = node.failing === true ? paint.bad('cannot compile') : `${busy}/${node.slots}`
     return [
       `${paint.strong(printable(node.name).slice(0, width).padEnd(width))}  ${load}  ${cut(bar, Math.max(12, columns - width - 12))}`,
       ...files.map((file) => cut(`  ${file}`, columns)),
@@ -47,15 +49,9 @@ export function topScreen({ now, nodes, activity }: TopView, { columns, rows }: 
   return lines.slice(0, rows - 1).join('\n')
 }
 
-/** The jobs running on a machine for any client, longest-running first. */
 function filesOn(machine: string, activity: readonly NodeActivity[], now: number): readonly string[] {
-  return activity
-    .flatMap(({ name, running }) =>
-      running.filter(({ runs, peer }) => runs && (peer ?? name) === machine).map((job) => ({ ...job, client: name })),
-    )
-    .sort((a, b) => a.startedAt - b.startedAt)
-    .map(({ subject, startedAt, runsMs = now - startedAt, client }) => {
-      const from = client === machine ? '' : `  for ${client}`
-      return `${elapsed(Math.max(0, runsMs)).padStart(8)}  ${subject}${from}`
-    })
+  return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client }) => {
+    const from = client === machine ? '' : `  for ${client}`
+    return `${elapsed(Math.max(0, runsMs)).padStart(8)}  ${subject}${from}`
+  })
 }

@@ -4,7 +4,7 @@ import { isGuarded, NOTHING_MORE } from '../sandbox/shown-paths.ts'
 import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
 import { type CommandLine, parseCommandLine } from './command-line.ts'
 import { mayHaveLinkerScript, warnsInLink } from './compile-and-link.ts'
-import { isConfigureTest } from './configure-test.ts'
+import { isConfigureTest, isStdinTest } from './configure-test.ts'
 import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
 import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
 import { baseName, inFolder, isDevice, isFileName, STDOUT_NAME, withSuffix } from './file-name.ts'
@@ -46,6 +46,14 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
   )
 }
 
+/** For a compiler that could not be identified: the reason that the arguments alone give to run a call locally. */
+export function apparentReason(call: Pick<CompilerCall, 'args' | 'cwd'>): LocalReason | undefined {
+  if (call.args.some((arg) => arg.startsWith('@'))) return undefined
+  const line = parseCommandLine('clang', call.args, false)
+  const isTest = line.sources.some(({ name }) => isConfigureTest(name, call.cwd))
+  return isTest ? 'configure-test' : notACompile(call, line)?.reason
+}
+
 /** Enough to recognize an option in a message. */
 const CAUSE_MAX_LENGTH = 120
 
@@ -54,11 +62,11 @@ function local(reason: LocalReason, weight: 'light' | 'heavy', cause?: string): 
 }
 
 /** Recognizes calls that are not compiles, whatever their other options are. */
-function notACompile({ cwd }: CompilerCall, line: CommandLine): LocalInvocation | undefined {
+function notACompile({ cwd }: Pick<CompilerCall, 'cwd'>, line: CommandLine): LocalInvocation | undefined {
   const { asks, mode, sources, readsStdin, linkerInputs, refusal } = line
   if (asks) return local('not-a-compile', 'light')
   if (mode === 'preprocess') return local('preprocess-only', 'light')
-  if (readsStdin) return local('stdin-source', 'heavy')
+  if (readsStdin) return local(isStdinTest(line) ? 'configure-test' : 'stdin-source', 'heavy')
   if (sources.length > 0) return undefined
   // Without a source, unknown options do not matter: configure scripts try `gcc -V` and `gcc -qversion`.
   if (linkerInputs.length === 0) return local(refusal === 'not-a-compile' ? refusal : 'no-source', 'light')

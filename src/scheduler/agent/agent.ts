@@ -35,17 +35,20 @@ export type AgentComponents = ExecutorComponents &
 
 /** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
 export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
-  const { clock, quiet, wrappers } = components
+  const { clock, jobs, quiet, wrappers } = components
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
   const call = { ...(wrappers?.arrived(given) ?? given), launcher }
   const tool = toolFor(components, call)
+  // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
+  const counted = jobs.expect(call.options.build)
   try {
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
     await serve(components, call, await tool.plan(call))
   } catch (error) {
     if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
   } finally {
+    counted()
     leave()
   }
 }
@@ -155,10 +158,7 @@ function record(
   const callMs = clock.now() - began.now
   const phases = guess === undefined ? { ...measured, totalMs: callMs } : { ...guess.phases, callMs }
   const startedAt = began.wallTime
-  const costMs =
-    place.at === 'cache'
-      ? costs.estimate({ source: inFolder(hello.cwd, subject), bytes: 0 })
-      : (phases.compileMs ?? phases.remoteMs ?? phases.localMs ?? 0)
+  const costMs = place.at === 'local' ? (phases.localMs ?? 0) : sparedMs(costs, call, planned, place.at)
 
   let ahead = false
   const variables = isPrivate ? undefined : components.privacy.recipeVariables(call)
@@ -182,18 +182,19 @@ function record(
         costMs,
       })
   }
-  const compile = isCompile === 'if-cached' ? place.at === 'cache' : isCompile
+  const probe = planned.isProbe ?? (planned.kind === 'untouched' && planned.reason === 'configure-test')
   const reason = place.at === 'local' ? place.reason : undefined
   const job = {
     build: options.build,
     startedAt: guess?.startedAt ?? startedAt,
     subject,
-    compile,
+    compile: isCompile,
     place,
     miss,
     exitCode,
     phases,
     ...(ahead && { ahead }),
+    ...(probe && { probe }),
     ...(planned.isLink && { link: true }),
     ...(planned.hasSerialLto && { serialLto: true }),
     ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) === OPT_IN_HINT && { needsOptIn: true }),
@@ -203,4 +204,17 @@ function record(
   jobs.add(job, { cwd: hello.cwd, command, output, costMs, isPrivate })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
+}
+
+/** The CPU time that a call would have taken on this machine. Light calls are not measured, and count as free. */
+function sparedMs(
+  costs: AgentComponents['costs'],
+  { hello }: Call,
+  planned: Planned | Untouched,
+  at: 'peer' | 'cache',
+): number {
+  if (planned.kind === 'untouched' || planned.policy.light) return 0
+  return costs.estimate(
+    at === 'peer' ? planned.action.size : { source: inFolder(hello.cwd, planned.subject), bytes: 0 },
+  )
 }

@@ -87,6 +87,8 @@ export interface JobRecord {
   readonly subject: string
   /** Whether summaries count it as a compile. */
   readonly compile: boolean
+  /** Whether it is a configure test. */
+  readonly probe?: boolean
   /** Whether it only links. Its subject is then its output. */
   readonly link?: boolean
   /** Whether it links with clang's full LTO. */
@@ -116,6 +118,9 @@ export interface JobTotals {
   /** Calls that only link, and those of them that are among `cached`. */
   links: number
   linksCached: number
+  /** Configure tests, and those of them that are among `cached`. */
+  probes: number
+  probesCached: number
   /** The duration of the longest link with `serialLto`. */
   serialLtoMs?: number
   /** Whether that is true of any call. */
@@ -131,6 +136,8 @@ export interface JobTotals {
   /** Cache hits by the node that had the result. */
   readonly byCache: Map<string, number>
   readonly byPeer: Map<string, number>
+  /** The part of `byPeer` that are compiles. */
+  readonly compilesByPeer: Map<string, number>
   readonly byReason: Map<LocalReason, number>
   /** The part of `byReason` that are compiles. */
   readonly compilesByReason: Map<LocalReason, number>
@@ -143,18 +150,30 @@ const BUILDS_MAX = 64
 
 /** Tracks running calls and counts finished ones since the node started. Listeners store the details. */
 export class JobLog {
-  readonly #running = new Map<RunningJob, PromiseWithResolvers<void>>()
+  readonly #running = new Set<RunningJob>()
+  /** The calls that are not counted yet, with their builds. */
+  readonly #pending = new Map<Promise<void>, string | undefined>()
   readonly #listeners = new Set<JobListener>()
   readonly #builds = new Map<string, JobTotals>()
   readonly totals: JobTotals = newTotals()
 
   /** Lists a call as running. Returns a function to call when it has ended. */
   begin(job: RunningJob): () => void {
-    const over = Promise.withResolvers<void>()
-    this.#running.set(job, over)
+    const counted = this.expect(job.build)
+    this.#running.add(job)
     return () => {
       this.#running.delete(job)
-      over.resolve()
+      counted()
+    }
+  }
+
+  /** Makes `over` wait for a call, without listing it, until the returned function is called. */
+  expect(build: string | undefined): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#pending.set(promise, build)
+    return () => {
+      this.#pending.delete(promise)
+      resolve()
     }
   }
 
@@ -164,7 +183,7 @@ export class JobLog {
 
   /** Resolves when the calls of a build that are running now have ended and are counted. */
   async over(build: string): Promise<void> {
-    await Promise.all([...this.#running].map(([job, { promise }]) => (job.build === build ? promise : undefined)))
+    await Promise.all([...this.#pending].map(([promise, owner]) => (owner === build ? promise : undefined)))
   }
 
   /** Calls `listener` for each call that ends. */
@@ -202,12 +221,15 @@ function newTotals(): JobTotals {
     compilesCached: 0,
     links: 0,
     linksCached: 0,
+    probes: 0,
+    probesCached: 0,
     ahead: 0,
     compatible: 0,
     byMiss: new Map(),
     waitedMs: { peer: 0, cache: 0, local: 0 },
     byCache: new Map(),
     byPeer: new Map(),
+    compilesByPeer: new Map(),
     byReason: new Map(),
     compilesByReason: new Map(),
   }
@@ -215,20 +237,23 @@ function newTotals(): JobTotals {
 
 function count(
   totals: JobTotals,
-  { place, miss, compile, link, serialLto, needsOptIn, ahead, phases }: JobRecord,
+  { place, miss, compile, probe, link, serialLto, needsOptIn, ahead, phases }: JobRecord,
 ): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
   if (compile) totals.compiles += 1
+  if (probe) totals.probes += 1
   if (link) totals.links += 1
   if (place.at !== 'local' && place.compatible !== undefined) totals.compatible += 1
   if (place.at === 'peer') {
     totals.remote += 1
     increment(totals.byPeer, nameIn(totals.byPeer, place.name))
+    if (compile) increment(totals.compilesByPeer, nameIn(totals.compilesByPeer, place.name))
   } else if (place.at === 'cache') {
     totals.cached += 1
     if (compile) totals.compilesCached += 1
+    if (probe) totals.probesCached += 1
     if (link) totals.linksCached += 1
     if (ahead) totals.ahead += 1
     increment(totals.byCache, nameIn(totals.byCache, place.name))

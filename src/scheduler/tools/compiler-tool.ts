@@ -1,6 +1,6 @@
 import type { CompileInvocation, Invocation, LocalInvocation } from '../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
-import { parseInvocation } from '../../compiler/calls/parse-invocation.ts'
+import { apparentReason, parseInvocation } from '../../compiler/calls/parse-invocation.ts'
 import type { ImplicitOptionsCall } from '../../compiler/toolchain/implicit-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../../compiler/toolchain/linked-compiles.ts'
 import { treeArguments } from '../../compiler/trees/tree-arguments.ts'
@@ -27,7 +27,12 @@ async function plan(components: ToolComponents, call: Call): Promise<Planned | U
   const { tool, cwd } = hello
   const isElsewhere = hasOtherView(components, call)
   const toolchain = await components.toolchains.byDriver(hello.compiler, { cwd, env })
-  if (toolchain === undefined) return untouched(call, local(isElsewhere ? 'other-files' : 'unknown-compiler'))
+  if (toolchain === undefined) {
+    const reason = isElsewhere ? 'other-files' : 'unknown-compiler'
+    // Its links, queries and configure tests must not count as compiles.
+    const apparent = apparentReason(hello) ?? reason
+    return { ...untouched(call, local(apparent)), isProbe: apparent === 'configure-test', reason }
+  }
 
   const args = await concreteArgs(components, call, toolchain)
   const parsed = parseInvocation({ family: toolchain.family, toolchain, tool, args, cwd, env }, components.files)

@@ -125,7 +125,8 @@ function localOnlyCall(components: ToolComponents, call: Call, local: LocalOnlyC
     return {
       kind: 'action',
       subject,
-      isCompile: cache.isProbe ? 'if-cached' : isCompile,
+      isCompile,
+      isProbe: reason === 'configure-test',
       action,
       policy: { where: 'local', priority: 'build', localReason: reason, light, cache },
       reader,

@@ -46,7 +46,9 @@ export interface Described {
   /** The source, or the program's name where there is none. */
   readonly subject: string
   /** Whether summaries count it as a compile. */
-  readonly isCompile: boolean | 'if-cached'
+  readonly isCompile: boolean
+  /** Whether it is a configure test, which summaries count separately. By default, the reason of an untouched call decides. */
+  readonly isProbe?: boolean
   /** Whether it only links. Its subject is then its output. */
   readonly isLink?: boolean
   /** Whether it links with clang's full LTO. */

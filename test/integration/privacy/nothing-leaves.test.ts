@@ -101,7 +101,7 @@ async function recordedNode(t: TestContext) {
 
 test('with --no-remote a peer learns nothing, and the local cache works', async (t) => {
   const { build, assertNothingLeft } = await recordedNode(t)
-  assert.match(await build('secret', '--no-remote', 'make', '-j1', 'all', 'more'), /2 remote compiles disabled/)
+  assert.match(await build('secret', '--no-remote', 'make', '-j1', 'all', 'more'), /2 with remote compiles disabled/)
   assert.match(await build('secret', '--no-remote', 'make', '-B'), /2 compiles: 2 cached/)
   await assertNothingLeft()
 })

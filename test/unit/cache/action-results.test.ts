@@ -40,14 +40,6 @@ test('what was asked for before is found again without the disk', async () => {
   assert.deepEqual(bench.disk.calls, before)
 })
 
-test('hits and misses are counted', async () => {
-  const bench = await CacheBench.started()
-  await storedOn(bench)
-  for (const key of [KEY, KEY, keyOf('other.c')]) bench.cache.results.find(key)
-  const { hits, misses } = bench.cache.stats()
-  assert.deepEqual({ hits, misses }, { hits: 2, misses: 1 })
-})
-
 test('a result without its blobs is not stored', async () => {
   const { cache } = await CacheBench.started()
   assert.equal(await cache.results.store(KEY, resultOf(blobOf('object').digest)), false)

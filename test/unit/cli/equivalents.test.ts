@@ -13,3 +13,10 @@ test('the commands and options of a build farm with a server are answered with o
   assert.throws(() => parseCall(nodeStart, ['--grpc-port', '9000']), /--port PORT/)
   assert.throws(() => parseHgbuild(['--coordinator=mac:9000', 'make'], '/'), /--peer HOST/)
 })
+
+test('a command without its group is answered with the whole one', () => {
+  assert.throws(() => findCommand(COMMANDS, ['start']), /`hg node start`/)
+  assert.throws(() => findCommand(COMMANDS, ['status']), /`hg node status`/)
+  assert.throws(() => findCommand(COMMANDS, ['make']), /`hgbuild make`/)
+  assert.throws(() => findCommand(COMMANDS, ['cache', 'status']), /`hg cache stats`/)
+})

@@ -49,6 +49,11 @@ export const CALL_ROWS = commandTable(`
   options alone                              | gcc clang | -O2 -c | light no-source
   an unknown option alone                    | gcc clang | --frobnicate | light no-source
   stdin                                      | gcc clang | -x c -c - -o a.o | heavy stdin-source
+  Go's test of an option                     | gcc clang | -Wfoo -c -x c - -o /dev/null | heavy configure-test
+  Kbuild's test of an instruction            | gcc clang | -c -x assembler -o .tmp_12/tmp - | heavy configure-test
+  cgo's test of names                        | gcc clang | -c /tmp/cgo-gcc-input-123.c -o a.o | light configure-test
+  a test of Go's linker                      | gcc clang | -no-pie /tmp/go-link-12/trivial.c | light configure-test
+  a program from stdin                       | gcc clang | -x c - -o program | heavy stdin-source
   stdin to be linked                         | gcc clang | -x c - | heavy stdin-source
   a pipe of the shell's                      | gcc clang | -x c -c /dev/fd/63 -o a.o | heavy stdin-source
   stdin by its path                          | gcc clang | -x c -c /dev/stdin -o a.o | heavy stdin-source

@@ -3,6 +3,7 @@ import { suite, test } from 'node:test'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import type { JobRecord } from '../../../src/scheduler/calls/job-log.ts'
 import { JobLog } from '../../../src/scheduler/calls/job-log.ts'
+import { cacheStatus } from '../../../src/status/cache-listing.ts'
 import { isJobList, isStats, jobStatus, stats } from '../../../src/status/job-listing.ts'
 import {
   buildSummary,
@@ -126,15 +127,17 @@ suite('what a node shows of its jobs', () => {
     miss: { code: 'header-changed', path: '/a-b.h', count: 3 },
   })
   add(record({ at: 'local', reason: 'not-a-compile' }, false))
-  add(record({ at: 'local', reason: 'configure-test' }, false))
+  add({ ...record({ at: 'local', reason: 'configure-test' }, false), probe: true })
 
-  test('a summary counts compiles and configure tests, but no links', () => {
+  test('a summary counts neither links nor configure tests as compiles', () => {
     const summary = buildSummary(jobs.build('x'), 12.4)
     assert.deepEqual(summary, {
-      compiles: 4,
+      compiles: 3,
+      probes: 1,
+      probesCached: 0,
       cached: 1,
       byPlace: { pi: 1 },
-      localReasons: { 'peers-busy': 1, 'configure-test': 1 },
+      localReasons: { 'peers-busy': 1 },
       ms: 12,
     })
     assert(isBuildSummary(asJson(summary)))
@@ -145,6 +148,20 @@ suite('what a node shows of its jobs', () => {
     const cached = record({ at: 'cache', name: 'local' })
     for (const each of [cached, { ...cached, ahead: true }]) ahead.add(each)
     assert.equal(buildSummary(ahead.build('x'), 1).ahead, 1)
+  })
+
+  test('a module scan on a peer is not among that peer’s compiles', () => {
+    const log = new JobLog()
+    for (const compile of [true, false])
+      log.add(record({ at: 'peer', peer: 'z' as PeerId, name: 'pi', way: 'tree' }, compile))
+    const { compiles, byPlace } = buildSummary(log.build('x'), 1)
+    assert.deepEqual({ compiles, byPlace }, { compiles: 1, byPlace: { pi: 1 } })
+  })
+
+  test('the cache’s hits and misses are those of the calls', () => {
+    const sizes = { bytes: 0, maxBytes: 0, blobs: 0, results: 0, evicted: 0, dropped: 0, unwritten: 0 }
+    const { hits, misses } = cacheStatus({ ...sizes, folder: '/', loaded: true }, jobs.totals)
+    assert.deepEqual({ hits, misses }, { hits: 1, misses: 1 })
   })
 
   test('the summary of an unknown build is empty', () => {

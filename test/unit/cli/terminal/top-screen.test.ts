@@ -56,3 +56,9 @@ test('nothing is wider or higher than the terminal', () => {
   const lines = topScreen({ now: 10_000, nodes: NODES, activity: ACTIVITY }, { columns: 24, rows: 5 }).split('\n')
   assert.ok(lines.length < 5 && lines.every((line) => line.length <= 32))
 })
+
+test('a machine is busy with the files shown, even before it announces them', () => {
+  const nodes = workerList({ self: seen('desk', 0), peers: [seen('pi', 0)], coordinator: undefined })
+  const screen = topScreen({ now: 10_000, nodes, activity: ACTIVITY }, { columns: 80, rows: 24 })
+  assert.match(screen, /1 of 4 slots busy.*\npi +1\/2 /s)
+})

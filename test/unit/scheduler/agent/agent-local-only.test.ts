@@ -61,7 +61,7 @@ test('a known configure test is answered, link and all, without a compiler', asy
   assert.deepEqual(launcher.verbs, ['write conftest PROGRAM', 'exit 0'])
   assert.deepEqual(launcher.rights, [0o777], 'a program can be run')
   const totals = agent.jobs.build('b')
-  assert.deepEqual([totals?.compiles, totals?.cached, totals?.compilesCached], [1, 1, 1])
+  assert.deepEqual([totals?.compiles, totals?.compilesCached, totals?.probes, totals?.probesCached], [0, 0, 1, 1])
 })
 
 test('what a peer knows of a configure test is taken from it', async () => {
