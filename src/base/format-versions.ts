@@ -12,6 +12,7 @@ export const FORMAT_VERSIONS = {
   'mesh key': 1,
   // A field named `format`. A file that is a list has it in each entry, so that 0.3.0 can still read it.
   'cache-rules.cbor': 1,
+  'cache-layouts.cbor': 1,
   'compatible.cbor': 2,
   'distrusted-peers.cbor': 1,
   'notices.cbor': 1,

@@ -82,7 +82,15 @@ function rootOf({ outputs }: CompileResult): string {
 }
 
 function withRelocatedDiagnostics(result: CompileResult, from: string, to: string): CompileResult | undefined {
-  const move = (bytes: Uint8Array) => moved(bytes, (diagnostics) => relocatedDiagnostics(diagnostics, from, to))
+  return withMovedDiagnostics(result, (diagnostics) => relocatedDiagnostics(diagnostics, from, to))
+}
+
+/** Rewrites a result's messages in all formats. Undefined if one cannot be rewritten. */
+export function withMovedDiagnostics(
+  result: CompileResult,
+  rewrite: (text: string) => string | undefined,
+): CompileResult | undefined {
+  const move = (bytes: Uint8Array) => moved(bytes, rewrite)
   const [stdout, stderr] = [move(result.stdout), move(result.stderr)]
   if (stdout === undefined || stderr === undefined) return undefined
   const diagnostics = new Map<string, Uint8Array>()
@@ -96,7 +104,7 @@ function withRelocatedDiagnostics(result: CompileResult, from: string, to: strin
 }
 
 /** Applies a text transformation to bytes. Returns the same array if nothing changes. */
-function moved(bytes: Uint8Array, move: (text: string) => string | undefined): Uint8Array | undefined {
+export function moved(bytes: Uint8Array, move: (text: string) => string | undefined): Uint8Array | undefined {
   if (bytes.length === 0) return bytes
   const before = asBuffer(bytes).toString('latin1')
   const text = move(before)
@@ -104,7 +112,8 @@ function moved(bytes: Uint8Array, move: (text: string) => string | undefined): U
   return text === undefined ? undefined : Buffer.from(text, 'latin1')
 }
 
-function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+/** A view of the same bytes. */
+export function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength)
 }
 
@@ -112,7 +121,8 @@ function relativeName(name: string, { root, cwd, freeName }: Site): string {
   return name === freeName ? ANY_NAME : posix.normalize(inFolder(cwd, name)).slice(root.length + 1)
 }
 
-function renamed(result: CompileResult, rename: (name: string) => string): CompileResult {
+/** Renames a result's outputs. */
+export function renamed(result: CompileResult, rename: (name: string) => string): CompileResult {
   const keysIn = <T>(map: ReadonlyMap<string, T>) => new Map([...map].map(([name, value]) => [rename(name), value]))
   const { outputs, digests, stored } = result
   return {
@@ -124,7 +134,7 @@ function renamed(result: CompileResult, rename: (name: string) => string): Compi
 }
 
 /** Replaces the contents of some outputs, dropping their now outdated digests and cache files. */
-function rewrittenIn(result: CompileResult, texts: ReadonlyMap<string, Uint8Array>): CompileResult {
+export function rewrittenIn(result: CompileResult, texts: ReadonlyMap<string, Uint8Array>): CompileResult {
   if (texts.size === 0) return result
   const others = <T>(map: ReadonlyMap<string, T>) => new Map([...map].filter(([name]) => !texts.has(name)))
   const { outputs, digests, stored } = result

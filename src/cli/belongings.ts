@@ -59,6 +59,7 @@ const STATE = new Set([
   'compilers',
   'config.toml',
   'file-view',
+  'cache-layouts.cbor',
   'cache-rules.cbor',
   'distrusted-peers.cbor',
   'files.json',

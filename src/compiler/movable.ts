@@ -22,6 +22,8 @@ export interface MovableQuestion {
   readonly cwd: string
   /** The compiler as it was invoked. */
   readonly compiler: string
+  /** The compiler's default target. */
+  readonly target?: string
   /** The environment variables sent to workers, as `NAME=value`. */
   readonly env: readonly string[]
   /** The output paths. */
@@ -44,12 +46,8 @@ export function movableRoot(question: MovableQuestion): string | undefined {
 
 function isMovable(question: MovableQuestion, root: string): boolean {
   const { invocation, cwd, compiler, env, outputs, naming, sharesDebugInfo } = question
-  const { source, options, extraOutputs, extraInputs, precompiled, mode, family } = invocation
-  if (mode === 'dependencies' || extraOutputs.length + extraInputs.length + precompiled.length > 0) return false
-  // The GNU runtimes of Objective-C record the source's path, and no prefix map applies to it.
-  if (LANGUAGES[invocation.language].objectiveC) return false
-  // Microsoft's ABI names anonymous namespaces after a hash of the source's path.
-  if (LANGUAGES[invocation.language].cxx && source.startsWith('/') && mayTargetMsvc('', invocation.args)) return false
+  const { source, options, family } = invocation
+  if (!isMovableKind(question)) return false
   if (belowRoot(compiler, root) !== undefined || env.some((variable) => variable.includes(root))) return false
   if (!outputs.every((name) => staysInside(name, { cwd, root }))) return false
   const paths = [source, ...options.flatMap(({ path }) => path ?? [])]
@@ -57,11 +55,7 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   if (!options.every((option) => isKnown(option, root))) return false
 
   const isTold = paths.some((path) => path.startsWith(root))
-  const isRelative = paths.some((path) => !path.startsWith('/'))
-  // gcc uses the canonical absolute path of a system header if that is shorter.
-  const marks =
-    naming.marksSystem || options.some((option) => option.paths === 'system-headers' && !option.path?.startsWith('/'))
-  if (isRelative && marks) return false
+  if (mayResolveRelativePaths(question)) return false
   const maps = options.flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? [])
   // Mapping a prefix of the root leaves the rest of the root's path in the output.
   if (maps.some(({ from }) => root.startsWith(from) && from !== root)) return false
@@ -72,6 +66,24 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   if (sharesDebugInfo || !hasDebugInfo(options)) return true
   const placed = options.some(({ args: [arg = ''] }) => COMPILATION_FOLDER.test(arg))
   return mapped('file', 'debug') || (placed && !isTold)
+}
+
+/** Whether a compile's mode, language and target allow any directory to move. */
+export function isMovableKind({ invocation, target = '' }: MovableQuestion): boolean {
+  const { source, extraOutputs, extraInputs, precompiled, mode } = invocation
+  if (mode === 'dependencies' || extraOutputs.length + extraInputs.length + precompiled.length > 0) return false
+  // The GNU runtimes of Objective-C record the source's path, and no prefix map applies to it.
+  if (LANGUAGES[invocation.language].objectiveC) return false
+  // Microsoft's ABI names anonymous namespaces after a hash of the source's path.
+  return !(LANGUAGES[invocation.language].cxx && source.startsWith('/') && mayTargetMsvc(target, invocation.args))
+}
+
+/** Whether a header with a relative path may be called by its absolute one, depending on the length of that. */
+export function mayResolveRelativePaths({ invocation: { family, source, options }, naming }: MovableQuestion): boolean {
+  if (!FAMILIES[family].includes.shortensSystemPaths) return false
+  const relative = options.filter(({ path }) => path !== undefined && !path.startsWith('/'))
+  if (relative.length === 0 && source.startsWith('/')) return false
+  return naming.marksSystem || options.some(({ paths, path }) => paths === 'system-headers' && !path?.startsWith('/'))
 }
 
 /** Whether the names of a call's directories reach its outputs only as they are spelt, where they can be replaced. */
@@ -89,12 +101,13 @@ export function recordsNamesLiterally(
 /** No argument contains it. */
 const NO_PATH = '\0'
 
-function namesFiles(options: readonly ClassifiedOption[], naming: FileNaming): boolean {
+/** Whether the source or a macro on the command line may expand a file's name. */
+export function namesFiles(options: readonly ClassifiedOption[], naming: FileNaming): boolean {
   return naming.namesFiles || options.some(({ args }) => args.some((arg) => NAMES_FILES.test(arg)))
 }
 
 /** Parses an option such as `-ffile-prefix-map=/home/ada/project=.`. */
-function prefixMap(arg: string): { kind: string; from: string; to: string } | undefined {
+export function prefixMap(arg: string): { kind: string; from: string; to: string } | undefined {
   const [, kind, from, to] = PREFIX_MAP.exec(arg) ?? []
   return kind === undefined || from === undefined || to === undefined ? undefined : { kind, from, to }
 }
@@ -118,7 +131,8 @@ function staysInside(path: string, { cwd, root }: Site): boolean {
   return isOfMachine || belowRoot(posix.normalize(inFolder(cwd, path)), root) !== undefined
 }
 
-function isKnown({ args, paths, path }: ClassifiedOption, root: string): boolean {
+/** Whether an option is known to have the same effect wherever `root` lies. */
+export function isKnown({ args, paths, path }: ClassifiedOption, root: string): boolean {
   // clang takes a version and a name from the last `*.sdk` in a sysroot's path, which must not be in the part that moves.
   if (path !== undefined) return !(path.startsWith(root) && root.includes('.sdk'))
   const map = prefixMap(args[0] ?? '')
@@ -126,7 +140,8 @@ function isKnown({ args, paths, path }: ClassifiedOption, root: string): boolean
   return paths === 'none' && !args.some((each) => each.includes(root))
 }
 
-function hasDebugInfo(options: readonly ClassifiedOption[]): boolean {
+/** Whether the options ask for debug information. */
+export function hasDebugInfo(options: readonly ClassifiedOption[]): boolean {
   const level = options.findLast(({ args: [arg = ''] }) => DEBUG_LEVEL.test(arg))?.args[0]
   return level !== undefined && !level.endsWith('0')
 }

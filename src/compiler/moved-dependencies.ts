@@ -17,22 +17,34 @@ export interface Site {
  * breaks, which depend on the length of the paths. Returns undefined if the result is not certain.
  */
 export function movedDependencies(text: string, from: Site, to: Site): string | undefined {
-  const rule = readRule(text)
-  if (rule === undefined) return undefined
-  const move = (name: string) => {
+  return renamedDependencies(text, (name) => {
     if (name.startsWith('/') && belowRoot(name, from.root) === undefined)
       return name.includes(from.root) ? undefined : name
     // A path that leaves the project root may resolve differently in another checkout.
     if (belowRoot(posix.normalize(inFolder(from.cwd, name)), from.root) === undefined) return undefined
     const moved = name.startsWith('/') ? to.root + name.slice(from.root.length) : name
     return moved.includes(from.root, to.root.length) ? undefined : moved
-  }
-  const [targets, names] = [rule.targets.map(move), rule.names.map(move)]
+  })
+}
+
+/** Like `movedDependencies`, with any renaming. `rename` returns undefined for a name that it is not sure of. */
+export function renamedDependencies(text: string, rename: (name: string) => string | undefined): string | undefined {
+  const rule = readRule(text)
+  if (rule === undefined) return undefined
+  const [targets, names] = [rule.targets.map(rename), rule.names.map(rename)]
   if (!targets.every(isName) || !names.every(isName)) return undefined
+  // `-MQ` escapes a space and `-MT` does not, so an absolute target may even have been read as several.
+  if (targets.some((name) => name.includes(' '))) return undefined
+  if (targets.slice(0, -1).some((name, at) => name.startsWith('/') && name === rule.targets[at])) return undefined
   // Several compilers' styles may fit a short file, yet wrap the new paths differently.
   const asWritten = WRITERS.filter((write) => write(rule) === text)
   const [moved, ...others] = new Set(asWritten.map((write) => write({ ...rule, targets, names })))
   return others.length === 0 ? moved : undefined
+}
+
+/** A path as a dependency file spells it. */
+export function escaped(name: string): string {
+  return name.replaceAll(' ', '\\ ')
 }
 
 function isName(name: string | undefined): name is string {
@@ -46,13 +58,13 @@ interface DependencyRule {
   readonly phony: boolean
 }
 
-/** Parses a dependency file; undefined if it has escaped names or an unexpected form. */
+/** Parses a dependency file; undefined if it escapes more than spaces or has an unexpected form. */
 function readRule(text: string): DependencyRule | undefined {
   const joined = text.replaceAll(' \\\n', ' ')
   const end = joined.indexOf('\n')
   const [before = '', after, ...more] = joined.slice(0, end).split(/:(?= |$)/)
-  if (end === -1 || after === undefined || more.length > 0 || /[\\$%]/.test(joined)) return undefined
-  const listed = (part: string) => part.split(' ').filter((name) => name !== '')
+  if (end === -1 || after === undefined || more.length > 0 || /\\(?! )|[$%]/.test(joined)) return undefined
+  const listed = (part: string) => (part.match(/(?:\\ |[^ ])+/g) ?? []).map((name) => name.replaceAll('\\', ''))
   return { targets: listed(before), names: listed(after), phony: joined.length > end + 1 }
 }
 
@@ -74,7 +86,7 @@ function writeAsGcc({ targets, names }: DependencyRule): string {
   for (const target of targets) add(target)
   text += ':'
   column += 1
-  for (const name of names) add(name)
+  for (const name of names) add(escaped(name))
   return `${text}\n`
 }
 
@@ -101,7 +113,7 @@ function writeAsClang({ targets, names }: DependencyRule): string {
       text += ' \\\n '
       column = 2
     }
-    text += ` ${name}`
+    text += ` ${escaped(name)}`
     column += name.length + 1
   }
   return `${text}\n`
@@ -116,5 +128,5 @@ const WRITERS = [writeAsGcc, writeAsClang].flatMap((write) =>
 
 /** The rules that `-MP` adds: one for each header, none for the source. */
 function phonyRules([, ...headers]: readonly string[], gap: string): string {
-  return headers.map((name) => `${gap}${name}:\n`).join('')
+  return headers.map((name) => `${gap}${escaped(name)}:\n`).join('')
 }

@@ -3,12 +3,23 @@
  * start lines. Returns undefined if `from` also occurs anywhere else. The strings hold one character per byte.
  */
 export function relocatedDiagnostics(diagnostics: string, from: string, to: string): string | undefined {
-  if (from === to || !diagnostics.includes(from)) return diagnostics
-  const replaced = (by: string) =>
-    diagnostics.replace(NAMED_FIRST, (line, before: string, name: string) =>
-      name.startsWith(`${from}/`) ? before + by + name.slice(from.length) : line,
-    )
-  return replaced('').includes(from) ? undefined : replaced(to)
+  if (from === to) return diagnostics
+  return renamedDiagnostics(diagnostics, [from], (name) =>
+    name.startsWith(`${from}/`) && !name.includes(from, from.length) ? to + name.slice(from.length) : undefined,
+  )
+}
+
+/** Renames the paths that start lines. Undefined if one of the `old` directories occurs outside those that `rename` knows. */
+export function renamedDiagnostics(
+  diagnostics: string,
+  old: readonly string[],
+  rename: (name: string) => string | undefined,
+): string | undefined {
+  const namesOld = (text: string) => old.some((directory) => text.includes(directory))
+  if (!namesOld(diagnostics)) return diagnostics
+  const rest = diagnostics.replace(NAMED_FIRST, (line, _, name: string) => (rename(name) === undefined ? line : ''))
+  if (namesOld(rest)) return undefined
+  return diagnostics.replace(NAMED_FIRST, (_, before: string, name: string) => before + (rename(name) ?? name))
 }
 
 /** Any number of terminal colour escape sequences. */

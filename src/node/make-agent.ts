@@ -286,6 +286,7 @@ function clientComponents(
     treeFiles: files,
     pendingOutputs: new PendingOutputs({ files }),
     cache: shared.compiles,
+    layouts: shared.layouts,
     cacheRules: shared.compiles,
     previousActions: new PreviousActions(),
     localOnlyLookups: new LookupThrottle(),

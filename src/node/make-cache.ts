@@ -5,6 +5,7 @@ import { makeFolder } from '../base/make-folder.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
+import { KnownLayouts, LAYOUTS_FILE } from '../cache/known-layouts.ts'
 import { LinkResults } from '../cache/link-results.ts'
 import { Claims } from '../cache/mesh/claims.ts'
 import { MeshCache } from '../cache/mesh/mesh-cache.ts'
@@ -99,5 +100,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })
   const links = new LinkResults({ ...cache, cache: compiles }, { cacheBytes: settings.cacheSize })
-  return { ...outside, compiles, links, entries, quiet, members, claims, provenance }
+  const layouts = new KnownLayouts({ clock, log, file: fileNamed(LAYOUTS_FILE) })
+  stops.add(() => layouts.flush())
+  return { ...outside, compiles, layouts, links, entries, quiet, members, claims, provenance }
 }

@@ -8,6 +8,7 @@ import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { actionKey } from '../../src/cache/action-key.ts'
 import type { CompileResult } from '../../src/cache/compile-result.ts'
+import { inLayout } from '../../src/cache/layout.ts'
 import { fromStoredForm, toStoredForm } from '../../src/cache/relocated-result.ts'
 import { localFiles } from '../../src/compiler/calls/local-files.ts'
 import { parseInvocation } from '../../src/compiler/calls/parse-invocation.ts'
@@ -93,6 +94,66 @@ test('shared debug information may name another folder, but nothing else in an o
   assert.equal(await brought('#include <assert.h>\nint f(int x) { assert(x); return 1; }\n'), undefined)
 })
 
+const NAMES = ['b', 'a b c d e', 'café à 日本', `${'long/'.repeat(9)}tree`]
+const APART = ['-Wall', '-I@/include', '-MD', '-MP', '-MF', 'out.d', '-c', '@/src/main.c', '-o', 'out.o']
+const WITH_WARNINGS = {
+  'src/main.c': '#include <assert.h>\n#include <dep.h>\nint f(void) { int unused; return g(); }\n',
+  'include/dep.h': 'static int g(void) { int unused; return 1; }\n',
+}
+
+for (const tool of TOOLS.filter((each) => existsSync(`/usr/bin/${each.tool}`))) {
+  for (const seed of seeds('1')) {
+    test(`directories that move independently give no wrong result: ${tool.tool}, seed ${seed}`, async () => {
+      const random = new SimRandom(seed).fork(`apart ${tool.tool}`)
+      for (let call = 0; call < CALLS_PER_SEED; call += 1) {
+        const { files, args } = movableProject(random, tool.language)
+        const absolute = args.map((arg) => arg.replace(/(?:@\/build\/)?\.\.\//, '@/'))
+        await isMovedApart(
+          tool,
+          { files, args: call % 3 === 0 ? args : absolute },
+          random.pick(NAMES),
+          random.pick(NAMES),
+        )
+      }
+    })
+  }
+  if (tool.language !== 'c') continue
+
+  test(`warnings and dependencies follow paths with spaces and accents: ${tool.tool}`, async () => {
+    for (const [at, name] of NAMES.entries()) {
+      assert.ok(await isMovedApart(tool, { files: WITH_WARNINGS, args: APART }, name, NAMES.at(at - 1) ?? ''), name)
+    }
+  })
+
+  test(`a dependency whose path reaches the object does not move: ${tool.tool}`, async () => {
+    for (const body of ['return sizeof __FILE__;', 'assert(0); return 1;']) {
+      const files = { ...WITH_WARNINGS, 'include/dep.h': `static int g(void) { ${body} }\n` }
+      assert.equal(await isMovedApart(tool, { files, args: APART }, 'é é', 'b'), false, body)
+    }
+    assert.equal(await isMovedApart(tool, { files: WITH_WARNINGS, args: ['-g', ...APART] }, 'a', 'b'), false)
+  })
+}
+
+/** Whether a result is reused after the source, the headers and the build have each moved; asserts that it is right then. */
+async function isMovedApart(tool: Tool, project: MovableProject, oldName: string, newName: string): Promise<boolean> {
+  const place = async (side: string, name: string) => {
+    const copy = (part: string) => join(scratch, `${part}-${side}`, name)
+    for (const part of ['src', 'include', 'build']) write(copy(part), project)
+    const args = project.args.map((arg) => arg.replace(/@(?=\/(src|include))/, (_, part: string) => copy(part)))
+    const call = [copy('build'), tool, { ...project, args }] as const
+    const found = await scanned(...call)
+    return { layout: found?.tree.layout?.(found.action), compile: () => compiledIn(...call) }
+  }
+  const [before, now] = [await place('old', oldName), await place('newer', newName)]
+  if (!before.layout || !now.layout || before.layout.digest !== now.layout.digest) return false
+  const made = before.compile()
+  const brought = made && inLayout(made, before.layout, now.layout)
+  if (brought === undefined) return false
+  const expected = now.compile()
+  assert.deepEqual(told(brought), expected && told(expected), JSON.stringify({ project, oldName, newName }))
+  return true
+}
+
 /** Whether the result is good for both folders, where the second calls it `object`; asserts that it is right then. */
 async function isMovedRight(
   tool: Tool,
@@ -138,7 +199,13 @@ function compiledIn(folder: string, { tool }: Tool, { args }: MovableProject): C
 }
 
 /** The key of the call, and where its result may go; undefined where no folder's is good for another. */
-async function packed(folder: string, { tool, family }: Tool, { args }: MovableProject, way = strictWay) {
+async function packed(folder: string, tool: Tool, project: MovableProject, way = strictWay) {
+  const { tree, action } = (await scanned(folder, tool, project, way)) ?? {}
+  const site = tree?.site
+  return tree && action && site && { key: actionKey(action), site, outputs: tree.request.outputs }
+}
+
+async function scanned(folder: string, { tool, family }: Tool, { args }: MovableProject, way = strictWay) {
   const cwd = join(folder, 'build')
   const words = args.map((word) => word.replaceAll('@', folder))
   const compiler = `/usr/bin/${tool}`
@@ -154,6 +221,5 @@ async function packed(folder: string, { tool, family }: Tool, { args }: MovableP
   const hello = { compiler, cwd }
   const tree = await way.pack({ hello, invocation, toolchain, env: new Map(), shippedEnv: [], movable: true })
   const action = tree && actionOf(tree, { now: 0, wallTime: 0 })
-  const site = tree?.site
-  return tree && action && site && { key: actionKey(action), site, outputs: tree.request.outputs }
+  return tree && action && { tree, action }
 }

@@ -39,6 +39,7 @@ export const CLANG: Family = {
     readsImplicitInputs: true,
     warnsOfMissingSysroot: true,
     identifiesFilesByInode: true,
+    shortensSystemPaths: false,
   },
   precompiled: {
     suffixes: ['.pch', '.gch'],

@@ -87,6 +87,8 @@ interface IncludeTraits {
   readonly warnsOfMissingSysroot: boolean
   /** Whether two names of one file behave differently from two copies of it. */
   readonly identifiesFilesByInode: boolean
+  /** Whether a system header is called by its canonical absolute path if that is shorter. */
+  readonly shortensSystemPaths: boolean
 }
 
 /** Precompiled headers. */

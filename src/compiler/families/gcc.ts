@@ -39,6 +39,7 @@ export const GCC: Family = {
     readsImplicitInputs: false,
     warnsOfMissingSysroot: false,
     identifiesFilesByInode: false,
+    shortensSystemPaths: true,
   },
   precompiled: {
     suffixes: ['.gch'],

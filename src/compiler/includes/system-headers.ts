@@ -11,8 +11,11 @@ export function isSystemHeader(path: string): boolean {
  * the compiler does not inline, so the name from an `assert` appears in an object verbatim or not at all.
  */
 export function isStandardHeader(path: string): boolean {
-  return STANDARD.test(posix.normalize(path))
+  const normal = posix.normalize(path)
+  return STANDARD.test(normal) || STANDARD_IN_SDK.test(normal)
 }
 
 /** `/usr/include/assert.h`, `/usr/include/c++/12/…`, `/usr/include/x86_64-linux-gnu/c++/12/…`, `/usr/lib/llvm-18/include/c++/v1/…`. */
 const STANDARD = /^\/usr\/(?:lib\/[^/]+\/)?include\/(?:assert\.h$|(?:[^/]+\/)?c\+\+\/)/
+/** The same headers in one of Apple's SDKs. */
+const STANDARD_IN_SDK = /\.sdk\/usr\/include\/(?:_?assert\.h$|c\+\+\/)/

@@ -74,6 +74,8 @@ export type BuiltTree =
       changes(): readonly ChangeTimes[] | undefined
       /** The last observed state of every path that the tree was derived from. */
       pathStates(): readonly PathState[]
+      /** The paths by which the compiler may open the files, including `..` and symlinks. */
+      readonly openedPaths?: () => readonly string[]
       /** Whether this build of the tree found a directory without that entry. It spares a `stat`, and is false if unsure. */
       lacked?(folder: string, name: string): boolean
       /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */
@@ -314,7 +316,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const from = { entries: [...found.entries, ...notThere, ...linked.absentLinkers], folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
     const pathStates = () => foundPathStates({ ...from, folders: [...folders, ...searched] })
-    const built = { kind: 'tree', tree, bytes, changes, pathStates, ...uses } as const
+    const openedPaths = () => included.files.map(({ path }) => path)
+    const built = { kind: 'tree', tree, bytes, changes, pathStates, openedPaths, ...uses } as const
     return closure.listsFolder ? { built } : { built, found: from }
   }
 

@@ -3,6 +3,7 @@ import type { ActionDescription } from '../../cache/action-key.ts'
 import type { Moment } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
+import type { Layout } from '../../cache/layout.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import type { BuildStep } from '../../cache/previous-actions.ts'
 import type { Sharing } from '../../cache/sharing.ts'
@@ -59,6 +60,8 @@ export interface ActionIdentity {
   readonly description: ActionDescription
   /** The project's directory, if the key leaves it out so that other worktrees find the result. */
   readonly site: Site | undefined
+  /** Its directories that may move independently. Computed only after a miss. */
+  readonly layout?: () => Layout | undefined
   /** Its step in the build, by which a miss is explained. */
   readonly step?: BuildStep | undefined
 }

@@ -1,6 +1,7 @@
 import { actionKey } from '../../cache/action-key.ts'
 import type { CacheHit, CacheLookup, LookupOptions } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
+import { inLayout } from '../../cache/layout.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import { fromStoredForm, lookupNames, toStoredForm } from '../../cache/relocated-result.ts'
 import { fromNamelessForm } from '../../cache/renamed-result.ts'
@@ -48,7 +49,10 @@ export async function lookUp(
   let found = await find(components, job, identity, signal, options)
   if (found.kind === 'miss') {
     const { end } = found
-    found = (await findUnderOldKey(components, job, identity, signal)) ?? found
+    found =
+      (await findUnderOldKey(components, job, identity, signal)) ??
+      (await findInOtherLayout(components, job, identity, signal)) ??
+      found
     if (found.kind === 'hit') end()
   }
   job.call.times.lookupMs = clock.now() - begun
@@ -134,7 +138,7 @@ async function find(
   return remote ?? { kind: 'miss', end: NOBODY_WAITS }
 }
 
-/** Version 0.1.0 put the working directory and the locale into every key. */
+/** Version 0.1.0 put the working directory and the locale into every key, and later ones kept the directory for more compiles. */
 async function findUnderOldKey(
   { cache, cacheRules }: ExecutorComponents,
   { action, call }: Job,
@@ -142,9 +146,43 @@ async function findUnderOldKey(
   signal: AbortSignal,
 ): Promise<CacheHit | undefined> {
   if (description.randomNames?.length || cacheRules.isOverruled(presentKey)) return undefined
-  const key = actionKey({ ...description, root: undefined, env: shippedWithLocale(description.env, call.env) })
-  const known = await cache.look(key, action.command.outputs, 'here', signal)
-  return known && { ...known, result: toStoredForm(site, known.result) }
+  const withLocale = shippedWithLocale(description.env, call.env)
+  const hasBoth = site !== undefined && withLocale.join() !== description.env.join()
+  for (const env of hasBoth ? [withLocale, description.env] : [withLocale]) {
+    const known = await cache.look(
+      actionKey({ ...description, root: undefined, env }),
+      action.command.outputs,
+      'here',
+      signal,
+    )
+    if (known !== undefined) return { ...known, result: toStoredForm(site, known.result) }
+  }
+  return undefined
+}
+
+/** Lets later compiles in other directories find the result that this one is about to make. */
+export function rememberLayout({ layouts }: ExecutorComponents, identity: ActionIdentity): void {
+  const layout = identity.layout?.()
+  if (layout !== undefined) layouts?.remember({ ...layout, key: identity.key, site: identity.site })
+}
+
+/** The result of this machine's last compile that differed only in its directories. */
+async function findInOtherLayout(
+  { cache, cacheRules, layouts }: ExecutorComponents,
+  { reader }: Job,
+  identity: ActionIdentity,
+  signal: AbortSignal,
+): Promise<Hit | undefined> {
+  const layout = identity.layout?.()
+  const earlier = layout && layouts?.find(layout.digest)
+  if (!layout || !earlier || earlier.key === identity.key || cacheRules.isOverruled(identity.key)) return undefined
+  const found = await cache.look(earlier.key, lookupNames(earlier.site, earlier.outputs), 'here', signal)
+  const there = found && fromStoredForm(earlier.site, earlier.outputs, found.result)
+  const result = there && inLayout(there, earlier, layout)
+  const stderr = result && diagnosticsIn(result, formatName(reader.format))
+  if (result && stderr) return { kind: 'hit', result: { ...result, stderr }, exitCode: 0, from: undefined }
+  found?.result.stored?.release()
+  return undefined
 }
 
 const NOBODY_WAITS = () => undefined

@@ -8,7 +8,15 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { Lease } from '../placing/dispatcher.ts'
 import type { ActionIdentity, Alternative, Executor, Job, Outcome, Produced } from './action.ts'
-import { type Hit, identityOf, isInMesh, lookUp, lookUpAlternatives, type Miss } from './cache-lookup.ts'
+import {
+  type Hit,
+  identityOf,
+  isInMesh,
+  lookUp,
+  lookUpAlternatives,
+  type Miss,
+  rememberLayout,
+} from './cache-lookup.ts'
 import { failureSaver } from './cached-failures.ts'
 import type { ExecutorComponents } from './components.ts'
 import { deliverOrFallBack } from './fallback-executor.ts'
@@ -94,6 +102,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   ): Promise<Outcome> {
     const step = job.policy.priority === 'build' ? identity.step : undefined
     const explained = step && components.previousActions.explainMiss(step, identity.description)
+    rememberLayout(components, identity)
     const running = runAndStore(withReplica(job, identity, lease), identity, signal)
     // Whoever waits for the same action finds the result then, or learns that there is none.
     const end = releasedOnSuspension(job.call.launcher, missed.end)
@@ -110,6 +119,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   async function runWithoutLookup(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<Outcome> {
     const { caching, call, policy } = job
     if (caching === undefined) return inner.execute(job, signal)
+    rememberLayout(components, identity)
     const staysHere = !call.options.recache || policy.cache?.isPrivate === true || caching.store !== undefined
     const keys = identity.site === undefined ? [identity.key] : [identity.key, boundIdentity(identity).key]
     let isOverruled = false

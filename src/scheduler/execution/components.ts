@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Slots } from '../../base/slots.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { KnownLayouts } from '../../cache/known-layouts.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
 import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
@@ -27,6 +28,7 @@ export interface ExecutorComponents {
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   /** Explains cache misses. */
+  readonly layouts?: Pick<KnownLayouts, 'find' | 'remember'>
   readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss'>
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
   readonly compileLookups: LookupThrottle

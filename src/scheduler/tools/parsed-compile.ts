@@ -1,5 +1,6 @@
 import { type ActionDescription, actionKey } from '../../cache/action-key.ts'
 import { type Moment, whyNotStored } from '../../cache/cacheable.ts'
+import type { Layout } from '../../cache/layout.ts'
 import { withDeploymentTarget } from '../../compiler/calls/deployment-target.ts'
 import { shippedEnvironment, shippedWithoutLocale } from '../../compiler/calls/environment.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
@@ -95,7 +96,9 @@ export class ParsedCompile {
     if (tree === undefined || description === undefined) return action
     const key = actionKey(description)
     this.#scanned = { tree, key }
-    return { ...action, identity: { key, description, site: tree.site } }
+    let known: Layout | undefined
+    const layout = () => (known ??= tree.layout?.(description))
+    return { ...action, identity: { key, description, site: tree.site, layout } }
   }
 
   /**

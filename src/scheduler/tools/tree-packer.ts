@@ -4,6 +4,7 @@ import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../
 import type { PathState } from '../../base/path-states.ts'
 import type { ActionDescription } from '../../cache/action-key.ts'
 import { type ClockUse, clockUse, localDate, type Moment, whyNotLookedUp } from '../../cache/cacheable.ts'
+import { type Layout, layoutOf } from '../../cache/layout.ts'
 import type { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
 import { siteOf } from '../../cache/relocated-result.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
@@ -49,6 +50,8 @@ export interface PackedTree extends Packed {
   readonly distributable: boolean
   /** The project's directory, if the result may be shared with other worktrees. */
   readonly site?: Site | undefined
+  /** Its directories that may move independently, if there are any. */
+  readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
   readonly randomNames?: RandomNames | undefined
   readonly revision?: ActionDescription['revision']
 }
@@ -143,14 +146,16 @@ export class TreePacker {
     const isIdle = epoch !== undefined && !usesClock && !isStamped(toolchain, epoch)
     const given = isIdle ? shippedEnv.filter((variable) => !variable.startsWith('SOURCE_DATE_EPOCH=')) : shippedEnv
     const request = { toolchain: toolchain.id, args, cwd, env: [...given, ...(timeVariables ?? [])], outputs }
-    const root = movable
-      ? movableRoot({ invocation, cwd, compiler, env: given, outputs, tree, naming: built, sharesDebugInfo })
-      : undefined
+    const { target } = toolchain
+    const question = { invocation, cwd, compiler, target, env: given, outputs, tree, naming: built, sharesDebugInfo }
+    const root = movable ? movableRoot(question) : undefined
+    const { openedPaths } = built
     const driver = compiler === toolchain.driver ? undefined : toolchain.driver
     const site = siteOf({ ...request, root })
     return {
       request: { ...request, ...formatField(format), ...(root && { root }) },
       site: site && { ...site, sharesDebugInfo },
+      layout: movable && openedPaths ? (action) => layoutOf(action, { ...question, openedPaths }) : undefined,
       randomNames,
       // Up to 0.4.0, such objects from preprocessed mode were stored as exact.
       revision: !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,

@@ -13,6 +13,7 @@ function rootOf(
   naming: Partial<FileNaming> = {},
   env: readonly string[] = [],
   sharesDebugInfo = false,
+  target = 'x86_64-linux-gnu',
 ): string | undefined {
   const invocation = compileOf(line)
   const files = ['/w/src/a.c', '/usr/include/stdio.h'].map((path) => ({
@@ -25,6 +26,7 @@ function rootOf(
     invocation,
     cwd: '/w/build',
     compiler: '/usr/bin/gcc',
+    target,
     env,
     outputs: treeArguments(invocation).outputs,
     tree: { files, folders: ['/w/build', '/usr/include'] },
@@ -102,6 +104,15 @@ describe('it may matter', () => {
   test('where a header of the project says that it is a system’s, and names are short', () => {
     assert.equal(rootOf('gcc -c ../src/a.c', { marksSystem: true }), undefined)
     assert.equal(rootOf('gcc -c /w/src/a.c', { marksSystem: true }), '/w')
+  })
+
+  test('but clang keeps the relative paths of system headers', () => {
+    assert.equal(rootOf('clang -isystem ../include -c ../src/a.c', { marksSystem: true }), '/w')
+  })
+
+  test('for C++ where the default target has Microsoft’s ABI', () => {
+    assert.equal(rootOf('clang -c /w/src/a.cpp'), '/w')
+    assert.equal(rootOf('clang -c /w/src/a.cpp', {}, [], false, 'x86_64-pc-windows-msvc'), undefined)
   })
 
   test('where the environment names it', () => {

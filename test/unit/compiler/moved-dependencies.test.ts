@@ -83,7 +83,7 @@ test('what cannot be told for sure is left to the compiler', () => {
   const moved = (text: string) => movedDependencies(text, SHORT, LONG)
   assert.equal(moved('a.o: /p/a.c\n'), `a.o: ${LONG.root}/a.c\n`)
   for (const text of [
-    'a.o: /p/my\\ file.c\n',
+    'a.o: /p/my\\#file.c\n',
     'a.o: /p/a$$b.c\n',
     'a.o: /p/../q/a.h\n',
     'a.o: ../../q/a.h\n',
