@@ -182,6 +182,11 @@ export class CompileCache {
     return this.store(key, { ...result, replaces: true }, costMs, undefined, sharing)
   }
 
+  /** Whether this node holds a result for the key. */
+  has(key: ActionKey): boolean {
+    return (this.#deferred.find(key) ?? this.#components.localStore.results.peek(key)) !== undefined
+  }
+
   /** Whether this node might refuse a result for the key, so that no worker should answer from its cache. */
   isRestricted(key: ActionKey): boolean {
     return this.#components.rules.restricts(key)

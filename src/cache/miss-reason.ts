@@ -1,10 +1,13 @@
+import type { SharingCure } from '../compiler/sharing-cure.ts'
 import type { TreeFile } from '../compiler/trees/input-tree.ts'
 import type { ActionDescription } from './action-key.ts'
 
 /** Why a lookup missed, judged by comparing the action with the previous one for the same build step. */
 export type MissReason =
   /** No previous action is known. */
-  | { readonly code: 'first-time' }
+  | { readonly code: 'first-time'; readonly cure?: SharingCure }
+  /** The same files were compiled in another directory, whose result cannot be shared. */
+  | { readonly code: 'other-directory'; readonly cure?: SharingCure }
   | { readonly code: 'compiler-changed' }
   | { readonly code: 'arguments-changed' }
   | { readonly code: 'environment-changed' }

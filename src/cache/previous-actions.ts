@@ -1,5 +1,7 @@
 import { AgingMap } from '../base/aging-map.ts'
 import { ACTIONS_KNOWN_MAX } from '../base/cache-limits.ts'
+import { baseName } from '../compiler/calls/file-name.ts'
+import type { SharingCure } from '../compiler/sharing-cure.ts'
 import type { ActionDescription } from './action-key.ts'
 import { type MissReason, missReason } from './miss-reason.ts'
 
@@ -9,26 +11,54 @@ export interface BuildStep {
   /** As on the command line. */
   readonly source: string
   readonly output: string
+  /** Called only if the step's result is bound to its directory. */
+  readonly cure?: (() => SharingCure | undefined) | undefined
 }
 
 /** The last action of each build step, used to explain cache misses. It is held in memory and lost on restart. */
 export class PreviousActions {
   readonly #actions = new AgingMap<string, ActionDescription>(ACTIONS_KNOWN_MAX / 2)
+  readonly #byContent = new AgingMap<string, ActionDescription>(ACTIONS_KNOWN_MAX / 2)
+  readonly #foundElsewhere = new AgingMap<string, true>(ACTIONS_KNOWN_MAX / 2)
+
+  /** Notes that a lookup for the step, perhaps a guess's, found a result that contains another directory's path. */
+  noteFoundElsewhere(step: BuildStep): void {
+    this.#foundElsewhere.set(nameOf(step), true)
+  }
 
   /** Explains a miss, and records the action as the step's latest. */
   explainMiss(step: BuildStep, action: ActionDescription): MissReason {
     const reason = missReason(this.#actions.get(nameOf(step)), action)
+    const similar = this.#byContent.get(contentName(step, action))
     this.remember(step, action)
-    return reason
+    if (reason.code !== 'first-time' || action.isLink) return reason
+    const wasFound = this.#foundElsewhere.get(nameOf(step))
+    if (action.root !== undefined && !wasFound) return reason
+    const isMoved = wasFound || (similar !== undefined && isCopyOf(similar, action))
+    const cure = step.cure?.()
+    return { code: isMoved ? 'other-directory' : 'first-time', ...(cure && { cure }) }
   }
 
   /** Records an action, such as a hit, for the next miss to be compared with. */
   remember(step: BuildStep, action: ActionDescription): void {
     const { files, links, folders } = action.tree
-    this.#actions.set(nameOf(step), { ...action, tree: { files, links, folders } }) // Omits the absent paths.
+    const kept = { ...action, tree: { files, links, folders } } // Omits the absent paths.
+    this.#actions.set(nameOf(step), kept)
+    this.#byContent.set(contentName(step, action), kept)
   }
 }
 
 function nameOf({ cwd, source, output }: BuildStep): string {
   return `${cwd}\0${source}\0${output}`
+}
+
+function contentName({ output }: BuildStep, { tree }: ActionDescription): string {
+  return `${tree.files[0]?.digest}\0${baseName(output)}`
+}
+
+/** Whether two actions in different directories differ in nothing but paths. */
+function isCopyOf(before: ActionDescription, now: ActionDescription): boolean {
+  const withoutPaths = ({ toolchain, args, tree }: ActionDescription) =>
+    [toolchain, ...args.filter((arg) => !arg.includes('/')), ...tree.files.map(({ digest }) => digest)].join('\0')
+  return before.cwd !== now.cwd && withoutPaths(before) === withoutPaths(now)
 }

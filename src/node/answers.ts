@@ -15,7 +15,7 @@ import { progressOf } from '../status/build-progress.ts'
 import { cacheStatus } from '../status/cache-listing.ts'
 import type { UnidentifiedList } from '../status/compiler-listing.ts'
 import type { History } from '../status/history/history.ts'
-import { JOBS_LISTED_MAX, stats } from '../status/job-listing.ts'
+import { JOBS_LISTED_MAX, type LastCall, stats } from '../status/job-listing.ts'
 import type { LostPeers } from '../status/lost-peers.ts'
 import type { MeshActivity } from '../status/mesh-activity.ts'
 import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
@@ -38,6 +38,7 @@ export interface AnswersComponents {
   readonly lost: Pick<LostPeers, 'missing' | 'during'>
   readonly jobs: JobLog
   readonly history: History
+  readonly lastCall: (name: string) => Promise<LastCall | null>
   readonly privacy: Pick<Privacy, 'buildBegins' | 'buildEnded'>
   readonly activity: Pick<MeshActivity, 'since'>
   readonly attention: Pick<Attention, 'news' | 'pay'>
@@ -70,6 +71,7 @@ export function answers({
   lost,
   jobs,
   history,
+  lastCall,
   privacy,
   activity,
   attention,
@@ -105,7 +107,7 @@ export function answers({
     ['stats', () => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals)],
     ['stats-since', (args) => history.stats(text(args, 'day'))],
     ['jobs', (args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))],
-    ['last-compile', (args) => history.lastOf(text(args, 'source') ?? '') ?? null],
+    ['last-compile', (args) => lastCall(text(args, 'source') ?? '')],
     ['activity', (args) => activity.since(wholeNumber(args, 'since') ?? 0)],
     ['build', (args) => history.build(text(args, 'build') ?? '') ?? null],
     ['build-jobs', (args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX)],

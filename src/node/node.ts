@@ -20,6 +20,7 @@ import { type KnownPeer, PeerTable } from '../scheduler/peers/peer-table.ts'
 import { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { programMakers } from '../scheduler/tools/target-peers.ts'
 import { LentSlots } from '../scheduler/worker/lent-slots.ts'
+import { lastCalls } from '../status/last-calls.ts'
 import { LostPeers } from '../status/lost-peers.ts'
 import { meshStatus, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import { answers } from './answers.ts'
@@ -272,6 +273,7 @@ async function startParts(
         lost,
         jobs,
         history,
+        lastCall: lastCalls({ jobs, history, cache: shared.compiles }),
         privacy,
         activity: activity.forUser,
         attention,

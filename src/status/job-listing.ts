@@ -41,6 +41,19 @@ export const isJobStatus = fields({
 })
 export type JobStatus = Shaped<typeof isJobStatus>
 
+const hasOutlook = fields({
+  /** The real path of the file that was found. */
+  path: added(text),
+  /** Whether this machine's cache holds the job's result now. Absent if that is not known. */
+  isCached: added(flag),
+  /** What keeps other directories from sharing the result, and the options that help. */
+  cure: added(fields({ cause: text, options: list(text, Number.POSITIVE_INFINITY) })),
+})
+
+/** A file's last job, as `hg why` describes it. */
+export type LastCall = JobStatus & Shaped<typeof hasOutlook>
+export const isLastCall = (value: unknown): value is LastCall => isJobStatus(value) && hasOutlook(value)
+
 export const isJobList = list(isJobStatus, JOBS_LISTED_MAX)
 
 /** Totals of compiler calls, for `hg stats`. */

@@ -1,6 +1,6 @@
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, type LocalReason, withCause } from '../compiler/calls/local-reason.ts'
-import type { JobStatus } from './job-listing.ts'
+import type { JobStatus, LastCall } from './job-listing.ts'
 
 /** The user-facing text of a reason, shared by the CLI and the web page. */
 interface ReasonText {
@@ -14,6 +14,7 @@ interface ReasonText {
   readonly remedy: string
 }
 
+const NO_ACTION = 'No action needed.'
 const HARMLESS = 'No action needed: this is quick, or can only run locally.'
 const NOT_YET = 'No action needed: such compiles always run locally.'
 
@@ -221,8 +222,13 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
 const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly why: string } } = {
   'first-time': {
     brief: 'first time',
-    why: 'it was never compiled before',
-    remedy: 'No action needed: the next build will be a cache hit.',
+    why: 'this node has not seen this compile since it started',
+    remedy: NO_ACTION,
+  },
+  'other-directory': {
+    brief: 'other directory',
+    why: 'it was compiled in another directory, but its result may depend on the directory',
+    remedy: 'Build in the same directory each time, or see “Other directories and machines” in docs/cache.md.',
   },
   'compiler-changed': {
     brief: 'compiler changed',
@@ -239,7 +245,7 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
     why: 'environment variables that the compiler reads have changed',
     remedy: 'Keep variables such as CPATH, LANG and SOURCE_DATE_EPOCH the same in each build.',
   },
-  'source-changed': { brief: 'source changed', why: 'the source has changed', remedy: 'No action needed.' },
+  'source-changed': { brief: 'source changed', why: 'the source has changed', remedy: NO_ACTION },
   'header-changed': {
     brief: 'header changed',
     why: 'a header or another file that it reads has changed',
@@ -249,7 +255,7 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
   'input-changed': {
     brief: 'linker input changed',
     why: 'a file that it links has changed',
-    remedy: 'No action needed.',
+    remedy: NO_ACTION,
   },
   'date-changed': {
     brief: 'date changed',
@@ -269,7 +275,7 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
   'other-words': {
     brief: 'diagnostics format changed',
     why: 'its warnings were cached for another terminal or locale',
-    remedy: 'No action needed: they are now cached in this format too.',
+    remedy: 'No action needed: each format is cached separately.',
   },
 }
 
@@ -317,14 +323,19 @@ export function describeMiss(miss: string): { readonly why: string; readonly rem
 
 /** Why a job was not served from the cache, and what to expect; undefined for a cache hit or an unknown code. */
 export function missOfJob(
-  job: Pick<JobStatus, 'miss' | 'link' | 'cache' | 'exitCode' | 'reason'>,
+  job: Pick<LastCall, 'miss' | 'link' | 'cache' | 'exitCode' | 'reason' | 'isCached'>,
 ): ReturnType<typeof describeMiss> {
   if (job.miss === null) return job.link && job.cache === null ? UNCACHED_LINK : undefined
   const missed = describeMiss(job.miss)
-  return missed && hasFailed(job)
-    ? { why: missed.why, remedy: 'It failed, so the next build will run it again.' }
-    : missed
+  if (missed === undefined) return undefined
+  const { why, remedy } = missed
+  if (hasFailed(job) && !job.isCached) return { why, remedy: 'It failed, so the next build will run it again.' }
+  if (remedy !== NO_ACTION || job.isCached === undefined) return missed
+  return { why, remedy: job.isCached ? WILL_HIT : MAY_MISS }
 }
+
+const WILL_HIT = 'No action needed: the same call on the same files in this directory will be a cache hit.'
+const MAY_MISS = 'Its result is not in this machine’s cache, so the next build may run it again.'
 
 /** When the launcher execs the compiler, the exit code is unknown; a remote failure is then the best evidence. */
 export function hasFailed({ reason, exitCode = null }: Pick<JobStatus, 'reason' | 'exitCode'>): boolean {

@@ -121,6 +121,11 @@ export class Machine {
     return join(this.written, there)
   }
 
+  /** The same while the machine runs. A socket accepts connections only by this path. */
+  mountedPath(there: string): string {
+    return join(`/proc/${this.#unshare.pid}/root`, there)
+  }
+
   /** The kernel's records of all processes that have ended. */
   accounting(): Buffer {
     return readFileSync(this.path(ACCOUNTING))

@@ -1,5 +1,8 @@
 import { cpSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { systemClock } from '../../src/base/clock.ts'
+import { agentOf } from '../../src/cli/agent-client.ts'
+import { ExplanationCheck } from '../builds/explanation-check.ts'
 import { bareSystem, buildSystem } from './base-systems.ts'
 import { comparedCounts, differences, type Oracle, oracleOf } from './compare-builds.ts'
 import { compilers, type LocalTime, type LoggedCall, localTimes } from './compile-time.ts'
@@ -61,7 +64,10 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
     worker = await Machine.boot({ folder: join(work, 'worker'), layers: [system], network: 'own', mounts })
     await startMesh(client, worker, trial)
     const mesh = await buildOnMesh(client, worker, trial, join(logs, 'mesh.log'), ({ reason }) => reason ?? '')
+    const explanations = new ExplanationCheck(agentOf(client.mountedPath(STATE), systemClock))
+    const untrue = [...(await explanations.faults())]
     const cache = await buildOnMesh(client, worker, trial, join(logs, 'cache.log'), whyNotCached)
+    untrue.push(...(await explanations.faults()))
 
     const against = (build: PackageBuild) => differences(plain, build, trial.jobs > 1)
     const found = { mesh: against(mesh.build), cache: against(cache.build) }
@@ -82,7 +88,7 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
       compileSeconds,
       compared: comparedCounts(plain, trial.jobs > 1, unreproducible),
       oracle: oracleOf(plain, unreproducible),
-      differences: [...bugs, ...ours].slice(0, DIFFERENCES_KEPT),
+      differences: [...bugs, ...ours, ...untrue.map((line) => `hg why ${line}`)].slice(0, DIFFERENCES_KEPT),
       mesh: mesh.times,
       cache: cache.times,
     }

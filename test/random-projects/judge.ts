@@ -1,3 +1,4 @@
+import type { ExplanationCheck } from '../builds/explanation-check.ts'
 import { type Difference, outcomeDifferences } from './compare-outcomes.ts'
 import { type BuildOutcome, runScenario } from './run-scenario.ts'
 import type { Scenario } from './scenario.ts'
@@ -9,6 +10,7 @@ export interface Bench {
   readonly gridEnv: Readonly<Record<string, string>>
   /** `hgbuild` with its options. */
   readonly grid: string
+  readonly explanations: ExplanationCheck
 }
 
 /** Runs under `hgbuild`: the first compiles, the others find what it kept. */
@@ -41,7 +43,12 @@ export async function firstDifferences(scenario: Scenario, bench: Bench): Promis
   const { folder, grid, gridEnv: env } = bench
   const plain = await runPlainly(scenario, bench)
   for (let run = 0; run < GRID_RUNS; run += 1) {
-    const differences = outcomeDifferences(plain, await runScenario(scenario, { folder, grid, env }))
+    const untrue: Difference[] = []
+    const afterBuild = async (build: number) => {
+      for (const how of await bench.explanations.faults()) untrue.push({ build, what: 'hg why', how })
+    }
+    const outcomes = await runScenario(scenario, { folder, grid, env, afterBuild })
+    const differences = [...outcomeDifferences(plain, outcomes), ...untrue]
     if (differences.length > 0) return { plain, differences }
   }
   return { plain, differences: [] }

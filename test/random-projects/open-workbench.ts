@@ -5,6 +5,7 @@ import { BUILD_TOOLS_FOLDER } from '../../scripts/build-tools.ts'
 import { systemClock } from '../../src/base/clock.ts'
 import { added, counts, fields, number } from '../../src/base/shape.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
+import { ExplanationCheck } from '../builds/explanation-check.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh, type Way } from '../integration/oracle/oracle-mesh.ts'
 import { mustRun } from '../lab/command.ts'
 import type { Bench } from './judge.ts'
@@ -36,19 +37,23 @@ export async function openWorkbench(way: Way): Promise<OpenWorkbench> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-projects-')))
   const mesh = await startOracleMesh(way)
   const plainEnv = { ...machineEnvironment(), TOOLS: BUILD_TOOLS_FOLDER }
+  const ask = agentOf(mesh.homes[0] ?? '', systemClock)
+  const explanations = new ExplanationCheck(ask)
   return {
     mesh,
+    explanations,
     folder: join(root, 'work'),
     plainEnv,
     gridEnv: { ...plainEnv, ...mesh.env, HG_MDNS: 'off' },
     grid: `${HGBUILD} --quiet`,
     async work() {
-      const stats = await agentOf(mesh.homes[0] ?? '', systemClock)('stats', isStats)
+      const stats = await ask('stats', isStats)
       if (stats === undefined) throw new Error("the client's node has stopped")
       const { compiles, remote, cached, lookAhead } = stats
       return { compiles, remote, cached, guesses: lookAhead?.['started'] ?? 0, guessesUsed: lookAhead?.['used'] ?? 0 }
     },
     async forget() {
+      explanations.forgetPromises()
       for (const HG_HOME of mesh.homes) await mustRun([HG, 'cache', 'clear'], { env: { ...plainEnv, HG_HOME } })
     },
     async close() {

@@ -39,6 +39,7 @@ for (const [way, seeds] of Object.entries(SEEDS)) {
     test('and the nodes had a part in it', async () => {
       const { cached, remote, guesses } = await bench.work()
       assert.deepEqual([cached > 0, remote > 0, guesses > 0], [true, way === 'trees', way === 'trees'])
+      assert.ok(bench.explanations.counts.promisesKept > 0, '`hg why` promised hits, and they came')
     })
   })
 }

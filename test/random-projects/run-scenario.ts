@@ -21,6 +21,8 @@ export interface ScenarioContext {
   /** What `$GRID` stands for. */
   readonly grid: string
   readonly env: Readonly<Record<string, string>>
+  /** Called with the number of each build, from 1. */
+  readonly afterBuild?: (build: number) => Promise<void>
 }
 
 /** However busy the machine, a step takes less unless it hangs. */
@@ -49,6 +51,7 @@ export async function runScenario(scenario: Scenario, place: ScenarioContext): P
       stderr: told(stderr, grid),
       files: folderSnapshot(folder),
     })
+    await place.afterBuild?.(outcomes.length)
   }
   return outcomes
 }

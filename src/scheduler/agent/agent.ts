@@ -149,7 +149,7 @@ function record(
   components: AgentComponents,
   call: LauncherCall,
   planned: (Planned | Untouched) & { readonly isPrivate: boolean },
-  { place, miss, exitCode, lookup }: Finished,
+  { place, miss, exitCode, lookup, stored }: Finished,
 ): void {
   const { clock, costs, jobs, log, buildObserver } = components
   const { hello, launcher, options, began, times } = call
@@ -201,7 +201,10 @@ function record(
   }
   const output = planned.kind === 'action' ? planned.invocation?.output : undefined
   const command = [hello.compiler, ...hello.args]
-  jobs.add(job, { cwd: hello.cwd, command, output, costMs, isPrivate })
+  // A compatible compiler's result has another key, and so has tomorrow's compile of a source that uses the date.
+  const isDated = planned.kind === 'action' && planned.action.identity?.description.date !== undefined
+  const result = lookup && !isDated && !('compatible' in place) ? { key: lookup.key, stored } : undefined
+  jobs.add(job, { cwd: hello.cwd, command, output, result, costMs, isPrivate })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
 }

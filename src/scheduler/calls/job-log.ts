@@ -1,5 +1,6 @@
 import { PEERS_MAX } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -71,6 +72,8 @@ export interface CalledWith {
   readonly command: readonly string[]
   /** The main output of a compile, as the command line names it. */
   readonly output?: string | undefined
+  /** The key under which the same call would find this one's result, once `stored` has resolved. */
+  readonly result?: { readonly key: ActionKey; readonly stored: Promise<void> | undefined } | undefined
   /** Its estimated CPU time. */
   readonly costMs: number
   /** Whether other machines must not learn of the call. */

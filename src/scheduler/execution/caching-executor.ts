@@ -41,7 +41,10 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     try {
       // The guess that started the job has looked it up, and would now be found instead.
       const exact = job.started ? MISSED_BY_GUESS : await lookUp(components, job, identity, signal, { where, spares })
-      if (exact.kind === 'other-directory') return await execute(boundToDirectory(job, identity), signal)
+      if (exact.kind === 'other-directory') {
+        if (identity.step) components.previousActions.noteFoundElsewhere(identity.step)
+        return await execute(boundToDirectory(job, identity), signal)
+      }
       const hasAlternatives =
         exact.kind === 'miss' && job.action.alternatives !== undefined && job.started === undefined
       const found = hasAlternatives ? await orAlternative(job, exact, signal, where) : exact

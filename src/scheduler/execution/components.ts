@@ -27,9 +27,9 @@ export interface ExecutorComponents {
   readonly cache: Pick<CompileCache, 'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'>
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
-  /** Explains cache misses. */
   readonly layouts?: Pick<KnownLayouts, 'find' | 'remember'>
-  readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss'>
+  /** Explains cache misses. */
+  readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere'>
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
   readonly compileLookups: LookupThrottle
 

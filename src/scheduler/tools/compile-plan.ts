@@ -54,7 +54,10 @@ export async function planCompile(
     subject: source,
     isCompile: true,
     invocation,
-    action: { ...action, identity: identity && { ...identity, step: { cwd: hello.cwd, source, output } } },
+    action: {
+      ...action,
+      identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },
+    },
     policy,
     reader,
     remote: remotePlan(components, call, compile.job, tree),

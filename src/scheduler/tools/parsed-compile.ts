@@ -8,6 +8,7 @@ import type { CompileInvocation, LocalInvocation } from '../../compiler/calls/in
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { isModuleInterface } from '../../compiler/calls/module-map.ts'
 import { isSpecialFile } from '../../compiler/calls/named-files.ts'
+import { namedSources } from '../../compiler/calls/named-sources.ts'
 import { hasRandomName, type RandomNames } from '../../compiler/calls/random-names.ts'
 import { expandResponseFiles } from '../../compiler/calls/response-file.ts'
 import { expectedOutputs } from '../../compiler/expected-outputs.ts'
@@ -183,7 +184,9 @@ export function untouched(
   { hello }: Call,
   { reason, cause, light }: Pick<LocalInvocation, 'reason' | 'cause' | 'light'>,
 ): Untouched {
-  return { kind: 'untouched', subject: hello.tool, isCompile: !NO_COMPILES.has(reason), reason, cause, light }
+  const isCompile = !NO_COMPILES.has(reason)
+  const [subject = hello.tool] = isCompile ? namedSources(hello.args) : []
+  return { kind: 'untouched', subject, isCompile, reason, cause, light }
 }
 
 const NO_COMPILES: ReadonlySet<LocalReason> = new Set([

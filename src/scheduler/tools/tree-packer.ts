@@ -16,6 +16,7 @@ import { movableRoot, recordsNamesLiterally } from '../../compiler/movable.ts'
 import type { Site } from '../../compiler/moved-dependencies.ts'
 import { recordsPreprocessing } from '../../compiler/preprocessed/preprocess.ts'
 import { isOfMachine } from '../../compiler/sandbox/shown-paths.ts'
+import { type SharingCure, sharingCure } from '../../compiler/sharing-cure.ts'
 import { epochToSend, honoursEpoch, isStamped } from '../../compiler/source-date-epoch.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import { isNameOf } from '../../compiler/toolchain/toolchain-driver.ts'
@@ -54,6 +55,7 @@ export interface PackedTree extends Packed {
   readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
   readonly randomNames?: RandomNames | undefined
   readonly revision?: ActionDescription['revision']
+  readonly cure?: () => SharingCure | undefined
 }
 
 /** The name that input trees use for a driver, and when that was checked. */
@@ -162,6 +164,7 @@ export class TreePacker {
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
+      cure: () => sharingCure(question),
       changes: built.changes,
       pathStates: built.pathStates,
       distributable: timeVariables !== undefined && !clocks.usesTimestamp,

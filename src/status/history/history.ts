@@ -14,6 +14,8 @@ import type { Logger } from '../../base/log.ts'
 import { repeat } from '../../base/repeat.ts'
 import type { Shape } from '../../base/shape.ts'
 import { nulSeparated, type Row, type Tables } from '../../base/tables.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import { namedSources } from '../../compiler/calls/named-sources.ts'
 import type { AheadTotals } from '../../scheduler/ahead/made-results.ts'
 import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
 import { TIDY_SUFFIX } from '../../scheduler/calls/job-log.ts'
@@ -22,6 +24,7 @@ import type { ProducedObject } from '../verification.ts'
 import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
 import { type BuildStatus, expectedOf, isBuildStatus } from './builds.ts'
 import { countsOf, dayOf, statsOf } from './day-counts.ts'
+import { selectLastJob } from './last-job.ts'
 import { selectProduced } from './produced-objects.ts'
 import { savedMs } from './saved-time.ts'
 
@@ -206,17 +209,12 @@ export class History {
     return row && row['private'] !== 0
   }
 
-  /** The last compile of a source, matched by its full path or else by a path suffix. */
-  lastOf(source: string): JobStatus | undefined {
+  /** The last job for a file, which is named by its full path or by the end of it. */
+  lastOf(name: string): (JobStatus & { readonly path: string }) | undefined {
     this.write()
-    const [row = undefined] = [
-      ...this.#tables.all('SELECT * FROM jobs WHERE source = ? ORDER BY id DESC LIMIT 1', source),
-      ...this.#tables.all(
-        `SELECT * FROM jobs WHERE substr(source, -length(?1)) = ?1 ORDER BY id DESC LIMIT 1`,
-        `/${source.replace(/^(?:\.?\/)+/, '')}`,
-      ),
-    ]
-    return row && this.#jobs([row])[0]
+    const found = selectLastJob(this.#tables, name)
+    const job = found && this.job(found.id)?.job
+    return found && job && { ...job, path: found.path }
   }
 
   /** The command lines of a build's compiles. */
@@ -270,7 +268,7 @@ export class History {
         startedAt,
         startedAt + record.phases.totalMs,
         subject,
-        (subject.startsWith('/') ? subject : `${cwd}/${subject}`).replace(TIDY_SUFFIX, ''),
+        inFolder(cwd, subject).replace(TIDY_SUFFIX, ''),
         Number(compile),
         at,
         // The machine, or for a local job the option or variable that kept it here.
@@ -289,7 +287,8 @@ export class History {
         Number(record.link === true),
       )
     const words = command.join('\0')
-    if (!compile || words.length > HISTORY_COMMAND_MAX_BYTES) return
+    const hasSources = compile || (!record.link && namedSources(command.slice(1)).length > 0)
+    if (!hasSources || words.length > HISTORY_COMMAND_MAX_BYTES) return
     this.#tables.get('INSERT INTO commands VALUES (?, ?, ?)').run(lastInsertRowid, cwd, words)
   }
 

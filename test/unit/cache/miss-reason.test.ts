@@ -58,3 +58,9 @@ test('places are forgotten before they fill the memory, the last used last', () 
   assert.deepEqual(known.explainMiss({ ...PLACE, output: '0.o' }, ACTION), { code: 'first-time' })
   assert.deepEqual(known.explainMiss(last, ACTION), { code: 'expired' })
 })
+
+test('a miss is blamed on the directory if a guess found the result of another one', () => {
+  const known = new PreviousActions()
+  known.noteFoundElsewhere(PLACE)
+  assert.deepEqual(known.explainMiss(PLACE, { ...ACTION, root: '/p' }), { code: 'other-directory' })
+})

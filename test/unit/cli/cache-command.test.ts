@@ -39,6 +39,7 @@ function asked(cache: Cache | undefined): AskAgent {
     nameOf: unused,
     programMakers: unused,
     history,
+    lastCall: unused,
     activity,
     privacy: { buildBegins: unused, buildEnded: unused },
     attention: { news: unused, pay: unused },

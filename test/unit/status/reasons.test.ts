@@ -26,6 +26,7 @@ const JOB = {
 
 const MISSES = [
   'first-time',
+  'other-directory',
   'compiler-changed',
   'arguments-changed',
   'environment-changed',
@@ -73,7 +74,13 @@ test('a reason reads as English after any count', () => {
 test('no cache hit is promised for a compile that failed', () => {
   const remedy = (exitCode: number | null, reason = 'no-peers') =>
     missOfJob({ miss: 'first-time', cache: null, exitCode, reason })?.remedy ?? ''
-  assert.match(remedy(0), /will be a cache hit/)
   assert.match(remedy(1), /It failed/)
   assert.match(remedy(null, 'remote-failed'), /It failed/)
+})
+
+test('a cache hit is promised only if the cache holds the result', () => {
+  const text = (facts: object) => whyText({ ...JOB, miss: 'first-time', exitCode: 0, ...facts }, 0)
+  assert.match(text({ isCached: true }), /will be a cache hit/)
+  assert.match(text({ isCached: false }), /may run it again/)
+  assert.doesNotMatch(text({}), /cache hit|again/)
 })

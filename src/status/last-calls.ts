@@ -1,0 +1,33 @@
+import { AgingMap } from '../base/aging-map.ts'
+import { ACTIONS_KNOWN_MAX } from '../base/cache-limits.ts'
+import type { CompileCache } from '../cache/compile-cache.ts'
+import type { CalledWith, JobLog, JobRecord } from '../scheduler/calls/job-log.ts'
+import type { History } from './history/history.ts'
+import type { JobStatus, LastCall } from './job-listing.ts'
+
+export interface LastCallsComponents {
+  readonly jobs: Pick<JobLog, 'subscribe'>
+  readonly history: Pick<History, 'lastOf'>
+  readonly cache: Pick<CompileCache, 'has'>
+}
+
+/** Answers `hg why`: a file's last job in the history and, for a recent miss, what the cache holds now. */
+export function lastCalls({ jobs, history, cache }: LastCallsComponents): (name: string) => Promise<LastCall | null> {
+  const misses = new AgingMap<string, Pick<CalledWith, 'result'> & Pick<LastCall, 'cure'>>(ACTIONS_KNOWN_MAX / 2)
+  jobs.subscribe((record, { result }) => {
+    const { miss } = record
+    if (miss !== undefined) misses.set(nameOf(record), { result, ...('cure' in miss && { cure: miss.cure }) })
+  })
+  return async (name) => {
+    const job = history.lastOf(name)
+    if (job === undefined) return null
+    const { result, cure } = misses.get(nameOf(job)) ?? {}
+    await result?.stored
+    return { ...job, ...(result && { isCached: cache.has(result.key) }), ...(cure && { cure }) }
+  }
+}
+
+/** A job has no id until the history writes it. */
+function nameOf({ startedAt, phases, subject }: JobRecord | JobStatus): string {
+  return `${startedAt} ${phases['totalMs']} ${subject}`
+}

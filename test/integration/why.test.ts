@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { runCommand } from '../lab/command.ts'
+import { nextFileTime } from '../lab/file-time.ts'
+import { type OpenWorkbench, openWorkbench } from '../random-projects/open-workbench.ts'
+
+const HG = join(import.meta.dirname, '../../bin/hg')
+
+describe('`hg why`', () => {
+  let bench: OpenWorkbench
+  before(async () => {
+    bench = await openWorkbench('trees')
+  })
+  after(() => bench?.close())
+
+  /** Runs a build in a directory with `a.c` and `b.c`, and returns what `hg why` then prints. */
+  async function why(folder: string, build: string, file = 'a.c', source = 'int a;\n'): Promise<string> {
+    const cwd = join(bench.folder, folder)
+    // Saving a source again would have it compiled ahead.
+    const isNew = mkdirSync(cwd, { recursive: true }) !== undefined
+    for (const name of isNew ? ['a.c', 'b.c'] : []) writeFileSync(join(cwd, name), source)
+    await nextFileTime()
+    const options = { cwd, env: bench.gridEnv }
+    await runCommand([`${HG}build`, 'sh', '-c', build], options)
+    const { stdout, stderr } = await runCommand([HG, 'why', file], options)
+    return stdout + stderr
+  }
+
+  test('describes the last compile, however it ran and named the file', async () => {
+    const build = 'gcc -c a.c; mkdir out; cd out; gcc -save-temps -MD -MF a.d -c ../a.c; gcc -MM ../a.c'
+    assert.match(await why('local', build), /^\.\.\/a\.c was compiled on this machine.*\n.*-save-temps/)
+    assert.match(await why('several', 'gcc -save-temps -c a.c b.c', 'b.c'), /b\.c was compiled on this machine/)
+  })
+
+  test('says so if the file is in another directory', async () => {
+    assert.match(await why('first', 'gcc -c a.c'), /^a\.c was/)
+    assert.match(await why('second', 'true'), /a\.c was not compiled in the last.*\n.*\/first\/a\.c/)
+    assert.match(await why('third', 'rm a.c'), /Found by name: .*\/first\/a\.c/)
+  })
+
+  const OBSTACLES = [
+    ['-g', 'gcc -g -c a.c', 'int debugged;\n'],
+    ['assert', 'g++ -c $PWD/a.c', '#include <assert.h>\nvoid f(int x) { assert(x); }\n'],
+    ['__FILE__', 'gcc -c $PWD/a.c', 'const char *name = __FILE__;\n'],
+  ] as const
+  for (const [cause, build, source] of OBSTACLES) {
+    test(`gives an option that shares a compile with ${cause} between directories`, async () => {
+      await why(`one${cause}`, build, 'a.c', source)
+      const said = await why(`two${cause}`, build, 'a.c', source)
+      assert.match(said, new RegExp(`compiled in another directory.*between directories: .*${cause}`, 's'))
+      const [, option = ''] = /Add `(.*)`/.exec(said) ?? []
+      await why(`two${cause}`, `${build} ${option}`, 'a.c', source)
+      const cured = `${build} ${option.replace(`/two${cause}`, `/three${cause}`)}`
+      assert.match(await why(`three${cause}`, cured, 'a.c', source), /had the result/)
+    })
+  }
+
+  test('promises no hit once the result is gone', async () => {
+    assert.match(await why('cleared', 'gcc -O2 -c a.c'), /will be a cache hit/)
+    await bench.forget()
+    assert.match(await why('cleared', 'true'), /may run it again/)
+  })
+})
