@@ -40,8 +40,6 @@ export interface ActionResult {
 export interface ActionResults {
   /** Looks up a result synchronously, from memory if recently used. A result with a missing blob is dropped. */
   find(key: ActionKey): ActionResult | undefined
-  /** The same as `find`. */
-  peek(key: ActionKey): ActionResult | undefined
   /** Removes a result, so that another can be stored in its place. */
   discard(key: ActionKey): void
   /**

@@ -24,16 +24,8 @@ export class DiskResults implements ActionResults {
     this.#blobs = blobs
   }
 
-  find(key: ActionKey): ActionResult | undefined {
-    return this.#find(key)
-  }
-
-  peek(key: ActionKey): ActionResult | undefined {
-    return this.#find(key)
-  }
-
   async store(key: ActionKey, result: ActionResult): Promise<boolean> {
-    const existing = this.#find(key)
+    const existing = this.find(key)
     if (existing !== undefined && !supersedes(key, result, existing)) return true // Results of one action are equivalent.
     const bytes = resultFile(key, result)
     if (bytes === undefined || !this.#hasAllBlobs(result)) return false
@@ -61,7 +53,7 @@ export class DiskResults implements ActionResults {
     return false
   }
 
-  #find(key: ActionKey): ActionResult | undefined {
+  find(key: ActionKey): ActionResult | undefined {
     const file = this.#files.get('results', key)
     if (file === undefined) return undefined
     const result = this.#recent.get(key) ?? this.#read(key, file)

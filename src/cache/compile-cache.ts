@@ -184,7 +184,7 @@ export class CompileCache {
 
   /** Whether this node holds a result for the key. */
   has(key: ActionKey): boolean {
-    return (this.#deferred.find(key) ?? this.#components.localStore.results.peek(key)) !== undefined
+    return (this.#deferred.find(key) ?? this.#components.localStore.results.find(key)) !== undefined
   }
 
   /** Whether this node might refuse a result for the key, so that no worker should answer from its cache. */
@@ -315,7 +315,7 @@ export class CompileCache {
     if (made.wasCached) return made
     const outputs = outputsOf(made)
     const fingerprint = fingerprintOf(outputs)
-    const existing = localStore.results.peek(key)?.outputs
+    const existing = localStore.results.find(key)?.outputs
     // A result from another worktree has other paths, and may rightly differ.
     const isComparable =
       existing !== undefined && outputs.every(({ path }) => existing.some((old) => old.path === path))

@@ -8,7 +8,7 @@ import type { BlobStore } from './store/blob-store.ts'
 
 export interface LinkResultsComponents {
   readonly cache: Pick<CompileCache, 'look' | 'storeLocally'>
-  readonly results: Pick<ActionResults, 'peek' | 'discard'>
+  readonly results: Pick<ActionResults, 'find' | 'discard'>
   readonly blobs: Pick<BlobStore, 'discard'>
 }
 
@@ -65,7 +65,7 @@ export class LinkResults {
 
   /** Notes that a result was used, and discards the least recently used outputs beyond the links' share. */
   noteUse(key: ActionKey): void {
-    for (const { digest, bytes } of this.#components.results.peek(key)?.outputs ?? []) {
+    for (const { digest, bytes } of this.#components.results.find(key)?.outputs ?? []) {
       if (!this.#used.delete(digest)) this.#usedBytes += Math.max(bytes, COUNTED_MIN_BYTES)
       this.#used.set(digest, Math.max(bytes, COUNTED_MIN_BYTES))
     }
@@ -80,7 +80,7 @@ export class LinkResults {
   async #names(list: NameList, link: ActionKey, signal: AbortSignal): Promise<readonly string[] | undefined> {
     await this.#storing.get(link)
     const key = listKey(list, link)
-    if (this.#components.results.peek(key) === undefined) return undefined
+    if (this.#components.results.find(key) === undefined) return undefined
     const hit = await this.#components.cache.look(key, [list.file], 'here', signal)
     hit?.result.stored?.release()
     const [, ...names] = Buffer.from(hit?.result.outputs.get(list.file) ?? NOTHING)

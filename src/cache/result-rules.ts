@@ -179,11 +179,10 @@ export function allowedResults(results: ActionResults, rules: Pick<ResultRules, 
   }
   return {
     find: (key) => allowed(key, results.find(key)),
-    peek: (key) => allowed(key, results.peek(key)),
     discard: (key) => results.discard(key),
     store: async (key, result) => {
       if (!rules.allows(key, result)) return false
-      allowed(key, results.peek(key)) // A refused result makes room.
+      allowed(key, results.find(key)) // A refused result makes room.
       return results.store(key, result)
     },
   }

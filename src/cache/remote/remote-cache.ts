@@ -211,7 +211,7 @@ export class RemoteCache {
     for (const key of this.#wanted) {
       if (!this.#mayDownload(STORAGE_PREFETCHES_MAX)) return
       this.#wanted.delete(key)
-      if (this.#downloads.has(key) || this.#components.localStore.results.peek(key) !== undefined) continue
+      if (this.#downloads.has(key) || this.#components.localStore.results.find(key) !== undefined) continue
       this.#prefetched.set(key, false)
       this.#startDownload(key, () => this.#prefetched.set(key, true))
     }
@@ -220,7 +220,7 @@ export class RemoteCache {
   /** Others' results are never uploaded, so that a peer without write access cannot store one through this node. */
   async #ownEntry(key: ActionKey): Promise<Uint8Array | undefined> {
     const { self, localStore, meshKey } = this.#components
-    const result = localStore.results.peek(key)
+    const result = localStore.results.find(key)
     if (result?.producer !== self || !mayReplicate(result)) return undefined
     this.#uploaded.set(key, [key, { ...result, outputs: [], stdout: WITHDRAWN, stderr: WITHDRAWN }])
     const cacheEntry = await openEntry(localStore, result)

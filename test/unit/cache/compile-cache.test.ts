@@ -77,7 +77,6 @@ function cacheOverMemory() {
   const localStore = {
     results: {
       find: (key) => results.get(key),
-      peek: (key) => results.get(key),
       discard: (key) => void results.delete(key),
       store: async (key, result) => {
         results.set(key, result)

@@ -8,14 +8,14 @@ const MIB = 1024 * 1024
 test('links take at most a quarter of the cache, and the least recently used output goes first', () => {
   const discarded: string[] = []
   const printed = { stdout: new Uint8Array(), stderr: new Uint8Array() }
-  const peek = (key: string) => {
+  const find = (key: string) => {
     const outputs = [{ path: 'app', digest: key as BlobDigest, bytes: 10 * MIB }]
     return { outputs, ...printed, producer: 'self', costMs: 0, createdAt: 0 }
   }
   const links = new LinkResults(
     {
       cache: { look: async () => undefined, storeLocally: async () => undefined },
-      results: { peek, discard: () => undefined },
+      results: { find, discard: () => undefined },
       blobs: { discard: (digest) => discarded.push(digest) },
     },
     { cacheBytes: 80 * MIB },

@@ -21,7 +21,6 @@ export class MemoryStore implements LocalStore {
 
   readonly results: ActionResults = {
     find: (key) => this.known.get(key),
-    peek: (key) => this.known.get(key),
     discard: (key) => void this.known.delete(key),
     store: async (key, result) => {
       const known = this.known.get(key)
