@@ -1,3 +1,4 @@
+import { asBuffer } from '../base/bytes.ts'
 import { type DirectoriesQuestion, movableDirectories, overlaps } from '../compiler/movable-directories.ts'
 import { escaped, renamedDependencies } from '../compiler/moved-dependencies.ts'
 import { renamedDiagnostics } from '../compiler/relocated-diagnostics.ts'
@@ -5,7 +6,7 @@ import type { TreeFile } from '../compiler/trees/input-tree.ts'
 import { belowRoot } from '../compiler/trees/tree-root.ts'
 import { type ActionDescription, actionKey } from './action-key.ts'
 import type { CompileResult } from './compile-result.ts'
-import { asBuffer, moved, renamed, rewrittenIn, withMovedDiagnostics } from './relocated-result.ts'
+import { moved, renamed, rewrittenIn, withMovedDiagnostics } from './relocated-result.ts'
 
 /** Where the movable directories of a compile are (compiler/movable-directories.ts). */
 export interface Layout {

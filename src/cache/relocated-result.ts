@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import { asBuffer } from '../base/bytes.ts'
 import { inFolder } from '../compiler/calls/file-name.ts'
 import { namesOutsideDebugInfo } from '../compiler/debug-sections.ts'
 import { freeName } from '../compiler/free-name.ts'
@@ -110,11 +111,6 @@ export function moved(bytes: Uint8Array, move: (text: string) => string | undefi
   const text = move(before)
   if (text === before) return bytes
   return text === undefined ? undefined : Buffer.from(text, 'latin1')
-}
-
-/** A view of the same bytes. */
-export function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
-  return Buffer.from(buffer, byteOffset, byteLength)
 }
 
 function relativeName(name: string, { root, cwd, freeName }: Site): string {

@@ -1,3 +1,4 @@
+import { asBuffer } from '../base/bytes.ts'
 import { STDOUT_NAME } from '../compiler/calls/file-name.ts'
 import { hasPlaceholder, type RandomNames, withNames, withPlaceholders } from '../compiler/calls/random-names.ts'
 import { namesOutsideDebugInfo } from '../compiler/debug-sections.ts'
@@ -71,8 +72,4 @@ function renamed({ digests: _, ...result }: CompileResult, rename: (text: string
 
 function renamedBytes(bytes: Uint8Array, rename: (text: string) => string): Uint8Array {
   return Buffer.from(rename(asBuffer(bytes).toString('latin1')), 'latin1')
-}
-
-function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
-  return Buffer.from(buffer, byteOffset, byteLength)
 }

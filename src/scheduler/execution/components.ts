@@ -28,6 +28,7 @@ export interface ExecutorComponents {
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly layouts?: Pick<KnownLayouts, 'find' | 'remember'>
+  /** Finds results from other directories. */
   /** Explains cache misses. */
   readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere'>
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
