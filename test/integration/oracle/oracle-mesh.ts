@@ -116,10 +116,10 @@ export async function startOracleMesh(way: Way, ...clientOptions: readonly strin
 
 const USUAL_COMPILERS = ['gcc', 'g++', 'clang', 'clang++']
 
-/** The drivers behind those of the usual compilers that a node finds in PATH. */
+/** The drivers behind those of the usual compilers, and the tests' newer clang, that a node finds in PATH. */
 function usualDrivers(): readonly string[] {
   const folders = machineEnvironment()['PATH']?.split(delimiter) ?? []
-  const paths = USUAL_COMPILERS.flatMap((name) => findInPath(name, folders) ?? [])
+  const paths = [...USUAL_COMPILERS, 'clang-19'].flatMap((name) => findInPath(name, folders) ?? [])
   const drivers = new Set(paths.map((path) => findDriver(path, folders)))
   return discoverDrivers(folders).filter((driver) => drivers.has(driver))
 }
