@@ -122,7 +122,7 @@ function mappedFolders({ options }: Pick<CompileInvocation, 'options'>): readonl
 
 const PREFIX_MAP = /^-f(file|debug|macro)-prefix-map=([^=]*)=(.*)$/s
 const COMPILATION_FOLDER = /^-f(?:file|debug)-compilation-dir=/
-const NAMES_FILES = /__FILE__|source_location|__builtin_FILE|__PRETTY_FUNCTION__/
+const NAMES_FILES = /__(?:BASE_)?FILE__|source_location|__builtin_FILE|__PRETTY_FUNCTION__|_FUNCSIG/
 
 /** Whether a path is safe to relocate: it stays inside the project, or is absolute and independent of the root. */
 function staysInside(path: string, { cwd, root }: Site): boolean {

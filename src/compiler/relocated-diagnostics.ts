@@ -15,7 +15,9 @@ export function renamedDiagnostics(
   old: readonly string[],
   rename: (name: string) => string | undefined,
 ): string | undefined {
-  const namesOld = (text: string) => old.some((directory) => text.includes(directory))
+  // Compilers may escape bytes outside ASCII, so only the part before them is sure to appear.
+  const prefixes = old.map((directory) => directory.replace(/[^ -~].*/s, ''))
+  const namesOld = (text: string) => prefixes.some((prefix) => text.includes(prefix))
   if (!namesOld(diagnostics)) return diagnostics
   const rest = diagnostics.replace(NAMED_FIRST, (line, _, name: string) => (rename(name) === undefined ? line : ''))
   if (namesOld(rest)) return undefined

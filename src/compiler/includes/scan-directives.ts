@@ -75,6 +75,8 @@ function scanMarker(scanner: TextScanner, at: number): void {
   // `<built-in>` and gcc's working directory are not files. Peers cannot quote an undecodable name either.
   if (!name.startsWith('<') && !name.endsWith('/') && decodeName(name) !== undefined) {
     scanner.findings.request('marker', 'presence', name)
+    // In diagnostics, such a name looks like an input's path, but it does not move with the input.
+    if (name.startsWith('/')) scanner.findings.namesFiles = true
   }
 }
 

@@ -6,7 +6,7 @@ import type { TextScanner } from './text-scanner.ts'
 
 /** Macros, operators, pragmas and assembler directives that may occur anywhere in a file. One pass finds them all. */
 const NEEDLE =
-  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|__assert|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias|pch_preprocess|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
+  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias|pch_preprocess|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
 
 type NeedleScanner = (scanner: TextScanner, at: number) => void
 
@@ -23,6 +23,7 @@ const NEEDLE_SCANNERS: Readonly<Record<string, NeedleScanner>> = {
   __b: fileNaming,
   sou: fileNaming,
   __p: fileNaming,
+  _fu: fileNaming,
   __a: fileNaming,
   sys: systemPragma,
   imp: scanModuleLine,
@@ -49,8 +50,8 @@ export function scanNeedles(scanner: TextScanner): void {
 }
 
 /**
- * Handles constructs that expose file names: `__builtin_FILE`, `std::source_location`, `__PRETTY_FUNCTION__` (clang
- * names a lambda after its file) and the functions that `assert` passes file names to.
+ * Handles constructs that expose file names: `__builtin_FILE`, `std::source_location`, `__PRETTY_FUNCTION__` and
+ * `__FUNCSIG__` (clang names a lambda after its file) and the functions that `assert` passes file names to.
  */
 function fileNaming(scanner: TextScanner, at: number): void {
   if (!scanner.isInert(at)) scanner.findings.namesFiles = true

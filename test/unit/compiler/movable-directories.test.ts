@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import { test } from 'node:test'
 import { isStandardHeader } from '../../../src/compiler/includes/system-headers.ts'
 import { movableDirectories } from '../../../src/compiler/movable-directories.ts'
+import { renamedDiagnostics } from '../../../src/compiler/relocated-diagnostics.ts'
 import type { TreeLink } from '../../../src/compiler/trees/input-tree.ts'
 import { treeFile } from '../cache/actions.ts'
 import { compileOf } from './compile-of.ts'
@@ -24,6 +25,7 @@ const CASES: readonly (readonly [string, Case, string])[] = [
   ['so does one that is mapped', { option: '-ffile-prefix-map=/w/d=x' }, '/w/build /w/src'],
   ['so does one that a symlink leaves', { links: [{ path: '/w/dep/b.h', target: '../b.h' }] }, '/w/build /w/src'],
   ['with __FILE__, only directories without inputs move', { namesFiles: true }, '/w/build'],
+  ['the same with __BASE_FILE__ in a macro', { option: '-DF=__BASE_FILE__' }, '/w/build'],
   ['nothing moves with debug information', { option: '-g' }, ''],
   ['nor with an option that hashes paths', { option: '-flto' }, ''],
 ]
@@ -52,5 +54,13 @@ test('assert and libc++ are standard headers in an Apple SDK too', () => {
   assert.deepEqual(
     names.map((name) => isStandardHeader(`/SDKs/MacOSX.sdk/usr/include/${name}`)),
     [true, true, true, false],
+  )
+})
+
+test('diagnostics that escape the old directory are not reused', () => {
+  const fixIt = 'fix-it:"/w/caf\\303\\251/a.c":{1:17-1:17}:"("\n'
+  assert.equal(
+    renamedDiagnostics(fixIt, ['/w/caf\xc3\xa9'], () => '/w/new/a.c'),
+    undefined,
   )
 })

@@ -219,6 +219,9 @@ describe('names of files are used', () => {
       assert.equal(used(`f(${source});`), true, source)
     }
     assert.equal(used('char *a = __PRETTY_FUNCTION__;'), true, 'clang calls lambdas after their files')
+    for (const name of ['__FUNCSIG__', 'L__FUNCSIG__', '__builtin_FUNCSIG()']) assert.equal(used(name), true, name)
+    assert.equal(used('#line 1 "/w/src/a.c"\n'), true)
+    assert.equal(used('#line 1 "a.y"\n'), false)
     assert.equal(used('void __assert_fail(const char *, const char *file, unsigned, const char *);'), true)
   })
 
