@@ -12,10 +12,11 @@ const WITH_SEPARATE_VALUE = `
 -read_only_relocs -reexport_framework -reexport_library -rpath -seg1addr -seg_addr_table -seg_addr_table_filename
 -segs_read_only_addr -segs_read_write_addr -sub_library -sub_umbrella -umbrella -undefined -unexported_symbols_list
 -vfsoverlay -weak_framework -weak_library -weak_reference_mismatches
--fexperimental-openacc-macro-override -ftrapv-handler -lazy_framework -lazy_library
+-fexperimental-openacc-macro-override -ftrapv-handler -lazy_framework -lazy_library --embed-directory --output-pch
 `
 
 const OTHERS = `
+--compile-std-module --embed-directory= -fbuilding-libga68 -finline-intrinsics -fno-inline-intrinsics
 --CLASSPATH= --all-warnings --amdgpu-arch-tool= --ansi --assemble --assert= --bootclasspath= --classpath= --comments
 --comments-in-macros --compile --constant-cfstrings --cuda-compile-host-device --cuda-device-only --cuda-feature=
 --cuda-gpu-arch= --cuda-host-only --cuda-include-ptx= --cuda-noopt-device-debug --cuda-path-ignore-env --cuda-path=
