@@ -94,7 +94,7 @@ test('a node ends at once although a compiler has not answered it', async (t) =>
 const SILENT_COMPILER = `
 #include <stdio.h>
 #include <unistd.h>
-const char marker[] = "COLLECT_GCC_OPTIONS"; /* Only a file that looks like a driver is asked. */
+const char marker[] = "executing gcc version"; /* Only a file that looks like a driver is asked. */
 int main(void) {
   FILE *file = fopen(PID_FILE, "w");
   fprintf(file, "%d", (int)getpid());

@@ -21,7 +21,8 @@ export const GCC: Family = {
     programs: ['cc1', 'cc1plus', 'as', 'objcopy'],
     isSelfContained: false,
     isBasedOnLlvm: false,
-    driverMarker: 'COLLECT_GCC_OPTIONS',
+    // Part of a message. A string that the driver only copies may have been compiled into instructions.
+    driverMarker: 'executing gcc version',
     driverSignature: (versionOutput) => /^Configured with: (.+?)\s*$/m.exec(versionOutput)?.[1],
   },
   shipping: {

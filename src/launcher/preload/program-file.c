@@ -79,7 +79,7 @@ static const char *find_text(const struct program *program, const ElfW(Shdr) *se
 
 enum driver driver_in(const char *path) {
   /* Mirrored as `driverMarker` in src/compiler/families. */
-  static const char *const MARKERS[] = {"COLLECT_GCC_OPTIONS", "Clang Integrated Assembler", NULL};
+  static const char *const MARKERS[] = {"executing gcc version", "Clang Integrated Assembler", NULL};
   struct program program;
   ElfW(Shdr) section;
   if (!open_program(&program, path)) return UNSUITABLE;
