@@ -98,8 +98,9 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
     await runCommand(asPeopleDo, { cwd: home, env: homeEnvironment(home) })
     const old = await ask('status', isNodeStatus)
     const { stderr } = await runVersion(PRESENT, ['hgbuild', 'true'], { home })
-    const present = await ask('status', isNodeStatus)
-    assert.deepEqual([old?.version, present?.version], ['0.1.0', packageVersion])
+    // A build does not wait for a node that is slow to start.
+    const present = await eventually('a node serves', 10_000, () => ask('status', isNodeStatus))
+    assert.deepEqual([old?.version, present.version], ['0.1.0', packageVersion])
     assert.doesNotMatch(stderr, /restart/)
   })
 
