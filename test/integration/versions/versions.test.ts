@@ -94,13 +94,14 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
     const home = folderOf(t)
     undo(t, () => runVersion(PRESENT, ['hg', 'node', 'stop'], { home }))
     const ask = agentOf(home, systemClock)
+    // A new node of 0.1.0 cannot exit before it has identified every compiler. This one saves them for the next.
+    await (await startVersion(t, released, { home })).stop()
     const asPeopleDo = ['bash', '-c', '"$0" true; exit', join(released, 'bin/hgbuild')] // Shells tell what they were asked to start.
     await runCommand(asPeopleDo, { cwd: home, env: homeEnvironment(home) })
     const old = await ask('status', isNodeStatus)
     const { stderr } = await runVersion(PRESENT, ['hgbuild', 'true'], { home })
-    // A build does not wait for a node that is slow to start.
-    const present = await eventually('a node serves', 10_000, () => ask('status', isNodeStatus))
-    assert.deepEqual([old?.version, present.version], ['0.1.0', packageVersion])
+    const present = await ask('status', isNodeStatus)
+    assert.deepEqual([old?.version, present?.version], ['0.1.0', packageVersion])
     assert.doesNotMatch(stderr, /restart/)
   })
 
