@@ -3,16 +3,15 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describeResult } from '../../test/lab/command.ts'
 import { copyTree, debianSource } from '../../test/lan/builds/debian-source.ts'
-import { redis as olderRedis } from '../../test/lan/builds/projects.ts'
 import type { ShippedProject } from '../main-suites/main-suite.ts'
 
 /** Builds with `-O3 -flto=auto`, and bundles jemalloc, lua and hiredis. `make clean` leaves those libraries alone. */
 export const redis: ShippedProject = {
   ...asClone(fromDebian('redis', '8.0.2', 'trixie')),
-  packages: { 'g++': 'g++', 'pkg-config': 'pkg-config', git: 'git' },
+  packages: { 'g++': 'g++', 'pkg-config': 'pkg-config', git: 'git', tclsh: 'tcl' },
   compiles: 215,
   programs: ['src/redis-server', 'src/redis-cli', 'src/redis-benchmark'],
-  prove: olderRedis.prove,
+  prove: passes('./runtest --clients 1 --tags -slow --single unit/type/incr --single unit/keyspace'),
   rebuilds: {
     compiles: 105,
     withoutLinks: ['REDIS_LD=:', 'REDIS_INSTALL=:'],
@@ -31,7 +30,7 @@ export const curl: ShippedProject = {
   configure: ['./configure', '--with-openssl', '--without-libpsl'],
   compiles: 390,
   programs: ['src/.libs/curl', 'lib/.libs/libcurl.so'],
-  prove: printsVersion('src/curl', '--version', 'curl 8.14.1'),
+  prove: passes('make -j2 -C tests/server CFLAGS=-O0 && cd tests && make configurehelp.pm && ./runtests.pl -n 1 to 10'),
 }
 
 /** A smaller project that still has enough sources for twelve cores. */
@@ -45,7 +44,7 @@ export const tmux: ShippedProject = {
   configure: ['./configure'],
   compiles: 145,
   programs: ['tmux'],
-  prove: printsVersion('tmux', '-V', 'tmux 3.5'),
+  prove: passes('./tmux -V | grep "^tmux 3.5"'),
 }
 
 /** Generates headers with an interpreter that it builds first, and gives each extension module options of its own. */
@@ -55,16 +54,9 @@ export const cpython: ShippedProject = {
   configure: ['./configure'],
   compiles: 330,
   programs: ['python', 'Modules/*.so'],
-  prove: async (host, tree) => {
-    const tests = ['test_grammar', 'test_dict', 'test_struct', 'test_types']
-    for (const args of [
-      ['-c', 'import _decimal, _json'],
-      ['-m', 'test', ...tests],
-    ]) {
-      const result = await host.run([join(tree, 'python'), ...args], { timeoutMs: 120_000 })
-      assert.equal(result.exitCode, 0, describeResult(result))
-    }
-  },
+  prove: passes(
+    './python -c "import _decimal, _json" && ./python -m test test_grammar test_dict test_struct test_types',
+  ),
 }
 
 /** C++ with CMake's Makefiles, which run a sub-make for each target and call the compiler by its full path. */
@@ -106,9 +98,10 @@ function asClone(source: Source): Source {
   return { ...source, fetch }
 }
 
-function printsVersion(program: string, option: string, version: string): ShippedProject['prove'] {
+/** A shell command that must succeed in the source tree. */
+function passes(command: string): ShippedProject['prove'] {
   return async (host, tree) => {
-    const result = await host.run([join(tree, program), option])
-    assert.ok(result.stdout.startsWith(version), describeResult(result))
+    const result = await host.run(['sh', '-c', `cd "$0" && ${command}`, tree], { timeoutMs: 120_000 })
+    assert.equal(result.exitCode, 0, describeResult(result))
   }
 }
