@@ -43,10 +43,10 @@ const NATIVE: readonly NativeProgram[] = [
     name: 'sandbox',
     kind: 'program',
     sources: (platform) => {
-      if (platform === 'linux') return ['src/compiler/sandbox/*.c']
-      if (platform !== 'win32') return ['src/compiler/sandbox/elsewhere/*.c']
+      if (platform === 'linux') return ['src/sandbox/*.c']
+      if (platform !== 'win32') return ['src/sandbox/elsewhere/*.c']
       const parts = ['command-line', 'fatal', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
-      return ['src/compiler/sandbox/windows/*.c', ...parts, 'src/launcher/printable.c', 'src/launcher/text.c']
+      return ['src/sandbox/windows/*.c', ...parts, 'src/launcher/printable.c', 'src/launcher/text.c']
     },
     without: 'this node then confines no compiles of its peers',
   },

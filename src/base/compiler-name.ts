@@ -1,3 +1,6 @@
+import { DEFAULT_TOOL, toolOf } from './tool-names.ts'
+import { TOOL_PROGRAMS } from './tool-programs.ts'
+
 /** A compiler's name in its parts: `x86_64-w64-mingw32-` and `g++` for `x86_64-w64-mingw32-g++-12-posix`. */
 export interface CompilerName {
   /** Empty, or ends with a hyphen. */
@@ -18,4 +21,12 @@ export function parseCompilerName(name: string): CompilerName | undefined {
  * Suffixes are versions, MinGW's thread models and MacPorts' variants; other words name other tools, as in `gcc-ar`.
  * Hidden files, such as a wrapper's `.real-gcc`, do not count.
  */
-const NAME = /^(?!\.)(.*-)?(cc|gcc|c\+\+|g\+\+|clang|clang\+\+)(?:-(?:[\d.]+|posix|win32|mp|devel))*$/
+const NAME = new RegExp(
+  String.raw`^(?!\.)(.*-)?(${TOOL_PROGRAMS[DEFAULT_TOOL].names.join('|').replaceAll('+', '[+]')})(?:-(?:[\d.]+|posix|win32|mp|devel))*$`,
+)
+
+/** Whether a name without directory or extension is that of a compiler for any language. */
+export function isAnyCompilerName(name: string): boolean {
+  const { isCompiler, names } = TOOL_PROGRAMS[toolOf(name)]
+  return NAME.test(name) || (isCompiler && names.includes(name))
+}

@@ -1,4 +1,3 @@
-import type { SharingCure } from '../compiler/sharing-cure.ts'
 import type { TreeFile } from '../compiler/trees/input-tree.ts'
 import type { ActionDescription } from './action-key.ts'
 
@@ -66,4 +65,10 @@ function hasSamePaths({ tree: before }: ActionDescription, { tree: now }: Action
 
 function isSameList(before: readonly string[], now: readonly string[]): boolean {
   return before.length === now.length && before.every((item, at) => item === now[at])
+}
+
+/** What puts the project's directory into an object, and the options that keep it out, if there are any. */
+export interface SharingCure {
+  readonly cause: 'debug-info' | 'file-macro'
+  readonly options: readonly string[]
 }

@@ -89,7 +89,7 @@ export function hidesFiles(level: SandboxLevel): boolean {
   return level.kind === 'namespaces' || level.restrictsFiles === true
 }
 
-/** Runs compilers for peers. Implemented in `src/compiler/sandbox/sandbox-runner.ts` and simulated in `test/sim`. */
+/** Runs compilers for peers. Implemented in `src/sandbox/sandbox-runner.ts` and simulated in `test/sim`. */
 export interface CompilerRunner {
   /** Whether runs are sandboxed and, if not, why. Announced to peers and shown by `hg doctor`. */
   readonly sandbox: SandboxLevel

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { killGroup } from '../base/child-processes.ts'
 import { PRINTED_MAX_BYTES } from '../base/limits.ts'
+import { lowerPriority } from '../base/lower-priority.ts'
 import type { Redirected } from './calls/reproducibility.ts'
-import { lowerPriority } from './sandbox/lower-priority.ts'
 import { inScratchFolder } from './toolchain/scratch-folder.ts'
 
 export interface ScratchCommand {

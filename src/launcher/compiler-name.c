@@ -3,8 +3,10 @@
 #include <string.h>
 
 #include "text.h"
+#include "tool-programs.h"
 
-static const char *const COMPILERS[] = {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL};
+static const char *const COMPILERS[] = C_COMPILER_NAMES;
+static const char *const OTHER_COMPILERS[] = OTHER_COMPILER_NAMES;
 static const char *const VARIANTS[] = {"posix", "win32", "mp", "devel", NULL};
 
 /* The length without the optional `.exe` on Windows. */
@@ -35,7 +37,9 @@ static const char *find_driver(const char *name) {
   }
 }
 
-bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL; }
+bool is_other_compiler(const char *arg) { return is_among(OTHER_COMPILERS, base_name(arg), name_length(base_name(arg))); }
+
+bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL || is_other_compiler(arg); }
 
 bool has_target_triple(const char *arg) {
   const char *name = base_name(arg), *driver = find_driver(name);

@@ -7,6 +7,9 @@
 /* Whether this is a compiler's name: gcc, aarch64-linux-gnu-g++-12, /usr/bin/clang-14, gcc.exe. */
 bool looks_like_compiler(const char *arg);
 
+/* Whether it is a compiler for another language than C and C++. */
+bool is_other_compiler(const char *arg);
+
 /* Whether a compiler's name has a prefix of several words: arm-linux-gcc, but not gen-cc. */
 bool has_target_triple(const char *arg);
 

@@ -1,5 +1,5 @@
 import { posix, win32 } from 'node:path'
-import { parseCompilerName } from '../base/compiler-name.ts'
+import { isAnyCompilerName } from '../base/compiler-name.ts'
 import { type PathContext, pathWithoutMirrors } from '../base/path-mirrors.ts'
 
 /** The system access that the compiler search needs. */
@@ -27,7 +27,7 @@ export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'
 
 /** Whether this is a compiler's name: `gcc`, `aarch64-linux-gnu-g++-12`, `/usr/bin/clang-14`. */
 export function looksLikeCompiler(arg: string): boolean {
-  return parseCompilerName(programName(arg)) !== undefined
+  return isAnyCompilerName(programName(arg))
 }
 
 /** A program's name without its directory or Windows extension. */

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "compiler-name.h"
 #include "text.h"
 
 static const struct {
@@ -31,7 +32,7 @@ const char *option_variable(const char *option) { return OPTIONS[option_of(optio
 const char *option_value(const char *option) { return OPTIONS[option_of(option)].value; }
 
 bool names_target(char *const *args) {
-  if (getenv("HG_NODE_STARTED") != NULL || strstr(base_name(args[0]), "clang") != NULL) return false;
+  if (getenv("HG_NODE_STARTED") != NULL || strstr(base_name(args[0]), "clang") != NULL || is_other_compiler(args[0])) return false;
   for (char *const *arg = args + 1; *arg != NULL; arg++) {
     if (strncmp(*arg, "--target=", strlen("--target=")) == 0) return true;
   }

@@ -1,4 +1,5 @@
 import { posix, win32 } from 'node:path'
+import { isOtherTool } from '../base/tool-names.ts'
 import {
   type CompilerFinder,
   findCompiler,
@@ -64,7 +65,8 @@ function readHgbuild(finder: CompilerFinder, argv: readonly string[], ownFolder:
 
 /** Whether hgbuild's own `--target=arm64` follows the compiler. hgbuild.js handles it and runs us again without it. */
 function namesTarget({ env }: CompilerFinder, tool: string, args: readonly string[]): boolean {
-  if (env['HG_NODE_STARTED'] !== undefined || programName(tool).includes('clang')) return false // clang has its own --target.
+  if (env['HG_NODE_STARTED'] !== undefined) return false
+  if (programName(tool).includes('clang') || isOtherTool(tool)) return false // These have their own --target.
   return args.some((arg) => arg.startsWith('--target='))
 }
 

@@ -7,31 +7,15 @@ import { temporaryFolder } from '../base/temporary-folder.ts'
 import { PrecompiledHeaders } from '../cache/precompiled-headers.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import { localFiles } from '../compiler/calls/local-files.ts'
-import { TidyQueries } from '../compiler/clang-tidy/tidy-queries.ts'
-import { DriverQueries } from '../compiler/compatible/driver-queries.ts'
-import { DiagnosticsProbe } from '../compiler/diagnostics/diagnostics-probe.ts'
 import type { SyncFiles } from '../compiler/includes/sync-files.ts'
-import { LinkInputs } from '../compiler/links/link-inputs.ts'
-import { probeLinker } from '../compiler/links/mach-o/linker-probe.ts'
-import { LinkerVerdicts } from '../compiler/links/mach-o/linker-verdicts.ts'
-import { ProgramFiles } from '../compiler/programs/program-inputs.ts'
-import { ImplicitOptions } from '../compiler/toolchain/implicit-options.ts'
-import { LinkedCompiles } from '../compiler/toolchain/linked-compiles.ts'
-import { NativeTuning } from '../compiler/toolchain/native-tuning.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
-import { readMemory, ScanCacheSaver } from '../compiler/trees/scan-cache-saver.ts'
-import { mayBeShown } from '../compiler/trees/shown-folders.ts'
-import { createTreeBuilder } from '../compiler/trees/tree-builder.ts'
-import { filesAmongDrives, treesOnWindows } from '../compiler/trees/trees-on-windows.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
 import { type AgentComponents, serveLauncher } from '../scheduler/agent/agent.ts'
 import { AgentServer } from '../scheduler/agent/agent-server.ts'
 import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import { NO_BUILD_OBSERVER } from '../scheduler/agent/build-observer.ts'
-import { FollowedWrappers } from '../scheduler/agent/followed-wrappers.ts'
 import { Spawners } from '../scheduler/agent/spawners.ts'
-import { WarmUp } from '../scheduler/agent/warm-up.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Executor } from '../scheduler/execution/action.ts'
 import { createExecutor } from '../scheduler/execution/executors.ts'
@@ -39,24 +23,39 @@ import { LookupThrottle } from '../scheduler/execution/lookup-throttle.ts'
 import { PeerFailures } from '../scheduler/execution/peer-failures.ts'
 import { PeerRefusals } from '../scheduler/execution/peer-refusals.ts'
 import { PendingOutputs } from '../scheduler/execution/pending-outputs.ts'
-import { LtoTool } from '../scheduler/lto/lto-tool.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import { JobCosts, JobMemory } from '../scheduler/placing/job-costs.ts'
 import { RelativeSpeeds, speedRatio } from '../scheduler/placing/relative-speeds.ts'
+import { createRunInNode, type RunInNode } from '../scheduler/planning/run-in-node.ts'
 import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import { createRemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import type { ToolchainsInUse } from '../scheduler/shipping/toolchains-in-use.ts'
 import type { Speculator } from '../scheduler/speculation/speculator.ts'
-import { CompatibleLedger } from '../scheduler/tools/compatible-ledger.ts'
-import { compilerTool } from '../scheduler/tools/compiler-tool.ts'
-import { LinkCosts } from '../scheduler/tools/link-costs.ts'
-import { createRunInNode, type RunInNode } from '../scheduler/tools/run-in-node.ts'
-import type { LinkComponents } from '../scheduler/tools/tool.ts'
-import { TreePacker } from '../scheduler/tools/tree-packer.ts'
 import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
 import type { History } from '../status/history/history.ts'
+import { DriverQueries } from '../tools/cc/compatible/driver-queries.ts'
+import type { LinkComponents } from '../tools/cc/components.ts'
+import { DiagnosticsProbe } from '../tools/cc/diagnostics/diagnostics-probe.ts'
+import { FollowedWrappers } from '../tools/cc/followed-wrappers.ts'
+import { LinkInputs } from '../tools/cc/links/link-inputs.ts'
+import { probeLinker } from '../tools/cc/links/mach-o/linker-probe.ts'
+import { LinkerVerdicts } from '../tools/cc/links/mach-o/linker-verdicts.ts'
+import { CompatibleLedger } from '../tools/cc/plans/compatible-ledger.ts'
+import { compilerTool } from '../tools/cc/plans/compiler-tool.ts'
+import { LinkCosts } from '../tools/cc/plans/link-costs.ts'
+import { TreePacker } from '../tools/cc/plans/tree-packer.ts'
+import { ProgramFiles } from '../tools/cc/programs/program-inputs.ts'
+import { ImplicitOptions } from '../tools/cc/toolchain/implicit-options.ts'
+import { LinkedCompiles } from '../tools/cc/toolchain/linked-compiles.ts'
+import { NativeTuning } from '../tools/cc/toolchain/native-tuning.ts'
+import { readMemory, ScanCacheSaver } from '../tools/cc/trees/scan-cache-saver.ts'
+import { mayBeShown } from '../tools/cc/trees/shown-folders.ts'
+import { createTreeBuilder } from '../tools/cc/trees/tree-builder.ts'
+import { filesAmongDrives, treesOnWindows } from '../tools/cc/trees/trees-on-windows.ts'
+import { WarmUp } from '../tools/cc/warm-up.ts'
+import { createTools } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import {
   type AheadPart,
@@ -148,7 +147,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     drivers: new DriverQueries({ clock, processes: compilers.processes }),
     ledger: new CompatibleLedger({ clock }),
   }
-  const components = { ...client, compatible }
+  const components = { ...client, compatible, toolFor: createTools({ ...client, compatible }) }
   const verification = startVerification(basics, parts, components)
   const executor = expectingStores(parts.shared.compiles, createExecutor(components, verification))
   const ahead = startAhead(basics, {
@@ -159,7 +158,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     own: parts.own,
     counted: parts.countedAhead,
   })
-  const { attention, cores, launcher: launcherPath } = parts
+  const { attention, cores } = parts
   const sources = startSourceRecords(basics, parts.jobs)
   const speculator = startSpeculator(basics, { ...components, sources, executor, attention, cores }, ahead)
   const { followLibrary: library = '' } = parts
@@ -169,7 +168,6 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ...components,
     executor: speculator ?? executor,
     wrappers: canFollow ? new FollowedWrappers(components, { library }) : undefined,
-    ltoTool: launcherPath === undefined ? undefined : new LtoTool(components, { launcherPath }),
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
   }
   const warmUp = isWindows
@@ -260,7 +258,9 @@ function clientComponents(
     toolchains,
     toolchainsInUse,
     ltoCompilers: compilers.ltoCompilers,
-    tidyQueries: new TidyQueries({ clock, processes, files, temporaryFolder: scratchParent(stateDirectory) }),
+    processes,
+    scratchFolder: scratchParent(stateDirectory),
+    launcherPath: parts.launcher,
     linkedCompiles: new LinkedCompiles({ clock, processes }),
     nativeTuning: new NativeTuning({ clock, processes }),
     implicitOptions: new ImplicitOptions({ clock, processes, files: localFiles }),

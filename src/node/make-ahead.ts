@@ -25,12 +25,12 @@ import { guessPrivacyExecutor } from '../scheduler/execution/guess-privacy-execu
 import { privacyExecutor } from '../scheduler/execution/privacy-executor.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
 import type { JobMemory } from '../scheduler/placing/job-costs.ts'
+import { compileInPlace } from '../scheduler/planning/compile-in-place.ts'
+import type { PlanningComponents } from '../scheduler/planning/tool.ts'
 import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
 import { SOURCE_TABLES, SourceRecords } from '../scheduler/privacy/source-records.ts'
 import { createRemoteCompile, type RemoteCompile } from '../scheduler/remote/remote-compile.ts'
 import { Speculator, type SpeculatorComponents } from '../scheduler/speculation/speculator.ts'
-import { compileInPlace } from '../scheduler/tools/compile-in-place.ts'
-import type { ToolComponents } from '../scheduler/tools/tool.ts'
 import type { Worker } from '../scheduler/worker/worker.ts'
 import { askBattery } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
@@ -41,7 +41,7 @@ import { watchFolder } from './watch-folder.ts'
 const DIRECTORY_CHECK_MS = 3_600_000
 
 export interface AheadParts {
-  readonly client: ToolComponents &
+  readonly client: PlanningComponents &
     ExecutorComponents &
     Pick<IdleSlotsComponents, 'relativeSpeeds' | 'dispatcher'> & {
       readonly executor: Executor

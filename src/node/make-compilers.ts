@@ -2,12 +2,13 @@ import { join } from 'node:path'
 import { TOOLCHAIN_LEISURE_MAX_MS } from '../base/limits.ts'
 import { pause } from '../base/repeat.ts'
 import { allHomes } from '../base/user-home.ts'
-import { LtoCompilers } from '../compiler/lto/lto-compilers.ts'
-import { condaFolders } from '../compiler/toolchain/conda-folders.ts'
-import { versionedLlvmFolders } from '../compiler/toolchain/llvm-folders.ts'
 import { toolchainProcessesUntil } from '../compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../compiler/toolchain/toolchain-registry.ts'
-import { ToolchainWatch } from '../compiler/toolchain/toolchain-watch.ts'
+import { LtoCompilers } from '../tools/cc/lto/lto-compilers.ts'
+import { condaFolders } from '../tools/cc/toolchain/conda-folders.ts'
+import { versionedLlvmFolders } from '../tools/cc/toolchain/llvm-folders.ts'
+import { ToolchainWatch } from '../tools/cc/toolchain/toolchain-watch.ts'
+import { kindOf } from '../tools/registry.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export type Compilers = ReturnType<typeof makeCompilers>
@@ -37,7 +38,7 @@ export function makeCompilers(
     const latest = clock.now() + TOOLCHAIN_LEISURE_MAX_MS
     while (isBusy() && clock.now() < latest && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
   }
-  const toolchains = new ToolchainRegistry({ clock, log, processes, leisure }, init)
+  const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, leisure }, init)
   const watch = new ToolchainWatch({ clock, log, toolchains, changed })
   stops.add(() => toolchains.stop())
   /** Cancels all running probes. */

@@ -2,13 +2,13 @@ import { realpathSync } from 'node:fs'
 import { arch, platform } from 'node:os'
 import { join } from 'node:path'
 import type { CompilerRunner } from '../compiler/runner.ts'
-import { createShippedRunner } from '../compiler/sandbox/sandbox-runner.ts'
-import type { ShippedRoot } from '../compiler/sandbox/sandboxes.ts'
 import type { ToolchainReference } from '../compiler/shipping/manifest.ts'
 import { ToolchainStore } from '../compiler/shipping/toolchain-store.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import type { Mesh } from '../protocols/mesh.ts'
+import { createShippedRunner } from '../sandbox/sandbox-runner.ts'
+import type { ShippedRoot } from '../sandbox/sandboxes.ts'
 import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { OwnManifests } from '../scheduler/shipping/own-manifests.ts'
@@ -17,6 +17,7 @@ import { ToolchainFetcher } from '../scheduler/shipping/toolchain-fetcher.ts'
 import { toolchainGaps } from '../scheduler/shipping/toolchain-gaps.ts'
 import { ToolchainServer } from '../scheduler/shipping/toolchain-server.ts'
 import { ToolchainsInUse } from '../scheduler/shipping/toolchains-in-use.ts'
+import { kindOf } from '../tools/registry.ts'
 import type { Compilers } from './make-compilers.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { toolchainAnswers } from './toolchain-answers.ts'
@@ -59,7 +60,9 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
   const offered = () => inUse.offered()
   const temporaryFolder = scratchParent(stateDirectory)
   const { digests } = toolchains
-  const own = ships ? new OwnManifests({ log, processes, digests, toolchains, temporaryFolder, offered }) : undefined
+  const own = ships
+    ? new OwnManifests({ log, kindOf, processes, digests, toolchains, temporaryFolder, offered })
+    : undefined
 
   const isConfined = runner.sandbox.kind === 'namespaces' && runner.takesTrees
   const fetchesToolchains = isConfined && settings.slots > 0 && settings.toolchainSize > 0
@@ -103,6 +106,7 @@ function makeShipped(basics: NodeBasics, parts: ShippingParts): ShippedToolchain
     distrusted,
     machine: { arch: arch(), os: platform() },
     startRunner,
+    kindOf,
     isInstalled,
     maxBytes: settings.toolchainSize,
     changed,

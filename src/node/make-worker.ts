@@ -3,27 +3,30 @@ import { arch, platform } from 'node:os'
 import { join } from 'node:path'
 import type { ByteBudget } from '../base/byte-budget.ts'
 import { TOOLCHAINS_MAX } from '../base/limits.ts'
+import type { ToolName } from '../base/tool-names.ts'
+import { DEFAULT_TOOL, TOOL_NAMES, toolOf } from '../base/tool-names.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { SyncFiles } from '../compiler/includes/sync-files.ts'
 import type { CompilerRunner } from '../compiler/runner.ts'
-import { sandboxProof } from '../compiler/sandbox/sandbox-proof.ts'
-import { createSandboxRunner } from '../compiler/sandbox/sandbox-runner.ts'
 import { servesLto } from '../compiler/shipping/optional-programs.ts'
-import { llvmMajorOf } from '../compiler/toolchain/llvm-version.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
+import { sandboxProof } from '../sandbox/sandbox-proof.ts'
+import { createSandboxRunner } from '../sandbox/sandbox-runner.ts'
 import { isClang } from '../scheduler/peers/offered-version.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { RecentClients } from '../scheduler/peers/recent-clients.ts'
-import { ToolchainDescriptions } from '../scheduler/peers/toolchain-descriptions.ts'
 import { compileRequests } from '../scheduler/worker/compile-requests.ts'
-import { EquivalentToolchains } from '../scheduler/worker/equivalent-toolchains.ts'
 import type { LentSlots } from '../scheduler/worker/lent-slots.ts'
-import { ProgramCompilers } from '../scheduler/worker/program-compilers.ts'
-import { programRequests } from '../scheduler/worker/program-requests.ts'
 import { Worker } from '../scheduler/worker/worker.ts'
 import { WorkerCache } from '../scheduler/worker/worker-cache.ts'
 import { WorkerHealth } from '../scheduler/worker/worker-health.ts'
+import { ToolchainDescriptions } from '../tools/cc/equivalence/toolchain-descriptions.ts'
+import { llvmMajorOf } from '../tools/cc/toolchain/llvm-version.ts'
+import { EquivalentToolchains } from '../tools/cc/worker/equivalent-toolchains.ts'
+import { ProgramCompilers } from '../tools/cc/worker/program-compilers.ts'
+import { programRequests } from '../tools/cc/worker/program-requests.ts'
+import { kindOf, rulesOf } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
@@ -52,13 +55,14 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const { mesh, peers, runner, compilers, slots, files, cache, shared, clients, inputs, changed } = parts
   const { processes, toolchains, watch } = compilers
   const proved = {
+    kindOf,
     runner,
     processes,
     toolchains,
     contents: cache.blobs,
     temporaryFolder: scratchParent(stateDirectory),
   }
-  const all = () => toolchains.withAnalyzers()
+  const all = () => toolchains.ofAllTools()
   const fitness = new WorkerHealth({ clock, log, runner, toolchains: { all }, prove: sandboxProof(proved), changed })
   const tried = { clock, log, processes, temporaryFolder: scratchParent(stateDirectory) }
   const descriptions = new ToolchainDescriptions({ ...tried, mesh, toolchains })
@@ -76,12 +80,13 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     contentFolder: cache.blobs.folder,
     isInstalled: async ({ id, driver }) => {
       // A path from a peer is looked up only among known compilers, since identifying a program runs it.
-      const own = toolchains.knows(driver) ? await toolchains.byDriver(driver) : undefined
+      const own = toolchains.knows(driver) ? await toolchains.ofProgram(driver) : undefined
       return own?.id === id && own.driver === driver && (await fitness.objection(own)) !== 'toolchain-missing'
     },
   })
   const { members, claims } = shared
   const compiles = compileRequests({
+    rulesOf,
     clock,
     runner,
     toolchains: {
@@ -112,8 +117,10 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   stops.add(async () => (await programRunner)?.stop())
   stops.add(() => Promise.all([worker.stop(), fitness.stop(), equivalents.stop()]))
   /** The toolchains to announce: installed, equivalent and shipped ones. */
-  const offered = (): Pick<NodeDescription, 'toolchains' | 'analyzers' | 'withdrawn'> => {
-    const all = [...fitness.offered(), ...equivalents.offered(), ...(shipping.shipped?.offered() ?? [])]
+  const offered = (): Pick<NodeDescription, 'toolchains' | 'tools' | 'withdrawn'> => {
+    const usable = [...fitness.offered(), ...(shipping.shipped?.offered() ?? [])]
+    const byTool = Object.groupBy(usable, ({ driver }) => toolOf(driver))
+    const all = [...(byTool[DEFAULT_TOOL] ?? []), ...equivalents.offered()]
     // An equivalent toolchain generates no code for links.
     const shipped = all.flatMap(({ id }) => shipping.shipped?.withId(id) ?? []).map(({ manifest }) => manifest)
     const withLto = new Set([...fitness.offered(), ...shipped.filter(servesLto)].map(({ id }) => id))
@@ -127,15 +134,15 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
       ...(isClang({ version }) && { llvmMajor: llvmMajors.get(id) ?? 0 }),
     }))
     const distinct = new Map(announced.map((toolchain) => [toolchain.id, toolchain])).values()
-    // Released versions take all of `toolchains` for compilers.
-    const { compilers = [], analyzers = [] } = Object.groupBy(distinct, ({ version }) =>
-      version.startsWith('clang-tidy ') ? 'analyzers' : 'compilers',
-    )
     const withdrawn = fitness.withdrawn().map((toolchain) => {
       const { id, version, target, reason } = toolchain
       return { id, version, target, reason, ...(isClang(toolchain) && { llvmMajor: llvmMajorOf(toolchain) ?? 0 }) }
     })
-    return { toolchains: compilers, withdrawn, analyzers: analyzers.slice(0, TOOLCHAINS_MAX).map(({ id }) => id) }
+    const idsOf = (tool: ToolName) => [...new Set(byTool[tool]?.map(({ id }) => id))].slice(0, TOOLCHAINS_MAX)
+    const tools = Object.fromEntries(
+      TOOL_NAMES.filter((tool) => tool !== DEFAULT_TOOL).map((tool) => [tool, idsOf(tool)]),
+    )
+    return { toolchains: [...distinct], withdrawn, tools }
   }
   const start = () => Promise.all([equivalents.start(), shipping.shipped?.start()])
   return { worker, fitness, shipping, offered, start }

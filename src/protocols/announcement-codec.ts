@@ -10,7 +10,9 @@ import {
   VERSION_TEXT_MAX_LENGTH,
 } from '../base/limits.ts'
 import { added, count, countUpTo, flag, list, type Shape } from '../base/shape.ts'
+import { TOOL_NAMES } from '../base/tool-names.ts'
 import { isProgramList, isToolchainId, isToolchainPath, type UsedToolchain } from '../compiler/shipping/manifest.ts'
+import type { ToolOffers } from './announcement.ts'
 import {
   type AnnouncedToolchain,
   type Announcement,
@@ -19,8 +21,10 @@ import {
   WITHDRAWN_TOOLCHAINS_MAX,
   type WithdrawnToolchain,
 } from './announcement.ts'
+import type { Fields } from './cbor-fields.ts'
 import { type CodecFailure, frameReader } from './cbor-fields.ts'
 import type { PeerId } from './mesh.ts'
+import { fromAnalyzers, toAnalyzers } from './older-peers.ts'
 
 const CODES = {
   tooLong: 'ANNOUNCEMENT_TOO_LONG',
@@ -51,6 +55,7 @@ function wireFields(announcement: Announcement): Readonly<Record<string, unknown
   const withdrawn = announcement.withdrawn?.filter(hasValidTarget).slice(0, WITHDRAWN_TOOLCHAINS_MAX)
   return {
     ...announcement,
+    ...(announcement.tools && { analyzers: toAnalyzers(announcement.tools) }),
     ...(withdrawn && { withdrawn: withdrawn.map((each) => ({ ...withPrintableVersion(each), reason: each.reason })) }),
     name: printable(announcement.name, NAME_MAX_LENGTH),
     version: announcement.version && printable(announcement.version, VERSION_TEXT_MAX_LENGTH),
@@ -85,7 +90,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
   const fields = parse(frame, 'announcement')
   const read = <K extends keyof Announcement, T>(name: K, shape: Shape<T>): T | Announcement[K] =>
     before === undefined || fields.has(name) ? field(fields, name, shape) : before[name]
-  const analyzers = read('analyzers', added(list(isToolchainId, TOOLCHAINS_MAX)))
+  const tools = decodeTools(fields) ?? before?.tools
   const withdrawn = fields.has('withdrawn')
     ? field(fields, 'withdrawn', added(isToolchainList))?.map(decodeWithdrawn)
     : before?.withdrawn
@@ -110,7 +115,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
         ? (field(fields, 'shipsToolchains', added(isShippedList)) ?? []).map(decodeUsed)
         : before.shipsToolchains,
     ...(withdrawn && { withdrawn }),
-    ...(analyzers && { analyzers }),
+    ...(tools && { tools }),
     fetchesToolchains: read('fetchesToolchains', added(flag)) ?? false,
     fetchedPercent: read('fetchedPercent', added(countUpTo(100))),
     sandboxed: read('sandboxed', flag),
@@ -131,6 +136,19 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
     attentive: read('attentive', added(flag)) ?? false,
     nextMs: read('nextMs', added(count)),
   }
+}
+
+/** Leaves out the tools of later versions. */
+function decodeTools(fields: Fields): ToolOffers | undefined {
+  const isIds = list(isToolchainId, TOOLCHAINS_MAX)
+  if (fields.get('tools') === undefined) {
+    const analyzers = field(fields, 'analyzers', added(isIds))
+    return analyzers && fromAnalyzers(analyzers)
+  }
+  const tools = asFields(fields.get('tools'), 'tools')
+  return Object.fromEntries(
+    TOOL_NAMES.filter((name) => tools.has(name)).map((name) => [name, field(tools, name, isIds)]),
+  )
 }
 
 function decodeToolchain(value: unknown): AnnouncedToolchain {

@@ -1,3 +1,4 @@
+import type { ToolName } from '../base/tool-names.ts'
 import type { UsedToolchain } from '../compiler/shipping/manifest.ts'
 import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
 import type { PeerId } from './mesh.ts'
@@ -21,6 +22,8 @@ export interface AnnouncedToolchain {
    */
   readonly llvmMajor?: number
 }
+
+export type ToolOffers = Readonly<Partial<Record<ToolName, readonly ToolchainId[]>>>
 
 /** An installed compiler that fails its node's health check. */
 export interface WithdrawnToolchain extends AnnouncedToolchain {
@@ -59,8 +62,8 @@ export interface NodeDescription {
   /** Benchmark steps that one core completes per millisecond. Earlier versions do not send it. */
   readonly coreSpeed: number | undefined
   readonly toolchains: readonly AnnouncedToolchain[]
-  /** Each clang-tidy that it runs for peers. Versions before 0.4 do not send it. */
-  readonly analyzers?: readonly ToolchainId[] | undefined
+  /** The tools that it knows besides the default, each with the toolchains that it runs for peers. */
+  readonly tools?: ToolOffers | undefined
   /** Versions before 0.5 do not send it. */
   readonly withdrawn?: readonly WithdrawnToolchain[] | undefined
   /** The compilers that its builds use, for workers to fetch. Empty without a mesh key. */

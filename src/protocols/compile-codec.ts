@@ -69,7 +69,9 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
   const ahead = field(fields, 'ahead', added(flag))
   const queues = field(fields, 'queues', added(flag))
   const lto1 = field(fields, 'lto1', added(isSha256))
+  const tool = field(fields, 'tool', added(cleanText))
   return {
+    ...(tool && { tool }),
     toolchain: field(fields, 'toolchain', isToolchainId),
     args: field(fields, 'args', isArguments),
     cwd: field(fields, 'cwd', isFolder),

@@ -11,6 +11,8 @@ export const COMPILE_PROTOCOL = '/hybridgrid/compile/1.0.0'
 
 /** First frame of a request. */
 export interface CompileRequest {
+  /** The tool whose rules apply. Left out for the default, and by versions before 0.5. */
+  readonly tool?: string | undefined
   readonly toolchain: ToolchainId
   /** The arguments for the worker's compiler. The worker checks them against its own allowlist. */
   readonly args: readonly string[]

@@ -16,7 +16,7 @@ export type FromLauncher =
       readonly version: number
       /** stderr is a terminal, so a compiler would colour its diagnostics. */
       readonly stderrIsTerminal: boolean
-      /** stdout is a terminal, so clang-tidy would colour its findings. */
+      /** stdout is a terminal, so a tool may colour what it prints there. */
       readonly stdoutIsTerminal?: boolean
       /** Invoked as `hgbuild cc …`, which reports on stderr where the compile ran. */
       readonly announcesPlace: boolean

@@ -1,6 +1,6 @@
 import { added, fields, list, nullable, number, type Shaped, text } from '../base/shape.ts'
-import type { ProbeState } from '../scheduler/compatible/qualifications.ts'
-import { VERDICTS_MAX } from '../scheduler/compatible/verdicts.ts'
+import type { ProbeState } from '../tools/cc/compatible/qualifications.ts'
+import { VERDICTS_MAX } from '../tools/cc/compatible/verdicts.ts'
 
 /** One probe of a peer's compiler for `--compatible`. */
 const isProbeStatus = fields({

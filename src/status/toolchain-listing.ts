@@ -2,7 +2,7 @@ import { PEERS_MAX } from '../base/limits.ts'
 import { fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
 import { distinctFiles, totalBytes } from '../compiler/shipping/manifest.ts'
 import type { StoredToolchain } from '../compiler/shipping/toolchain-store.ts'
-import type { Toolchain } from '../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain } from '../compiler/toolchain/toolchain.ts'
 
 /** Far more than a node has. */
 const LISTED_MAX = 1_024
@@ -64,7 +64,7 @@ export const isToolchainListing = fields({
 })
 export type ToolchainListing = Shaped<typeof isToolchainListing>
 
-export function installedStatus({ id, version, target, driver }: Toolchain, unshippable?: string): InstalledStatus {
+export function installedStatus({ id, version, target, driver }: AnyToolchain, unshippable?: string): InstalledStatus {
   return { id, version, target, driver, unshippable: unshippable ?? null }
 }
 

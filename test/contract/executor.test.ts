@@ -11,7 +11,7 @@ import { hedgingExecutor } from '../../src/scheduler/execution/hedging-executor.
 import { localExecutor } from '../../src/scheduler/execution/local-executor.ts'
 import { peerExecutor } from '../../src/scheduler/execution/peer-executor.ts'
 import { retryingExecutor } from '../../src/scheduler/execution/retrying-executor.ts'
-import { compilerTool } from '../../src/scheduler/tools/compiler-tool.ts'
+import { compilerTool } from '../../src/tools/cc/plans/compiler-tool.ts'
 import { SimClock } from '../sim/clock.ts'
 import { type AgentWorld, agentBench, BOX, COMPILE, compiled, PI, refusal } from '../unit/scheduler/agent/agent-rig.ts'
 import { FakeLauncher } from '../unit/scheduler/agent/fake-launcher.ts'

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { systemSyncFiles } from '../../src/compiler/includes/system-sync-files.ts'
-import { withSymbolIndex } from '../../src/compiler/programs/archive-index.ts'
-import { readProgramCall } from '../../src/compiler/programs/program-call.ts'
-import { ProgramFiles } from '../../src/compiler/programs/program-inputs.ts'
+import { withSymbolIndex } from '../../src/tools/cc/programs/archive-index.ts'
+import { readProgramCall } from '../../src/tools/cc/programs/program-call.ts'
+import { ProgramFiles } from '../../src/tools/cc/programs/program-inputs.ts'
 import { SimRandom } from '../sim/random.ts'
 
 // Static libraries that the client's `ar` could not index, on their way to a peer that links for `--target`.

@@ -6,18 +6,19 @@ import { after, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { silentLog } from '../../src/base/log.ts'
-import { behaviourOf } from '../../src/compiler/equivalence/behaviour.ts'
-import { equivalenceArgsFor, versionLine } from '../../src/compiler/equivalence/equivalence.ts'
 import { programFolders } from '../../src/compiler/toolchain/program-folders.ts'
 import type { Toolchain, ToolchainId } from '../../src/compiler/toolchain/toolchain.ts'
 import { findInPath } from '../../src/compiler/toolchain/toolchain-driver.ts'
-import { compileProbe } from '../../src/compiler/toolchain/toolchain-probe.ts'
 import { toolchainProcesses } from '../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
+import { behaviourOf } from '../../src/tools/cc/equivalence/behaviour.ts'
+import { equivalenceArgsFor, versionLine } from '../../src/tools/cc/equivalence/equivalence.ts'
+import { compileProbe } from '../../src/tools/cc/toolchain/probes.ts'
+import { kindOf } from '../../src/tools/registry.ts'
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-equivalent-')))
 const registry = new ToolchainRegistry(
-  { clock: systemClock, log: silentLog },
+  { kindOf, clock: systemClock, log: silentLog },
   { cacheFile: join(folder, 'known.json') },
 )
 after(async () => {

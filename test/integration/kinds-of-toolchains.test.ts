@@ -25,6 +25,7 @@ import { findInPath } from '../../src/compiler/toolchain/toolchain-driver.ts'
 import { toolchainProcesses } from '../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
 import { decodeManifest, encodeToolchainMessage } from '../../src/protocols/toolchain-transfer.ts'
+import { kindOf } from '../../src/tools/registry.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
@@ -190,7 +191,7 @@ suite('kinds of toolchains', { skip }, () => {
     const callWith = (PATH: string) => ({ compiler: driver, args: [], cwd: store, env: new Map([['PATH', PATH]]) })
     const [wrapped, bare] = [callWith(`${store}/wrapper/bin`), callWith(dirname(AS))]
     const init = { cacheFile: project.place('state/toolchains.json'), stores: [store] }
-    const newRegistry = () => new ToolchainRegistry({ clock: systemClock, log: silentLog }, init)
+    const newRegistry = () => new ToolchainRegistry({ kindOf, clock: systemClock, log: silentLog }, init)
     const toolchains = newRegistry()
     const identify = (call: typeof bare) =>
       eventually('an identity', WITHIN_MS, () => toolchains.byDriver(driver, call))
@@ -199,7 +200,9 @@ suite('kinds of toolchains', { skip }, () => {
     assert.notEqual(toolchain.id, without.id)
     assert.deepEqual([toolchains.runsOtherPrograms(wrapped), toolchains.runsOtherPrograms(bare)], [false, true])
     const components = { processes: toolchainProcesses, digests: toolchains.digests, toolchains, temporaryFolder: root }
-    const manifest = decodeManifest(encodeToolchainMessage((await makeManifest(components, toolchain)).manifest))
+    const manifest = decodeManifest(
+      encodeToolchainMessage((await makeManifest({ ...components, kindOf }, toolchain)).manifest),
+    )
     assert.equal(programFolders(manifest)[0], dirname(assembler))
     assert.ok(manifest.files.some(({ path }) => path === assembler))
     await toolchains.stop()

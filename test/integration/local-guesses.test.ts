@@ -10,13 +10,16 @@ import { localFiles } from '../../src/compiler/calls/local-files.ts'
 import { systemSyncFiles } from '../../src/compiler/includes/system-sync-files.ts'
 import { toolchainProcesses as processes } from '../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
-import { createTreeBuilder } from '../../src/compiler/trees/tree-builder.ts'
+import { compileInPlace } from '../../src/scheduler/planning/compile-in-place.ts'
+import { createRunInNode } from '../../src/scheduler/planning/run-in-node.ts'
 import { systemMarkerFiles } from '../../src/scheduler/privacy/marker.ts'
-import { Guess, type GuessComponents, planGuess } from '../../src/scheduler/speculation/guess.ts'
+import { planGuess } from '../../src/scheduler/speculation/early-compile.ts'
+import { Guess, type GuessComponents } from '../../src/scheduler/speculation/guess.ts'
 import { canGuessLocally } from '../../src/scheduler/speculation/local-guess.ts'
-import { compileInPlace } from '../../src/scheduler/tools/compile-in-place.ts'
-import { createRunInNode } from '../../src/scheduler/tools/run-in-node.ts'
-import { TreePacker } from '../../src/scheduler/tools/tree-packer.ts'
+import type { CcComponents } from '../../src/tools/cc/components.ts'
+import { TreePacker } from '../../src/tools/cc/plans/tree-packer.ts'
+import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
+import { kindOf } from '../../src/tools/registry.ts'
 import { programsMissing } from '../lab/support.ts'
 import { agentBench } from '../unit/scheduler/agent/agent-rig.ts'
 import { FakeLauncher } from '../unit/scheduler/agent/fake-launcher.ts'
@@ -28,7 +31,10 @@ const EDITED = HEADER.replace('1', '2')
 const SOURCE = '#include "value.h"\nconst char *name() { int unused; return file() + value<int>(); }\n'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-local-guesses-')))
-const toolchains = new ToolchainRegistry({ clock, log: silentLog }, { cacheFile: join(root, 'toolchains.json') })
+const toolchains = new ToolchainRegistry(
+  { kindOf, clock, log: silentLog },
+  { cacheFile: join(root, 'toolchains.json') },
+)
 const treeFiles = systemSyncFiles()
 const trees = createTreeBuilder({ clock, files: treeFiles, processes, mayBeShown: () => true })
 
@@ -63,7 +69,7 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
   edit({ 'main.cpp': source, 'include/value.h': HEADER })
   let exitCode: number | undefined
   const { components: rig } = agentBench()
-  const components: GuessComponents = {
+  const components: GuessComponents & CcComponents = {
     ...rig,
     toolchains,
     treeFiles,

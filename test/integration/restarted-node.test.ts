@@ -10,11 +10,12 @@ import { TIMESTAMP_GRANULE_MS } from '../../src/compiler/includes/settled.ts'
 import { systemSyncFiles } from '../../src/compiler/includes/system-sync-files.ts'
 import { toolchainProcesses } from '../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
-import { readMemory, ScanCacheSaver } from '../../src/compiler/trees/scan-cache-saver.ts'
-import { mayBeShown } from '../../src/compiler/trees/shown-folders.ts'
-import { createTreeBuilder } from '../../src/compiler/trees/tree-builder.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
 import { isNodeStatus } from '../../src/status/snapshot.ts'
+import { readMemory, ScanCacheSaver } from '../../src/tools/cc/trees/scan-cache-saver.ts'
+import { mayBeShown } from '../../src/tools/cc/trees/shown-folders.ts'
+import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
+import { kindOf } from '../../src/tools/registry.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
@@ -75,7 +76,7 @@ function countingBuilder(home: string) {
 async function treeAfterRestart(folder: string, home: string) {
   const gcc = '/usr/bin/gcc'
   const registry = new ToolchainRegistry(
-    { clock: systemClock, log: silentLog },
+    { kindOf, clock: systemClock, log: silentLog },
     { cacheFile: join(home, 'tools.json') },
   )
   const toolchain = await registry.byDriver(gcc)

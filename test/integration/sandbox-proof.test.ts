@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { type Sha256Hex, sha256 } from '../../src/base/digest.ts'
-import { type Prove, sandboxProof } from '../../src/compiler/sandbox/sandbox-proof.ts'
 import type { Toolchain, ToolchainId } from '../../src/compiler/toolchain/toolchain.ts'
 import { type ToolchainProcesses, toolchainProcesses } from '../../src/compiler/toolchain/toolchain-process.ts'
+import { type Prove, sandboxProof } from '../../src/sandbox/sandbox-proof.ts'
+import { kindOf } from '../../src/tools/registry.ts'
 import { eventually } from '../lab/eventually.ts'
 import { appears, descendants } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench } from './sandbox-rig.ts'
@@ -42,7 +43,7 @@ async function provingBench(
     file: (digest: Sha256Hex) => `${digest.slice(0, 2)}/${digest.slice(2)}`,
   }
   const toolchains = { partsOf: () => parts, libraryFoldersOf: async () => [] }
-  return { bench, prove: sandboxProof({ runner, processes, toolchains, contents, temporaryFolder: folder }) }
+  return { bench, prove: sandboxProof({ kindOf, runner, processes, toolchains, contents, temporaryFolder: folder }) }
 }
 
 for (const tool of ['gcc', 'g++', 'clang']) {

@@ -17,9 +17,13 @@ import { systemClock } from '../../src/base/clock.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { findInPath } from '../../src/compiler/toolchain/toolchain-driver.ts'
 import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
+import { kindOf } from '../../src/tools/registry.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-toolchains-')))
-const registry = new ToolchainRegistry({ clock: systemClock, log: silentLog }, { cacheFile: join(root, 'known.json') })
+const registry = new ToolchainRegistry(
+  { kindOf, clock: systemClock, log: silentLog },
+  { cacheFile: join(root, 'known.json') },
+)
 after(async () => {
   await registry.saved()
   rmSync(root, { recursive: true, force: true })

@@ -10,7 +10,7 @@ export interface SourceFile {
 export type Rule = (file: SourceFile) => readonly string[]
 
 /** Folders of `src`, each importing only from itself and those on its left. */
-const LAYERS = ['base', 'compiler', 'protocols', 'cache', 'scheduler', 'status', 'node', 'cli']
+const LAYERS = ['base', 'compiler', 'sandbox', 'protocols', 'cache', 'scheduler', 'tools', 'status', 'node', 'cli']
 /** The same for the folders of `src/scheduler`. */
 const SCHEDULER_LAYERS = [
   'calls',
@@ -19,11 +19,8 @@ const SCHEDULER_LAYERS = [
   'placing',
   'privacy',
   'shipping',
-  'compatible',
   'execution',
-  'tools',
-  'lto',
-  'clang-tidy',
+  'planning',
   'worker',
   'agent',
   'speculation',
@@ -81,13 +78,13 @@ export const strangersStayApart: Rule = ({ path, text }) => {
 
 /** Files outside src/compiler/families that may tell gcc from clang by name, and why. */
 export const FAMILY_EXCEPTIONS: Readonly<Record<string, string>> = {
-  'src/compiler/toolchain/native-args.ts': "holds one parser for each family's output of -march=native",
+  'src/tools/cc/toolchain/native-args.ts': "holds one parser for each family's output of -march=native",
   'src/compiler/includes/scan-directives.ts': 'compares the namespace of a pragma, not a family',
-  'src/compiler/sandbox/shown-paths.ts': 'compares the name of a directory, not a family',
+  'src/compiler/shown-paths.ts': 'compares the name of a directory, not a family',
   'src/cli/selftest/explanations.ts': 'names the packages to install',
-  'src/scheduler/worker/equivalence-refusal.ts': 'lists the compiles for which each family is proven equivalent',
-  'src/scheduler/worker/equivalent-toolchains.ts': 'chooses the candidates for that proof',
-  'src/scheduler/worker/program-compilers.ts': 'prefers gcc where the client asked for neither',
+  'src/tools/cc/worker/equivalence-refusal.ts': 'lists the compiles for which each family is proven equivalent',
+  'src/tools/cc/worker/equivalent-toolchains.ts': 'chooses the candidates for that proof',
+  'src/tools/cc/worker/program-compilers.ts': 'prefers gcc where the client asked for neither',
 }
 
 /** Whether code compares something with the name of a compiler family, or keeps a table by family. */

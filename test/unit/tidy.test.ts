@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { toolProgramFiles } from '../../scripts/tool-programs.ts'
+import { DEFAULT_TOOL, TOOL_NAMES } from '../../src/base/tool-names.ts'
 import {
   AMBIENT_EXCEPTIONS,
   ambientNames,
@@ -71,6 +73,22 @@ describe('the source is tidy', () => {
     )
   })
 
+  test('only its own directory and the lists of tools, of reasons and of older peers name a tool', () => {
+    const lists = /\/(?:registry|tool-programs|older-peers|local-reason|reasons)\.ts$/
+    for (const tool of TOOL_NAMES.filter((name) => name !== DEFAULT_TOOL)) {
+      const others = FILES.filter(({ path }) => !path.startsWith(`src/tools/${tool}/`) && !lists.test(path))
+      assert.deepEqual(
+        others.filter(({ text }) => text.includes(tool)).map(({ path }) => path),
+        [],
+      )
+    }
+  })
+
+  test("the launchers' lists are those of the definitions", () => {
+    for (const [path, text] of Object.entries(toolProgramFiles()))
+      assert.equal(readFileSync(join(ROOT, path), 'utf8'), text)
+  })
+
   test('there is source to look at', () => assert.ok(FILES.length > 20))
 
   test('every exception is still needed', () => {
@@ -99,6 +117,8 @@ describe('the rules bite', () => {
     bites(importsLeftwards, 'src/compiler/deep/down.ts', "const { a } = await import('../../protocols/mesh.ts')")
     bites(importsLeftwards, 'src/launcher/launcher.ts', "import '../compiler/invocation.ts'")
     bites(importsLeftwards, 'src/node/node.ts', "import { launch } from '../launcher/launcher.ts'")
+    for (const core of ['scheduler', 'cache', 'sandbox'])
+      bites(importsLeftwards, `src/${core}/a.ts`, "import '../tools/cc/definition.ts'")
     bites(importsLeftwards, 'src/unknown/file.ts', "import '../base/clock.ts'")
     spares(importsLeftwards, 'src/cli/hg.ts', "import { launch } from '../launcher/launcher.ts'")
     spares(importsLeftwards, 'src/launcher/launcher.ts', "import { LIMIT } from '../base/limits.ts'")
@@ -107,11 +127,11 @@ describe('the rules bite', () => {
   })
 
   test('on imports to the right within the scheduler', () => {
-    bites(importsLeftwards, 'src/scheduler/execution/a.ts', "import type { Tool } from '../tools/tool.ts'")
-    bites(importsLeftwards, 'src/scheduler/tools/deep/a.ts', "import { a } from '../../agent/agent.ts'")
+    bites(importsLeftwards, 'src/scheduler/execution/a.ts', "import type { Tool } from '../planning/tool.ts'")
+    bites(importsLeftwards, 'src/scheduler/planning/deep/a.ts', "import { a } from '../../agent/agent.ts'")
     bites(importsLeftwards, 'src/scheduler/unknown/a.ts', "import { a } from '../calls/call.ts'")
     bites(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../unknown/a.ts'")
-    spares(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../tools/tool.ts'")
+    spares(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../planning/tool.ts'")
     spares(importsLeftwards, 'src/scheduler/calls/a.ts', "import { a } from '../../cache/digest.ts'")
   })
 

@@ -1,8 +1,8 @@
 import { basename, resolve } from 'node:path'
 import { allowsRemote } from '../../base/switches.ts'
-import type { ChosenCompilers } from '../../scheduler/agent/warm-up.ts'
 import { type NamedDestinations, namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { namedFolders } from '../../scheduler/privacy/named-paths.ts'
+import type { ChosenCompilers } from '../../tools/cc/warm-up.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
 interface BuildCommand {

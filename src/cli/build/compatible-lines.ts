@@ -1,5 +1,5 @@
-import { OPT_IN } from '../../scheduler/compatible/opt-in.ts'
 import { type BuildSummary, isWorkerList } from '../../status/snapshot.ts'
+import { OPT_IN } from '../../tools/cc/compatible/opt-in.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { compatibleHints, hasClang, probesOf } from '../compatible-hints.ts'
 import { isNewHint } from './new-hint.ts'

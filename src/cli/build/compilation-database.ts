@@ -2,8 +2,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { fields, text } from '../../base/shape.ts'
-import { parseCommandLine } from '../../compiler/calls/command-line.ts'
 import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
+import { parseCommandLine } from '../../tools/cc/calls/command-line.ts'
 
 interface Compile {
   readonly cwd: string

@@ -5,6 +5,7 @@ import type { Random } from '../../base/random.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/switches.ts'
 import { whyInvalid } from '../../cache/remote/storage-choice.ts'
 import { MADE_BY_PEERS } from '../../compiler/targets.ts'
+import { looksLikeCompiler } from '../../launcher/find-compiler.ts'
 import { newerDirectoryFormat } from '../../node/settings/stored-formats.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
@@ -201,7 +202,7 @@ async function runPlaced(
   const { launcher, stateDirectory, env } = init
   const [program = ''] = command
   if (launcher === undefined) return run({ words: command, env })
-  if (isCompilerName(program)) {
+  if (looksLikeCompiler(program)) {
     // The launcher sent us to start a node; HG_NODE_STARTED keeps it from doing so again.
     const started = { ...env, HG_HOME: stateDirectory, HG_NODE_STARTED: '1' }
     if (launcher.kind === 'twin') return run({ words: [...launcher.command, ...command], env: started })

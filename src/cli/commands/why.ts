@@ -2,8 +2,9 @@ import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 import { printable } from '../../base/printable.ts'
 import { fields, nullable, number, text } from '../../base/shape.ts'
+import { parseSubject } from '../../base/tool-names.ts'
+import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
-import { TIDY_SUFFIX } from '../../scheduler/calls/job-log.ts'
 import type { SentGuess } from '../../scheduler/privacy/source-records.ts'
 import { isLastCall, type LastCall } from '../../status/job-listing.ts'
 import { localReason, missOfJob, REMOTE_EXPLANATION } from '../../status/reasons.ts'
@@ -90,7 +91,7 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
 
 function verbOf({ link, subject, reason }: LastCall): string {
   if (link) return 'linked'
-  if (subject.endsWith(TIDY_SUFFIX)) return 'checked'
+  if (!TOOL_PROGRAMS[parseSubject(subject).tool].isCompiler) return 'checked'
   return reason === 'preprocess-only' ? 'preprocessed' : 'compiled'
 }
 

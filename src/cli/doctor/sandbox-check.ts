@@ -5,13 +5,14 @@ import { silentLog } from '../../base/log.ts'
 import { systemRandom } from '../../base/random.ts'
 import { temporaryFolder } from '../../base/temporary-folder.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
-import { type Proof, sandboxProof } from '../../compiler/sandbox/sandbox-proof.ts'
-import { createSandboxRunner } from '../../compiler/sandbox/sandbox-runner.ts'
 import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
 import { findInPath } from '../../compiler/toolchain/toolchain-driver.ts'
 import { toolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../compiler/toolchain/toolchain-registry.ts'
+import { type Proof, sandboxProof } from '../../sandbox/sandbox-proof.ts'
+import { createSandboxRunner } from '../../sandbox/sandbox-runner.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
+import { kindOf } from '../../tools/registry.ts'
 import { nativeRemedy, sandboxFile } from '../package-folder.ts'
 import { isProgram } from '../wrappers/programs-in-path.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
@@ -46,13 +47,13 @@ export async function checkSandbox({ ask, stateDirectory, env }: CheckContext): 
 /** Runs a test compile with the first compiler found. Passes if there is none, which another check reports. */
 async function proofOf(runner: CompilerRunner, path: string | undefined, folder: string): Promise<Proof> {
   const components = { clock: systemClock, log: silentLog }
-  const toolchains = new ToolchainRegistry(components, { cacheFile: join(folder, 'toolchains.json') })
+  const toolchains = new ToolchainRegistry({ ...components, kindOf }, { cacheFile: join(folder, 'toolchains.json') })
   try {
     const compiler = ['cc', 'gcc', 'clang'].map((name) => findInPath(name, pathFolders(path, '/'))).find(Boolean)
     const toolchain = compiler === undefined ? undefined : await toolchains.byDriver(compiler)
     if (toolchain === undefined) return { kind: 'fit' }
     const components = { runner, toolchains, contents: undefined, processes: toolchainProcesses }
-    const prove = sandboxProof({ ...components, temporaryFolder: folder })
+    const prove = sandboxProof({ kindOf, ...components, temporaryFolder: folder })
     return await prove(toolchain, new AbortController().signal)
   } finally {
     await toolchains.stop()

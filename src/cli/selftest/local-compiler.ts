@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { llvmMajorOf, versionSchemeOf } from '../../compiler/toolchain/llvm-version.ts'
+import { llvmMajorOf, versionSchemeOf } from '../../tools/cc/toolchain/llvm-version.ts'
 import type { Problem } from './report.ts'
 import { failureLine } from './run-program.ts'
 import { helloSource, type TestProgram } from './sources.ts'

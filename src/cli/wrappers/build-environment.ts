@@ -1,8 +1,8 @@
 import { delimiter, join, resolve } from 'node:path'
 import { programName } from '../../base/program-name.ts'
 import { parseSwitch } from '../../base/switches.ts'
+import { isOtherTool } from '../../base/tool-names.ts'
 import { MADE_BY_PEERS } from '../../compiler/targets.ts'
-import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
 import { buildTools, isRunByTool } from './build-tools.ts'
 import { ccachePrefix, isOtherTree, launcherVariables, takesLauncher } from './cmake-launcher.ts'
 import { type CompilersFolder, mirrorsIn } from './compilers-folder.ts'
@@ -44,7 +44,7 @@ export function routedBuild(compilers: CompilersFolder, command: BuildCommand, i
   const path = env[pathName] ?? DEFAULT_PATH
   // Neither PATH nor the preload library leads to the wrapper of a program that the command itself names by its path.
   const [program = '', ...args] = command.words
-  const wrapper = isClangTidy(program) ? compilers.wrapper(resolve(init.cwd, program)) : undefined
+  const wrapper = isOtherTool(program) ? compilers.wrapper(resolve(init.cwd, program)) : undefined
   const given = wrapper !== undefined && program.includes('/') ? { words: [wrapper, ...args], env } : command
   const caught = byPreload(compilers, given, init, path)
   const routed = caught ?? byNames(compilers, given, init, path)
@@ -125,8 +125,8 @@ function namedCompilers({ words, env }: BuildCommand): readonly string[] {
   }
   rewriteArguments(words, note)
   rewriteEnvironment(env, note)
-  // Such as `-clang-tidy-binary=/opt/llvm/bin/clang-tidy` and `-DCMAKE_CXX_CLANG_TIDY=/opt/llvm/bin/clang-tidy;-quiet`.
-  return [...named, ...words.flatMap((word) => word.split(/[=;]/)).filter(isClangTidy)]
+  // A tool may also be an option's value, or an item of a CMake list.
+  return [...named, ...words.flatMap((word) => word.split(/[=;]/)).filter(isOtherTool)]
 }
 
 const BEHIND_SCCACHE = /^\s*(?:\S*\/)?sccache[\s;]+([^\s;]+)/

@@ -3,6 +3,7 @@ import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
 import { headOf } from '../../base/file-head.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { namesIn } from '../../base/names-in.ts'
+import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../compiler/toolchain/program-loader.ts'
 import { findProgram } from './programs-in-path.ts'
 
@@ -13,6 +14,7 @@ import { findProgram } from './programs-in-path.ts'
 export const BUILD_TOOL_NAMES = [
   'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
   'make|gmake|bmake|remake|ninja|ninja-build|samu|cmake|ctest|cpack|meson|scons|perl|python|ruby|node',
+  ...Object.values(TOOL_PROGRAMS).flatMap<string>(({ startedBy }) => startedBy),
 ].join('|')
 const BUILD_TOOL = new RegExp(`^(?:${BUILD_TOOL_NAMES})[\\d.]*$`)
 

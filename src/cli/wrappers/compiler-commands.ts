@@ -1,6 +1,6 @@
 import { parseCompilerName } from '../../base/compiler-name.ts'
 import { programName } from '../../base/program-name.ts'
-import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
+import { isOtherTool } from '../../base/tool-names.ts'
 import { COMPILER_WRAPPERS } from '../../compiler/toolchain/compiler-wrappers.ts'
 
 /** Whether a program name or path looks like a compiler. */
@@ -8,9 +8,9 @@ export function isCompilerName(word: string, platform: NodeJS.Platform = process
   return parseCompilerName(programName(word, platform)) !== undefined
 }
 
-/** Whether a program of this name gets a wrapper: a compiler, or clang-tidy. */
+/** Whether a program of this name gets a wrapper: a compiler, or the program of another tool. */
 export function isWrappedName(word: string): boolean {
-  return isCompilerName(word) || (process.platform !== 'win32' && isClangTidy(word))
+  return isCompilerName(word) || (process.platform !== 'win32' && isOtherTool(word))
 }
 
 /** The target prefix of a compiler's name, such as `arm-none-eabi-`. Undefined if it has none or is not a compiler. */

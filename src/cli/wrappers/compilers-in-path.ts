@@ -2,7 +2,7 @@ import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { realName, wrappedCompiler } from '../../base/wrapper-record.ts'
-import { hasDriverMarkerSync } from '../../compiler/toolchain/driver-marker.ts'
+import { hasDriverMarkerSync } from '../../tools/cc/toolchain/driver-marker.ts'
 import { targetPrefix } from './compiler-commands.ts'
 import { compilersInPath, isProgram } from './programs-in-path.ts'
 

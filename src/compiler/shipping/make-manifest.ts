@@ -1,18 +1,19 @@
-import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs'
+import { lstatSync, readlinkSync, realpathSync } from 'node:fs'
 import { posix } from 'node:path'
-import { FAMILIES } from '../families/families.ts'
 import { loadedLibraries } from '../toolchain/loaded-libraries.ts'
-import type { Toolchain } from '../toolchain/toolchain.ts'
+import type { AnyToolchain } from '../toolchain/toolchain.ts'
 import { type FileDigests, type FileStamp, stampFile } from '../toolchain/toolchain-files.ts'
+import type { KindOf } from '../toolchain/toolchain-kind.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { isManifest, type ToolchainFile, type ToolchainManifest } from './manifest.ts'
 import { probeInstalled } from './manifest-probe.ts'
 import { optionalPrograms } from './optional-programs.ts'
 
 export interface ManifestComponents {
+  readonly kindOf: KindOf
   readonly processes: ToolchainProcesses
   readonly digests: Pick<FileDigests, 'of'>
-  readonly toolchains: { partsOf(toolchain: Toolchain): readonly string[] }
+  readonly toolchains: { partsOf(toolchain: AnyToolchain): readonly string[] }
   readonly temporaryFolder: string
 }
 
@@ -23,13 +24,17 @@ export interface MadeManifest {
 }
 
 /** Lists what an installed Linux compiler needs to run elsewhere. Rejects with the reason if it cannot be shipped. */
-export async function makeManifest(components: ManifestComponents, toolchain: Toolchain): Promise<MadeManifest> {
+export async function makeManifest(components: ManifestComponents, toolchain: AnyToolchain): Promise<MadeManifest> {
   const { id, family, version, target, driver, assemblerFolder } = toolchain
-  const parts = partsOf(components, toolchain)
-  const [libraries, probe] = await Promise.all([librariesOf(components, parts), probeInstalled(components, toolchain)])
-  const locale = FAMILIES[family].diagnostics.dependsOnLocale ? localeFiles() : []
+  const kind = components.kindOf(driver)
+  const own = [driver, ...components.toolchains.partsOf(toolchain)]
+  const parts = [...own, ...(kind.shippedWith?.(toolchain, own) ?? [])]
+  const [libraries, probe] = await Promise.all([
+    librariesOf(components, parts),
+    probeInstalled(components, toolchain, kind.shippingProbe),
+  ])
   const found = new FoundPaths()
-  for (const path of [...parts, ...libraries.files, ...locale]) found.add(path)
+  for (const path of [...parts, ...libraries.files]) found.add(path)
   const optional = optionalParts(toolchain, parts)
 
   const stamps: FileStamp[] = []
@@ -45,7 +50,7 @@ export async function makeManifest(components: ManifestComponents, toolchain: To
   const layout = { files, links, folders: [...found.folders], libraryFolders: libraries.folders }
   const manifest: unknown = {
     id,
-    family,
+    ...(family && { family }),
     version,
     target,
     driver,
@@ -57,17 +62,8 @@ export async function makeManifest(components: ManifestComponents, toolchain: To
   return { manifest, stamps }
 }
 
-/** The driver, the parts that its id covers, and the files beside them that it also uses. */
-function partsOf({ toolchains }: ManifestComponents, toolchain: Toolchain): readonly string[] {
-  const { ltoCompiler = [], expectedFiles } = FAMILIES[toolchain.family].shipping
-  const parts = [toolchain.driver, ...toolchains.partsOf(toolchain)]
-  const paths = (name: string) => parts.map((part) => `${posix.dirname(part)}/${name}`)
-  const beside = [ltoCompiler, expectedFiles].flat().flatMap((name) => paths(name).find(existsSync) ?? [])
-  return [...parts, ...beside]
-}
-
 /** The names of the optional programs by their real paths. One that shares its file with another part is required. */
-function optionalParts(toolchain: Toolchain, parts: readonly string[]): ReadonlyMap<string, string> {
+function optionalParts(toolchain: AnyToolchain, parts: readonly string[]): ReadonlyMap<string, string> {
   const names = optionalPrograms(toolchain)
   const named = parts.map((part) => [realpathSync.native(part), posix.basename(part)] as const)
   const required = new Set(named.flatMap(([path, name]) => (names.includes(name) ? [] : path)))
@@ -99,15 +95,6 @@ async function librariesOf(
   return { files: [...files], folders: [...folders] }
 }
 
-/** The parts of the locale C.UTF-8 that decide which quotes gcc prints. */
-function localeFiles(): readonly string[] {
-  const categories = ['LC_CTYPE', 'LC_MESSAGES/SYS_LC_MESSAGES']
-  const files = ['C.utf8', 'C.UTF-8'].flatMap((name) => categories.map((file) => `${LOCALES}/${name}/${file}`))
-  const present = files.filter((file) => existsSync(file))
-  return present.length > 0 ? present : [`${LOCALES}/locale-archive`].filter((file) => existsSync(file))
-}
-
-const LOCALES = '/usr/lib/locale'
 /** The most symlinks followed for one path, as on Linux. */
 const LINKS_MAX = 40
 

@@ -3,10 +3,10 @@ import { isSha256, type Sha256Hex } from '../../base/digest.ts'
 import { PATH_MAX_BYTES } from '../../base/limits.ts'
 import { added, cleanText, countUpTo, fields, list, type Shape, word } from '../../base/shape.ts'
 import { FAMILY_NAMES } from '../families/families.ts'
-import { isAtOrBelow, isOfMachine } from '../sandbox/shown-paths.ts'
-import { followLinks } from '../sandbox/tree-links.ts'
-import type { Toolchain, ToolchainId } from '../toolchain/toolchain.ts'
+import { isAtOrBelow, isOfMachine } from '../shown-paths.ts'
+import type { AnyToolchain, ToolchainId } from '../toolchain/toolchain.ts'
 import type { TreeLink } from '../trees/input-tree.ts'
+import { followLinks } from '../trees/tree-links.ts'
 
 /** Files, links and directories of one toolchain, each. Real ones have 15 to 60. Each file is a mount in every sandbox. */
 export const MANIFEST_ENTRIES_MAX = 200
@@ -24,7 +24,7 @@ export interface ToolchainFile {
 
 /** Everything that a Linux compiler needs to run in an empty root, except for headers, which come with each compile. */
 export interface ToolchainManifest
-  extends Pick<Toolchain, 'id' | 'family' | 'version' | 'target' | 'driver' | 'assemblerFolder'> {
+  extends Pick<AnyToolchain, 'id' | 'family' | 'version' | 'target' | 'driver' | 'assemblerFolder'> {
   readonly files: readonly ToolchainFile[]
   /** In a worker's copy, the optional programs that were left out of `files`. */
   readonly omitted?: readonly string[] | undefined
@@ -38,7 +38,7 @@ export interface ToolchainManifest
 }
 
 /** A toolchain at one path. The same compiler in another directory looks for its headers elsewhere. */
-export type ToolchainReference = Pick<Toolchain, 'id' | 'driver'>
+export type ToolchainReference = Pick<AnyToolchain, 'id' | 'driver'>
 
 /** A toolchain that a client's builds use, and the optional programs that they have needed. */
 export interface UsedToolchain extends ToolchainReference {
@@ -93,7 +93,7 @@ export const isToolchainId: Shape<ToolchainId> = (value): value is ToolchainId =
 
 const hasManifestFields = fields<ToolchainManifest>({
   id: isToolchainId,
-  family: word(...FAMILY_NAMES),
+  family: added(word(...FAMILY_NAMES)),
   version: isLabel,
   target: isLabel,
   driver: isToolchainPath,

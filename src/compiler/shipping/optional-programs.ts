@@ -1,33 +1,10 @@
-import { parseCommandLine } from '../calls/command-line.ts'
-import type { CompileInvocation } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
-import { isCxxDriver } from '../toolchain/compiler-names.ts'
-import type { Toolchain } from '../toolchain/toolchain.ts'
+import type { AnyToolchain } from '../toolchain/toolchain.ts'
 import type { ToolchainFile, ToolchainManifest } from './manifest.ts'
 
-/** The programs that this compile and the link of its object start, of those that are shipped only when needed. */
-export function programsFor(invocation: CompileInvocation): readonly string[] {
-  const { compilers } = FAMILIES[invocation.family].shipping
-  const compiler = invocation.language.includes('++') ? compilers?.cxx : compilers?.c
-  return [compiler ?? [], ltoCompilerFor(invocation) ?? []].flat()
-}
-
-/** Whether a worker's copy has the compiler for a command line. That for C++ arrives only after a client has needed it. */
-export function hasCompilerFor({ family, driver, omitted }: ToolchainManifest, args: readonly string[]): boolean {
-  const cxx = FAMILIES[family].shipping.compilers?.cxx
-  if (cxx === undefined || !omitted?.includes(cxx)) return true
-  return !parseCommandLine(family, args, isCxxDriver(driver)).sources.some(({ language }) => language?.includes('++'))
-}
-
-/** The separate program that generates code when this compile's object is linked, if there is one. */
-export function ltoCompilerFor({ family, args }: CompileInvocation): string | undefined {
-  const usesLto = args.some((arg) => arg === '-flto' || arg.startsWith('-flto='))
-  return usesLto ? FAMILIES[family].shipping.ltoCompiler : undefined
-}
-
 /** The programs that a worker can do without. The probe is C, so even g++ needs the compiler for that. */
-export function optionalPrograms({ family }: Pick<Toolchain, 'family'>): readonly string[] {
-  const { compilers, ltoCompiler } = FAMILIES[family].shipping
+export function optionalPrograms({ family }: Pick<AnyToolchain, 'family'>): readonly string[] {
+  const { compilers, ltoCompiler } = family ? FAMILIES[family].shipping : {}
   return [compilers?.cxx ?? [], ltoCompiler ?? []].flat()
 }
 
@@ -45,11 +22,12 @@ export function programsIn({ files }: ToolchainManifest): readonly string[] {
 
 /** The file that generates code during links; undefined if the toolchain needs none, or this copy lacks it. */
 export function ltoCompilerIn({ family, files }: ToolchainManifest): ToolchainFile | undefined {
-  const { ltoCompiler } = FAMILIES[family].shipping
+  const { ltoCompiler } = family ? FAMILIES[family].shipping : {}
   return ltoCompiler === undefined ? undefined : files.find(({ optional }) => optional === ltoCompiler)
 }
 
 export function servesLto(manifest: ToolchainManifest): boolean {
+  if (manifest.family === undefined) return false
   return FAMILIES[manifest.family].shipping.ltoCompiler === undefined || ltoCompilerIn(manifest) !== undefined
 }
 

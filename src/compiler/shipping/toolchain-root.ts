@@ -1,8 +1,8 @@
 import { posix } from 'node:path'
-import { isAtOrBelow } from '../sandbox/shown-paths.ts'
-import { followLinks } from '../sandbox/tree-links.ts'
+import { isAtOrBelow } from '../shown-paths.ts'
 import type { InputTree, TreeLink } from '../trees/input-tree.ts'
 import type { PlacedPart } from '../trees/own-files.ts'
+import { followLinks } from '../trees/tree-links.ts'
 import type { ToolchainManifest } from './manifest.ts'
 
 /** The root directory that a shipped toolchain runs in: the manifest's files and links, and around them a client's tree. */

@@ -26,11 +26,6 @@ export function isScanDeps(tool: string): boolean {
   return /(?:^|\/)clang-scan-deps(?:-[\d.]+)?$/.test(tool)
 }
 
-/** Whether a program's name or path is that of clang-tidy, with or without a version. */
-export function isClangTidy(tool: string): boolean {
-  return /(?:^|[/\\])clang-tidy(?:-[\d.]+)?(?:\.exe)?$/i.test(tool)
-}
-
 /** Strips the directory, target, version and extension: `/usr/bin/aarch64-linux-gnu-g++-12.exe` becomes `g++`. */
 function plainName(tool: string): string {
   const name = tool.slice(Math.max(tool.lastIndexOf('/'), tool.lastIndexOf('\\')) + 1)

@@ -6,14 +6,14 @@ import { replaceFile } from '../../base/replace-file.ts'
 import { added, fields, flag, list, number, type Shape, text, word } from '../../base/shape.ts'
 import { FAMILIES, FAMILY_NAMES } from '../families/families.ts'
 import type { ConfigFolder } from './config-folders.ts'
-import type { Toolchain, ToolchainId } from './toolchain.ts'
+import type { AnyToolchain, ToolchainId } from './toolchain.ts'
 import type { FileStamp } from './toolchain-files.ts'
-import type { ProgramFromPath, ToolchainDependencies } from './toolchain-identity.ts'
+import type { ProgramFromPath, ToolchainDependencies } from './toolchain-kind.ts'
 
 /** The toolchain found at a compiler's path, and the file system state that it depends on. */
 export interface KnownToolchain extends ToolchainDependencies {
   readonly path: string
-  readonly toolchain: Toolchain
+  readonly toolchain: AnyToolchain
 }
 
 /** Increment this whenever the inputs to a toolchain's identity change. */
@@ -30,7 +30,7 @@ export async function readToolchainCache(file: string): Promise<readonly KnownTo
 
 /** Versions before 0.4 did not record it, so their clangs are identified again. */
 function hasVersionScheme({ toolchain: { family, versionScheme } }: KnownToolchain): boolean {
-  return versionScheme !== undefined || !FAMILIES[family].identity.isBasedOnLlvm
+  return versionScheme !== undefined || family === undefined || !FAMILIES[family].identity.isBasedOnLlvm
 }
 
 /** Saves the toolchains. Returns false without writing if the file belongs to a later version, which still needs it. */
@@ -54,9 +54,9 @@ const isUnidentified = fields({ toolchain: (value: unknown): value is undefined 
 
 const isStamp: Shape<FileStamp> = fields({ path: text, dev: text, ino: text, size: text, mtimeNs: text, ctimeNs: text })
 
-const isToolchain: Shape<Toolchain> = fields({
+const isToolchain: Shape<AnyToolchain> = fields({
   id: (value): value is ToolchainId => isSha256(value),
-  family: word(...FAMILY_NAMES),
+  family: added(word(...FAMILY_NAMES)),
   version: text,
   versionScheme: added(word('llvm', 'apple', 'swift')),
   target: text,

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { basename, join, posix, win32 } from 'node:path'
 import { parseCompilerName } from '../../base/compiler-name.ts'
 import { TOOLCHAIN_CANDIDATES_MAX } from '../../base/limits.ts'
-import { isClangTidy } from './compiler-names.ts'
+import { isOtherTool } from '../../base/tool-names.ts'
 import { findBehindWrappers } from './toolchain-driver.ts'
 
 /** Common compiler locations, searched in addition to PATH because services start with a minimal one. */
@@ -28,7 +28,7 @@ export function searchFolders(
 }
 
 /**
- * Lists the compilers and clang-tidy in `folders`, compilers without a target prefix first because most builds use them. Symlinks to the
+ * Lists the programs of all tools in `folders`, compilers without a target prefix first because most builds use them. Symlinks to the
  * same driver count once unless their names select different targets.
  */
 export function discoverDrivers(folders: readonly string[]): readonly string[] {
@@ -53,7 +53,7 @@ function prefixOf(name: string): string | undefined {
 
 function compilersIn(folder: string): readonly string[] {
   try {
-    const names = readdirSync(folder).filter((name) => prefixOf(name) !== undefined || isClangTidy(name))
+    const names = readdirSync(folder).filter((name) => prefixOf(name) !== undefined || isOtherTool(name))
     const { plain = [], cross = [] } = Object.groupBy(names.sort(), (name) =>
       prefixOf(name) === '' ? 'plain' : 'cross',
     )

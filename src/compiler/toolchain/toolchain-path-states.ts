@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path'
 import { type PathState, seenFile, seenLocally, seenNothing } from '../../base/path-states.ts'
 import { stampFile } from './toolchain-files.ts'
-import type { ToolchainDependencies } from './toolchain-identity.ts'
+import type { ToolchainDependencies } from './toolchain-kind.ts'
 
 /**
  * The state of every path that determines which compiler a call runs. While these are unchanged, so is the compiler.

@@ -1,71 +1,18 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import { type Sha256Hex, sha256 } from '../../base/digest.ts'
-import { objectDigest } from '../formats/object-formats.ts'
-import { isClangTidy } from './compiler-names.ts'
+import type { Sha256Hex } from '../../base/digest.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import type { ToolchainProcesses } from './toolchain-process.ts'
 import { askToIdentify, broken } from './toolchain-question.ts'
 
-/**
- * A small source whose object distinguishes compilers that report the same version. It covers loops, floating point,
- * bit-fields, strings, a switch and inlining. Changing it changes every toolchain ID.
- */
-export const PROBE = `
-struct packet { unsigned kind : 3; unsigned length : 13; const char *name; double weight; };
-
-static inline int clamp(int value, int low, int high) { return value < low ? low : value > high ? high : value; }
-
-double dot(const double *restrict left, const double *restrict right, unsigned count) {
-  double sum = 0;
-  for (unsigned index = 0; index < count; index += 1) sum += left[index] * right[index];
-  return sum;
-}
-
-const char *kind_name(const struct packet *packet) {
-  switch (packet->kind) {
-    case 0: return "none";
-    case 1: return "request";
-    case 2: return packet->length > 100 ? "long reply" : "reply";
-    case 5: return packet->name;
-    default: return "unknown";
-  }
-}
-
-int total(const struct packet *packets, int count) {
-  int sum = 0;
-  for (int index = 0; index < count; index += 1)
-    sum += clamp((int)packets[index].length * (int)(packets[index].weight / 3.0), -1000, 1000);
-  return sum;
-}
-
-unsigned long long mix(unsigned long long value) {
-  value ^= value >> 33;
-  value *= 0xff51afd7ed558ccdULL;
-  return value % 1000003ULL;
-}
-`
-
-/** The arguments that compile the probe, stored as `probe.c` in the working directory. */
-export const PROBE_ARGS = ['-x', 'c', '-O2', '-c', 'probe.c', '-o', 'probe.o'] as const
-
-/** Checks that every version of clang-tidy has. With this option it reads no `.clang-tidy`. */
-export const TIDY_PROBE_CONFIG = '--config={Checks: "-*,readability-*"}'
-
-/** The arguments with which a toolchain turns `probe.c` into `probe.o`. clang-tidy writes its findings there. */
-export function probeArgs(driver: string, options: readonly string[] = []): readonly string[] {
-  if (!isClangTidy(driver)) return [...options, ...PROBE_ARGS]
-  return [TIDY_PROBE_CONFIG, '--export-fixes=probe.o', 'probe.c', '--', ...options]
-}
-
-/** The digest of `probe.o`. The findings of clang-tidy name their directory, which is left out. */
-export function probeDigest(driver: string, output: Uint8Array): Sha256Hex {
-  if (!isClangTidy(driver)) return objectDigest(output)
-  return sha256(
-    Buffer.from(output)
-      .toString('latin1')
-      .replace(/(?:File|FilePath|Directory): .*/g, ''),
-  )
+/** A small test compile. Its files are in the working directory. */
+export interface ToolchainProbe {
+  readonly input: string
+  readonly source: string
+  readonly args: readonly string[]
+  readonly output: string
+  /** Leaves out whatever rightly differs between two runs. */
+  digest(output: Uint8Array): Sha256Hex
 }
 
 export interface ProbeComponents {
@@ -75,20 +22,18 @@ export interface ProbeComponents {
   readonly temporaryFolder: string
 }
 
-/** Compiles the probe and returns the digest of its object. */
-export function compileProbe(
+/** Runs a probe outside any sandbox. Returns the digest of its output, and its messages. */
+export function runProbe(
   { processes, pathFolders, temporaryFolder }: ProbeComponents,
   driver: string,
-  extraArgs: readonly string[] = [],
-): Promise<Sha256Hex> {
-  return inScratchFolder(temporaryFolder, async (folder) => {
-    await writeFile(join(folder, 'probe.c'), PROBE)
-    const env = { PATH: pathFolders.join(delimiter), LC_ALL: 'C', TMPDIR: folder }
-    const { exitCode, stderr } = await askToIdentify(processes, [driver, ...probeArgs(driver, extraArgs)], {
-      cwd: folder,
-      env,
-    })
+  probe: ToolchainProbe,
+  locale = 'C',
+): Promise<{ readonly digest: Sha256Hex; readonly stderr: string }> {
+  return inScratchFolder(temporaryFolder, async (cwd) => {
+    await writeFile(join(cwd, probe.input), probe.source)
+    const env = { PATH: pathFolders.join(delimiter), LC_ALL: locale, TMPDIR: cwd }
+    const { exitCode, stderr } = await askToIdentify(processes, [driver, ...probe.args], { cwd, env })
     if (exitCode !== 0) throw broken('it cannot compile a test file', stderr)
-    return probeDigest(driver, await readFile(join(folder, 'probe.o')))
+    return { digest: probe.digest(await readFile(join(cwd, probe.output))), stderr }
   })
 }

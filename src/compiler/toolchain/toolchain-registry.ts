@@ -11,30 +11,32 @@ import {
 } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { PathState } from '../../base/path-states.ts'
+import { isOtherTool } from '../../base/tool-names.ts'
 import { FAMILIES } from '../families/families.ts'
-import { STORES } from '../sandbox/shown-paths.ts'
-import { isClangTidy } from './compiler-names.ts'
+import { STORES } from '../shown-paths.ts'
 import { ConfigFolderWatch } from './config-folders.ts'
 import { askDriverMode } from './driver-mode.ts'
 import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
 import { originFolders } from './loaded-libraries.ts'
 import { pathFolders, programFolders } from './program-folders.ts'
+import type { CompilerStart, Identifying, Unidentified } from './registry-entries.ts'
 import { SamePrograms } from './same-programs.ts'
 import { removeScratchFolders, scratchParent } from './scratch-folder.ts'
 import { StoreAssemblers } from './store-assemblers.ts'
-import { identifyClangTidy } from './tidy-identity.ts'
-import type { Toolchain, ToolchainId } from './toolchain.ts'
+import type { AnyToolchain, Toolchain, ToolchainId } from './toolchain.ts'
+import { hasFamily } from './toolchain.ts'
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
 import { findBehindWrappers, findDriver, findInPath, isNameOf } from './toolchain-driver.ts'
 import { AsyncStatCache, areUnchanged, FileDigests, type FileStamp, isAbsent, stampFile } from './toolchain-files.ts'
-import { identifyToolchain, type ToolchainComponents, type ToolchainDependencies } from './toolchain-identity.ts'
+import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
 import { toolchainPathStates } from './toolchain-path-states.ts'
 import { type ToolchainProcesses, toolchainProcesses } from './toolchain-process.ts'
 
 export interface ToolchainRegistryComponents {
   readonly clock: Clock
   readonly log: Logger
+  readonly kindOf: KindOf
   readonly processes?: ToolchainProcesses
   /** Resolves when the machine has time for background work. */
   readonly leisure?: (stopping: AbortSignal | undefined) => Promise<void>
@@ -51,37 +53,11 @@ export interface ToolchainRegistryInit {
   readonly stores?: readonly string[]
 }
 
-/** The parts of a call that determine which programs a compiler runs. */
-export interface CompilerStart {
-  readonly compiler: string
-  readonly args: readonly string[]
-  readonly cwd: string
-  readonly env: ReadonlyMap<string, string>
-}
-
-/** A program that is not a supported compiler or could not be identified. Never saved, since a retry may succeed. */
-interface Unidentified extends ToolchainDependencies {
-  readonly path: string
-  readonly toolchain: undefined
-  /** Why identification failed, for display; undefined if the program is definitely not a supported compiler. */
-  readonly why: string | undefined
-  /** When to retry, on the monotonic clock. `pauseMs` is the current backoff. */
-  readonly retryAt: number
-  readonly pauseMs: number
-}
-
-interface Identifying {
-  /** The toolchain that the path had before its files changed. */
-  readonly former: Toolchain | undefined
-  readonly done: Promise<Toolchain | undefined>
-  /** Like `done`, but resolves to undefined if identification takes longer than a call should wait. */
-  readonly soon: Promise<Toolchain | undefined>
-}
-
 /** Tracks this machine's compilers and detects upgrades, for both the client and the worker. */
 export class ToolchainRegistry {
   readonly #clock: Clock
   readonly #log: Logger
+  readonly #kindOf: KindOf
   readonly #processes: ToolchainProcesses
   readonly #leisure: NonNullable<ToolchainRegistryComponents['leisure']>
   /** The digests of toolchain files, each computed once. */
@@ -105,11 +81,18 @@ export class ToolchainRegistry {
   #saving: Promise<void> = Promise.resolve()
 
   constructor(
-    { clock, log, processes = toolchainProcesses, leisure = async () => undefined }: ToolchainRegistryComponents,
+    {
+      clock,
+      log,
+      kindOf,
+      processes = toolchainProcesses,
+      leisure = async () => undefined,
+    }: ToolchainRegistryComponents,
     init: ToolchainRegistryInit,
   ) {
     this.#clock = clock
     this.#log = log
+    this.#kindOf = kindOf
     this.#processes = processes
     this.#leisure = leisure
     this.digests = new FileDigests({ clock })
@@ -119,13 +102,14 @@ export class ToolchainRegistry {
     this.#pathFolders = init.pathFolders ?? (process.env['PATH'] ?? '').split(delimiter)
   }
 
-  /** All identified compilers, without duplicates. */
+  /** All identified C and C++ compilers, without duplicates. */
   all(): readonly Toolchain[] {
-    return this.withAnalyzers().filter(({ driver }) => !isClangTidy(driver))
+    return this.ofAllTools()
+      .filter(hasFamily)
+      .filter(({ driver }) => !isOtherTool(driver))
   }
 
-  /** The compilers and each clang-tidy. */
-  withAnalyzers(): readonly Toolchain[] {
+  ofAllTools(): readonly AnyToolchain[] {
     const known = [...this.#entries.values()].flatMap(({ toolchain }) => toolchain ?? [])
     return known.filter(({ id }, at) => known.findIndex((first) => first.id === id) === at).slice(0, TOOLCHAINS_MAX)
   }
@@ -138,12 +122,12 @@ export class ToolchainRegistry {
   }
 
   /** The files that make up a toolchain, which a sandbox must expose in order to run it. */
-  partsOf({ driver }: Toolchain): readonly string[] {
+  partsOf({ driver }: AnyToolchain): readonly string[] {
     return (this.#entries.get(driver)?.files ?? []).map(({ path }) => path)
   }
 
   /** The library directories that a sandbox must name in order to run a toolchain. Empty if they cannot be listed. */
-  async libraryFoldersOf(toolchain: Toolchain): Promise<readonly string[]> {
+  async libraryFoldersOf(toolchain: AnyToolchain): Promise<readonly string[]> {
     const entry = this.#entries.get(toolchain.driver)
     if (entry === undefined || process.platform !== 'linux') return []
     const folders =
@@ -162,8 +146,14 @@ export class ToolchainRegistry {
     )
   }
 
-  /** The toolchain of the compiler at an absolute path. The first call takes about 100 ms, later ones a few `stat`s. */
+  /** `ofProgram`, for the tools that parse C and C++. */
   async byDriver(path: string, call?: Pick<CompilerStart, 'cwd' | 'env'>): Promise<Toolchain | undefined> {
+    const toolchain = await this.ofProgram(path, call)
+    return hasFamily(toolchain) ? toolchain : undefined
+  }
+
+  /** The toolchain of the program at an absolute path. The first call takes about 100 ms, later ones a few `stat`s. */
+  async ofProgram(path: string, call?: Pick<CompilerStart, 'cwd' | 'env'>): Promise<AnyToolchain | undefined> {
     this.#loaded ??= this.#load()
     await this.#loaded
     if (call !== undefined && this.#assemblers.learn(path, call.cwd, call.env.get('PATH'))) this.#forgetBeside(path)
@@ -175,14 +165,14 @@ export class ToolchainRegistry {
    * The toolchain with this ID, if it is still installed and unchanged. Call this just before running it for a peer.
    * Among copies of one driver, such as `g++` and `c++`, the one at `driver` comes first.
    */
-  async byId(id: ToolchainId, driver?: string): Promise<Toolchain | undefined> {
+  async byId(id: ToolchainId, driver?: string): Promise<AnyToolchain | undefined> {
     // The running scan may have announced one copy and not yet reached the other.
-    if (driver !== undefined && this.#discovered.includes(driver)) await this.byDriver(driver)
+    if (driver !== undefined && this.#discovered.includes(driver)) await this.ofProgram(driver)
     // A compiler whose files were only touched has no entry while it is identified again, and then has the same ID.
     const pending = [...this.#identifying].map(([path, { former }]) => ({ path, toolchain: former }))
     const copies = [...this.#entries.values(), ...pending].filter(({ toolchain }) => toolchain?.id === id)
     for (const { path } of [...copies.filter(({ toolchain }) => toolchain?.driver === driver), ...copies]) {
-      const present = await this.byDriver(path)
+      const present = await this.ofProgram(path)
       if (present?.id === id) return present
     }
     return undefined
@@ -211,7 +201,7 @@ export class ToolchainRegistry {
       // Each identification takes 0.1 s of CPU, which would compete with the node's first build.
       if (!this.#entries.has(path)) await this.#leisure(stopping)
       if (stopping?.aborted) return
-      await this.byDriver(path)
+      await this.ofProgram(path)
     }
     this.#discovered = []
     this.#searched = { contents, isNew }
@@ -240,8 +230,8 @@ export class ToolchainRegistry {
   }
 
   /** The text whose digest is the toolchain's ID; undefined if the compiler has changed. */
-  async identityOf({ id, driver }: Toolchain): Promise<string | undefined> {
-    const identified = await identifyToolchain(this.#probing(driver), driver)
+  async identityOf({ id, driver }: AnyToolchain): Promise<string | undefined> {
+    const identified = await this.#kindOf(driver).identify(this.#probing(driver), driver)
     return identified?.toolchain.id === id ? identified.identity : undefined
   }
 
@@ -264,7 +254,7 @@ export class ToolchainRegistry {
     return { former, done, soon }
   }
 
-  async #identifyNow(path: string): Promise<Toolchain | undefined> {
+  async #identifyNow(path: string): Promise<AnyToolchain | undefined> {
     const own = stampFile(path) // Stamp first, so that a concurrent change is noticed next time.
     const before = this.#entries.get(path)
     // An outdated toolchain must be neither announced nor run. An unidentified entry stays until there is an answer, so
@@ -280,8 +270,7 @@ export class ToolchainRegistry {
         if (linked === undefined || (await this.#isAlias(path, linked.toolchain))) return this.#adopt(path, own, linked)
       }
       const assemblerFolder = this.#assemblers.folderFor(path)
-      const identify = isClangTidy(path) ? identifyClangTidy : identifyToolchain
-      const identified = found && (await identify(this.#probing(path), path))
+      const identified = found && (await this.#kindOf(path).identify(this.#probing(path), path))
       if (identified !== undefined) {
         const toolchain = { ...identified.toolchain, ...(assemblerFolder && { assemblerFolder }) }
         return this.#remember(path, own, { ...identified, toolchain })
@@ -311,20 +300,29 @@ export class ToolchainRegistry {
   }
 
   /** Whether a driver behaves the same when invoked by `link`. clang derives its target and language from that name. */
-  async #isAlias(link: string, { family, driver, target, cxx }: Toolchain): Promise<boolean> {
-    if (!FAMILIES[family].driver.dependsOnItsName || basename(link) === basename(driver) || isClangTidy(driver))
+  async #isAlias(link: string, { family, driver, target, cxx }: AnyToolchain): Promise<boolean> {
+    if (
+      !family ||
+      !FAMILIES[family].driver.dependsOnItsName ||
+      basename(link) === basename(driver) ||
+      isOtherTool(driver)
+    )
       return true
     const mode = await askDriverMode(this.#probing(driver), link)
     return mode.target === target && mode.cxx === cxx
   }
 
-  #adopt(path: string, own: FileStamp, found: KnownToolchain | undefined): Toolchain | undefined {
+  #adopt(path: string, own: FileStamp, found: KnownToolchain | undefined): AnyToolchain | undefined {
     if (found !== undefined) return this.#remember(path, own, found)
     this.#forget(path) // No negative entry, so that this name works as soon as its driver is identified.
     return undefined
   }
 
-  #remember(path: string, own: FileStamp, found: ToolchainDependencies & { readonly toolchain: Toolchain }): Toolchain {
+  #remember(
+    path: string,
+    own: FileStamp,
+    found: ToolchainDependencies & { readonly toolchain: AnyToolchain },
+  ): AnyToolchain {
     const { toolchain, files, absent, fromPath, configFolders } = found
     const others = files.filter((file) => file.path !== path)
     this.#store({ path, toolchain, files: [own, ...others], absent, fromPath, configFolders })

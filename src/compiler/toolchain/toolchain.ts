@@ -7,9 +7,10 @@ export type ToolchainId = Sha256Hex & { readonly __toolchain: true }
 /** Whose version numbers a clang reports: those of LLVM, of Xcode, or of a Swift toolchain. */
 export type VersionScheme = 'llvm' | 'apple' | 'swift'
 
-export interface Toolchain {
+/** An installation of any tool. The name of its driver tells which. */
+export interface AnyToolchain {
   readonly id: ToolchainId
-  readonly family: CompilerFamily
+  readonly family?: CompilerFamily | undefined
   /** Display name and version, such as `gcc 12.2.0`. */
   readonly version: string
   /** For clang, whose numbers `version` has. */
@@ -26,6 +27,15 @@ export interface Toolchain {
   readonly configurable?: boolean | undefined
   /** Set when this is the equivalent of another platform's toolchain: arguments to put before all others. */
   readonly equivalenceArgs?: readonly string[] | undefined
+}
+
+/** A toolchain that parses C and C++. */
+export interface Toolchain extends AnyToolchain {
+  readonly family: CompilerFamily
+}
+
+export function hasFamily(toolchain: AnyToolchain | undefined): toolchain is Toolchain {
+  return toolchain?.family !== undefined
 }
 
 /** The major version: `12` for `gcc 12.2.0`, or 0 if the version contains no number. */

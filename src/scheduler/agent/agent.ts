@@ -2,36 +2,32 @@ import assert from 'node:assert'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
-import { TARGET_VARIABLE } from '../../compiler/targets.ts'
-import { isClangTidy, isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
 import { type Call, callOf, type LauncherCall } from '../calls/call.ts'
 import type { JobLog } from '../calls/job-log.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
-import { tidyTool } from '../clang-tidy/tidy-tool.ts'
 import type { Executor, Finished } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
+import type { Planned, PlanningComponents, RunPart, Untouched } from '../planning/tool.ts'
 import { namedFolders } from '../privacy/named-paths.ts'
-import { allowsCompatible } from '../tools/compatible-plan.ts'
-import { compilerTool } from '../tools/compiler-tool.ts'
-import { OPT_IN_HINT } from '../tools/needs-opt-in.ts'
-import { scanDepsTool } from '../tools/scan-deps-tool.ts'
-import { targetTool } from '../tools/target-tool.ts'
-import type { Planned, RunPart, Tool, ToolComponents, Untouched } from '../tools/tool.ts'
 import type { BuildObserver } from './build-observer.ts'
-import type { FollowedWrappers } from './followed-wrappers.ts'
 
 export type AgentComponents = ExecutorComponents &
-  ToolComponents & {
+  PlanningComponents & {
     readonly executor: Executor
     readonly quiet: Pick<QuietTimes, 'enter'>
     readonly jobs: JobLog
     /** Undefined where wrappers cannot be followed. */
-    readonly wrappers?: Pick<FollowedWrappers, 'arrived' | 'follow'> | undefined
-    /** Serves gcc and clang, and distributes their link-time optimization. Undefined without the native launcher. */
-    readonly ltoTool?: Tool | undefined
+    readonly wrappers?: WrapperFollower | undefined
     readonly buildObserver: BuildObserver
   }
+
+/** Runs programs that are no known compiler, and catches the compilers that they start. */
+export interface WrapperFollower {
+  /** Gives a call the options of the wrapper that made it, if any. */
+  arrived(call: Call): Call
+  follow(call: Call, launcher: LauncherConnection): Promise<Finished | 'handed-over' | undefined>
+}
 
 /** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
 export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
@@ -39,7 +35,7 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
   const call = { ...(wrappers?.arrived(given) ?? given), launcher }
-  const tool = toolFor(components, call)
+  const tool = components.toolFor(call)
   // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
   const counted = jobs.expect(call.options.build)
   try {
@@ -66,7 +62,7 @@ async function serve(components: AgentComponents, call: LauncherCall, planned: P
 function loggedParts(components: AgentComponents): RunPart {
   return async (part, plan) => {
     const call = { ...part, hello: part.launcher.hello, began: momentOf(components.clock), times: {} }
-    await serve(components, call, await (plan?.(call) ?? toolFor(components, call).plan(call)))
+    await serve(components, call, await (plan?.(call) ?? components.toolFor(call).plan(call)))
   }
 }
 
@@ -74,7 +70,7 @@ function loggedParts(components: AgentComponents): RunPart {
 function unloggedParts(components: AgentComponents): RunPart {
   return async (part, plan) => {
     const call = { ...part, hello: part.launcher.hello, options: { ...part.options, announces: false }, times: {} }
-    await run(components, call, await (plan?.(call) ?? toolFor(components, call).plan(call)))
+    await run(components, call, await (plan?.(call) ?? components.toolFor(call).plan(call)))
   }
 }
 
@@ -107,13 +103,6 @@ async function runAndRecord(
   } finally {
     ended()
   }
-}
-
-function toolFor(components: AgentComponents, { env, hello }: Call): Tool {
-  const { tidyQueries } = components
-  if (tidyQueries && isClangTidy(hello.compiler)) return tidyTool({ ...components, tidyQueries })
-  if (isScanDeps(hello.compiler)) return scanDepsTool(components)
-  return env.has(TARGET_VARIABLE) ? targetTool(components) : (components.ltoTool ?? compilerTool(components))
 }
 
 async function run(
@@ -166,7 +155,7 @@ function record(
     const { invocation, action } = planned
     const files = action.identity?.description.tree.files ?? []
     const { toolchain } = action.command
-    const compatible = allowsCompatible(components, call)
+    const compatible = planned.ahead?.allowsAlternatives === true
     ahead =
       invocation !== undefined &&
       buildObserver.ended({
@@ -197,7 +186,7 @@ function record(
     ...(probe && { probe }),
     ...(planned.isLink && { link: true }),
     ...(planned.hasSerialLto && { serialLto: true }),
-    ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) === OPT_IN_HINT && { needsOptIn: true }),
+    ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) !== undefined && { needsOptIn: true }),
   }
   const output = planned.kind === 'action' ? planned.invocation?.output : undefined
   const command = [hello.compiler, ...hello.args]

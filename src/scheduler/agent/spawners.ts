@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { encodeToLauncher, LauncherFrames } from '../../protocols/launcher-codec.ts'
-import type { RunInNode } from '../tools/run-in-node.ts'
+import type { RunInNode } from '../planning/run-in-node.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
 /** Mirrors src/launcher/spawner.h. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert'
 import type { Executor, Outcome } from '../execution/action.ts'
-import { compileInPlace } from '../tools/compile-in-place.ts'
-import type { ToolComponents } from '../tools/tool.ts'
+import { compileInPlace } from '../planning/compile-in-place.ts'
+import type { ToolComponents } from '../planning/tool.ts'
 import type { LentSlots } from '../worker/lent-slots.ts'
 
 export type InPlaceComponents = Pick<ToolComponents, 'runInNode' | 'temporaryFolder'> & {

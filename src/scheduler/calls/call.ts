@@ -94,3 +94,8 @@ export function environmentOf(
   }
   return env
 }
+
+/** Whether a launcher may see other files than the node: services, containers and sandboxes have their own mounts. */
+export function hasOtherView({ fileView }: { readonly fileView: string }, { hello }: Call): boolean {
+  return hello.fileView !== fileView
+}

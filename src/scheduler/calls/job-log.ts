@@ -276,6 +276,3 @@ function nameIn(counts: ReadonlyMap<string, number>, name: string): string {
 function increment<K>(counts: Map<K, number>, key: K): void {
   counts.set(key, (counts.get(key) ?? 0) + 1)
 }
-
-/** Follows the source in the subject of a clang-tidy job. */
-export const TIDY_SUFFIX = ' (clang-tidy)'

@@ -118,7 +118,7 @@ export interface Plan {
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
   readonly prepareLocalRun?: PrepareLocalRun | undefined
-  /** What the user can do about a reason to run it locally. */
+  /** The hint to allow alternatives, if that would remove this reason to run it locally. */
   readonly hintFor?: ((reason: LocalReason) => string | undefined) | undefined
   /** Ends the launcher with a result, and prints `note`. False if the outputs could not be written: nothing was printed then. */
   deliver(
@@ -178,7 +178,7 @@ export interface DiagnosticsReader {
   readonly ownFormat: DiagnosticsFormat | undefined
   /** Whether these diagnostics are the same on every machine, whatever translations are installed. */
   isCommon(stderr: Uint8Array): Promise<boolean>
-  /** Diagnostics in `speech` as the reader would have got them; undefined when only the compiler itself can print them. */
+  /** Diagnostics in `format` as the reader would have got them; undefined when only the compiler itself can print them. */
   show(stderr: Uint8Array): Promise<Uint8Array | undefined>
   /** The same for diagnostics in `ownFormat`. */
   showOwn(stderr: Uint8Array): Promise<Uint8Array | undefined>

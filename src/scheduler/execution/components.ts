@@ -27,8 +27,8 @@ export interface ExecutorComponents {
   readonly cache: Pick<CompileCache, 'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'>
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
-  readonly layouts?: Pick<KnownLayouts, 'find' | 'remember'>
   /** Finds results from other directories. */
+  readonly layouts?: Pick<KnownLayouts, 'find' | 'remember'>
   /** Explains cache misses. */
   readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere'>
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */

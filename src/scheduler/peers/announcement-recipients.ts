@@ -3,9 +3,9 @@ import { ANNOUNCE_RESTING_AT_ONCE, ANNOUNCE_RESTING_MAX_MS } from '../../base/id
 import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
-import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
 import type { Announcement, NodeDescription } from '../../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../../protocols/mesh.ts'
+import { knowsToolOf } from '../../protocols/older-peers.ts'
 import { AnnounceLink } from './announce-link.ts'
 import type { Attention } from './attention.ts'
 import type { PeerTable } from './peer-table.ts'
@@ -102,12 +102,12 @@ export class AnnouncementRecipients {
     }
   }
 
-  /** Versions that announce no `analyzers` would fetch clang-tidy, and then fail to use it as a compiler. */
+  /** Offers a peer no toolchain that it cannot run. */
   #suitedTo(peer: PeerId, announcement: Announcement): Announcement {
-    if (this.#components.peers.get(peer)?.announcement.analyzers !== undefined) return announcement
-    const compilers = announcement.shipsToolchains.filter(({ driver }) => !isClangTidy(driver))
-    return compilers.length < announcement.shipsToolchains.length
-      ? { ...announcement, shipsToolchains: compilers }
+    const known = this.#components.peers.get(peer)?.announcement ?? {}
+    const shipsToolchains = announcement.shipsToolchains.filter(({ driver }) => knowsToolOf(known, driver))
+    return shipsToolchains.length < announcement.shipsToolchains.length
+      ? { ...announcement, shipsToolchains }
       : announcement
   }
 

@@ -11,12 +11,11 @@ const SOURCES_MAX = 16_384
 const HEADER_SHARE = 1 / 80
 /** The prior: roughly gcc at -O2 on C, with the weight of a few sources. */
 const FIRST = { cpuMs: 1_000, bytes: 250_000, compiles: 5 }
-/** The same for LTO bytecode, measured with gcc at -O3. */
-const FIRST_LTO = { cpuMs: 2_000, bytes: 250_000, compiles: 1 }
-/** The same for clang-tidy with the static analyzer, measured on yaml-cpp. */
-const FIRST_TIDY = { cpuMs: 6_000, bytes: 50_000, compiles: 1 }
 /** The decay of the moving average per compile. About the last twenty count. */
 const DECAY = 0.95
+
+/** The total CPU time and size of some compiles. */
+export type CostSample = Readonly<typeof FIRST>
 
 /** What is known of a compile before it is run. */
 export interface CompileSize {
@@ -24,8 +23,8 @@ export interface CompileSize {
   readonly source: string
   /** The result of `sizeOf`, or 0 if the inputs are unknown. */
   readonly bytes: number
-  /** Set for LTO bytecode and for clang-tidy, where a byte costs more than in a compile. */
-  readonly kind?: 'lto' | 'tidy'
+  /** Set where a byte costs more or less than in a compile of C. Sizes with the same object are averaged together. */
+  readonly prior?: CostSample
 }
 
 /** How much work an input tree is for a compiler, in bytes of source. */
@@ -37,31 +36,32 @@ export function sizeOf({ files }: InputTree): number {
 export class JobCosts {
   readonly #known = new AgingMap<string, number>(SOURCES_MAX)
   /** Sums over recent compiles, so that one small but slow source does not skew the estimates of large ones. */
-  readonly #latest = { source: FIRST, lto: FIRST_LTO, tidy: FIRST_TIDY }
+  readonly #latest = new Map<CostSample, CostSample>()
 
   /** CPU time in ms. */
-  estimate({ source, bytes, kind }: CompileSize): number {
-    const latest = this.#latest[kind ?? 'source']
+  estimate({ source, bytes, prior = FIRST }: CompileSize): number {
+    const latest = this.#latest.get(prior) ?? prior
     const bySize = bytes > 0 ? (bytes * latest.cpuMs) / latest.bytes : this.typicalMs
     return this.#known.get(source) ?? bySize
   }
 
   /** The estimate for a compile of unknown size. */
   get typicalMs(): number {
-    return this.#latest.source.cpuMs / this.#latest.source.compiles
+    const { cpuMs, compiles } = this.#latest.get(FIRST) ?? FIRST
+    return cpuMs / compiles
   }
 
   /** Records the CPU time of a compile, on this machine or as a peer reported it. */
-  learn({ source, bytes, kind }: CompileSize, cpuMs: number): void {
+  learn({ source, bytes, prior = FIRST }: CompileSize, cpuMs: number): void {
     if (!(cpuMs >= 0 && cpuMs <= 1000 * COMPILE_CPU_MAX_SECONDS)) return // No honest worker reports this.
     this.#known.set(source, cpuMs)
     if (!(bytes > 0)) return
-    const latest = this.#latest[kind ?? 'source']
-    this.#latest[kind ?? 'source'] = {
+    const latest = this.#latest.get(prior) ?? prior
+    this.#latest.set(prior, {
       cpuMs: DECAY * latest.cpuMs + cpuMs,
       bytes: DECAY * latest.bytes + bytes,
       compiles: DECAY * latest.compiles + 1,
-    }
+    })
   }
 }
 

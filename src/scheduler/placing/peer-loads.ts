@@ -48,7 +48,7 @@ export class PeerLoads {
   /** Cached by the announced list, which stays the same object until it changes. */
   readonly #toolchainIds = new WeakMap<
     readonly AnnouncedToolchain[],
-    { readonly analyzers: unknown; readonly ids: PeerToolchains }
+    { readonly tools: unknown; readonly ids: PeerToolchains }
   >()
 
   constructor(components: PeerLoadsComponents) {
@@ -103,15 +103,15 @@ export class PeerLoads {
     }
   }
 
-  #idsOf({ toolchains, analyzers }: Announcement): PeerToolchains {
+  #idsOf({ toolchains, tools }: Announcement): PeerToolchains {
     const known = this.#toolchainIds.get(toolchains)
-    if (known !== undefined && known.analyzers === analyzers) return known.ids
+    if (known !== undefined && known.tools === tools) return known.ids
     const exactOnly = toolchains.filter((toolchain) => offeredLlvmMajor(toolchain) === undefined)
     const ids = {
-      toolchains: new Set([...toolchains.map(({ id }) => id), ...(analyzers ?? [])]),
+      toolchains: new Set([...toolchains.map(({ id }) => id), ...Object.values(tools ?? {}).flat()]),
       exactOnly: new Set(exactOnly.map(({ id }) => id)),
     }
-    this.#toolchainIds.set(toolchains, { analyzers, ids })
+    this.#toolchainIds.set(toolchains, { tools, ids })
     return ids
   }
 

@@ -6,9 +6,10 @@ import { HISTORY_JOBS_MAX_MS } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Tables } from '../../base/tables.ts'
 import type { TablesKind } from '../../base/tables-file.ts'
+import { parseSubject } from '../../base/tool-names.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import { inputKind } from '../../compiler/calls/source-language.ts'
-import { type CalledWith, type JobRecord, TIDY_SUFFIX } from '../calls/job-log.ts'
+import type { CalledWith, JobRecord } from '../calls/job-log.ts'
 import type { MarkerFiles } from './marker.ts'
 
 export const SOURCE_TABLES: TablesKind = {
@@ -54,7 +55,7 @@ export class SourceRecords {
     { cwd, command, isPrivate }: CalledWith,
   ): void {
     const pathOf = (name: string) => this.#components.files.realPath(inFolder(cwd, name))
-    const compiled = compile ? [subject.replace(TIDY_SUFFIX, '')] : []
+    const compiled = compile ? [parseSubject(subject).source] : []
     for (const name of isPrivate ? new Set([...compiled, ...command.filter(isSourceName)]) : compiled) {
       if (!isPrivate) this.#write('DELETE FROM private WHERE source = ?', pathOf(name))
       else if (!this.#write('INSERT OR IGNORE INTO private VALUES (?)', pathOf(name))) this.#isIncomplete = true

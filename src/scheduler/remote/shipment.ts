@@ -1,6 +1,5 @@
 import { sha256 } from '../../base/digest.ts'
 import { INPUT_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES, TREE_ROUNDS_MAX } from '../../base/limits.ts'
-import type { ProgramInputs } from '../../compiler/programs/program-inputs.ts'
 import type { InputTree } from '../../compiler/trees/input-tree.ts'
 import type { CompileEnd, CompileRequest, TreeInput } from '../../protocols/compile.ts'
 import { encodeCompileRequest, encodeContentsHeader } from '../../protocols/compile-codec.ts'
@@ -35,6 +34,19 @@ export interface TreeShipment {
   contents(index: number): Uint8Array | undefined
   /** Whether the scan that made `tree` found a directory without that entry. False if that is not known. */
   readonly lacked?: ((folder: string, name: string) => boolean) | undefined
+}
+
+/** The project files that are sent to a peer of another platform. System files are left out. */
+export interface ProgramInputs {
+  /** Paths are as the call names them, but relative if they are below the working directory. */
+  readonly files: readonly ProgramFile[]
+  /** Directories that must exist although they hold no input, such as `src` in `src/../include/x.h`. */
+  readonly folders: readonly string[]
+}
+
+export interface ProgramFile {
+  readonly path: string
+  readonly bytes: Uint8Array
 }
 
 /** A project's own files, for a peer that compiles and links them with its own compiler, headers and libraries. */

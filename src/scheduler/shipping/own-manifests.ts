@@ -4,14 +4,14 @@ import { TOOLCHAINS_MAX } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { type MadeManifest, type ManifestComponents, makeManifest } from '../../compiler/shipping/make-manifest.ts'
 import { referenceKey, type ToolchainManifest, type ToolchainReference } from '../../compiler/shipping/manifest.ts'
-import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { areUnchanged } from '../../compiler/toolchain/toolchain-files.ts'
 
 export interface OwnManifestsComponents extends ManifestComponents {
   readonly log: Logger
   readonly toolchains: ManifestComponents['toolchains'] & {
-    byId(id: ToolchainId): Promise<Toolchain | undefined>
-    byDriver(path: string): Promise<Toolchain | undefined>
+    byId(id: ToolchainId): Promise<AnyToolchain | undefined>
+    ofProgram(path: string): Promise<AnyToolchain | undefined>
   }
   /** The toolchains that this node has announced for shipping. */
   readonly offered: () => readonly ToolchainReference[]
@@ -32,7 +32,7 @@ export class OwnManifests {
   async of(wanted: ToolchainReference): Promise<ToolchainManifest | undefined> {
     const { offered, toolchains } = this.#components
     if (!offered().some((each) => referenceKey(each) === referenceKey(wanted))) return undefined
-    const toolchain = await toolchains.byDriver(wanted.driver)
+    const toolchain = await toolchains.ofProgram(wanted.driver)
     return toolchain?.id === wanted.id ? this.#current(toolchain) : undefined
   }
 
@@ -46,7 +46,7 @@ export class OwnManifests {
     return manifest === undefined ? [] : [manifest]
   }
 
-  async #current(toolchain: Toolchain): Promise<ToolchainManifest | undefined> {
+  async #current(toolchain: AnyToolchain): Promise<ToolchainManifest | undefined> {
     const key = referenceKey(toolchain)
     const cached = this.#made.get(key)
     const known = await cached
@@ -57,14 +57,14 @@ export class OwnManifests {
     return (await making)?.manifest
   }
 
-  async #make(toolchain: Toolchain): Promise<MadeManifest | undefined> {
+  async #make(toolchain: AnyToolchain): Promise<MadeManifest | undefined> {
     const { toolchains, log } = this.#components
     const { id, driver } = toolchain
     try {
       const made = await makeManifest(this.#components, toolchain)
       this.failures.delete(driver)
       // An upgrade in the meantime would put the new files under the old id.
-      return (await toolchains.byDriver(driver))?.id === id ? made : undefined
+      return (await toolchains.ofProgram(driver))?.id === id ? made : undefined
     } catch (error) {
       const why = messageOf(error)
       if (this.failures.get(driver) !== why)

@@ -1,13 +1,15 @@
 import { messageOf } from '../../base/errors.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
-import type { ShippedRoot } from '../../compiler/sandbox/sandboxes.ts'
 import { distinctFiles, type ToolchainManifest } from '../../compiler/shipping/manifest.ts'
 import { probeShipped } from '../../compiler/shipping/manifest-probe.ts'
 import { ToolchainRoot } from '../../compiler/shipping/toolchain-root.ts'
 import type { StoredToolchain, ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
 import { areUnchanged, type FileStamp } from '../../compiler/toolchain/toolchain-files.ts'
+import type { KindOf } from '../../compiler/toolchain/toolchain-kind.ts'
+import type { ShippedRoot } from '../../sandbox/sandboxes.ts'
 
 export interface ShippedToolchainComponents {
+  readonly kindOf: KindOf
   readonly store: Pick<ToolchainStore, 'has' | 'verify' | 'pathOf'>
   /** Starts a sandbox that holds nothing but this root. Rejects if there can be none. */
   readonly startRunner: (root: ShippedRoot) => Promise<CompilerRunner>
@@ -72,7 +74,7 @@ export class ShippedToolchain {
   }
 
   async #start(): Promise<StartedToolchain | undefined> {
-    const { store, startRunner, changed } = this.#components
+    const { store, startRunner, kindOf, changed } = this.#components
     const { manifest } = this
     let runner: CompilerRunner | undefined
     try {
@@ -85,7 +87,7 @@ export class ShippedToolchain {
       this.#stopping.signal.throwIfAborted()
       const files = manifest.files.map((file) => ({ path: file.path, from: store.pathOf(file) }))
       runner = await startRunner({ ...manifest, files })
-      this.failure = await probeShipped(runner, manifest, this.#stopping.signal)
+      this.failure = await probeShipped(runner, manifest, kindOf(manifest.driver).shippingProbe, this.#stopping.signal)
       if (this.failure === undefined) {
         this.isComplete = true
         return { runner, root: new ToolchainRoot(manifest), isUnchanged: () => areUnchanged(stamps) }

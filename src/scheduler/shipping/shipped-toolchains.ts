@@ -13,8 +13,8 @@ import {
 } from '../../compiler/shipping/manifest.ts'
 import { omitsAny, programsIn, withPrograms } from '../../compiler/shipping/optional-programs.ts'
 import { DiskFullError, type StoredToolchain, type ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
+import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { FileRequest } from '../../protocols/toolchain-transfer.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
@@ -133,8 +133,8 @@ export class ShippedToolchains {
   }
 
   /** The toolchains to announce. */
-  offered(): readonly AnnouncedToolchain[] {
-    return this.#usable().map(({ manifest: { id, version, target } }) => ({ id, version, target }))
+  offered(): readonly AnyToolchain[] {
+    return this.#usable().map(({ manifest }) => manifest)
   }
 
   /** How much of the toolchain that is being fetched has arrived; undefined if none is. */

@@ -5,9 +5,9 @@ import {
   type ToolchainReference,
   type UsedToolchain,
 } from '../../compiler/shipping/manifest.ts'
-import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { type Announcement, SHIPPED_DRIVER_MAX_BYTES, SHIPPED_TOOLCHAINS_MAX } from '../../protocols/announcement.ts'
+import { knowsToolOf } from '../../protocols/older-peers.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 
 export interface ToolchainsInUseComponents {
@@ -76,10 +76,9 @@ export class ToolchainsInUse {
     if (!ships) return false
     const used = [...this.#used.values()].filter((each) => each.id === toolchain && !isUnshippable(each))
     const isNew = used.some(({ since }) => clock.now() - since < NOTICE_MS)
-    const isAnalyzer = used.some(({ driver }) => isClangTidy(driver))
     const fetches = ({ announcement }: KnownPeer) =>
       couldFetchFrom(announcement, machine) &&
-      (!isAnalyzer || announcement.analyzers !== undefined) &&
+      used.every(({ driver }) => knowsToolOf(announcement, driver)) &&
       (isNew || announcement.fetchedPercent !== undefined)
     return used.length > 0 && peers.schedulable().some(fetches)
   }

@@ -1,17 +1,14 @@
-import assert from 'node:assert'
 import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
-import { type Call, callOf, type EarlyText } from '../calls/call.ts'
+import type { Call } from '../calls/call.ts'
 import type { JobTimes } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
-import { planSource } from '../clang-tidy/source-plan.ts'
 import type { Answered, Attempt, Executor, Job, Outcome, Produced } from '../execution/action.ts'
 import { GUESSED_LOCALLY } from '../execution/fallback-executor.ts'
-import { compilerTool } from '../tools/compiler-tool.ts'
-import type { Planned, ToolComponents } from '../tools/tool.ts'
-import { doubtsAbout } from './early-text.ts'
+import type { PlanningComponents } from '../planning/tool.ts'
+import type { GuessedJob } from './early-compile.ts'
+import { EarlyCompile } from './early-compile.ts'
 import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
 import type { SpareLease } from './spare-slots.ts'
 
@@ -23,14 +20,11 @@ export interface GuessTotals {
   unusedMs: number
 }
 
-export type GuessComponents = ToolComponents &
+export type GuessComponents = PlanningComponents &
   LocalGuessComponents & {
     readonly executor: Executor
     readonly totals: GuessTotals
   }
-
-/** A call that no launcher has made yet, with its plan. */
-export type GuessedJob = Planned & { readonly call: Call }
 
 /**
  * `ready`: a peer has compiled it. `cached`: there was no need. `failed`: it has no usable result, as when a header is
@@ -44,27 +38,13 @@ const NOT_WANTED = new Error('no build waits for it')
 /** Makes the job that took a guess over start afresh, without blaming the peer. */
 const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }
 
-/** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
-export async function planGuess(
-  components: ToolComponents,
-  hello: LauncherHello,
-  guess: Call['guess'],
-): Promise<GuessedJob | undefined> {
-  const call = { ...callOf(hello, momentOf(components.clock)), guess }
-  try {
-    const { tidyQueries } = components
-    const planned = await (tidyQueries && isClangTidy(hello.compiler)
-      ? planSource({ ...components, tidyQueries }, call)
-      : compilerTool(components).plan(call))
-    const isUsable = planned.kind === 'action' && planned.policy.where === 'any' && planned.action.identity
-    return isUsable && (planned.invocation ?? planned.series) ? { ...planned, call } : undefined
-  } catch (error) {
-    components.log.debug('a guess could not be planned', { args: hello.args, why: messageOf(error) })
-    return undefined
-  }
-}
-
-/** One compile that runs before its build asks for it. It writes nothing but the cache. */
+/**
+ * One compile that runs before its build asks for it. A call gets its result only if all of these hold:
+ *
+ * 1. The call has exactly the same action (`isFor`).
+ * 2. The compiler read verified copies, or the files did not change while they were read (`#judge`).
+ * 3. Doubtful preprocessed source comes out the same when the call arrives (`attempt`).
+ */
 export class Guess {
   readonly #components: GuessComponents
   readonly #cancelled = new AbortController()
@@ -72,10 +52,10 @@ export class Guess {
   /** Resolves when it has been planned. */
   readonly planned: Promise<GuessedJob | undefined>
   readonly #attempt = Promise.withResolvers<Attempt | undefined>()
-  #job: GuessedJob | undefined
+  readonly #compile: EarlyCompile
+  /** The peer's answer, once it has been judged. Undefined until the request is sent. */
+  #judged: Promise<Outcome> | undefined
   #lease: SpareLease | undefined
-  /** Set if its preprocessed source has to be confirmed before its result is used or stored. */
-  #confirm: (() => Promise<boolean>) | undefined
   #sentAt: number | undefined
   #endedAt: number | undefined
   #answered: Pick<Answered, 'produced' | 'place'> | undefined
@@ -87,11 +67,13 @@ export class Guess {
   constructor(components: GuessComponents, hello: LauncherHello) {
     this.#components = components
     this.hello = hello
-    this.planned = planGuess(components, hello, {
+    this.#compile = new EarlyCompile(components, {
+      hello,
       cancelled: this.#cancelled.signal,
       scannedAfter: components.clock.now() - SCAN_REUSE_MS,
-      onText: (text) => this.#noteText(text),
+      realPath: (path) => components.buildFiles.realPath(path),
     })
+    this.planned = this.#compile.planned
   }
 
   /** The time that a peer has spent on it. */
@@ -107,45 +89,19 @@ export class Guess {
 
   /** Runs the planned job on a lease, through the same executor as a build's. Never rejects. */
   async run(job: GuessedJob, lease: SpareLease): Promise<GuessEnd> {
-    const { clock, log, executor, totals } = this.#components
-    const { cache } = job.call.options
-    this.#job = job
+    const { log, executor } = this.#components
     this.#lease = lease
     // The rules for --no-cache and --recache are for the job that takes it over.
-    const policy = { where: 'remote', priority: 'speculative', cache: cache ? job.policy.cache : undefined } as const
-    let validity: Promise<boolean> | undefined
-    const { caching } = job
-    const isValid: NonNullable<typeof caching>['isValid'] = (produced, ended) =>
-      (validity ??= caching?.isValid(produced, ended) ?? Promise.resolve(false))
-    let checked: Promise<Outcome> | undefined
-    const check = async (outcome: Outcome): Promise<Outcome> => {
-      this.#endedAt = clock.now()
-      const { usage, cached } = outcome.kind === 'finished' ? {} : (outcome.answer ?? {})
-      this.#cpuMs = usage === undefined || cached ? 0 : usage.userMs + usage.systemMs
-      if (outcome.kind !== 'answered') return isBusy(outcome) ? TRY_AGAIN : outcome
-      // A preprocessor read the user's files, which must have been those of the key all the while.
-      const { produced } = outcome
-      const readFiles = produced.readFrom !== 'copies'
-      if (readFiles && !(await isValid({ ...produced, readFrom: 'files' }, momentOf(clock)))) return TRY_AGAIN
-      const answered = {
-        ...outcome,
-        produced: { ...produced, isStored: policy.cache !== undefined && this.#confirm === undefined },
-      }
-      this.#answered = answered
-      return answered
-    }
-    const onAttempt = (attempt: Attempt) => {
-      totals.started += 1
-      this.#sentAt = attempt.since
-      checked = attempt.outcome.then(check).catch(() => TRY_AGAIN) // It was cancelled.
-      this.#attempt.resolve({ ...attempt, outcome: checked })
-    }
+    const cache = job.call.options.cache ? job.policy.cache : undefined
     try {
-      const mayStore: typeof isValid = async (...result) => this.#confirm === undefined && isValid(...result)
-      const guessed = { ...job, caching: { isValid: mayStore }, policy, lease, onAttempt }
-      const outcome = await executor.execute(guessed, this.#cancelled.signal)
+      const outcome = await this.#compile.run(executor, job, {
+        policy: { priority: 'speculative', cache },
+        confirmsText: false,
+        lease,
+        onAttempt: (attempt) => this.#sent(attempt, cache !== undefined),
+      })
       if (outcome.kind !== 'declined')
-        return checked === undefined ? 'cached' : (await checked) === TRY_AGAIN ? 'lost' : 'ready'
+        return this.#judged === undefined ? 'cached' : (await this.#judged) === TRY_AGAIN ? 'lost' : 'ready'
       return isBusy(outcome) ? 'busy' : outcome.reason === 'peers-lost' ? 'lost' : 'failed'
     } catch (error) {
       log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
@@ -154,6 +110,29 @@ export class Guess {
       lease.release()
       this.#attempt.resolve(undefined)
     }
+  }
+
+  /** Offers the request to the call that will take it over, which never sees an answer that was not judged. */
+  #sent(attempt: Attempt, usesCache: boolean): void {
+    this.#components.totals.started += 1
+    this.#sentAt = attempt.since
+    this.#judged = attempt.outcome.then((outcome) => this.#judge(outcome, usesCache)).catch(() => TRY_AGAIN) // It was cancelled.
+    this.#attempt.resolve({ ...attempt, outcome: this.#judged })
+  }
+
+  async #judge(outcome: Outcome, usesCache: boolean): Promise<Outcome> {
+    const ended = momentOf(this.#components.clock)
+    const { usage, cached } = outcome.kind === 'finished' ? {} : (outcome.answer ?? {})
+    this.#endedAt = ended.now
+    this.#cpuMs = usage === undefined || cached ? 0 : usage.userMs + usage.systemMs
+    if (outcome.kind !== 'answered') return isBusy(outcome) ? TRY_AGAIN : outcome
+    const { produced } = outcome
+    const isValid =
+      produced.readFrom === 'copies' || (await this.#compile.isValid({ ...produced, readFrom: 'files' }, ended))
+    if (!isValid) return TRY_AGAIN
+    const answered = { ...outcome, produced: { ...produced, isStored: usesCache && !this.#compile.hasDoubtfulText } }
+    this.#answered = answered
+    return answered
   }
 
   /** Runs the planned job on this machine. Never rejects. */
@@ -188,8 +167,7 @@ export class Guess {
   async attempt(): Promise<Attempt | undefined> {
     this.#lease?.hurry()
     const attempt = await this.#attempt.promise
-    const isConfirmed = attempt && ((await this.#confirm?.().catch(() => false)) ?? true) // An error is no proof.
-    if (!isConfirmed) return undefined
+    if (attempt === undefined || !(await this.#compile.confirmText())) return undefined
     return { ...attempt, lease: { ...attempt.lease, release: () => this.cancel() } }
   }
 
@@ -207,12 +185,6 @@ export class Guess {
     if (outcome.kind !== 'finished' || outcome.place !== this.#answered?.place || began === undefined) return undefined
     const { at: _at, atSince: _since, guess: _guess, ...phases } = times ?? {}
     return { startedAt: began.wallTime, phases: { ...phases, totalMs: (this.#endedAt ?? began.now) - began.now } }
-  }
-
-  #noteText(text: EarlyText): void {
-    const inputs = this.#job?.action.inputs
-    assert(inputs?.kind === 'tree', 'a guess has a key, and so an input tree')
-    this.#confirm = doubtsAbout(text, inputs, { cwd: this.hello.cwd, realPath: this.#components.buildFiles.realPath })
   }
 
   /** Safe to repeat. */

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { programName } from '../../base/program-name.ts'
+import type { Series } from '../planning/tool.ts'
 import { withAncestors } from '../privacy/marker.ts'
-import type { Series } from '../tools/tool.ts'
 import {
   type BuildFileAccess,
   BuildFileReader,

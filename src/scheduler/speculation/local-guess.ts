@@ -6,9 +6,9 @@ import type { Executor, Job, Produced } from '../execution/action.ts'
 import { cachingExecutor } from '../execution/caching-executor.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { privacyExecutor } from '../execution/privacy-executor.ts'
+import type { CompiledInPlace } from '../planning/compile-in-place.ts'
+import type { Planned } from '../planning/tool.ts'
 import { fileFinder } from '../privacy/scanned-files.ts'
-import type { CompiledInPlace } from '../tools/compile-in-place.ts'
-import type { Planned } from '../tools/tool.ts'
 import type { BuildFileAccess } from './build-files/build-file.ts'
 
 export type LocalGuessComponents = ExecutorComponents & {

@@ -8,15 +8,14 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import { callOf } from '../calls/call.ts'
 import type { Comparison, Job } from '../execution/action.ts'
 import { limitedTo } from '../execution/privacy-executor.ts'
-import { compilerTool } from '../tools/compiler-tool.ts'
-import type { ToolComponents } from '../tools/tool.ts'
+import type { PlanningComponents } from '../planning/tool.ts'
 import { type IdlePeersComponents, repeatOnPeer } from './idle-peers.ts'
 import { outputsDigest } from './outputs-digest.ts'
 import type { Sample } from './samples.ts'
 import type { SamplingLedger } from './sampling-ledger.ts'
 import type { WrongResults } from './wrong-results.ts'
 
-export type CheckComponents = ToolComponents &
+export type CheckComponents = PlanningComponents &
   IdlePeersComponents & {
     readonly ledger: SamplingLedger
     readonly wrongResults: WrongResults
@@ -43,7 +42,7 @@ export async function checkSample(
 async function planAgain(components: CheckComponents, { hello, began, key }: Sample): Promise<Job | undefined> {
   // With the original's start, `isValid` notices every change of an input since then, even one that was undone.
   const call = callOf(hello, began)
-  const planned = await compilerTool(components).plan(call)
+  const planned = await components.toolFor(call).plan(call)
   if (planned.kind !== 'action' || planned.policy.where === 'local') return undefined
   const allowed = components.privacy.destinationsOf({ call, action: planned.action })
   if (typeof allowed === 'string') return undefined

@@ -1,49 +1,27 @@
 import { FAMILIES } from '../../compiler/families/families.ts'
-import type { LtoCompilers } from '../../compiler/lto/lto-compilers.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
-import { hasCompilerFor, ltoCompilerIn } from '../../compiler/shipping/optional-programs.ts'
-import { isBackendCall } from '../../compiler/thin-lto/backend-args.ts'
-import { isClangTidy } from '../../compiler/toolchain/compiler-names.ts'
+import { ltoCompilerIn } from '../../compiler/shipping/optional-programs.ts'
 import { anyGccMarkerFiles, gccMarkerFile } from '../../compiler/toolchain/gcc-installation.ts'
-import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain, Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import { hasFamily } from '../../compiler/toolchain/toolchain.ts'
 import { isNameOf } from '../../compiler/toolchain/toolchain-driver.ts'
-import type { InputTree } from '../../compiler/trees/input-tree.ts'
-import type { OwnFiles, PlacedPart } from '../../compiler/trees/own-files.ts'
+import type { OwnFiles } from '../../compiler/trees/own-files.ts'
 import type { CompileRequest, WorkerRefusal } from '../../protocols/compile.ts'
 import type { ShippedToolchains } from '../shipping/shipped-toolchains.ts'
-import { relocatedClang } from './relocated-clang.ts'
 import type { WorkerHealth } from './worker-health.ts'
-
-/** A toolchain with the sandbox that it runs in on this worker. It is either installed here or was shipped. */
-export interface RunnableToolchain {
-  readonly toolchain: Toolchain
-  readonly runner: Pick<CompilerRunner, 'run' | 'view'>
-  /** Whether a client's name for its compiler can start this one. */
-  answersTo(compiler: string): boolean
-  /** What the sandbox lacks of a tree. Undefined if the tree conflicts with what the sandbox has. */
-  partToPlace(tree: InputTree, compiler: string): PlacedPart | undefined
-  /** Empty files by which clang recognizes a gcc installation in this directory of a tree. */
-  markersOf(folder: string): readonly string[]
-  /** The digest of its lto1, if it has one. */
-  ltoCompiler(): Promise<string | undefined>
-  /** Why it may not run at the moment. */
-  objection(): Promise<WorkerRefusal | undefined>
-  /** Reports that a compile could not be started. */
-  doubt(why: string): void
-  /** Reports the end of a compile. Resolves to false if the compiler has changed since the request came. */
-  ended(exitCode: number | undefined, stderr?: Uint8Array): Promise<boolean>
-}
+import type { RunnableToolchain, WorkerRules } from './worker-rules.ts'
 
 export interface RunnableToolchainComponents {
+  readonly rulesOf: (driver: string) => WorkerRules
   readonly runner: Pick<CompilerRunner, 'run' | 'view'>
   readonly toolchains: {
-    byId(id: ToolchainId, driver?: string): Promise<Toolchain | undefined>
-    libraryFoldersOf(toolchain: Toolchain): Promise<readonly string[]>
+    byId(id: ToolchainId, driver?: string): Promise<AnyToolchain | undefined>
+    libraryFoldersOf(toolchain: AnyToolchain): Promise<readonly string[]>
   }
   readonly own: Pick<OwnFiles, 'partToPlace'>
   readonly fitness: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
   /** Without it, installed compilers take no LTO partitions. */
-  readonly ltoCompilers?: Pick<LtoCompilers, 'digestOf'> | undefined
+  readonly ltoCompilers?: { digestOf(toolchain: Toolchain): Promise<string | undefined> } | undefined
   readonly shipped?: Pick<ShippedToolchains, 'withId' | 'used'> | undefined
 }
 
@@ -52,13 +30,11 @@ export async function findRunnable(
   components: RunnableToolchainComponents,
   request: CompileRequest,
 ): Promise<RunnableToolchain | WorkerRefusal> {
-  const { shipped, toolchains } = components
-  const { toolchain: id, input, sdk } = request
-  // An SDK is a directory of this machine, which a shipped toolchain cannot see.
-  const copies =
-    shipped !== undefined && sdk === undefined
-      ? shipped.withId(id).filter(({ manifest }) => hasCompilerFor(manifest, request.args))
-      : []
+  const { shipped, toolchains, rulesOf } = components
+  const { toolchain: id, input } = request
+  const copies = (shipped?.withId(id) ?? []).filter(
+    ({ manifest }) => rulesOf(manifest.driver).suitsCopy?.(request, manifest) ?? true,
+  )
   const driver = input.kind === 'tree' ? (input.driver ?? input.compiler) : undefined
   const copy = copies.find(({ manifest }) => driver === undefined || manifest.driver === driver)
   // The id of a shipped toolchain is only its sender's word, and preprocessed source does not depend on the path.
@@ -84,9 +60,9 @@ export async function findRunnable(
   const toolchain = await toolchains.byId(id, driver)
   if (toolchain !== undefined) {
     const own = installed(components, toolchain)
-    if (input.kind === 'text' || isBackendCall(request.args) || own.answersTo(input.compiler)) return own
-    if (isClangTidy(toolchain.driver)) return 'tree-refused'
-    return { ...own, ...relocatedClang(own, { ...input, args: request.args }) }
+    const rules = rulesOf(toolchain.driver)
+    if (input.kind === 'text' || rules.ignoresLocation?.(request) || own.answersTo(input.compiler)) return own
+    return rules.relocated?.(own, input, request) ?? 'tree-refused'
   }
   // A copy from a client that has it at another path can still compile preprocessed source.
   return copy === undefined && copies.length > 0 ? 'tree-refused' : 'toolchain-missing'
@@ -103,7 +79,7 @@ async function isInstalledAndFit(
 
 function installed(
   { runner, toolchains, own, fitness, ltoCompilers }: RunnableToolchainComponents,
-  toolchain: Toolchain,
+  toolchain: AnyToolchain,
 ): RunnableToolchain {
   return {
     toolchain,
@@ -118,6 +94,7 @@ function installed(
     partToPlace: (tree, compiler) => own.partToPlace(tree, compiler),
     markersOf: (folder) => [gccMarkerFile(folder) ?? anyGccMarkerFiles(folder)].flat(),
     ltoCompiler: async () => {
+      if (!hasFamily(toolchain)) return undefined
       const hasOne = FAMILIES[toolchain.family].driver.ltoInterface === 'lto-wrapper'
       return hasOne && toolchain.equivalenceArgs === undefined ? ltoCompilers?.digestOf(toolchain) : undefined
     },

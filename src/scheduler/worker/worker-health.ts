@@ -10,16 +10,16 @@ import {
 import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
-import type { Proof, Prove, UnfitReason } from '../../compiler/sandbox/sandbox-proof.ts'
-import type { Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
+import type { Proof, Prove, UnfitReason } from '../../sandbox/sandbox-proof.ts'
 
 export interface WorkerHealthComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly runner: Pick<CompilerRunner, 'renew'>
   readonly prove: Prove
-  readonly toolchains: { all(): readonly Toolchain[] }
+  readonly toolchains: { all(): readonly AnyToolchain[] }
   /** Called when the announcement has to change. */
   readonly changed: () => void
 }
@@ -45,12 +45,12 @@ export class WorkerHealth {
   }
 
   /** The compilers to announce. */
-  offered(): readonly Toolchain[] {
+  offered(): readonly AnyToolchain[] {
     return this.#components.toolchains.all().filter(({ id }) => !this.#unfit.has(id))
   }
 
   /** The compilers that are not offered until they pass the test. */
-  withdrawn(): readonly (Toolchain & { readonly reason: UnfitReason })[] {
+  withdrawn(): readonly (AnyToolchain & { readonly reason: UnfitReason })[] {
     return this.#components.toolchains.all().flatMap((toolchain) => {
       const unfit = this.#unfit.get(toolchain.id)
       return unfit === undefined ? [] : { ...toolchain, reason: unfit.reason }
@@ -64,14 +64,14 @@ export class WorkerHealth {
   }
 
   /** Why a compile may not run on this machine. The first request for a compiler costs two small test compiles. */
-  async objection(toolchain: Toolchain): Promise<WorkerRefusal | undefined> {
+  async objection(toolchain: AnyToolchain): Promise<WorkerRefusal | undefined> {
     if (this.trouble !== undefined) return 'busy' // The client does not count this as a failure.
     const { kind } = await (this.#proofs.get(toolchain.id)?.proof ?? this.#prove(toolchain))
     return kind === 'fit' ? undefined : kind === 'unfit' ? 'toolchain-missing' : 'busy'
   }
 
   /** A compile for a peer has ended. An error in the source says nothing about this machine. */
-  ended(toolchain: Toolchain, exitCode: number | undefined, stderr?: Uint8Array): void {
+  ended(toolchain: AnyToolchain, exitCode: number | undefined, stderr?: Uint8Array): void {
     if (exitCode === 1 && stderr !== undefined && hasSourceError(stderr)) return
     this.#failures = exitCode === 0 ? 0 : this.#failures + 1
     if (this.#failures < COMPILE_FAILURES_DOUBTFUL) return
@@ -79,7 +79,7 @@ export class WorkerHealth {
   }
 
   /** A compile could not start, or many failed. Tests whether this machine is at fault. */
-  doubt(toolchain: Toolchain, why: string): void {
+  doubt(toolchain: AnyToolchain, why: string): void {
     const { clock, log } = this.#components
     const known = this.#proofs.get(toolchain.id)
     if (this.trouble !== undefined || (known !== undefined && clock.now() - known.at < WORKER_DOUBT_MS)) return
@@ -93,14 +93,14 @@ export class WorkerHealth {
     await Promise.all([this.#retesting, ...[...this.#proofs.values()].map(({ proof }) => proof)])
   }
 
-  #prove(toolchain: Toolchain): Promise<Proof> {
+  #prove(toolchain: AnyToolchain): Promise<Proof> {
     this.#forgetOthers()
     const proof = this.#proveNow(toolchain).catch(() => BROKEN_OFF)
     this.#proofs.set(toolchain.id, { at: this.#components.clock.now(), proof })
     return proof
   }
 
-  async #proveNow(toolchain: Toolchain): Promise<Proof> {
+  async #proveNow(toolchain: AnyToolchain): Promise<Proof> {
     const { prove, runner } = this.#components
     const { signal } = this.#stopping
     let proof = await prove(toolchain, signal)
@@ -114,7 +114,7 @@ export class WorkerHealth {
     return proof
   }
 
-  #learn({ id, driver }: Toolchain, proof: Proof): void {
+  #learn({ id, driver }: AnyToolchain, proof: Proof): void {
     const { log, changed } = this.#components
     const before = { trouble: this.trouble, unfit: this.#unfit.get(id)?.why }
     this.trouble = proof.kind === 'broken' ? proof.why : undefined

@@ -4,7 +4,7 @@ import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import type { WorkerCacheJob } from './worker-cache.ts'
 
-/** The worker's half of a tool: reads the requests of one protocol, and validates their actions without trusting the client. */
+/** Reads the requests of one protocol, and validates their actions without trusting the client. */
 export interface WorkerTool {
   readonly protocol: string
   /** Begins a session. `read` gets the first frame of each request, and throws if that is no request. */

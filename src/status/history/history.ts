@@ -14,11 +14,11 @@ import type { Logger } from '../../base/log.ts'
 import { repeat } from '../../base/repeat.ts'
 import type { Shape } from '../../base/shape.ts'
 import { nulSeparated, type Row, type Tables } from '../../base/tables.ts'
+import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
-import { namedSources } from '../../compiler/calls/named-sources.ts'
 import type { AheadTotals } from '../../scheduler/ahead/made-results.ts'
 import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
-import { TIDY_SUFFIX } from '../../scheduler/calls/job-log.ts'
+import { namedSources } from '../../tools/cc/calls/named-sources.ts'
 import { isJobStatus, type JobStatus, jobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
 import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
@@ -224,7 +224,7 @@ export class History {
       'SELECT cwd, CAST(words AS BLOB) AS words, subject FROM jobs JOIN commands ON job = id WHERE build = ? AND compile ORDER BY id',
       build,
     )
-    const compiles = rows.filter(({ subject }) => !String(subject).endsWith(TIDY_SUFFIX))
+    const compiles = rows.filter(({ subject }) => parseSubject(String(subject)).tool === DEFAULT_TOOL)
     return compiles.map(({ cwd, words, subject }) => ({
       cwd: String(cwd),
       words: nulSeparated(words),
@@ -268,7 +268,7 @@ export class History {
         startedAt,
         startedAt + record.phases.totalMs,
         subject,
-        inFolder(cwd, subject).replace(TIDY_SUFFIX, ''),
+        inFolder(cwd, parseSubject(subject).source),
         Number(compile),
         at,
         // The machine, or for a local job the option or variable that kept it here.

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
-import { namedSources } from '../../compiler/calls/named-sources.ts'
+import { namedSources } from '../../tools/cc/calls/named-sources.ts'
 
 /**
  * The id of a file's last job, and the file's real path. An absolute `name` matches only that file, however the build

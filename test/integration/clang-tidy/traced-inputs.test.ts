@@ -8,22 +8,26 @@ import { systemClock as clock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { momentOf } from '../../../src/cache/cacheable.ts'
 import { localFiles } from '../../../src/compiler/calls/local-files.ts'
-import { TidyQueries } from '../../../src/compiler/clang-tidy/tidy-queries.ts'
 import { systemSyncFiles } from '../../../src/compiler/includes/system-sync-files.ts'
 import { toolchainProcesses as processes } from '../../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/compiler/toolchain/toolchain-registry.ts'
-import { createTreeBuilder } from '../../../src/compiler/trees/tree-builder.ts'
 import { callOf } from '../../../src/scheduler/calls/call.ts'
-import type { TidyComponents } from '../../../src/scheduler/clang-tidy/resolve-source.ts'
-import { planSource } from '../../../src/scheduler/clang-tidy/source-plan.ts'
-import { TreePacker } from '../../../src/scheduler/tools/tree-packer.ts'
+import { TreePacker } from '../../../src/tools/cc/plans/tree-packer.ts'
+import { createTreeBuilder } from '../../../src/tools/cc/trees/tree-builder.ts'
+import type { TidyComponents } from '../../../src/tools/clang-tidy/resolve-source.ts'
+import { planSource } from '../../../src/tools/clang-tidy/source-plan.ts'
+import { TidyQueries } from '../../../src/tools/clang-tidy/tidy-queries.ts'
+import { kindOf } from '../../../src/tools/registry.ts'
 import { isHarmless } from '../oracle/harmless-files.ts'
 import { tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
 import { ALL_VERSIONS, CONFIG, writeFile, writeProject } from './project.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-tidy-traced-')))
 const files = systemSyncFiles()
-const toolchains = new ToolchainRegistry({ clock, log: silentLog }, { cacheFile: join(root, 'toolchains.json') })
+const toolchains = new ToolchainRegistry(
+  { kindOf, clock, log: silentLog },
+  { cacheFile: join(root, 'toolchains.json') },
+)
 const components = {
   clock,
   files: localFiles,

@@ -3,16 +3,17 @@ import { delimiter, dirname, join, resolve } from 'node:path'
 import { systemClock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { localFiles } from '../../../src/compiler/calls/local-files.ts'
-import { parseInvocation } from '../../../src/compiler/calls/parse-invocation.ts'
 import { systemSyncFiles } from '../../../src/compiler/includes/system-sync-files.ts'
-import { ImplicitOptions } from '../../../src/compiler/toolchain/implicit-options.ts'
-import { NativeTuning } from '../../../src/compiler/toolchain/native-tuning.ts'
-import { searchedPaths } from '../../../src/compiler/toolchain/program-prefixes.ts'
 import { findInPath } from '../../../src/compiler/toolchain/toolchain-driver.ts'
 import { toolchainProcesses } from '../../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/compiler/toolchain/toolchain-registry.ts'
-import { localOnlyArguments, treeArguments } from '../../../src/compiler/trees/tree-arguments.ts'
-import { createTreeBuilder } from '../../../src/compiler/trees/tree-builder.ts'
+import { parseInvocation } from '../../../src/tools/cc/calls/parse-invocation.ts'
+import { ImplicitOptions } from '../../../src/tools/cc/toolchain/implicit-options.ts'
+import { NativeTuning } from '../../../src/tools/cc/toolchain/native-tuning.ts'
+import { searchedPaths } from '../../../src/tools/cc/toolchain/program-prefixes.ts'
+import { localOnlyArguments, treeArguments } from '../../../src/tools/cc/trees/tree-arguments.ts'
+import { createTreeBuilder } from '../../../src/tools/cc/trees/tree-builder.ts'
+import { kindOf } from '../../../src/tools/registry.ts'
 import { type TracedCall, type TracedFile, tracedFiles, withoutLinks } from './traced-files.ts'
 
 /** Holds what compilers really touch against what a node knows of their calls. */
@@ -25,7 +26,7 @@ export class InputAudit {
 
   constructor(stateFolder: string) {
     const cacheFile = join(stateFolder, 'toolchains.json')
-    this.#toolchains = new ToolchainRegistry({ clock: systemClock, log: silentLog }, { cacheFile })
+    this.#toolchains = new ToolchainRegistry({ kindOf, clock: systemClock, log: silentLog }, { cacheFile })
   }
 
   stop(): Promise<void> {

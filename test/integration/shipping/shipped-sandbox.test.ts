@@ -7,7 +7,6 @@ import { systemClock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemRandom } from '../../../src/base/random.ts'
 import type { CompilerRunner } from '../../../src/compiler/runner.ts'
-import { createShippedRunner } from '../../../src/compiler/sandbox/sandbox-runner.ts'
 import { makeManifest } from '../../../src/compiler/shipping/make-manifest.ts'
 import type { ToolchainManifest } from '../../../src/compiler/shipping/manifest.ts'
 import { probeShipped } from '../../../src/compiler/shipping/manifest-probe.ts'
@@ -15,6 +14,9 @@ import { programsIn } from '../../../src/compiler/shipping/optional-programs.ts'
 import { ToolchainStore } from '../../../src/compiler/shipping/toolchain-store.ts'
 import { toolchainProcesses } from '../../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/compiler/toolchain/toolchain-registry.ts'
+import { createShippedRunner } from '../../../src/sandbox/sandbox-runner.ts'
+import { CC_PROBES } from '../../../src/tools/cc/toolchain/probes.ts'
+import { kindOf } from '../../../src/tools/registry.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { sandboxBench } from '../sandbox-rig.ts'
 
@@ -49,12 +51,12 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-shipped-')))
     mkdirSync(join(folder, 'content'))
     chmodSync(join(folder, 'content'), 0o755)
-    const registry = new ToolchainRegistry(components, { cacheFile: join(folder, 'toolchains.json') })
+    const registry = new ToolchainRegistry({ ...components, kindOf }, { cacheFile: join(folder, 'toolchains.json') })
     const gcc = await eventually('gcc is identified', 20_000, () => registry.byDriver('/usr/bin/gcc'))
     await registry.stop()
     const toolchains = { partsOf: () => [...registry.partsOf(gcc), ...TOOLS] }
     const parts = { processes: toolchainProcesses, digests: registry.digests, toolchains, temporaryFolder: folder }
-    manifest = (await makeManifest(parts, gcc)).manifest
+    manifest = (await makeManifest({ ...parts, kindOf }, gcc)).manifest
     store = new ToolchainStore(folder)
     await store.save({ manifest, from: 'desk', fromName: 'desk', usedAt: 0 })
     for (const file of manifest.files) assert(await store.adopt(file, file.path))
@@ -66,8 +68,11 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
   })
 
   test('reproduces the client’s probe, and notices if it does not', async () => {
-    assert.equal(await probeShipped(runner, manifest, signal), undefined)
-    assert.match((await probeShipped(runner, { ...manifest, probe: manifest.id }, signal)) ?? '', /another result/)
+    assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbe, signal), undefined)
+    assert.match(
+      (await probeShipped(runner, { ...manifest, probe: manifest.id }, CC_PROBES.shippingProbe, signal)) ?? '',
+      /another result/,
+    )
   })
 
   test('lists includes, for which the driver looks for its linker plugin', async () => {
@@ -99,7 +104,7 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     for (const change of changes) assert.equal(await shell(`(${change}) || echo refused`), 'refused\n', change)
     await shell(`rm -f ${manifest.links.map(({ path }) => path).join(' ')}`)
     assert.notEqual(await store.verify(manifest), undefined)
-    assert.equal(await probeShipped(runner, manifest, signal), undefined)
+    assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbe, signal), undefined)
   })
 
   test('is never replaced by an unconfined process', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { CompileInvocation } from '../../../src/compiler/calls/invocation.ts'
-import { parseInvocation } from '../../../src/compiler/calls/parse-invocation.ts'
 import { compilerFamily } from '../../../src/compiler/toolchain/compiler-names.ts'
+import { parseInvocation } from '../../../src/tools/cc/calls/parse-invocation.ts'
 import { filesOf, splitWords } from './command-table.ts'
 
 /** The compile that a command line asks for: `gcc -c a.c`. */

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
-import { RUN_LIMITS } from '../../../src/compiler/sandbox/run-limits.ts'
-import { spawnedSandboxes } from '../../../src/compiler/sandbox/spawned-sandboxes.ts'
 import { inScratchFolder } from '../../../src/compiler/toolchain/scratch-folder.ts'
+import { RUN_LIMITS } from '../../../src/sandbox/run-limits.ts'
+import { spawnedSandboxes } from '../../../src/sandbox/spawned-sandboxes.ts'
 
 const BUSY = Object.assign(new Error('resource busy or locked'), { code: 'EBUSY' })
 

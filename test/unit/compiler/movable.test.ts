@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { FileNaming } from '../../../src/compiler/movable.ts'
 import { movableRoot } from '../../../src/compiler/movable.ts'
-import { treeArguments } from '../../../src/compiler/trees/tree-arguments.ts'
+import { treeArguments } from '../../../src/tools/cc/trees/tree-arguments.ts'
 import { compileOf } from './compile-of.ts'
 
 const PLAIN: FileNaming = { namesFiles: false, marksSystem: false }

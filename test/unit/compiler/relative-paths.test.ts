@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { withRelativePaths } from '../../../src/compiler/programs/relative-paths.ts'
+import { withRelativePaths } from '../../../src/tools/cc/programs/relative-paths.ts'
 
 test('paths of the project become relative, those of the system stay', () => {
   const call = {

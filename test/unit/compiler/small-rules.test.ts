@@ -4,13 +4,13 @@ import { linkSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { isConfigureTest } from '../../../src/compiler/calls/configure-test.ts'
 import { isShippedVariable, shippedEnvironment } from '../../../src/compiler/calls/environment.ts'
 import { baseName, inFolder, isDevice, withSuffix } from '../../../src/compiler/calls/file-name.ts'
 import { localFiles } from '../../../src/compiler/calls/local-files.ts'
-import { isRefusedEnvironment } from '../../../src/compiler/calls/refused-environment.ts'
-import { printsAlikeElsewhere } from '../../../src/compiler/diagnostics/plain-locale.ts'
 import { compilerFamily, isCxxDriver } from '../../../src/compiler/toolchain/compiler-names.ts'
+import { isConfigureTest } from '../../../src/tools/cc/calls/configure-test.ts'
+import { isRefusedEnvironment } from '../../../src/tools/cc/calls/refused-environment.ts'
+import { printsAlikeElsewhere } from '../../../src/tools/cc/diagnostics/plain-locale.ts'
 
 test('a compiler’s family and language are told by the end of its name', () => {
   const TOLD: readonly (readonly [string, ReturnType<typeof compilerFamily>, boolean])[] = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { windowsConfinement } from '../../../src/compiler/sandbox/windows-job.ts'
+import { windowsConfinement } from '../../../src/sandbox/windows-job.ts'
 
 function confinementAfter(exitCode: number | undefined) {
   const ask = async () => (exitCode === undefined ? undefined : { exitCode, stdout: '', stderr: '' })

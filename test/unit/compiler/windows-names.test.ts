@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { isCompilerName } from '../../../src/cli/wrappers/compiler-commands.ts'
-import { isConfigureTest } from '../../../src/compiler/calls/configure-test.ts'
 import { baseName, isDevice, withSuffix } from '../../../src/compiler/calls/file-name.ts'
 import { programFolders } from '../../../src/compiler/toolchain/program-folders.ts'
 import { searchFolders } from '../../../src/compiler/toolchain/toolchain-discovery.ts'
 import { environmentOf } from '../../../src/scheduler/calls/call.ts'
+import { isConfigureTest } from '../../../src/tools/cc/calls/configure-test.ts'
 
 test('compilers are looked for in the folders of a PATH with drives, and where installers put them', () => {
   const folders = searchFolders(['D:\\tools\\bin', 'relative', '', 'c:/mingw/bin'], [], 'win32')

@@ -1,4 +1,4 @@
-import type { PackedTree } from '../../../src/scheduler/tools/tree-packer.ts'
+import type { PackedTree } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { REQUEST, shipmentOf } from './worker/worker-rig.ts'
 
 /** The input tree of a `main.c` without headers. */

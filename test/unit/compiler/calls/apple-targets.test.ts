@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CompilerFamily } from '../../../../src/compiler/calls/invocation.ts'
-import { parseInvocation } from '../../../../src/compiler/calls/parse-invocation.ts'
+import { parseInvocation } from '../../../../src/tools/cc/calls/parse-invocation.ts'
 
 const MAC = 'arm64-apple-darwin24.5.0'
 const LINUX = 'aarch64-linux-gnu'

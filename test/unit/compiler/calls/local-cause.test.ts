@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { announcedReason } from '../../../../src/compiler/calls/local-reason.ts'
-import { parseInvocation } from '../../../../src/compiler/calls/parse-invocation.ts'
+import { parseInvocation } from '../../../../src/tools/cc/calls/parse-invocation.ts'
 import { filesOf } from '../command-table.ts'
 
 function causeOf(line: string, variables: Readonly<Record<string, string>> = {}): string | undefined {

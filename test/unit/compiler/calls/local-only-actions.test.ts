@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { CompileInvocation } from '../../../../src/compiler/calls/invocation.ts'
-import { parseInvocation } from '../../../../src/compiler/calls/parse-invocation.ts'
-import { localOnlyArguments } from '../../../../src/compiler/trees/tree-arguments.ts'
+import { parseInvocation } from '../../../../src/tools/cc/calls/parse-invocation.ts'
+import { localOnlyArguments } from '../../../../src/tools/cc/trees/tree-arguments.ts'
 
 /** Calls whose results the cache keeps though they stay here, with what they write. */
 const KEPT: Readonly<Record<string, { readonly mode: CompileInvocation['mode']; readonly output: string }>> = {

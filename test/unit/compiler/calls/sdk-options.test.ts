@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { includeOptions } from '../../../../src/compiler/includes/include-options.ts'
+import { includeOptions } from '../../../../src/tools/cc/includes/include-options.ts'
 import { compileOf } from '../compile-of.ts'
 
 const COMMANDS = {

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NO_FILES } from '../../../../src/compiler/calls/local-files.ts'
-import { splitCommand } from '../../../../src/compiler/clang-tidy/compilation-database.ts'
-import { findingsOf } from '../../../../src/compiler/clang-tidy/findings.ts'
+import { splitCommand } from '../../../../src/tools/clang-tidy/compilation-database.ts'
+import { findingsOf } from '../../../../src/tools/clang-tidy/findings.ts'
 import {
   compileOf,
   requestArgs,
   requestedAction,
   type TidyAction,
-} from '../../../../src/compiler/clang-tidy/tidy-action.ts'
-import { parseTidyCommand } from '../../../../src/compiler/clang-tidy/tidy-command.ts'
-import { namesAnalyzerFiles, parseConfig } from '../../../../src/compiler/clang-tidy/tidy-config.ts'
-import { decodeReport, encodeReport, reportOf } from '../../../../src/compiler/clang-tidy/tidy-report.ts'
+} from '../../../../src/tools/clang-tidy/tidy-action.ts'
+import { parseTidyCommand } from '../../../../src/tools/clang-tidy/tidy-command.ts'
+import { namesAnalyzerFiles, parseConfig } from '../../../../src/tools/clang-tidy/tidy-config.ts'
+import { decodeReport, encodeReport, reportOf } from '../../../../src/tools/clang-tidy/tidy-report.ts'
 import { seededBytes } from '../../launcher/seeded-bytes.ts'
 import { seeds } from '../seeds.ts'
 

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { versionedLlvmFolders } from '../../../../src/compiler/toolchain/llvm-folders.ts'
-import { llvmMajorOf, versionSchemeOf } from '../../../../src/compiler/toolchain/llvm-version.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import { offeredLlvmMajor } from '../../../../src/scheduler/peers/offered-version.ts'
+import { versionedLlvmFolders } from '../../../../src/tools/cc/toolchain/llvm-folders.ts'
+import { llvmMajorOf, versionSchemeOf } from '../../../../src/tools/cc/toolchain/llvm-version.ts'
 
 const VERSION_LINES: readonly (readonly [line: string, llvmMajor: number | undefined])[] = [
   ['Debian clang version 19.1.7 (3~deb12u1)', 19],

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { type Audience, diagnosticsFormatFor } from '../../../../src/compiler/diagnostics/choose-format.ts'
-import { DiagnosticsProbe } from '../../../../src/compiler/diagnostics/diagnostics-probe.ts'
 import {
   asked,
   formatName,
@@ -10,8 +8,10 @@ import {
   PLAIN_FORMAT,
   withoutRecordedOptions,
 } from '../../../../src/compiler/diagnostics/format.ts'
-import { isEnglishLocale, localeByName } from '../../../../src/compiler/diagnostics/message-locale.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
+import { type Audience, diagnosticsFormatFor } from '../../../../src/tools/cc/diagnostics/choose-format.ts'
+import { DiagnosticsProbe } from '../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
+import { isEnglishLocale, localeByName } from '../../../../src/tools/cc/diagnostics/message-locale.ts'
 
 const GCC = { family: 'gcc', version: 'gcc 12.2.0' } as const
 const CLANG = { family: 'clang', version: 'clang 14.0.6' } as const

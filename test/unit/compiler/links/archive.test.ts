@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { readArchive } from '../../../../src/compiler/formats/archive.ts'
-import { readLinkPart } from '../../../../src/compiler/links/link-part.ts'
-import { quotedSources } from '../../../../src/compiler/links/quoted-sources.ts'
+import { readLinkPart } from '../../../../src/tools/cc/links/link-part.ts'
+import { quotedSources } from '../../../../src/tools/cc/links/quoted-sources.ts'
 
 const header = (name: string, size: number, time = 0) =>
   `${name.padEnd(16)}${String(time).padEnd(12)}0     0     644     ${String(size).padEnd(10)}\`\n`

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { readLinkerScript } from '../../../../src/compiler/links/linker-script.ts'
-import { readSharedObject } from '../../../../src/compiler/links/shared-object.ts'
+import { readLinkerScript } from '../../../../src/tools/cc/links/linker-script.ts'
+import { readSharedObject } from '../../../../src/tools/cc/links/shared-object.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { sharedObject } from './elf.ts'
 

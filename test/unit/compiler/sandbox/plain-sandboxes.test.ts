@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { RunnerError, type RunRequest } from '../../../../src/compiler/runner.ts'
-import { plainJobPaths } from '../../../../src/compiler/sandbox/job-paths.ts'
-import { plainArguments } from '../../../../src/compiler/sandbox/plain-arguments.ts'
+import { plainJobPaths } from '../../../../src/sandbox/job-paths.ts'
+import { plainArguments } from '../../../../src/sandbox/plain-arguments.ts'
 
 /** A request's arguments as rewritten for an unconfined sandbox. */
 function argumentsIn(root: string, request: RunRequest): readonly string[] {

@@ -7,13 +7,13 @@ import {
   moduleName,
   REMOTE_INDEX,
   REMOTE_OUTPUT,
-} from '../../../../src/compiler/thin-lto/backend-args.ts'
-import { readBitcodeModule } from '../../../../src/compiler/thin-lto/bitcode-module.ts'
-import { parseDistributorJobs } from '../../../../src/compiler/thin-lto/distributor-jobs.ts'
-import { parseLldCommand } from '../../../../src/compiler/thin-lto/lld-command.ts'
-import { parseModuleIndex } from '../../../../src/compiler/thin-lto/module-index.ts'
-import { inProcessOrder } from '../../../../src/compiler/thin-lto/module-order.ts'
-import { sortedSummaries } from '../../../../src/compiler/thin-lto/sorted-summaries.ts'
+} from '../../../../src/tools/cc/thin-lto/backend-args.ts'
+import { readBitcodeModule } from '../../../../src/tools/cc/thin-lto/bitcode-module.ts'
+import { parseDistributorJobs } from '../../../../src/tools/cc/thin-lto/distributor-jobs.ts'
+import { parseLldCommand } from '../../../../src/tools/cc/thin-lto/lld-command.ts'
+import { parseModuleIndex } from '../../../../src/tools/cc/thin-lto/module-index.ts'
+import { inProcessOrder } from '../../../../src/tools/cc/thin-lto/module-order.ts'
+import { sortedSummaries } from '../../../../src/tools/cc/thin-lto/sorted-summaries.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 /** From lld 22, for a.o, which imports from a member of l.a. */

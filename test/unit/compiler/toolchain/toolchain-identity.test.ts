@@ -3,7 +3,7 @@ import { chmodSync } from 'node:fs'
 import { describe, type TestContext, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { FileDigests } from '../../../../src/compiler/toolchain/toolchain-files.ts'
-import { identifyToolchain } from '../../../../src/compiler/toolchain/toolchain-identity.ts'
+import { identifyToolchain } from '../../../../src/tools/cc/toolchain/toolchain-identity.ts'
 import { CLANG_ABOUT, type FakeCompiler, FakeMachine, GCC_ABOUT } from '../fake-compilers.ts'
 
 interface Gcc {

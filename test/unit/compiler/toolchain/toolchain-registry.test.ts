@@ -16,7 +16,6 @@ import { sha256 } from '../../../../src/base/digest.ts'
 import { TOOLCHAIN_PATIENCE_MS, TOOLCHAIN_RETRY_MAX_MS, TOOLCHAIN_RETRY_MIN_MS } from '../../../../src/base/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../../../src/compiler/includes/settled.ts'
-import { condaFolders } from '../../../../src/compiler/toolchain/conda-folders.ts'
 import { readToolchainCache } from '../../../../src/compiler/toolchain/toolchain-cache.ts'
 import {
   absentPart,
@@ -27,6 +26,8 @@ import {
 } from '../../../../src/compiler/toolchain/toolchain-files.ts'
 import type { ToolchainProcesses } from '../../../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../../src/compiler/toolchain/toolchain-registry.ts'
+import { condaFolders } from '../../../../src/tools/cc/toolchain/conda-folders.ts'
+import { kindOf } from '../../../../src/tools/registry.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { FakeMachine, GCC_ABOUT } from '../fake-compilers.ts'
 
@@ -41,7 +42,7 @@ function machineWithGcc(context: TestContext) {
   const start = (leisure?: () => Promise<void>) => {
     const { processes } = machine
     return new ToolchainRegistry(
-      { clock, log: silentLog, processes, ...(leisure && { leisure }) },
+      { kindOf, clock, log: silentLog, processes, ...(leisure && { leisure }) },
       { cacheFile, pathFolders: [machine.path('bin')] },
     )
   }
@@ -209,7 +210,7 @@ describe('a scan of the machine', () => {
       moreFolders: () => condaFolders([machine.path('home'), machine.path('other')]),
     }
     const { processes } = machine
-    const registry = new ToolchainRegistry({ clock: new SimClock(), log: silentLog, processes }, init)
+    const registry = new ToolchainRegistry({ kindOf, clock: new SimClock(), log: silentLog, processes }, init)
     await registry.look()
     assert.deepEqual(driversOf(registry), [gcc])
     const other = machine.program('envs/two/bin/gcc', { ...GCC, object: 'two' })
@@ -297,7 +298,7 @@ test('a call does not wait for a compiler that takes minutes to answer, which is
       return machine.processes.ask(argv, init)
     },
   }
-  const registry = new ToolchainRegistry({ clock, log: silentLog, processes }, { cacheFile, pathFolders: [] })
+  const registry = new ToolchainRegistry({ kindOf, clock, log: silentLog, processes }, { cacheFile, pathFolders: [] })
   const first = registry.byDriver(gcc)
   await asked.promise
   await clock.run(TOOLCHAIN_PATIENCE_MS)
@@ -491,7 +492,7 @@ describe('identities survive a restart', () => {
     const { processes } = machine
     const cacheFile = `${gcc}/toolchains.json`
     const registry = new ToolchainRegistry(
-      { clock: new SimClock(), log: silentLog, processes },
+      { kindOf, clock: new SimClock(), log: silentLog, processes },
       { cacheFile, pathFolders: [machine.path('bin')] },
     )
     assert.ok(await registry.byDriver(gcc))
@@ -639,7 +640,7 @@ test('compilers are probed in the state directory, where the next node removes w
       return new Promise(() => undefined) // Killed here.
     },
   }
-  void new ToolchainRegistry({ clock, log: silentLog, processes }, { cacheFile, pathFolders: [] }).byDriver(gcc)
+  void new ToolchainRegistry({ kindOf, clock, log: silentLog, processes }, { cacheFile, pathFolders: [] }).byDriver(gcc)
   const left = await probing.promise
   assert.equal(dirname(left), dirname(cacheFile))
   const next = start()

@@ -1,17 +1,17 @@
 import type { Clock } from '../../../../src/base/clock.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
 import type { CompileInvocation, CompilerFamily } from '../../../../src/compiler/calls/invocation.ts'
-import { parseInvocation } from '../../../../src/compiler/calls/parse-invocation.ts'
 import { NOTHING_SAVED, type SavedMemory } from '../../../../src/compiler/includes/saved-memory.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { Answer, ToolchainProcesses } from '../../../../src/compiler/toolchain/toolchain-process.ts'
+import { parseInvocation } from '../../../../src/tools/cc/calls/parse-invocation.ts'
 import {
   type BuiltTree,
   createTreeBuilder,
   type TreeBuilder,
   type TreeBuilderComponents,
   type TreeMemory,
-} from '../../../../src/compiler/trees/tree-builder.ts'
+} from '../../../../src/tools/cc/trees/tree-builder.ts'
 import { MemoryFiles } from '../includes/memory-files.ts'
 
 /**

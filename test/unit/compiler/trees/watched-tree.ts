@@ -14,7 +14,7 @@ import {
   createTreeBuilder,
   type TreeBuilder,
   type TreeMemory,
-} from '../../../../src/compiler/trees/tree-builder.ts'
+} from '../../../../src/tools/cc/trees/tree-builder.ts'
 import type { Disk } from './disks.ts'
 import { compileOf } from './tree-rig.ts'
 

@@ -6,7 +6,7 @@ import type { CompileCache, LookupOptions } from '../../../../src/cache/compile-
 import type { CompileResult, StoredOutputs } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import type { TreeJob } from '../../../../src/scheduler/tools/tree-packer.ts'
+import type { TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import type { MemoryFiles } from '../../compiler/includes/memory-files.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { type AgentWorld, agentBench, BOX, COMPILE, compiled, PI, preprocessed, refusal } from './agent-rig.ts'

@@ -7,7 +7,6 @@ import { Slots } from '../../../../src/base/slots.ts'
 import { PrecompiledHeaders } from '../../../../src/cache/precompiled-headers.ts'
 import { PreviousActions } from '../../../../src/cache/previous-actions.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
-import { DiagnosticsProbe } from '../../../../src/compiler/diagnostics/diagnostics-probe.ts'
 import type { WorkerRefusal } from '../../../../src/protocols/compile.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { type AgentComponents, serveLauncher } from '../../../../src/scheduler/agent/agent.ts'
@@ -21,7 +20,11 @@ import { JobCosts, JobMemory } from '../../../../src/scheduler/placing/job-costs
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { RemoteError, type RemoteResult } from '../../../../src/scheduler/remote/remote-result.ts'
-import type { PackedTree } from '../../../../src/scheduler/tools/tree-packer.ts'
+import type { CcClientComponents } from '../../../../src/tools/cc/definition.ts'
+import { CC } from '../../../../src/tools/cc/definition.ts'
+import { DiagnosticsProbe } from '../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
+import { LtoCompilers } from '../../../../src/tools/cc/lto/lto-compilers.ts'
+import type { PackedTree } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
 import { announcementOf } from '../peers/announcements.ts'
 import { openMesh } from '../privacy/open-mesh.ts'
@@ -117,7 +120,11 @@ export function agentBench({
   const leases: PeerId[] = []
   const compileLookups = new LookupThrottle()
   for (let vain = 0; unlucky && vain < 10; vain += 1) compileLookups.note(false)
-  const components: AgentComponents = {
+  const components: AgentComponents & CcClientComponents = {
+    // Tests copy these components and replace some.
+    toolFor(call) {
+      return CC.client(this)(call)
+    },
     clock,
     random: systemRandom,
     log: silentLog,
@@ -132,6 +139,7 @@ export function agentBench({
       runsOtherPrograms: () => false,
       pathStatesOf: () => ['f 1 2 /usr/bin/gcc'],
     },
+    ltoCompilers: new LtoCompilers({ clock, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
     nativeTuning: { concrete: ({ args }) => args },
     implicitOptions: { plain: ({ args }) => args, withInputs: async (_call, invocation) => invocation },
@@ -141,6 +149,7 @@ export function agentBench({
     temporaryFolder: '/tmp',
     runInNode: async () => undefined,
     dispatcher: {
+      slotsFor: () => peers.length,
       look: () => (peers[0] === undefined ? { to: 'local', reason: 'no-peers' } : { to: 'peer', peer: peers[0] }),
       reserve: (_job, peer) => {
         if (!peers.includes(peer)) return undefined

@@ -6,13 +6,14 @@ import type { Finished } from '../../../../src/scheduler/execution/action.ts'
 import { jobStatus } from '../../../../src/status/job-listing.ts'
 import { showsAsFailed } from '../../../../src/status/reasons.ts'
 import { buildSummary } from '../../../../src/status/snapshot.ts'
+import type { CcComponents } from '../../../../src/tools/cc/components.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { agentBench, COMPILE, compiled, preprocessed } from './agent-rig.ts'
 import { FakeLauncher } from './fake-launcher.ts'
 
 const CALLS = ['-c main.c -o main.o', '--version', 'main.o -o main', '-c conftest.c', '-c -x c - -o /dev/null']
 
-function withUnknownCompiler(components: AgentComponents): AgentComponents {
+function withUnknownCompiler(components: AgentComponents & CcComponents) {
   return { ...components, toolchains: { ...components.toolchains, byDriver: async () => undefined } }
 }
 

@@ -4,7 +4,7 @@ import { sha256 } from '../../../../src/base/digest.ts'
 import { readTarget } from '../../../../src/compiler/targets.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import { type AnnouncedPeer, chooseMakers } from '../../../../src/scheduler/tools/target-peers.ts'
+import { type AnnouncedPeer, chooseMakers } from '../../../../src/tools/cc/plans/target-peers.ts'
 import { announcementOf } from '../peers/announcements.ts'
 
 /** A node that makes programs, and announces a compiler for each of these targets. */

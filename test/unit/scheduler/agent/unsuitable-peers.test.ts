@@ -8,7 +8,7 @@ import { PeerFailures } from '../../../../src/scheduler/execution/peer-failures.
 import { PeerRefusals, REFUSAL_REMEMBERED_MS } from '../../../../src/scheduler/execution/peer-refusals.ts'
 import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
-import { CompatibleLedger } from '../../../../src/scheduler/tools/compatible-ledger.ts'
+import { CompatibleLedger } from '../../../../src/tools/cc/plans/compatible-ledger.ts'
 import { compileOf } from '../../compiler/compile-of.ts'
 import { announcementOf } from '../peers/announcements.ts'
 import { GCC } from '../worker/worker-rig.ts'

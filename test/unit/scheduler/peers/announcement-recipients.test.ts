@@ -32,6 +32,6 @@ async function offeredTo(announcement: Announcement): Promise<readonly string[]>
 }
 
 test('clang-tidy is offered only to versions that can run it', async () => {
-  assert.deepEqual(await offeredTo(announcementOf({ analyzers: [] })), DRIVERS)
-  assert.deepEqual(await offeredTo(announcementOf({ analyzers: undefined })), ['/usr/bin/gcc'])
+  assert.deepEqual(await offeredTo(announcementOf({ tools: { 'clang-tidy': [] } })), DRIVERS)
+  assert.deepEqual(await offeredTo(announcementOf({ tools: undefined })), ['/usr/bin/gcc'])
 })

@@ -5,7 +5,7 @@ import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.t
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { CompatibleTerms } from '../../../../src/scheduler/placing/compatible-terms.ts'
 import { type PlacementPeer, place, placeIdle, spareRoom } from '../../../../src/scheduler/placing/placement.ts'
-import { CompatibleLedger } from '../../../../src/scheduler/tools/compatible-ledger.ts'
+import { CompatibleLedger } from '../../../../src/tools/cc/plans/compatible-ledger.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 const APPLE = sha256('apple') as ToolchainId

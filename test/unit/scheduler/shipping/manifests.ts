@@ -2,13 +2,13 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sha256 } from '../../../../src/base/digest.ts'
 import type { ToolchainManifest } from '../../../../src/compiler/shipping/manifest.ts'
-import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
+import type { Toolchain, ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 
 /** What a working fake compiler makes of the probe. */
 export const PROBE_OBJECT = Buffer.from('object')
 
 /** The manifest of a compiler in `/opt/NAME`, whose files have these contents. The first is its driver. */
-export function manifestOf(name: string, contents: readonly (string | Uint8Array)[]): ToolchainManifest {
+export function manifestOf(name: string, contents: readonly (string | Uint8Array)[]): ToolchainManifest & Toolchain {
   return {
     id: sha256(name) as ToolchainId,
     family: 'gcc',

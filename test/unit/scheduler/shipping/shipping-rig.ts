@@ -16,6 +16,7 @@ import type { KnownPeer, PeerTableListener } from '../../../../src/scheduler/pee
 import { ShippedToolchains } from '../../../../src/scheduler/shipping/shipped-toolchains.ts'
 import { ToolchainFetcher } from '../../../../src/scheduler/shipping/toolchain-fetcher.ts'
 import { ToolchainServer, type ToolchainServerComponents } from '../../../../src/scheduler/shipping/toolchain-server.ts'
+import { kindOf } from '../../../../src/tools/registry.ts'
 import { eventually } from '../../../lab/eventually.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { SimSession } from '../../../sim/session.ts'
@@ -103,6 +104,7 @@ export class ShippingRig {
     const mesh: Pick<Mesh, 'open'> = { open: async (peer) => this.#open(name, peer) }
     const trusted = { schedulable: () => others().filter(({ id }) => !this.#distrusted.has(id)) }
     const worker = new ShippedToolchains({
+      kindOf,
       clock,
       log: silentLog,
       store,

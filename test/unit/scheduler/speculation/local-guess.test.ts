@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { planGuess } from '../../../../src/scheduler/speculation/guess.ts'
+import { planGuess } from '../../../../src/scheduler/speculation/early-compile.ts'
 import { canGuessLocally, guessLocally } from '../../../../src/scheduler/speculation/local-guess.ts'
 import { agentBench, COMPILE, compiled } from '../agent/agent-rig.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'

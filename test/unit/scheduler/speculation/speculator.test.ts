@@ -7,8 +7,9 @@ import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import type { EarlierBuilds } from '../../../../src/scheduler/speculation/earlier-compiles.ts'
 import { Speculator } from '../../../../src/scheduler/speculation/speculator.ts'
-import { CompatibleLedger } from '../../../../src/scheduler/tools/compatible-ledger.ts'
-import type { PackedTree, TreeJob } from '../../../../src/scheduler/tools/tree-packer.ts'
+import type { CcComponents } from '../../../../src/tools/cc/components.ts'
+import { CompatibleLedger } from '../../../../src/tools/cc/plans/compatible-ledger.ts'
+import type { PackedTree, TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { agentBench, BOX, compiled, PI, refusal } from '../agent/agent-rig.ts'
@@ -36,7 +37,7 @@ function project({
   announced = {},
   preprocess = undefined as (() => string) | undefined,
   /** Replaces components of the agent. */
-  changes = {} as Partial<Pick<AgentComponents, 'toolchains' | 'compatible'>>,
+  changes = {} as Partial<Pick<CcComponents, 'toolchains' | 'compatible'>>,
 } = {}) {
   const clock = new SimClock()
   const guessed: string[] = []

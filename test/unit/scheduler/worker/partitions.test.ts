@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { ltransArgs, PORTABLE_FILES } from '../../../../src/compiler/lto/ltrans-call.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { type RemoteRequest, textShipment } from '../../../../src/scheduler/remote/shipment.ts'
+import { ltransArgs, PORTABLE_FILES } from '../../../../src/tools/cc/lto/ltrans-call.ts'
 import { compiled, LTO1, REQUEST, workerBench } from './worker-rig.ts'
 
 const { input, output } = PORTABLE_FILES

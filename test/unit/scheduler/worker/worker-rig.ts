@@ -17,6 +17,7 @@ import type { Contents } from '../../../../src/scheduler/worker/tree-intake.ts'
 import { Worker } from '../../../../src/scheduler/worker/worker.ts'
 import type { WorkerCache } from '../../../../src/scheduler/worker/worker-cache.ts'
 import type { WorkerHealth } from '../../../../src/scheduler/worker/worker-health.ts'
+import { rulesOf } from '../../../../src/tools/registry.ts'
 import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
 import { sessionPair } from '../../status/session-pair.ts'
 
@@ -123,6 +124,7 @@ export function workerBench({
   const lentSlots = new LentSlots({ slots: new Slots(slots), own }, { cores: slots })
   const inputs = new ByteBudget(INPUTS_HELD_MAX_BYTES)
   const compiles = compileRequests({
+    rulesOf,
     clock,
     inputs,
     runner: {

@@ -1,0 +1,6 @@
+// Generated from the definitions in src/tools by scripts/write-tool-programs.ts.
+// biome-ignore format: generated
+export const TOOL_PROGRAMS = {
+  "cc": {"names":["cc","gcc","c++","g++","clang","clang++"],"isCompiler":true,"startedBy":[]},
+  "clang-tidy": {"names":["clang-tidy"],"isCompiler":false,"startedBy":[]},
+}

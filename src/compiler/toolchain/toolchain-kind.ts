@@ -1,0 +1,52 @@
+import type { ConfigFolder } from './config-folders.ts'
+import type { AnyToolchain, Toolchain } from './toolchain.ts'
+import type { FileDigests, FileStamp } from './toolchain-files.ts'
+import type { ToolchainProbe } from './toolchain-probe.ts'
+import type { ToolchainProcesses } from './toolchain-process.ts'
+
+/** How the toolchains of one tool are found, identified and tested. */
+export interface ToolchainKind {
+  /** Undefined for another program of that name, which must not be run to find that out. Rejects if it is unclear. */
+  identify(components: ToolchainComponents, driver: string): Promise<IdentifiedToolchain<AnyToolchain> | undefined>
+  /** Shows that an installed toolchain works the same in the sandbox. */
+  readonly probe: ToolchainProbe
+  /** Shows that a shipped copy works like the original. Its messages are compared too. */
+  readonly shippingProbe: ToolchainProbe
+  /** The files to ship besides those of its identity and their shared libraries. */
+  shippedWith?(toolchain: AnyToolchain, parts: readonly string[]): readonly string[]
+}
+
+/** The kind of the toolchain with this driver. */
+export type KindOf = (driver: string) => ToolchainKind
+
+export interface ToolchainComponents {
+  readonly processes: ToolchainProcesses
+  readonly digests: FileDigests
+  /** The PATH in which the driver looks up programs that it runs by name. */
+  readonly pathFolders: readonly string[]
+  /** Where the probe is compiled. */
+  readonly temporaryFolder: string
+}
+
+/** The file system state that an identity depends on. While it is unchanged, so is the toolchain. */
+export interface ToolchainDependencies {
+  /** The files that make up the toolchain. */
+  readonly files: readonly FileStamp[]
+  /** Missing paths that would become part of the toolchain if they were created. */
+  readonly absent: readonly string[]
+  /** The programs that the driver looks up in PATH; `file` is undefined for one that was not found. */
+  readonly fromPath: readonly ProgramFromPath[]
+  /** Where clang looks for configuration files. Undefined in entries saved by versions before 0.3. */
+  readonly configFolders?: readonly ConfigFolder[] | undefined
+}
+
+export interface ProgramFromPath {
+  readonly name: string
+  readonly file?: FileStamp | undefined
+}
+
+export interface IdentifiedToolchain<T extends AnyToolchain = Toolchain> extends ToolchainDependencies {
+  readonly toolchain: T
+  /** The text whose digest is the toolchain's ID. */
+  readonly identity: string
+}

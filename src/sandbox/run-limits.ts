@@ -1,0 +1,48 @@
+import {
+  COMPILE_ARGUMENTS_MAX_BYTES,
+  COMPILE_CPU_MAX_SECONDS,
+  COMPILE_DISK_MAX_BYTES,
+  COMPILE_FILES_MAX,
+  COMPILE_MEMORY_MAX_BYTES,
+  COMPILE_OPEN_FILES_MAX,
+  COMPILE_PROCESSES_MAX,
+  COMPILE_WALL_MAX_MS,
+  INPUT_MAX_BYTES,
+  OUTPUT_MAX_BYTES,
+  PRINTED_MAX_BYTES,
+} from '../base/limits.ts'
+
+/** Resource limits for one run. Memory, file size, open files and CPU are per process; the rest are per run. */
+export interface RunLimits {
+  readonly wallMs: number
+  readonly cpuSeconds: number
+  readonly memoryBytes: number
+  readonly fileBytes: number
+  readonly processes: number
+  readonly openFiles: number
+  /** The total size and number of files. Enforced only for confined runs. */
+  readonly diskBytes: number
+  readonly files: number
+  /** The combined size of the arguments, environment, compiler path and working directory. */
+  readonly argumentBytes: number
+  readonly inputBytes: number
+  readonly outputBytes: number
+  /** stdout and stderr, each. */
+  readonly printedBytes: number
+}
+
+/** The limits for a peer's compile. */
+export const RUN_LIMITS: RunLimits = {
+  wallMs: COMPILE_WALL_MAX_MS,
+  cpuSeconds: COMPILE_CPU_MAX_SECONDS,
+  memoryBytes: COMPILE_MEMORY_MAX_BYTES,
+  fileBytes: OUTPUT_MAX_BYTES,
+  processes: COMPILE_PROCESSES_MAX,
+  openFiles: COMPILE_OPEN_FILES_MAX,
+  diskBytes: COMPILE_DISK_MAX_BYTES,
+  files: COMPILE_FILES_MAX,
+  argumentBytes: COMPILE_ARGUMENTS_MAX_BYTES,
+  inputBytes: INPUT_MAX_BYTES,
+  outputBytes: OUTPUT_MAX_BYTES,
+  printedBytes: PRINTED_MAX_BYTES,
+}

@@ -1,0 +1,155 @@
+import { type ChildProcessByStdio, spawn } from 'node:child_process'
+import type { Readable, Writable } from 'node:stream'
+import { messageOf } from '../base/errors.ts'
+import type { Logger } from '../base/log.ts'
+import { lowerPriority } from '../base/lower-priority.ts'
+import type { RunLimits } from './run-limits.ts'
+import {
+  type Capabilities,
+  decodeReport,
+  describeFailure,
+  encodeCommand,
+  encodeRun,
+  type RunCommand,
+  type SupervisorReport,
+} from './supervisor-messages.ts'
+
+export type SandboxReport = Exclude<SupervisorReport, { report: 'ready' }>
+
+/** The node's handle on the native supervisor process. It is not reused once lost. */
+export interface Supervisor extends Capabilities {
+  readonly lost: boolean
+  /** Resolves with the report, or undefined if the sandbox or the supervisor is lost. */
+  prepare(sandbox: number): Promise<SandboxReport | undefined>
+  run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined>
+  kill(sandbox: number): void
+  expose(folder: string): void
+  cede(folder: string): void
+  /** Stops the supervisor as soon as it is idle. */
+  retire(): void
+  /** Stops the supervisor and all its sandboxes, and resolves when it has exited. */
+  stop(): Promise<void>
+}
+
+/** Starts the supervisor in the mode that `args` select. Resolves with the reason if that fails. */
+export async function startSupervisor(
+  { log }: { readonly log: Logger },
+  { program, args }: { readonly program: string; readonly args: readonly string[] },
+): Promise<Supervisor | { readonly why: string }> {
+  // It runs in its own session and exits when its stdin closes, however the node ends.
+  const child = spawn(program, args, {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    cwd: '/',
+    env: {},
+    detached: true,
+    windowsHide: true,
+  })
+  lowerPriority(child.pid)
+  const supervisor = new SupervisorProcess(child, log)
+  const why = await supervisor.ready
+  return why === undefined ? supervisor : { why }
+}
+
+class SupervisorProcess implements Supervisor {
+  readonly ready: Promise<string | undefined>
+  readonly #child: ChildProcessByStdio<Writable, Readable, null>
+  readonly #waiting = new Map<number, (report: SandboxReport | undefined) => void>()
+  readonly #gone: Promise<void>
+  /** Sandboxes that exited with no request pending. */
+  readonly #lostSandboxes = new Set<number>()
+  #received: Buffer = Buffer.alloc(0)
+  #stopping = false
+  #retired = false
+  #onReady: (why: string | undefined) => void = () => undefined
+  lost = false
+  takesTrees = false
+  cedes = false
+  restrictsFiles = false
+
+  constructor(child: ChildProcessByStdio<Writable, Readable, null>, log: Logger) {
+    this.#child = child
+    this.ready = new Promise((resolve) => {
+      this.#onReady = resolve
+    })
+    child.stdout.on('data', (bytes: Buffer) => this.#onBytes(bytes))
+    child.stdin.on('error', () => undefined) // The 'close' handler reports the loss.
+    this.#gone = new Promise((resolve) => {
+      child.once('error', (error) => resolve(this.#lose(messageOf(error))))
+      child.once('close', (code, signal) => {
+        if (!this.#stopping) log.debug('the sandbox supervisor exited', { code, signal })
+        resolve(this.#lose(`the sandbox ended with ${signal ?? code}`))
+      })
+    })
+  }
+
+  prepare(sandbox: number): Promise<SandboxReport | undefined> {
+    this.#lostSandboxes.delete(sandbox)
+    return this.#ask(sandbox, encodeCommand('prepare', sandbox))
+  }
+
+  run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined> {
+    if (this.#lostSandboxes.has(sandbox)) return Promise.resolve(undefined)
+    return this.#ask(sandbox, encodeRun(sandbox, command, limits))
+  }
+
+  kill(sandbox: number): void {
+    this.#child.stdin.write(encodeCommand('kill', sandbox))
+  }
+
+  expose(folder: string): void {
+    this.#child.stdin.write(encodeCommand('expose', 0, [folder]))
+  }
+
+  cede(folder: string): void {
+    this.#child.stdin.write(encodeCommand('cede', 0, [folder]))
+  }
+
+  retire(): void {
+    this.#retired = true
+    if (this.#waiting.size === 0) void this.stop()
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping = true
+    this.#child.stdin.end() // The supervisor kills its sandboxes and exits.
+    await this.#gone
+  }
+
+  #ask(sandbox: number, frame: Buffer): Promise<SandboxReport | undefined> {
+    if (this.lost) return Promise.resolve(undefined)
+    return new Promise((resolve) => {
+      this.#waiting.set(sandbox, resolve)
+      this.#child.stdin.write(frame)
+    })
+  }
+
+  #onBytes(bytes: Buffer): void {
+    this.#received = this.#received.length === 0 ? bytes : Buffer.concat([this.#received, bytes])
+    for (let next = decodeReport(this.#received); next !== undefined; next = decodeReport(this.#received)) {
+      this.#received = this.#received.subarray(next.length)
+      this.#onReport(next.report)
+    }
+  }
+
+  #onReport(report: SupervisorReport): void {
+    if (report.report === 'ready') {
+      this.takesTrees = report.takesTrees
+      this.cedes = report.cedes
+      this.restrictsFiles = report.restrictsFiles
+      this.#onReady(report.failure && describeFailure(report.failure))
+      return
+    }
+    const resolve = this.#waiting.get(report.sandbox)
+    if (resolve === undefined) this.#lostSandboxes.add(report.sandbox)
+    this.#waiting.delete(report.sandbox)
+    resolve?.(report)
+    if (this.#retired) this.retire()
+  }
+
+  #lose(why: string): void {
+    this.lost = true
+    this.#onReady(why)
+    for (const resolve of this.#waiting.values()) resolve(undefined)
+    this.#waiting.clear()
+  }
+}

@@ -1,0 +1,68 @@
+/*
+ * Limits a peer's compile on Windows: `sandbox MEMORY-BYTES PROCESSES COMPILER ARGS...`. The compiler and its
+ * descendants run in one job object, which is killed when we exit. File and network access are not restricted.
+ * Their user and kernel time, in milliseconds, is written to descriptor 3, which must be open.
+ *
+ * Without a compiler, the exit code says whether Windows accepts the limits.
+ */
+#include "../../launcher/platform.h"
+
+#include <io.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <windows.h>
+
+#include "../../launcher/fatal.h"
+#include "../../launcher/windows/command-line.h"
+#include "../../launcher/windows/programs.h"
+
+#define USAGE_DESCRIPTOR 3
+#define TICKS_PER_MS 10000
+
+/* Puts this process into a job with these limits, which stays open until we exit. Returns NULL if that fails. */
+static HANDLE enter_job(size_t memory_bytes, DWORD processes) {
+  JOBOBJECT_EXTENDED_LIMIT_INFORMATION limits = {0};
+  limits.BasicLimitInformation.LimitFlags = JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE | JOB_OBJECT_LIMIT_PROCESS_MEMORY |
+                                            JOB_OBJECT_LIMIT_ACTIVE_PROCESS | JOB_OBJECT_LIMIT_PRIORITY_CLASS |
+                                            JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION;
+  limits.BasicLimitInformation.ActiveProcessLimit = processes;
+  limits.BasicLimitInformation.PriorityClass = BELOW_NORMAL_PRIORITY_CLASS; /* The user's own work comes first. */
+  limits.ProcessMemoryLimit = memory_bytes;
+  HANDLE job = CreateJobObjectW(NULL, NULL);
+  if (job == NULL || !SetInformationJobObject(job, JobObjectExtendedLimitInformation, &limits, sizeof limits) ||
+      !AssignProcessToJobObject(job, GetCurrentProcess()))
+    return NULL;
+  /*
+   * Denies access to other processes' windows, the clipboard, and logging off. Node has put us into a job already, and
+   * AssignProcessToJobObject is documented to refuse a nested job with such limits. So they come last, and may fail.
+   */
+  JOBOBJECT_BASIC_UI_RESTRICTIONS desktop = {0xff};
+  SetInformationJobObject(job, JobObjectBasicUIRestrictions, &desktop, sizeof desktop);
+  return job;
+}
+
+static void report_usage(HANDLE job) {
+  JOBOBJECT_BASIC_ACCOUNTING_INFORMATION used;
+  if (!QueryInformationJobObject(job, JobObjectBasicAccountingInformation, &used, sizeof used, NULL)) return;
+  char text[32];
+  int length = snprintf(text, sizeof text, "%lu %lu", (unsigned long)(used.TotalUserTime.QuadPart / TICKS_PER_MS),
+                        (unsigned long)(used.TotalKernelTime.QuadPart / TICKS_PER_MS));
+  _write(USAGE_DESCRIPTOR, text, (unsigned)length);
+}
+
+int main(void) {
+  struct command_line line = read_command_line(GetCommandLineW());
+  if (line.args[1] == NULL || line.args[2] == NULL) fatal(EXIT_NOT_FOUND, NULL, "no limits were given");
+  HANDLE job = enter_job((size_t)strtoull(line.args[1], NULL, 10), (DWORD)strtoul(line.args[2], NULL, 10));
+  if (line.args[3] == NULL) return job == NULL ? EXIT_NOT_RUNNABLE : 0;
+
+  /* A compile runs even without the limits. */
+  struct program compiler;
+  if (start_program(line.args[3], continued_command_line(line.args[3], line.starts[4]), NULL, NULL, &compiler) != 0)
+    fatal(EXIT_NOT_FOUND, NULL, "cannot run %s", line.args[3]);
+  DWORD code = 1;
+  WaitForSingleObject(compiler.process, INFINITE);
+  GetExitCodeProcess(compiler.process, &code);
+  if (job != NULL) report_usage(job);
+  ExitProcess(code);
+}

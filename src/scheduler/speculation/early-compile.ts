@@ -1,0 +1,97 @@
+import assert from 'node:assert'
+import { messageOf } from '../../base/errors.ts'
+import type { Moment } from '../../cache/cacheable.ts'
+import { momentOf } from '../../cache/cacheable.ts'
+import type { Call, EarlyText, GuessedCall } from '../calls/call.ts'
+import { callOf } from '../calls/call.ts'
+import type { LauncherHello } from '../calls/launcher-connection.ts'
+import type { CachingPlan, Executor, Job, Outcome, Policy, Produced } from '../execution/action.ts'
+import type { Planned, PlanningComponents } from '../planning/tool.ts'
+import { doubtsAbout } from './early-text.ts'
+
+/** A call that no launcher has made yet, with its plan. */
+export type GuessedJob = Planned & { readonly call: Call }
+
+/** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
+export async function planGuess(
+  components: PlanningComponents,
+  hello: LauncherHello,
+  guess: Call['guess'],
+): Promise<GuessedJob | undefined> {
+  const call = { ...callOf(hello, momentOf(components.clock)), guess }
+  try {
+    const tool = components.toolFor(call)
+    const planned = await (tool.planGuess?.(call) ?? tool.plan(call))
+    const isUsable = planned.kind === 'action' && planned.policy.where === 'any' && planned.action.identity
+    return isUsable && (planned.invocation ?? planned.series) ? { ...planned, call } : undefined
+  } catch (error) {
+    components.log.debug('a guess could not be planned', { args: hello.args, why: messageOf(error) })
+    return undefined
+  }
+}
+
+export interface EarlyCompileInit extends Omit<GuessedCall, 'onText'> {
+  readonly hello: LauncherHello
+  readonly realPath: (path: string) => string
+}
+
+export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt'> {
+  readonly policy: Omit<Policy, 'where'>
+  /** Whether doubtful preprocessed source is confirmed at once, so that its result can be stored. */
+  readonly confirmsText: boolean
+}
+
+/**
+ * Runs a compile before a build asks for it, for looking ahead and for compiling on save. Files may change meanwhile, so
+ * its result counts only if both `isValid` and `confirmText` are true.
+ */
+export class EarlyCompile {
+  readonly planned: Promise<GuessedJob | undefined>
+  /** Whether its result was passed on to the cache. */
+  isStored = false
+  readonly #init: EarlyCompileInit
+  #job: GuessedJob | undefined
+  #validity: Promise<boolean> | undefined
+  #confirm: (() => Promise<boolean>) | undefined
+
+  constructor(components: PlanningComponents, init: EarlyCompileInit) {
+    this.#init = init
+    this.planned = planGuess(components, init.hello, { ...init, onText: (text) => this.#noteText(text) })
+  }
+
+  /** Whether its preprocessed source may have come from other files than its key covers. */
+  get hasDoubtfulText(): boolean {
+    return this.#confirm !== undefined
+  }
+
+  /** Preprocesses doubtful source again, and compares. */
+  async confirmText(): Promise<boolean> {
+    return (await this.#confirm?.().catch(() => false)) ?? true // An error is no proof.
+  }
+
+  /** Whether its inputs were those of its key all the while. It has one result, so this is checked once. */
+  isValid(produced: Produced, ended: Moment): Promise<boolean> {
+    this.#validity ??= this.#job?.caching?.isValid(produced, ended) ?? Promise.resolve(false)
+    return this.#validity
+  }
+
+  /** Runs the planned job. It writes nothing but the cache. */
+  run(executor: Executor, job: GuessedJob, { policy, confirmsText, ...attempt }: EarlyRun): Promise<Outcome> {
+    this.#job = job
+    const isValid: CachingPlan['isValid'] = async (produced, ended) => {
+      const isCertain = confirmsText ? await this.confirmText() : !this.hasDoubtfulText
+      this.isStored = isCertain && (await this.isValid(produced, ended))
+      return this.isStored
+    }
+    return executor.execute(
+      { ...job, ...attempt, caching: { isValid }, policy: { ...policy, where: 'remote' } },
+      this.#init.cancelled,
+    )
+  }
+
+  #noteText(text: EarlyText): void {
+    const inputs = this.#job?.action.inputs
+    assert(inputs?.kind === 'tree', 'a guess has a key, and so an input tree')
+    this.#confirm = doubtsAbout(text, inputs, { cwd: this.#init.hello.cwd, realPath: this.#init.realPath })
+  }
+}

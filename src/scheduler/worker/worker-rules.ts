@@ -1,0 +1,54 @@
+import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import type { CompilerRunner, RunRequest, RunResult } from '../../compiler/runner.ts'
+import type { ToolchainManifest } from '../../compiler/shipping/manifest.ts'
+import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { InputTree, TreeFile } from '../../compiler/trees/input-tree.ts'
+import type { PlacedPart } from '../../compiler/trees/own-files.ts'
+import type { CompileRequest, TreeInput, WorkerRefusal } from '../../protocols/compile.ts'
+
+/** How a worker validates and runs the requests of one tool. It does not trust the client. */
+export interface WorkerRules {
+  /** Checks arguments, variables and outputs before any file is received. Undefined if the request may run. */
+  refusal(
+    request: CompileRequest,
+    runnable: RunnableToolchain,
+    tree: RequestedTree,
+    files: SyncFiles,
+  ): WorkerRefusal | undefined | Promise<WorkerRefusal | undefined>
+  run(
+    request: CompileRequest,
+    runnable: RunnableToolchain,
+    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree'>,
+    signal: AbortSignal,
+  ): Promise<RunResult>
+  /** Whether a shipped toolchain has all that a request needs. By default, it does. */
+  suitsCopy?(request: CompileRequest, manifest: ToolchainManifest): boolean
+  /** Whether a request uses no directory of its toolchain, which can therefore be anywhere. */
+  ignoresLocation?(request: CompileRequest): boolean
+  /** Adapts an installed toolchain that the client has at another path. Without this, such a request is refused. */
+  relocated?(own: RunnableToolchain, input: TreeInput, request: CompileRequest): RunnableToolchain
+}
+
+export interface RequestedTree extends Pick<InputTree, 'folders'> {
+  readonly files: readonly Pick<TreeFile, 'path'>[]
+}
+
+/** A toolchain with the sandbox that it runs in on this worker. It is either installed here or was shipped. */
+export interface RunnableToolchain {
+  readonly toolchain: AnyToolchain
+  readonly runner: Pick<CompilerRunner, 'run' | 'view'>
+  /** Whether a client's name for its compiler can start this one. */
+  answersTo(compiler: string): boolean
+  /** What the sandbox lacks of a tree. Undefined if the tree conflicts with what the sandbox has. */
+  partToPlace(tree: InputTree, compiler: string): PlacedPart | undefined
+  /** Empty files by which clang recognizes a gcc installation in this directory of a tree. */
+  markersOf(folder: string): readonly string[]
+  /** The digest of its lto1, if it has one. */
+  ltoCompiler(): Promise<string | undefined>
+  /** Why it may not run at the moment. */
+  objection(): Promise<WorkerRefusal | undefined>
+  /** Reports that a compile could not be started. */
+  doubt(why: string): void
+  /** Reports the end of a compile. Resolves to false if the compiler has changed since the request came. */
+  ended(exitCode: number | undefined, stderr?: Uint8Array): Promise<boolean>
+}

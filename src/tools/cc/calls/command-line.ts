@@ -1,0 +1,376 @@
+import { baseName, isPrecompiledName, withSuffix } from '../../../compiler/calls/file-name.ts'
+import type { ClassifiedOption, CompilerFamily, Language, ModuleUse } from '../../../compiler/calls/invocation.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { type ModuleOptions, moduleEffects } from '../../../compiler/calls/module-options.ts'
+import { canCompile, inputKind, isAssembly } from '../../../compiler/calls/source-language.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { FRONTEND_OPTIONS } from '../../../compiler/option-allowlist/inner-names.ts'
+import { matchOption, type OptionMatch, type OptionRole, pathUseOf } from '../../../compiler/option-allowlist/option.ts'
+import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-allowlist/assembler.ts'
+import {
+  type DependencyOptions,
+  noDependencyOptions,
+  noteDependencyArgs,
+  noteDependencyOption,
+} from './dependency-options.ts'
+
+/** A command line with its arguments classified. Where it will run is decided later. */
+export interface CommandLine {
+  /** If several modes are given, the one that stops earliest wins, as in the drivers. */
+  readonly mode: 'preprocess' | 'assembly' | 'object' | 'link'
+  /** The call queries the compiler, with `--version` or a similar option. */
+  readonly asks: boolean
+  /** `language` is undefined for languages that are not distributed; `refusal` is then set. */
+  readonly sources: readonly { readonly name: string; readonly language: Language | undefined }[]
+  /** The `-x` in force for the last source. */
+  readonly explicitLanguage: string | undefined
+  /** One of the sources is a header, so the call builds a precompiled header. */
+  readonly precompiles: boolean
+  readonly readsStdin: boolean
+  readonly linkerInputs: readonly string[]
+  readonly architectures: number
+  readonly output: string | undefined
+  readonly dependencies: DependencyOptions
+  readonly options: readonly ClassifiedOption[]
+  /** Values of `-include` and `-imacros`. */
+  readonly forcedIncludes: readonly string[]
+  /** Suffixes of extra files that are written beside the output. */
+  readonly suffixes: readonly string[]
+  /** Extra input and output files named by options. */
+  readonly namedInputs: readonly string[]
+  readonly namedOutputs: readonly string[]
+  /** Precompiled headers that options name. */
+  readonly precompiled: readonly string[]
+  readonly modules: ModuleUse | undefined
+  /** The profile paths given to `-fprofile-use` and similar options; '' for an option without a path. */
+  readonly profilesUsed: readonly string[]
+  /** The first reason found why the call needs an input tree and cannot use preprocessed mode. */
+  readonly needsTree: LocalReason | undefined
+  /** The first reason found why the call must run locally. */
+  readonly refusal: LocalReason | undefined
+  /** The option that gave that reason, if a single one did. */
+  readonly refusedOption: string | undefined
+}
+
+/** Classifies the arguments of one call. Response files in `args` must already be expanded. */
+export function parseCommandLine(family: CompilerFamily, args: readonly string[], cxxDriver: boolean): CommandLine {
+  const reader = new WordReader(family, cxxDriver)
+  const { options: table, acceptsEndOfOptions } = FAMILIES[family].driver
+  let optionsEnd = args.indexOf('--')
+  if (optionsEnd < 0) optionsEnd = args.length
+  for (let at = 0; at < args.length; ) {
+    const arg = args[at] ?? ''
+    if (at === optionsEnd) {
+      if (!acceptsEndOfOptions) reader.refuse('unknown-option', [arg])
+      at += 1
+    } else if (at > optionsEnd || arg === '-' || !arg.startsWith('-')) {
+      reader.input(arg)
+      at += 1
+    } else {
+      const match = matchOption(table, args, at)
+      if (match === undefined) {
+        reader.refuse('unknown-option', args.slice(at, at + (table.whole.has(arg) ? 2 : 1)))
+        at += 1
+      } else {
+        reader.option(match, args.slice(at, at + match.argCount))
+        at += match.argCount
+        // The `--` was an option's value, not the end of options.
+        if (at > optionsEnd) optionsEnd = nextEnd(args, at)
+      }
+    }
+  }
+  reader.end()
+  return reader
+}
+
+function nextEnd(args: readonly string[], from: number): number {
+  const at = args.indexOf('--', from)
+  return at < 0 ? args.length : at
+}
+
+const MODE_RANK = { link: 0, object: 1, assembly: 2, preprocess: 3 } as const
+
+class WordReader implements CommandLine {
+  mode: CommandLine['mode'] = 'link'
+  asks = false
+  readonly sources: { name: string; language: Language | undefined }[] = []
+  explicitLanguage: string | undefined
+  precompiles = false
+  readsStdin = false
+  readonly linkerInputs: string[] = []
+  architectures = 0
+  output: string | undefined
+  readonly dependencies = noDependencyOptions()
+  readonly options: ClassifiedOption[] = []
+  readonly forcedIncludes: string[] = []
+  readonly suffixes: string[] = []
+  readonly namedInputs: string[] = []
+  readonly namedOutputs: string[] = []
+  readonly precompiled: string[] = []
+  readonly profilesUsed: string[] = []
+  modules: ModuleUse | undefined
+  needsTree: LocalReason | undefined
+  refusal: LocalReason | undefined
+  refusedOption: string | undefined
+  /** The arguments of the option that is being read. */
+  #current: readonly string[] | undefined
+  readonly #family: CompilerFamily
+  readonly #cxxDriver: boolean
+  #inputs = 0
+  #inputsBeforeLanguage = 0
+  /** An option passed with `-Xclang` whose value follows the next `-Xclang`. */
+  #innerOption: string | undefined
+  /** `-Xclang -emit-pch`, which is only supported for headers. */
+  #emitsPrecompiled = false
+  /** The value of `-ftime-trace=`; empty for plain `-ftime-trace`. */
+  #timeTrace: string | undefined
+  #hasListing = false
+  readonly #moduleOptions: ModuleOptions = { values: new Map(), isInterface: false }
+
+  constructor(family: CompilerFamily, cxxDriver: boolean) {
+    this.#family = family
+    this.#cxxDriver = cxxDriver
+  }
+
+  refuse(reason: LocalReason, option = this.#current): void {
+    if (this.refusal !== undefined) return
+    this.refusal = reason
+    this.refusedOption = option?.join(' ')
+  }
+
+  need(reason: LocalReason | undefined): void {
+    this.needsTree ??= reason
+  }
+
+  input(arg: string): void {
+    this.#inputs += 1
+    if (arg === '-') {
+      this.readsStdin = true
+      return
+    }
+    if (arg.startsWith('-') || arg.startsWith('@')) this.refuse('unknown-option') // Without the preceding `--` it would be read as an option.
+    if (!arg.isWellFormed() || arg.includes('\uFFFD')) this.refuse('not-utf8')
+    const kind = inputKind(arg, this.explicitLanguage, this.#cxxDriver)
+    if ('linkerInput' in kind) this.linkerInputs.push(arg)
+    else if ('language' in kind && canCompile(this.#family, kind.language)) {
+      this.sources.push({ name: arg, language: kind.language })
+      this.need(kind.needsTree)
+      if (kind.header) this.precompiles = true
+      if (kind.moduleInterface) this.#moduleOptions.isInterface = true
+    } else {
+      this.sources.push({ name: arg, language: undefined })
+      this.refuse('refused' in kind ? kind.refused : 'unknown-language')
+    }
+  }
+
+  option(match: OptionMatch, args: readonly string[]): void {
+    const { name, meaning, value } = match
+    this.#current = args
+    if ('local' in meaning) this.refuse(meaning.local)
+    else if ('role' in meaning) ROLES[meaning.role](this, this.#family, name, value ?? '', args)
+    else {
+      const { stage, trait, writes, names, needsTree } = meaning
+      const paths = pathUseOf(match)
+      const path = paths && paths !== 'none' && value
+      this.options.push({ args, stage, ...(trait && { trait }), ...(paths && { paths }), ...(path && { path }) })
+      this.need(needsTree)
+      if (names === 'input' && value !== undefined) this.namedInputs.push(value)
+      if (names === 'output' && value !== undefined) this.namedOutputs.push(value)
+      if (names === 'precompiled' && value !== undefined) this.namePrecompiled(value)
+      if (writes !== undefined && !this.suffixes.includes(writes)) this.suffixes.push(writes)
+      if ((trait === 'forced-include' || trait === 'forced-macros') && value !== undefined) {
+        this.forcedIncludes.push(value)
+      }
+    }
+    this.#current = undefined
+  }
+
+  namePrecompiled(path: string): void {
+    this.precompiled.push(path)
+    if (!isPrecompiledName(path)) this.refuse('precompiled-header') // The cache would ignore the timestamps of its headers.
+  }
+
+  /**
+   * Handles `-Xclang`; two in a row pass an option and its value. CMake does this for precompiled headers, and we do it
+   * for frontend options that clang's driver does not expose.
+   */
+  innerArg(arg: string, args: readonly string[]): void {
+    const option = this.#innerOption
+    this.#innerOption = undefined
+    const match = option === undefined ? matchOption(FRONTEND_OPTIONS, [arg], 0) : undefined
+    if (match !== undefined) {
+      this.option(match, args)
+      return
+    }
+    this.need(option === FEATURE || arg === FEATURE ? 'host-specific' : 'precompiled-header')
+    if (option !== undefined) {
+      this.options.push({ args: ['-Xclang', option, ...args], stage: 'both', ...(option === FEATURE && NO_PATHS) })
+      if (option === '-include-pch') this.namePrecompiled(arg)
+      if (option === FEATURE && !/^[+-][\w.-]+$/.test(arg)) this.refuse('unknown-option')
+    } else if (INNER_OPTIONS.has(arg)) this.#innerOption = arg
+    else if (INNER_FLAGS.has(arg)) this.options.push({ args, stage: 'both' })
+    else this.refuse('unknown-option')
+    if (arg === '-emit-pch' && option === undefined) this.#emitsPrecompiled = true
+  }
+
+  /** `-Wa,` and `-Xassembler`. */
+  assemblerArgs(passed: readonly string[], args: readonly string[]): void {
+    const listings = FAMILIES[this.#family].driver.runsAssembler ? passed.flatMap((arg) => listingOf(arg) ?? []) : []
+    const reason = assemblerObjection(listings.length === 0 ? passed : passed.filter((arg) => !listingOf(arg)))
+    if (reason !== undefined) this.refuse(reason)
+    else if (listings.some(({ hasSource }) => hasSource))
+      this.options.push({ args, stage: 'compile', trait: 'lists-source' })
+    else this.options.push({ args, stage: 'compile', ...(!assemblerUsesPaths(passed) && NO_PATHS) })
+    for (const { path } of listings) {
+      if (this.#hasListing) this.refuse('extra-output') // Only the last one is written.
+      this.#hasListing = true
+      this.namedOutputs.push(path)
+      this.need('extra-output')
+    }
+  }
+
+  /** Handles `-ftime-trace`. It needs an input tree: a trace of preprocessed source would show no headers. */
+  timeTrace(path: string, args: readonly string[]): void {
+    // Given several different paths, versions of clang disagree on which one to use.
+    if ((this.#timeTrace ?? path) !== path || args[0] === '-ftime-trace=') this.refuse('extra-output')
+    this.#timeTrace = path
+    this.options.push({ args, stage: 'compile', trait: 'one-call' })
+    this.need('extra-output')
+  }
+
+  /** The trace is written beside the output, to a file, or to a directory under the output's name. */
+  #nameTimeTrace(path: string): void {
+    const named = this.output ?? this.sources[0]?.name ?? ''
+    if (path === '') this.suffixes.push('.json')
+    else this.namedOutputs.push(path.endsWith('/') ? path + withSuffix(baseName(named), '.json') : path)
+  }
+
+  /** Whether a listing may quote files that are not in the input tree: remapped names, or those of `.file` directives. */
+  #listsUnknownSources(): boolean {
+    if (!this.options.some(({ trait }) => trait === 'lists-source')) return false
+    const isRemapped = this.options.some(({ args: [option = ''] }) => /^-f(?:file|debug)-prefix-map=/.test(option))
+    return isRemapped || this.sources.some(({ language }) => language !== undefined && isAssembly(language))
+  }
+
+  /** Handles an option for C++20 modules. What it does depends on the others. */
+  moduleOption(name: string, value: string, args: readonly string[]): void {
+    const { values } = this.#moduleOptions
+    values.set(name, [...(values.get(name) ?? []), value])
+    if (name === '--precompile') this.stopAt('object')
+    else this.options.push({ args, stage: 'both', trait: 'one-call' })
+    this.need('modules')
+  }
+
+  #resolveModules(): void {
+    const effects = moduleEffects(this.#moduleOptions, this)
+    // A listing would quote the sources of imported modules.
+    if (effects === undefined || this.precompiles || this.#hasListing) this.refuse('modules')
+    if (effects === undefined) return
+    this.modules = effects.use
+    this.namedInputs.push(...effects.inputs)
+    this.namedOutputs.push(...effects.outputs)
+    this.suffixes.push(...effects.suffixes)
+  }
+
+  /** Handles `-x`, which applies to the inputs that follow it. */
+  language(name: string): void {
+    this.explicitLanguage = name === 'none' ? undefined : name
+    this.#inputsBeforeLanguage = this.#inputs
+  }
+
+  end(): void {
+    if (this.#timeTrace !== undefined) this.#nameTimeTrace(this.#timeTrace)
+    if (this.#moduleOptions.values.size > 0 || this.#moduleOptions.isInterface) this.#resolveModules()
+    if (this.#listsUnknownSources()) this.refuse('extra-input')
+    if (this.#innerOption !== undefined) this.refuse('unknown-option', ['-Xclang', this.#innerOption])
+    // It changes the default name of the output, and cannot be used in a link.
+    const emitsLlvm = this.options.some(({ args: [option] }) => option === '-emit-llvm')
+    if (emitsLlvm && (this.output === undefined || this.mode === 'link' || this.precompiles))
+      this.refuse('extra-output', ['-emit-llvm'])
+    if (this.#emitsPrecompiled && !this.precompiles) this.refuse('precompiled-header')
+    // Compilers warn that an `-x` after the last input has no effect.
+    if (this.#inputs > 0 && this.#inputsBeforeLanguage === this.#inputs) this.refuse('unknown-option', ['-x'])
+  }
+
+  stopAt(mode: CommandLine['mode']): void {
+    if (MODE_RANK[mode] > MODE_RANK[this.mode]) this.mode = mode
+  }
+}
+
+const NO_PATHS = { paths: 'none' } as const
+
+/** Enables or disables a CPU feature: `+avx`, `-avx`. */
+const FEATURE = '-target-feature'
+const INNER_OPTIONS: ReadonlySet<string> = new Set(['-include-pch', '-include', FEATURE])
+const INNER_FLAGS: ReadonlySet<string> = new Set(['-fno-pch-timestamp', '-emit-pch'])
+
+type RoleHandler = (
+  reader: WordReader,
+  family: CompilerFamily,
+  name: string,
+  value: string,
+  args: readonly string[],
+) => void
+
+const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
+  object: (reader) => reader.stopAt('object'),
+  assembly: (reader) => reader.stopAt('assembly'),
+  preprocess: (reader) => reader.stopAt('preprocess'),
+  ask: (reader) => {
+    reader.asks = true
+  },
+  output: (reader, _family, _name, value) => {
+    if (reader.output !== undefined) reader.refuse('unknown-option') // Drivers disagree on which `-o` wins.
+    reader.output = value
+  },
+  language: (reader, _family, _name, value) => reader.language(value),
+  architecture: (reader, _family, _name, _value, args) => {
+    reader.architectures += 1
+    reader.options.push({ args, stage: 'both', ...NO_PATHS })
+    if (reader.architectures > 1) reader.refuse('several-architectures')
+  },
+  dependencies: (reader, _family, name, value, args) => {
+    // A flag has no value; `-MT ''` has an empty one.
+    const valued = args.length > 1 || args[0] !== name
+    if (reader.dependencies.behindDriver && !valued && name !== '-MP') reader.dependencies.contradictory = true
+    if (reader.dependencies.behindDriver && name === '-MF') reader.dependencies.contradictory = true
+    noteDependencyOption(reader.dependencies, name, valued ? value : undefined)
+  },
+  'preprocessor-args': (reader, family, _name, value, args) => {
+    const parts = value.split(',')
+    if (noteDependencyArgs(reader.dependencies, family, parts)) return
+    if (parts.every((part) => /^-[DU]./.test(part))) reader.options.push({ args, stage: 'macro', ...NO_PATHS })
+    else if (parts.every((part) => tunesCode(family, part))) {
+      reader.options.push({ args, stage: 'both' })
+      reader.need('host-specific') // Preprocessed source is compiled without it.
+    } else reader.refuse('unknown-option')
+  },
+  'assembler-args': (reader, _family, _name, value, args) => {
+    // `-Xassembler` passes its value whole, so a comma in it would be part of a listing's name.
+    if (args.length > 1 && listingOf(value)?.path.includes(',')) reader.refuse('extra-output')
+    reader.assemblerArgs(value.split(','), args)
+  },
+  modules: (reader, _family, name, value, args) => reader.moduleOption(name, value, args),
+  'time-trace': (reader, _family, _name, value, args) => reader.timeTrace(value, args),
+  'inner-args': (reader, _family, _name, value, args) => reader.innerArg(value, args),
+  'profile-use': (reader, _family, name, value, args) => {
+    reader.options.push({ args, stage: 'compile', trait: 'one-call' })
+    reader.profilesUsed.push(name.endsWith('=') ? value : '')
+    reader.need('profile')
+  },
+}
+
+/** Whether an argument of `-Wp,` only tunes the compile. gcc passes it to the compiler proper, ahead of all other options. */
+function tunesCode(family: CompilerFamily, arg: string): boolean {
+  const { options, implicitOptions } = FAMILIES[family].driver
+  const meaning = /^-f[\w-]+(?:=[\w-]+)?$/.test(arg) ? matchOption(options, [arg], 0)?.meaning : undefined
+  const isPlain =
+    meaning !== undefined &&
+    'stage' in meaning &&
+    !(meaning.trait || meaning.writes || meaning.names || meaning.needsTree)
+  return implicitOptions === 'specs-files' && isPlain && !LOOKED_FOR.test(arg)
+}
+
+/** Options that other code looks for on the command line, and would miss inside `-Wp,`. */
+const LOOKED_FOR =
+  /^-f(?:no-)?(?:lto|record|verbose|diagnostics|message|caret|show|profile|openmp|random|sanitize|pch|preprocessed|directives|working)/

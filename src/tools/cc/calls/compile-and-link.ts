@@ -1,0 +1,95 @@
+import { sha256 } from '../../../base/digest.ts'
+import { baseName, inFolder, isDevice, isFileName } from '../../../compiler/calls/file-name.ts'
+import type {
+  ClassifiedOption,
+  CompilerCall,
+  CompilerFamily,
+  SeparateCalls,
+} from '../../../compiler/calls/invocation.ts'
+import type { FileReader } from '../../../compiler/calls/local-files.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { CommandLine } from './command-line.ts'
+import { outputsCollide } from './named-files.ts'
+
+/** The options that clang ignores silently in a call that only links. It warns that others, such as `-Wa,`, are unused. */
+const SILENT_IN_LINKS =
+  /^-(?:[fgDUIOG]|m(?!llvm)|W(?!a,)|-?std=|i(?:system|quote|dirafter|nclude|macros|sysroot)|-?(?:target|sysroot|param)|stdlib=|nostd\w*inc|pedantic|(?:ansi|pg|pipe|pthread|w|Qunused-arguments|-no-default-config|-(?:start|end)-no-unused-arguments)$)/
+
+/** Whether the driver would warn about one of these options if the call only linked, which it does not when it also compiles. */
+export function warnsInLink(family: CompilerFamily, options: readonly ClassifiedOption[]): boolean {
+  const mayWarn = ({ stage, args: [option = ''] }: ClassifiedOption) =>
+    stage !== 'link' && !SILENT_IN_LINKS.test(option)
+  return FAMILIES[family].driver.warnsOfUnusedOptions && options.some(mayWarn)
+}
+
+/** A linker option that names a script. `-Ttext` and the like give addresses. */
+const SCRIPT_OPTION = /^(?:-T(?!(?:text|data|bss|\w+-segment)(?:=|$))|-dT|--?(?:default-)?script(?:=|$))/
+/** A script among the linker's own arguments, or a response file, which may name one. */
+const SCRIPT_FILE = /^(?:-l:|[^-]).*\.lds?$|^@(?!(?:rpath|loader_path|executable_path)\b)/
+const OBJECT_OR_LIBRARY = /\.(?:[ao]|lo|obj|lib|res|dll|dylib|tbd|so(?:\.\d+)*)$/i
+
+/**
+ * Whether the link may have a linker script. Its patterns, such as `*.o(.data)` or `*startup*(.text)`, select sections
+ * by the names of the objects, and the driver names its temporary objects differently than we do.
+ */
+export function mayHaveLinkerScript({ options, linkerInputs }: Pick<CommandLine, 'options' | 'linkerInputs'>): boolean {
+  const linkerArgs = options.flatMap(({ stage, args }) => (stage === 'link' ? args.join(',').split(',') : []))
+  // The linker reads an input of any other format as a script.
+  return (
+    linkerArgs.some((arg) => SCRIPT_OPTION.test(arg) || SCRIPT_FILE.test(arg)) ||
+    !linkerInputs.every((name) => OBJECT_OR_LIBRARY.test(name))
+  )
+}
+
+/**
+ * Splits a call that compiles and links into one compile for each source and a link, if these do the same. The objects
+ * are hidden files beside the output. Their names are part of cache keys, so they are the same in every build.
+ */
+export function compilesAndLink(
+  { args, cwd, family }: CompilerCall,
+  files: Pick<FileReader, 'exists' | 'identify'>,
+  line: CommandLine,
+): SeparateCalls | undefined {
+  const { sources, output = 'a.out', options, dependencies, refusal, suffixes, namedOutputs, architectures } = line
+  const names = sources.map(({ name }) => name)
+  if (refusal !== undefined || suffixes.length + namedOutputs.length + architectures > 0) return undefined
+  if (dependencies.headers !== undefined || args.some((arg) => arg === '--' || arg.startsWith('-x'))) return undefined
+  if (options.some(needsOneCall) || warnsInLink(family, options) || mayHaveLinkerScript(line)) return undefined
+  if (![output, ...names].every((name) => isFileName(name) && !isDevice(name))) return undefined
+  // The driver reports missing files first. A source that is named twice may be the value of an option.
+  const isPlainSource = (name: string) =>
+    args.indexOf(name) === args.lastIndexOf(name) && files.exists(inFolder(cwd, name))
+  if (!names.every(isPlainSource)) return undefined
+  // gcc refuses to overwrite a source, but the link would no longer name any.
+  if (outputsCollide(files, cwd, { inputs: [...names, ...line.linkerInputs], outputs: [output] })) return undefined
+
+  const prefix = `${output.slice(0, -baseName(output).length)}.hg-${sha256([output, ...names].join('\0')).slice(0, 12)}`
+  const objects = new Map(names.map((name, index) => [name, `${prefix}-${index}`]))
+  // gcc's specs may let a flag like -shared or -static change the compile. clang would call it unused.
+  const keepsFlags = !FAMILIES[family].driver.warnsOfUnusedOptions
+  const read = options.filter(
+    ({ stage, args: [option = ''] }) => stage !== 'link' || (keepsFlags && LINK_FLAG.test(option)),
+  )
+  return {
+    compiles: [...objects].map(([name, object]) => [
+      '-c',
+      ...read.flatMap((option) => option.args),
+      name,
+      '-o',
+      object,
+    ]),
+    link: {
+      args: args.map((arg) => objects.get(arg) ?? arg),
+      sources: names,
+      objects: [...objects.values()],
+      prefix,
+    },
+  }
+}
+
+const LINK_FLAG = /^-(?:shared|static|(?:no-?|static-)?pie|r)$/
+
+/** Such options record the command line, or name files after the call's output. */
+export function needsOneCall({ trait, stage, args: [option = ''] }: ClassifiedOption): boolean {
+  return trait === 'one-call' && stage !== 'link' && !option.startsWith('-flto')
+}

@@ -1,0 +1,21 @@
+import { resolve } from 'node:path'
+import { inFolder, isDevice } from '../../../compiler/calls/file-name.ts'
+import type { FileReader } from '../../../compiler/calls/local-files.ts'
+
+type Files = Pick<FileReader, 'identify'>
+
+/** Whether an output is the same file as an input or as another output, however their names are spelled. */
+export function outputsCollide(
+  files: Files,
+  cwd: string,
+  { inputs, outputs }: { readonly inputs: readonly string[]; readonly outputs: readonly string[] },
+): boolean {
+  const idOf = (name: string) => files.identify?.(inFolder(cwd, name))?.id ?? resolve(cwd, name)
+  const written = new Set(outputs.map(idOf))
+  return written.size < outputs.length || inputs.some((name) => written.has(idOf(name)))
+}
+
+/** Whether a name leads to something other than a regular file. A pipe, for one, can be read only once. */
+export function isSpecialFile(files: Files, cwd: string, name: string): boolean {
+  return isDevice(name) || files.identify?.(inFolder(cwd, name))?.isRegular === false
+}

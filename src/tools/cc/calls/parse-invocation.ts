@@ -1,0 +1,399 @@
+import { resolve } from 'node:path'
+import { compilesCxx, isAppleTarget, targetOf } from '../../../compiler/calls/call-target.ts'
+import { baseName, inFolder, isDevice, isFileName, STDOUT_NAME, withSuffix } from '../../../compiler/calls/file-name.ts'
+import type {
+  CompileInvocation,
+  CompilerCall,
+  Invocation,
+  LocalInvocation,
+} from '../../../compiler/calls/invocation.ts'
+import type { FileReader } from '../../../compiler/calls/local-files.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { exportedInterface } from '../../../compiler/calls/module-map.ts'
+import { hasReproducibleInterfaces } from '../../../compiler/calls/module-options.ts'
+import { isPreprocessed } from '../../../compiler/calls/source-language.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { isGuarded, NOTHING_MORE } from '../../../compiler/shown-paths.ts'
+import { type CommandLine, parseCommandLine } from './command-line.ts'
+import { mayHaveLinkerScript, warnsInLink } from './compile-and-link.ts'
+import { isConfigureTest, isStdinTest } from './configure-test.ts'
+import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
+import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
+import { linesOfSources } from './lines-of-sources.ts'
+import { isSpecialFile, outputsCollide } from './named-files.ts'
+import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
+import { hasSpecsInLibraryPath, refusedVariable } from './refused-environment.ts'
+import { expandResponseFiles } from './response-file.ts'
+import { separateCalls } from './separate-compiles.ts'
+import { treeNeed } from './tree-needs.ts'
+
+export type { FileReader } from '../../../compiler/calls/local-files.ts'
+
+/**
+ * Classifies a compiler call as a distributable compile or as a local call with a reason. File access is minimal: it
+ * reads the call's `@file`s and checks a few paths, such as the output and precompiled forms of forced includes.
+ */
+export function parseInvocation(call: CompilerCall, files: FileReader): Invocation {
+  const args = expandResponseFiles(call.args, call.cwd, files)
+  if (typeof args === 'string') return local(args, 'heavy')
+  const line = parseCommandLine(call.family, args, compilesCxx(call))
+  return (
+    dependencyList(call, files, args, line) ??
+    dependencyLists(call, files, args, line) ??
+    moduleScan(call, files, args, line) ??
+    preprocessorTest(call, files, args, line) ??
+    notACompile(call, line) ??
+    configureTest(call, files, args, line) ??
+    precompiledHeader(call, files, args, line) ??
+    severalCompiles(call, files, args, line) ??
+    refusedCall(call, files, line) ??
+    compile(call, files, args, line)
+  )
+}
+
+/** For a compiler that could not be identified: the reason that the arguments alone give to run a call locally. */
+export function apparentReason(call: Pick<CompilerCall, 'args' | 'cwd'>): LocalReason | undefined {
+  if (call.args.some((arg) => arg.startsWith('@'))) return undefined
+  const line = parseCommandLine('clang', call.args, false)
+  const isTest = line.sources.some(({ name }) => isConfigureTest(name, call.cwd))
+  return isTest ? 'configure-test' : notACompile(call, line)?.reason
+}
+
+/** Enough to recognize an option in a message. */
+const CAUSE_MAX_LENGTH = 120
+
+function local(reason: LocalReason, weight: 'light' | 'heavy', cause?: string): LocalInvocation {
+  return { kind: 'local', reason, light: weight === 'light', ...(cause && { cause: cause.slice(0, CAUSE_MAX_LENGTH) }) }
+}
+
+/** Recognizes calls that are not compiles, whatever their other options are. */
+function notACompile({ cwd }: Pick<CompilerCall, 'cwd'>, line: CommandLine): LocalInvocation | undefined {
+  const { asks, mode, sources, readsStdin, linkerInputs, refusal } = line
+  if (asks) return local('not-a-compile', 'light')
+  if (mode === 'preprocess') return local('preprocess-only', 'light')
+  if (readsStdin) return local(isStdinTest(line) ? 'configure-test' : 'stdin-source', 'heavy')
+  if (sources.length > 0) return undefined
+  // Without a source, unknown options do not matter: configure scripts try `gcc -V` and `gcc -qversion`.
+  if (linkerInputs.length === 0) return local(refusal === 'not-a-compile' ? refusal : 'no-source', 'light')
+  if (mode === 'link') return local('not-a-compile', 'heavy')
+  // libtool tests whether the compiler accepts `conftest.rc`.
+  if (linkerInputs.some((name) => isConfigureTest(name, cwd))) return local('configure-test', 'light')
+  return local('unknown-language', 'heavy')
+}
+
+/** Recognizes `-MM x.c -o x.d` and `-MM x.c > x.d`, which list dependencies without compiling. */
+function dependencyList(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  if (!listsDependencies(call, args, line)) return undefined
+  const written = { ...line, mode: 'assembly', dependencies: noDependencyOptions() } as const
+  const invocation = refusedCall(call, files, line) ?? readCompile(call, files, args, written)
+  if (invocation.kind === 'local') return undefined
+  const output = line.output ?? STDOUT_NAME
+  return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
+}
+
+/** Recognizes `-MM *.c > x.d`. Compilers process the sources in order and continue after one that fails. */
+function dependencyLists(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  const { sources, output, explicitLanguage } = line
+  const names = sources.map(({ name }) => name)
+  if (names.length < 2 || output !== undefined || !listsDependencies(call, args, line)) return undefined
+  // An old gcc checks them too. It then prints a message of its own, after which a split call runs again as one.
+  const stops =
+    FAMILIES[call.family].driver.checksSourcesFirst && !names.every((name) => files.exists(inFolder(call.cwd, name)))
+  const lines = !stops && explicitLanguage === undefined ? linesOfSources(args, names) : undefined
+  const lists = lines?.map((line) =>
+    dependencyList({ ...call, args: line }, files, line, parseCommandLine(call.family, line, compilesCxx(call))),
+  )
+  const localOnlyCalls = lists?.flatMap((list) => list?.localOnly ?? []) ?? []
+  return localOnlyCalls.length === names.length
+    ? { ...local('preprocess-only', 'light'), lists: localOnlyCalls }
+    : undefined
+}
+
+/** Recognizes gcc's `-E -fdeps-file=`, which CMake runs for every C++20 source before it compiles any. */
+function moduleScan(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  const { modules, output, asks, readsStdin, namedOutputs } = line
+  if (modules?.kind !== 'scan' || output === undefined || asks || readsStdin || namedOutputs.length > 1)
+    return undefined
+  if (args.some((arg) => arg !== '-E' && PREPROCESSING.has(arg)) || call.env.has('CXX_MODULE_MAPPER')) return undefined
+  // Files beside the output, such as `.dwo`, come from later stages.
+  const written = { ...line, mode: 'object', suffixes: [] } as const
+  const invocation = refusedCall(call, files, written) ?? readCompile(call, files, args, written)
+  if (invocation.kind === 'local') return undefined
+  return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies' } }
+}
+
+/** Whether the call does nothing but list what its sources include. */
+function listsDependencies(call: CompilerCall, args: readonly string[], line: CommandLine): boolean {
+  const { mode, asks, dependencies, linkerInputs, readsStdin } = line
+  const asked = args.filter((arg) => PREPROCESSING.has(arg))
+  if (mode !== 'preprocess' || asked.length !== 1 || !LISTS.has(asked[0] ?? '') || asks) return false
+  if (dependencies.headers !== undefined || dependencies.file !== undefined || args !== call.args) return false
+  return linkerInputs.length === 0 && !readsStdin
+}
+
+const LISTS: ReadonlySet<string> = new Set(['-M', '-MM'])
+const PREPROCESSING: ReadonlySet<string> = new Set([...LISTS, '-E', '-MG'])
+
+/** Recognizes a configure test that only preprocesses: `-E conftest.c`, or Meson's `-E -P`. */
+function preprocessorTest(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  const { mode, sources, asks, readsStdin } = line
+  if (mode !== 'preprocess' || args !== call.args || !sources.some(({ name }) => isConfigureTest(name, call.cwd)))
+    return undefined
+  if (asks || readsStdin || args.some((arg) => arg !== '-E' && PREPROCESSING.has(arg))) return undefined
+  // `-P` is refused for compiles, but only leaves out line markers here.
+  const { refusal } = parseCommandLine(
+    call.family,
+    args.map((arg) => (arg === '-P' ? '-E' : arg)),
+    compilesCxx(call),
+  )
+  const written = { ...line, mode: 'assembly', refusal } as const
+  const invocation = refusedCall(call, files, written) ?? readCompile(call, files, args, written)
+  if (invocation.kind === 'local' || invocation.dependency !== undefined || invocation.modules) return undefined
+  const output = line.output ?? STDOUT_NAME
+  return { ...local('configure-test', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
+}
+
+function configureTest(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  if (!line.sources.some(({ name }) => isConfigureTest(name, call.cwd))) return undefined
+  const test = local('configure-test', 'light')
+  const localOnly = localOnlyCall(call, files, args, line)
+  return localOnly === undefined ? test : { ...test, localOnly }
+}
+
+/**
+ * Recognizes a call that builds a precompiled header. It runs locally, where its users wait for it, but the result is
+ * cached. It must have `-o`, because compilers disagree on the default name.
+ */
+function precompiledHeader(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  const { precompiles, mode, output, forcedIncludes } = line
+  if (!precompiles || output === undefined || !(mode === 'object' || mode === 'link')) return undefined
+  if (FAMILIES[call.family].precompiled.chainsForcedIncludes && forcedIncludes.length > 0) return undefined
+  const made = { ...line, precompiles: false, mode: 'object' } as const
+  const invocation = refusedCall(call, files, made) ?? readCompile(call, files, args, made)
+  if (invocation.kind === 'local') return undefined
+  return { ...local('precompiled-header', 'heavy'), localOnly: { ...invocation, mode: 'precompile' } }
+}
+
+/** The call as a single action, including its link step; undefined if it has other effects. */
+function localOnlyCall(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): CompileInvocation | undefined {
+  const invocation = refusedCall(call, files, line) ?? readCompile(call, files, args, line)
+  if (invocation.kind === 'local' || args !== call.args) return undefined
+  if (invocation.mode !== 'link') return invocation
+  const more = line.dependencies.headers !== undefined || invocation.extraOutputs.length > 0 || writesDsym(call, line)
+  return more || !files.mayBeReplaced(inFolder(call.cwd, invocation.output)) ? undefined : invocation
+}
+
+function severalCompiles(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): LocalInvocation | undefined {
+  const isSeveral = line.sources.length > 1
+  // Other calls that link one source are compiles of the mode `link`.
+  const isLink = line.mode === 'link' && (isSeveral || line.options.some(({ trait }) => trait === 'one-call'))
+  if (!(isSeveral || isLink) || args !== call.args || (isLink && writesDsym(call, line))) return undefined
+  const separate = separateCalls(call, files, line, (one) => parseInvocation(one, files))
+  return separate && { ...local(isSeveral ? 'several-sources' : 'not-a-compile', 'heavy'), separate }
+}
+
+/** Finds a reason to run locally in the arguments or the environment. */
+function refusedCall(call: CompilerCall, files: FileReader, line: CommandLine): LocalInvocation | undefined {
+  const { sources, refusal, precompiles, mode, linkerInputs } = line
+  if (sources.length > 1 || (mode !== 'link' && linkerInputs.length > 0)) return local('several-sources', 'heavy')
+  if (refusal !== undefined) return local(refusal, 'heavy', line.refusedOption)
+  if (precompiles) return local('precompiled-header', 'heavy')
+  if (line.modules?.kind === 'named' && !hasReproducibleInterfaces(call.toolchain?.version))
+    return local('modules', 'heavy')
+  if (!sources.every(({ name }) => isFileName(name))) return local('no-source', 'heavy')
+  if (sources.some(({ name }) => isSpecialFile(files, call.cwd, name))) return local('stdin-source', 'heavy')
+  if (line.forcedIncludes.some((name) => isSpecialFile(files, call.cwd, name))) return local('extra-input', 'heavy')
+  const variable = variableObjection(call, files, line)
+  return variable === undefined ? undefined : local('environment', 'heavy', variable)
+}
+
+/** The environment variable that keeps this call local, if any. */
+function variableObjection(call: CompilerCall, files: FileReader, line: CommandLine): string | undefined {
+  const args = line.options.flatMap((option) => option.args)
+  if (takesDeploymentTargetFromEnvironment({ ...call, args })) return 'MACOSX_DEPLOYMENT_TARGET'
+  if (hasSpecsInLibraryPath(call, files)) return 'LIBRARY_PATH'
+  return takesSdkFromEnvironment(call, line) ? 'SDKROOT' : refusedVariable(call.env)
+}
+
+/** `SDKROOT` only matters for Apple's targets, and to clang only without `-isysroot`, which `ImplicitOptions` adds where it can. */
+function takesSdkFromEnvironment(call: CompilerCall, line: CommandLine): boolean {
+  if (!call.env.has('SDKROOT')) return false
+  const hasSysroot = line.options.some(({ trait }) => trait === 'sdk')
+  if (hasSysroot && FAMILIES[call.family].driver.sysrootOverridesSdkRoot) return false
+  const target = callTarget(call, line)
+  return target === undefined || isAppleTarget(target)
+}
+
+function callTarget({ toolchain }: CompilerCall, { options }: CommandLine): string | undefined {
+  return targetOf(
+    options.flatMap(({ args }) => args),
+    toolchain?.target,
+  )
+}
+
+/** For Apple's targets, a driver that compiles with debug information and links also runs dsymutil; one that only links does not. */
+function writesDsym(call: CompilerCall, line: CommandLine): boolean {
+  const level = line.options.findLast(({ args: [option = ''] }) => option.startsWith('-g'))?.args[0]
+  return level !== undefined && level !== '-g0' && isAppleTarget(callTarget(call, line))
+}
+
+function compile(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): CompileInvocation | LocalInvocation {
+  const invocation = readCompile(call, files, args, line)
+  if (invocation.kind === 'local' || invocation.mode !== 'link') return invocation
+  if (writesDsym(call, line)) return local('extra-output', 'heavy')
+  const reason = linkObjection(call, args, invocation.source, line)
+  return reason === undefined ? invocation : local(reason, 'heavy')
+}
+
+function readCompile(
+  call: CompilerCall,
+  files: FileReader,
+  args: readonly string[],
+  line: CommandLine,
+): CompileInvocation | LocalInvocation {
+  const { family, cwd } = call
+  const { mode, sources, options, suffixes, namedOutputs, modules } = line
+  const source = sources[0]
+  if (source === undefined || mode === 'preprocess') return local('no-source', 'heavy')
+  const { name, language } = source
+  if (language === undefined) return local('unknown-language', 'heavy')
+
+  const told = dependencyOutput(line.dependencies, { family, source: name, output: line.output })
+  const output = line.output ?? (mode === 'link' ? 'a.out' : withSuffix(baseName(name), OBJECT_SUFFIX[mode]))
+  const extraOutputs = [...suffixes.map((suffix) => withSuffix(output, suffix)), ...namedOutputs]
+  const exported = modules?.kind === 'map' && exportedInterface(files, cwd, modules.map, name)
+  if (exported) extraOutputs.push(exported)
+  if (told === 'unclear')
+    return local('unknown-option', 'heavy', args.filter((arg) => /^(?:-Wp,)?-M/.test(arg)).join(' '))
+  // Compilers write no dependency file for sources that need no preprocessing.
+  const dependency = isPreprocessed(language) || language === 'assembler' ? undefined : told
+  const reason = outputObjection(
+    call,
+    files,
+    { source: name, linkerInputs: line.linkerInputs },
+    { output, extraOutputs, mode, dependency },
+  )
+  if (reason !== undefined) return local(reason, 'heavy')
+  const profiled = { family, mode, source: name, output, cwd, options }
+  if (removesCoverage(profiled, args, files, suffixes)) return local('profile', 'heavy')
+  return {
+    kind: 'compile',
+    family,
+    language,
+    source: name,
+    mode,
+    output,
+    extraOutputs,
+    extraInputs: [...line.namedInputs, ...line.precompiled, ...profileInputs(line.profilesUsed, profiled)],
+    precompiled: line.precompiled,
+    ...(modules && { modules }),
+    needsTree: treeNeed(call, files, line, language, told),
+    dependency,
+    options,
+    args,
+  }
+}
+
+const OBJECT_SUFFIX = { object: '.o', assembly: '.s' } as const
+
+/** Outputs are renamed into place, so anything already at their paths must be a regular file. */
+function outputObjection(
+  { cwd }: CompilerCall,
+  files: FileReader,
+  { source, linkerInputs }: { readonly source: string; readonly linkerInputs: readonly string[] },
+  {
+    output,
+    extraOutputs,
+    mode,
+    dependency,
+  }: Pick<CompileInvocation, 'output' | 'extraOutputs' | 'mode' | 'dependency'>,
+): LocalReason | undefined {
+  if ([output, ...extraOutputs].some((name) => !isFileName(name) || isDevice(name))) return 'output-not-a-file'
+  if (extraOutputs.length > 0 && mode !== 'object') return 'extra-output'
+  const written = [output, ...(dependency === undefined ? [] : [dependency.path]), ...extraOutputs]
+  if (outputsCollide(files, cwd, { inputs: [source, ...linkerInputs], outputs: written })) return 'output-not-a-file'
+  const named = [source, ...written].map((name) => resolve(cwd, name))
+  // Workers reject client files in their own system directories. Devices were checked above or are left to the linker.
+  if ([cwd, ...named].some((path) => isGuarded(path, NOTHING_MORE) && !isDevice(path))) return 'system-folder'
+  // The local linker writes the executable itself.
+  if (mode === 'link') return undefined
+  const replaced = written.filter((name) => !isDevice(name))
+  return replaced.every((name) => files.mayBeReplaced(inFolder(cwd, name))) ? undefined : 'output-not-a-file'
+}
+
+/** Whether gcc would delete an existing `.gcda` file. With `-frandom-seed` it has no stamp to detect stale data by. */
+function removesCoverage(
+  profiled: ProfileContext,
+  args: readonly string[],
+  files: FileReader,
+  suffixes: readonly string[],
+): boolean {
+  if (FAMILIES[profiled.family].outputs.profileFormat !== 'gcda' || !suffixes.includes('.gcno')) return false
+  if (!args.some((arg) => arg.startsWith('-frandom-seed'))) return false
+  return countFiles(profiled).some((path) => files.exists(inFolder(profiled.cwd, path)))
+}
+
+/** A call that compiles and links can be split only if the compile writes nothing but its object. */
+function linkObjection(
+  { args: given, family }: CompilerCall,
+  args: readonly string[],
+  source: string,
+  { options, suffixes, namedOutputs, dependencies, architectures, linkerInputs }: CommandLine,
+): LocalReason | undefined {
+  const localOnly =
+    suffixes.length + namedOutputs.length > 0 ||
+    architectures > 0 ||
+    dependencies.headers !== undefined ||
+    options.some(({ trait }) => trait === 'one-call') ||
+    warnsInLink(family, options) ||
+    mayHaveLinkerScript({ options, linkerInputs }) ||
+    args !== given || // The expanded `@file` may be too long for a command line.
+    args.includes('--') || // The link command may need `-x none`, which cannot follow `--`.
+    args.indexOf(source) !== args.lastIndexOf(source)
+  return localOnly ? 'not-a-compile' : undefined
+}

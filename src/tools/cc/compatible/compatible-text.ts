@@ -1,0 +1,20 @@
+import { asBuffer } from '../../../base/bytes.ts'
+import type { ShippableText } from '../preprocessed/shippable-text.ts'
+
+/** Checks the output of `preprocessArgs`, and prepares it for a compatible compiler. */
+export function compatibleText(output: Uint8Array): ShippableText {
+  const bytes = asBuffer(output)
+  if (bytes.includes('.incbin')) return { kind: 'local', reason: 'assembler-input' }
+  if (bytes.includes('#pragma clang module')) return { kind: 'local', reason: 'modules' }
+  if (!MACRO_PRAGMAS.some((pragma) => bytes.includes(pragma))) return { kind: 'text', bytes }
+  const text = bytes.toString('latin1').replaceAll(MINGW_PACKING, '#pragma pack(push,8)')
+  return NAMES_MACRO.test(text)
+    ? { kind: 'local', reason: 'text-unfit' }
+    : { kind: 'text', bytes: Buffer.from(text, 'latin1') }
+}
+
+/** `-E` leaves the macros in these pragmas unexpanded, and the worker would silently take one for a label or a name. */
+const MACRO_PRAGMAS = ['#pragma pack', '#pragma weak', '#pragma redefine_extname']
+const NAMES_MACRO = /^[ \t]*#pragma (?:pack\b.*\b(?!(?:push|pop|show)\b)[A-Za-z_]|weak\b|redefine_extname\b)/m
+/** Nearly every header of MinGW has this, and defines the macro as 8. */
+const MINGW_PACKING = /#pragma pack\(push, ?_CRT_PACKING\)/g

@@ -1,0 +1,264 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import { messageOf } from '../../../base/errors.ts'
+import { pause } from '../../../base/repeat.ts'
+import { RunningTasks } from '../../../base/running-tasks.ts'
+import type { SavedStateComponents } from '../../../base/saved-state.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import { isClang, offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
+import type { KnownPeer } from '../../../scheduler/peers/peer-table.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
+import type { CompileNeeds } from './options.ts'
+import { clientKey, probeClient } from './probe-client.ts'
+import type { CompatibleClient, CompilerUse, QualifiedCompilers } from './qualified-compilers.ts'
+import type { Probe, ProbeFailure, RunProbe } from './run-probe.ts'
+import { type Subject, subjectKey, VERDICTS_MAX, type Verdict, Verdicts } from './verdicts.ts'
+
+export interface QualificationsComponents extends SavedStateComponents {
+  /** The peers that may get compiles. */
+  readonly peers: { schedulable(): readonly Pick<KnownPeer, 'id' | 'announcement'>[] }
+  readonly runProbe: RunProbe
+}
+
+/** What is known of one probe. `unanswered`: its last attempt was inconclusive. */
+export interface ProbeState extends Subject {
+  readonly state: 'running' | 'passed' | 'failed' | 'unanswered'
+  readonly failure?: ProbeFailure | undefined
+}
+
+type Pair = Pick<Probe, 'client' | 'peer' | 'llvmMajor'>
+
+/** Whether a compile has asked for a probe, or it runs between builds. */
+type Cause = 'compile' | 'early'
+
+interface RunningProbe {
+  readonly subject: Subject
+  readonly ended: Promise<void>
+  /** Until when a call may wait for it. */
+  readonly awaitedUntil: number
+}
+
+interface Unanswered {
+  readonly subject: Subject
+  readonly why: string
+  readonly inARow: number
+  readonly at: number
+}
+
+/** Each costs the client two processes at a time. Others start when a later compile asks. */
+export const PROBES_AT_ONCE = 4
+/** A probe takes a second or two, but a virus scanner may hold up the first run of a peer's compiler. */
+export const PROBE_AWAITED_MS = 10_000
+/** An answer is reused for this long, so that a compile does not walk the whole mesh. */
+const ANSWER_FRESH_MS = 250
+const REMEMBERED_MAX = 64
+/** Each costs three probes of every new compiler. */
+const USES_MAX = 4
+
+const DAY_MS = 86_400_000
+/** The client's linker and libraries change without its compiler. A compiler stays qualified while it is probed again. */
+const PASSED_AGAIN_MS = 7 * DAY_MS
+/** Pauses grow fourfold. A failure may end when the user installs a linker or library; silence, at any moment. */
+const RETRY = {
+  failed: { firstMs: 60_000, maxMs: DAY_MS },
+  unanswered: { firstMs: 1_000, maxMs: 600_000 },
+} as const
+
+/**
+ * Decides which compilers of peers may compile for the client's: those of the same major version of LLVM that pass the
+ * probes.
+ */
+export class Qualifications implements QualifiedCompilers {
+  readonly #components: QualificationsComponents
+  readonly #verdicts: Verdicts
+  readonly #running = new Map<string, RunningProbe>()
+  /** The node's environment may be to blame for these, so they get no verdict until a compile asks. */
+  readonly #failedEarly = new AgingMap<string, true>(VERDICTS_MAX)
+  readonly #uses = new AgingMap<string, CompilerUse & { readonly at: number }>(USES_MAX)
+  /** By subject and peer, because another peer with the same compiler may answer. */
+  readonly #unanswered = new AgingMap<string, Unanswered>(REMEMBERED_MAX)
+  /** The client keys that each recent build has asked about. */
+  readonly #builds = new AgingMap<string, ReadonlySet<string>>(REMEMBERED_MAX)
+  /** The clang that each recent build used last, with or without compatible compilers. */
+  readonly #clangs = new AgingMap<string, Toolchain>(REMEMBERED_MAX)
+  #lastClang: Toolchain | undefined
+  readonly #tasks = new RunningTasks()
+  readonly #stopping = new AbortController()
+  #answers = newAnswers()
+
+  constructor(components: QualificationsComponents) {
+    this.#components = components
+    this.#verdicts = new Verdicts(components)
+  }
+
+  noteUse(toolchain: Toolchain, build: string | undefined): void {
+    if (!isClang(toolchain)) return
+    this.#lastClang = toolchain
+    if (build !== undefined) this.#clangs.set(build, toolchain)
+  }
+
+  /** The clang that a build used last, or that any build did. */
+  usedClang(build?: string): Toolchain | undefined {
+    return build === undefined ? this.#lastClang : this.#clangs.get(build)
+  }
+
+  qualified(client: CompatibleClient, needs: CompileNeeds): readonly AnnouncedToolchain[] {
+    const key = clientKey(client)
+    const build = client.env.get('HG_BUILD') ?? ''
+    if (!this.#builds.get(build)?.has(key))
+      this.#builds.set(build, new Set([key, ...(this.#builds.get(build) ?? [])].slice(0, REMEMBERED_MAX)))
+
+    const question = [key, needs.language, needs.lto].join(' ')
+    const at = this.#components.clock.now()
+    const known = this.#answers.get(question)
+    if (known !== undefined && at - known.at < ANSWER_FRESH_MS) return known.compilers
+    this.#uses.set(`${key} ${needs.language}`, { client, language: needs.language, at })
+    for (const [subject, pair] of this.#due(client, needs)) void this.#start(subject, pair, 'compile')
+    const compilers = this.#verdicts
+      .all()
+      .filter(({ client, language, lto }) => client === key && language === needs.language && lto === needs.lto)
+      .map(({ theirs }) => theirs)
+      .filter((theirs) => subjectsOf(key, theirs, needs).every((each) => this.#verdicts.of(each)?.failure === null))
+    this.#answers.set(question, { at, compilers })
+    return compilers
+  }
+
+  async whenQualified(client: CompatibleClient, needs: CompileNeeds): Promise<readonly AnnouncedToolchain[]> {
+    const { clock } = this.#components
+    const [key, latest] = [clientKey(client), clock.now() + PROBE_AWAITED_MS]
+    const isNeeded = ({ subject }: RunningProbe) =>
+      subject.client === key && subject.language === needs.language && ['none', needs.lto].includes(subject.lto)
+    for (;;) {
+      const compilers = this.qualified(client, needs)
+      const needed = [...this.#running.values()].filter(isNeeded)
+      const leftMs = Math.min(latest, Math.max(...needed.map(({ awaitedUntil }) => awaitedUntil))) - clock.now()
+      if (compilers.length > 0 || leftMs <= 0) return compilers
+      const timer = new AbortController()
+      await Promise.race([pause(clock, leftMs, timer.signal), ...needed.map(({ ended }) => ended)])
+      timer.abort()
+    }
+  }
+
+  /** What builds have asked about in the last day. */
+  recentUses(): readonly CompilerUse[] {
+    return [...this.#uses.values()].filter(({ at }) => this.#components.clock.now() - at < DAY_MS)
+  }
+
+  /** Runs one probe that such a compile would start, unless it has failed before. Resolves to false if there is none. */
+  async probeEarly(client: CompatibleClient, needs: CompileNeeds): Promise<boolean> {
+    const hasFailed = (subject: Subject) =>
+      this.#verdicts.of(subject)?.failure || this.#failedEarly.get(subjectKey(subject))
+    for (const [subject, pair] of this.#due(client, needs)) {
+      const isInVain = subject.lto !== 'none' && this.#verdicts.of({ ...subject, lto: 'none' })?.failure !== null
+      if (isInVain || hasFailed(subject)) continue
+      await this.#start(subject, pair, 'early')
+      return true
+    }
+    return false
+  }
+
+  /** The probes for a build's compilers, or all. Undefined if the build has not asked for compatible compilers. */
+  states(build?: string): readonly ProbeState[] | undefined {
+    const clients = build === undefined ? undefined : this.#builds.get(build)
+    if (build !== undefined && clients === undefined) return undefined
+    const states = new Map<string, ProbeState>()
+    const note = (state: ProbeState) => {
+      const key = subjectKey(state)
+      if (clients?.has(state.client) !== false && states.get(key)?.state !== 'passed') states.set(key, state)
+    }
+    for (const { subject, why } of this.#unanswered.values())
+      note({ ...subject, state: 'unanswered', failure: { fault: 'peer', why } })
+    for (const { failure, ...subject } of this.#verdicts.all())
+      note({ ...subject, state: failure === null ? 'passed' : 'failed', failure: failure ?? undefined })
+    for (const { subject } of this.#running.values()) note({ ...subject, state: 'running' })
+    return [...states.values()]
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(new Error('the node is stopping'))
+    await this.#tasks.ended()
+    await this.#verdicts.flush()
+  }
+
+  /** A peer needs one qualified compiler, so another of that version is probed only when the first has not passed. */
+  *#due(client: CompatibleClient, needs: CompileNeeds): Generator<readonly [Subject, Pair]> {
+    const llvmMajor = llvmMajorOf(client.toolchain)
+    if (llvmMajor === undefined) return
+    const key = clientKey(client)
+    for (const { id: peer, announcement } of this.#components.peers.schedulable()) {
+      const { slots, toolchains } = announcement
+      if (slots === 0 || toolchains.some(({ id }) => id === client.toolchain.id)) continue
+      const hasNotPassed = (subject: Subject) =>
+        this.#verdicts.of(subject)?.failure || this.#unanswered.get(`${subjectKey(subject)} ${peer}`)
+      for (const theirs of toolchains.filter((each) => offeredLlvmMajor(each) === llvmMajor)) {
+        const subjects = subjectsOf(key, theirs, needs)
+        for (const subject of subjects) if (this.#isDue(subject, peer)) yield [subject, { client, peer, llvmMajor }]
+        if (!subjects.some(hasNotPassed)) break
+      }
+    }
+  }
+
+  #isDue(subject: Subject, peer: PeerId): boolean {
+    const { clock } = this.#components
+    const key = subjectKey(subject)
+    if (this.#running.has(key) || this.#running.size >= PROBES_AT_ONCE || this.#stopping.signal.aborted) return false
+    const silence = this.#unanswered.get(`${key} ${peer}`)
+    if (silence !== undefined && clock.now() - silence.at < pauseMs('unanswered', silence.inARow)) return false
+    const verdict = this.#verdicts.of(subject)
+    // The absolute value covers a clock that was set back.
+    return verdict === undefined || Math.abs(clock.wallTime() - verdict.at) >= lifetimeMs(verdict)
+  }
+
+  #start(subject: Subject, pair: Pair, cause: Cause): Promise<void> {
+    const key = subjectKey(subject)
+    const isFirst = !this.#verdicts.of(subject) && !this.#unanswered.get(`${key} ${pair.peer}`)
+    const awaitedUntil = this.#components.clock.now() + (isFirst ? PROBE_AWAITED_MS : 0)
+    const ended = this.#probe(subject, { ...pair, client: probeClient(pair.client) }, cause).finally(() => {
+      this.#running.delete(key)
+      this.#answers = newAnswers()
+    })
+    this.#running.set(key, { subject, ended, awaitedUntil })
+    return this.#tasks.track(ended)
+  }
+
+  /** Never rejects. */
+  async #probe(subject: Subject, pair: Pair, cause: Cause): Promise<void> {
+    const { clock, log, runProbe } = this.#components
+    const { theirs, language, lto } = subject
+    const about = { compiler: theirs.version, language, lto }
+    const attempt = `${subjectKey(subject)} ${pair.peer}`
+    try {
+      const failure = await runProbe({ ...pair, theirs, language, lto }, this.#stopping.signal)
+      if (this.#stopping.signal.aborted) return // Its processes were killed.
+      const inARow = (this.#verdicts.of(subject)?.failure?.inARow ?? 0) + 1
+      if (failure && cause === 'early') this.#failedEarly.set(subjectKey(subject), true)
+      else this.#verdicts.add({ ...subject, failure: failure ? { ...failure, inARow } : null, at: clock.wallTime() })
+      this.#unanswered.delete(attempt)
+      log.info(`a peer’s compiler ${failure ? 'failed' : 'passed'} a probe`, { ...about, ...failure })
+    } catch (error) {
+      const why = messageOf(error)
+      const inARow = (this.#unanswered.get(attempt)?.inARow ?? 0) + 1
+      this.#unanswered.set(attempt, { subject, why, inARow, at: clock.now() })
+      log.info('a probe of a peer’s compiler was inconclusive', { ...about, why })
+    }
+  }
+}
+
+function newAnswers(): AgingMap<string, { readonly at: number; readonly compilers: readonly AnnouncedToolchain[] }> {
+  return new AgingMap(REMEMBERED_MAX)
+}
+
+/** With LTO the linker generates the code, so that probe does not replace the one with a native object. */
+function subjectsOf(client: string, { id, version, target }: AnnouncedToolchain, needs: CompileNeeds): Subject[] {
+  const theirs = { id, version, target }
+  return [...new Set(['none', needs.lto] as const)].map((lto) => ({ client, theirs, language: needs.language, lto }))
+}
+
+function lifetimeMs({ failure }: Verdict): number {
+  return failure === null ? PASSED_AGAIN_MS : pauseMs('failed', failure.inARow)
+}
+
+function pauseMs(after: keyof typeof RETRY, inARow: number): number {
+  return Math.min(RETRY[after].maxMs, RETRY[after].firstMs * 4 ** (inARow - 1))
+}

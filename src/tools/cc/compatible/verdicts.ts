@@ -1,0 +1,71 @@
+import { encode } from 'cborg'
+import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
+import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
+import { count, fields, list, nullable, number, type Shaped, text, word } from '../../../base/shape.ts'
+import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import { decodeAs } from '../../../protocols/notices.ts'
+
+/** Raise it when the file or the probes change: every compiler is then probed again. */
+const FORMAT = FORMAT_VERSIONS['compatible.cbor']
+/** Up to six for each pair of compilers and target. */
+export const VERDICTS_MAX = 512
+/** Enough for a linker's message. */
+const WHY_MAX_LENGTH = 240
+
+const isToolchainId = (value: unknown): value is ToolchainId => text(value)
+const isVerdict = fields({
+  /** Identifies the client's compiler and target. */
+  client: text,
+  theirs: fields({ id: isToolchainId, version: text, target: text }),
+  language: word('c', 'c++'),
+  lto: word('none', 'full', 'thin'),
+  /** Null if the probe passed. */
+  failure: nullable(fields({ fault: word('client', 'peer'), why: text, inARow: count })),
+  /** Milliseconds since 1970. */
+  at: number,
+})
+const isFile = fields({ format: count, verdicts: list(isVerdict, VERDICTS_MAX) })
+
+/** How one probe last ended. */
+export type Verdict = Shaped<typeof isVerdict>
+
+/** What a verdict is about. */
+export type Subject = Omit<Verdict, 'failure' | 'at'>
+
+export function subjectKey({ client, theirs, language, lto }: Subject): string {
+  return [client, theirs.id, language, lto].join(' ')
+}
+
+/** The results of probes, kept across restarts. A file that is damaged or has another format counts as empty. */
+export class Verdicts {
+  readonly #saved: SavedState
+  /** The latest last. */
+  readonly #byKey = new Map<string, Verdict>()
+
+  constructor(components: SavedStateComponents) {
+    this.#saved = new SavedState(components, () => encode({ format: FORMAT, verdicts: this.all() }))
+    const stored = decodeAs(isFile, components.file.read())
+    if (stored?.format === FORMAT) for (const verdict of stored.verdicts) this.#byKey.set(subjectKey(verdict), verdict)
+  }
+
+  of(subject: Subject): Verdict | undefined {
+    return this.#byKey.get(subjectKey(subject))
+  }
+
+  all(): readonly Verdict[] {
+    return [...this.#byKey.values()]
+  }
+
+  add({ failure, ...verdict }: Verdict): void {
+    const key = subjectKey(verdict)
+    this.#byKey.delete(key)
+    this.#byKey.set(key, { ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
+    const [oldest] = this.#byKey.keys()
+    if (this.#byKey.size > VERDICTS_MAX && oldest !== undefined) this.#byKey.delete(oldest)
+    this.#saved.changed()
+  }
+
+  flush(): Promise<void> {
+    return this.#saved.flush()
+  }
+}

@@ -1,0 +1,57 @@
+import type { LinkResults } from '../../cache/link-results.ts'
+import type { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
+import type { ToolchainRegistry } from '../../compiler/toolchain/toolchain-registry.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
+import type { ToolComponents } from '../../scheduler/planning/tool.ts'
+import type { DriverQueries } from './compatible/driver-queries.ts'
+import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
+import type { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
+import type { LinkInputs } from './links/link-inputs.ts'
+import type { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
+import type { LtoCompilers } from './lto/lto-compilers.ts'
+import type { CompatibleLedger } from './plans/compatible-ledger.ts'
+import type { LinkCosts } from './plans/link-costs.ts'
+import type { TreePacker } from './plans/tree-packer.ts'
+import type { ProgramFiles } from './programs/program-inputs.ts'
+import type { ImplicitOptions } from './toolchain/implicit-options.ts'
+import type { LinkedCompiles } from './toolchain/linked-compiles.ts'
+import type { NativeTuning } from './toolchain/native-tuning.ts'
+
+/** What a node needs to use compatible compilers. */
+export interface CompatibleComponents {
+  /** Whether builds use them unless they say otherwise. */
+  readonly byDefault: boolean
+  readonly compilers: QualifiedCompilers
+  readonly drivers: Pick<DriverQueries, 'defaults'>
+  readonly ledger: CompatibleLedger
+}
+
+/** What a node needs to cache links. */
+export interface LinkComponents {
+  readonly inputs: LinkInputs
+  readonly results: LinkResults
+  readonly costs: LinkCosts
+  readonly verdicts: Pick<LinkerVerdicts, 'of'>
+}
+
+/** What the tool for C and C++ uses of a node. */
+export interface CcComponents extends ToolComponents {
+  readonly toolchains: Pick<ToolchainRegistry, 'byDriver' | 'runsOtherPrograms' | 'pathStatesOf'>
+  readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>
+  readonly compatible?: CompatibleComponents | undefined
+  readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
+  readonly nativeTuning: Pick<NativeTuning, 'concrete'>
+  readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
+  readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>
+  readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>
+  readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
+  /** Undefined where links are not cached. */
+  readonly links?: LinkComponents | undefined
+  readonly programFiles: Pick<ProgramFiles, 'gather'>
+
+  /** Whether a peer's compilers print diagnostics in the format that they are asked for. Version 0.1.0 does not. */
+  readonly honoursFormat: (peer: PeerId) => boolean
+  /** Whether it pays to ask the mesh for the results of local-only actions. */
+  readonly localOnlyLookups: LookupThrottle
+}

@@ -1,0 +1,109 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
+import { majorVersion, type Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { FIRST_WITH_LINKS, manualIn } from './gcc-links.ts'
+import { localeByName, type MessageLocale } from './message-locale.ts'
+import { COLOURS_QUERY, expectedColours, TERMINAL_VARIABLES, usesColours } from './terminal-colours.ts'
+
+/** The diagnostics format that a probe of a local compiler found. */
+export interface ProbedFormat {
+  readonly messageLocale: MessageLocale
+  /** The URL prefix of links to options; undefined if only the compiler itself can generate the links. */
+  readonly manual: string | undefined
+}
+
+/**
+ * Runs the compiler with `args` and with `env` applied to the call's environment. Resolves to its output, or to
+ * undefined if it could not be run.
+ */
+export type Ask = (args: readonly string[], env: readonly string[]) => Promise<string | undefined>
+
+/**
+ * Caches the parts of the diagnostics format that depend on what is installed: gcc's language in a locale, and clang's
+ * colours on a terminal. A compiler is probed only when there are diagnostics to show, and results expire.
+ */
+export class DiagnosticsProbe {
+  readonly #clock: Pick<Clock, 'now'>
+  readonly #heard = new AgingMap<string, ProbedFormat & { readonly at: number }>(DIAGNOSTICS_PROBES_MAX / 2)
+  /** The probes in progress; each promise settles when its probe ends. */
+  readonly #listening = new Map<string, Promise<unknown>>()
+  readonly #colours = new AgingMap<string, { readonly colours: boolean; readonly at: number }>(
+    DIAGNOSTICS_PROBES_MAX / 2,
+  )
+
+  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
+    this.#clock = clock
+  }
+
+  /** The last probed message locale, or else the one that the locale's name implies. Starts no process. */
+  messageLocale(toolchain: Toolchain, env: ReadonlyMap<string, string>): MessageLocale {
+    const { messageLocale, sure } = localeByName(env, toolchain)
+    return sure ? messageLocale : (this.#heard.get(localeKey(toolchain, env))?.messageLocale ?? messageLocale)
+  }
+
+  /** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
+  async hear(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<ProbedFormat | undefined> {
+    const key = localeKey(toolchain, env)
+    await this.#listening.get(key)
+    const known = this.#heard.get(key)
+    const now = this.#clock.now()
+    if (known !== undefined && now - known.at < DIAGNOSTICS_PROBE_FRESH_MS) return known
+    const listening = listen(toolchain, env, ask).then((probed) => {
+      if (probed !== undefined) this.#heard.set(key, { ...probed, at: now })
+      return probed
+    })
+    const over = () => this.#listening.delete(key)
+    this.#listening.set(key, listening.then(over, over)) // If this launcher exits, the next caller probes.
+    return listening
+  }
+
+  /** Whether clang uses colours at a terminal: its last answer, else what the terminal's name suggests. Starts no process. */
+  colours(toolchain: Toolchain, env: ReadonlyMap<string, string>): boolean {
+    return (this.#colours.get(terminalKey(toolchain, env)) ?? expectedColours(toolchain, env)).colours
+  }
+
+  /**
+   * Like `colours`, but probes if unsure. `ask` runs the compiler with the terminal as stderr and returns its stdout.
+   */
+  async askColours(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<boolean | undefined> {
+    const expected = expectedColours(toolchain, env)
+    if (expected.sure) return expected.colours
+    const key = terminalKey(toolchain, env)
+    const known = this.#colours.get(key)
+    const now = this.#clock.now()
+    if (known !== undefined && now - known.at < DIAGNOSTICS_PROBE_FRESH_MS) return known.colours
+    const colours = usesColours((await ask(COLOURS_QUERY.args, COLOURS_QUERY.env)) ?? '')
+    if (colours !== undefined) this.#colours.set(key, { colours, at: now })
+    return colours
+  }
+}
+
+async function listen(
+  toolchain: Toolchain,
+  env: ReadonlyMap<string, string>,
+  ask: Ask,
+): Promise<ProbedFormat | undefined> {
+  const speak = majorVersion(toolchain) < FIRST_WITH_LINKS ? SPEAK : [...SPEAK, '-fdiagnostics-urls=always']
+  const own = await ask(speak, [])
+  if (own === undefined) return undefined
+  const manual = manualIn(own, toolchain)
+  const { messageLocale, sure } = localeByName(env, toolchain)
+  if (sure) return { messageLocale, manual }
+  if (own === (await ask(speak, IN_UTF8))) return { messageLocale: 'utf8', manual }
+  return { messageLocale: own === (await ask(speak, ['LC_ALL=C'])) ? 'ascii' : 'other', manual }
+}
+
+/** Makes gcc print a compiler warning, a preprocessor warning and quoted text, without writing any file. */
+const SPEAK = ['-x', 'c', '-fsyntax-only', '/dev/null', '-Wpedantic', '-Wno-such-warning', '-DA=1', '-DA=2']
+const IN_UTF8 = ['LC_ALL=C.UTF-8', 'LANGUAGE']
+
+function localeKey({ id }: Toolchain, env: ReadonlyMap<string, string>): string {
+  return [id, ...LOCALE_VARIABLES.map((name) => env.get(name) ?? '')].join('\n')
+}
+
+const LOCALE_VARIABLES = ['LC_ALL', 'LC_CTYPE', 'LC_MESSAGES', 'LANG', 'LANGUAGE', 'LOCPATH', 'NLSPATH']
+
+function terminalKey({ id }: Toolchain, env: ReadonlyMap<string, string>): string {
+  return JSON.stringify([id, ...TERMINAL_VARIABLES.map((name) => env.get(name))])
+}

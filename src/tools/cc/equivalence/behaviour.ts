@@ -1,0 +1,68 @@
+import { readFile, rm, writeFile } from 'node:fs/promises'
+import { delimiter, join } from 'node:path'
+import { sha256 } from '../../../base/digest.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { objectDigest } from '../../../compiler/formats/object-formats.ts'
+import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
+import { inScratchFolder } from '../../../compiler/toolchain/scratch-folder.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { askToIdentify } from '../../../compiler/toolchain/toolchain-question.ts'
+import { PROBE_C, PROBE_CXX, PROBE_RUNS, type ProbeRun } from './probes.ts'
+
+export interface BehaviourComponents {
+  readonly processes: ToolchainProcesses
+  readonly temporaryFolder: string
+}
+
+/** A compiler and the arguments that precede all others in each of its calls. */
+export interface CalledCompiler extends Pick<Toolchain, 'driver' | 'assemblerFolder' | 'family'> {
+  readonly args: readonly string[]
+}
+
+/**
+ * Fingerprints a compiler by its output for fixed sources. Compilers with equal fingerprints are taken to produce equal
+ * objects. Takes a second or two of CPU. Rejects if the compiler does not answer.
+ */
+export function behaviourOf(components: BehaviourComponents, compiler: CalledCompiler): Promise<string> {
+  const { processes, temporaryFolder } = components
+  const { driver, family, args } = compiler
+  return inScratchFolder(temporaryFolder, async (folder) => {
+    const env = { PATH: programFolders(compiler).join(delimiter), LC_ALL: 'C', TMPDIR: folder }
+    const ask = (more: readonly string[]) => askToIdentify(processes, [driver, ...args, ...more], { cwd: folder, env })
+    await writeFile(join(folder, 'probe.c'), PROBE_C)
+    await writeFile(join(folder, 'probe.cc'), PROBE_CXX)
+    const lines: string[] = []
+    for (const language of ['c', 'c++'] as const) {
+      const { exitCode, stdout } = await ask(['-nostdinc', '-O2', '-dM', '-E', '-x', language, '/dev/null'])
+      lines.push(`macros ${language} ${exitCode} ${sha256(stdout)}`)
+    }
+    for (const run of PROBE_RUNS) lines.push(await compiled(run, folder, ask))
+    if (FAMILIES[family].driver.runsAssembler)
+      lines.push(`as ${await assembler(components, await ask(['-print-prog-name=as']), env)}`)
+    return lines.join('\n')
+  })
+}
+
+async function compiled(
+  { source, args }: ProbeRun,
+  folder: string,
+  ask: (args: readonly string[]) => Promise<{ readonly exitCode: number }>,
+): Promise<string> {
+  const file = source === 'c' ? 'probe.c' : 'probe.cc'
+  const mapped = `-fdebug-prefix-map=${folder}=/probe`
+  const { exitCode } = await ask([mapped, ...args, '-x', source, '-c', file, '-o', 'probe.o'])
+  const object = exitCode === 0 ? objectDigest(await readFile(join(folder, 'probe.o'))) : 'none' // gcc may lack C++ support.
+  await rm(join(folder, 'probe.o'), { force: true })
+  return `${source} ${args.join(' ')} ${object}`
+}
+
+/** The assembler's version line. Two versions may differ in ways that the probes do not cover. */
+async function assembler(
+  { processes, temporaryFolder }: BehaviourComponents,
+  { stdout }: { readonly stdout: string },
+  env: Readonly<Record<string, string>>,
+): Promise<string> {
+  const answer = await askToIdentify(processes, [stdout.trim() || 'as', '--version'], { cwd: temporaryFolder, env })
+  return answer.stdout.split('\n')[0] ?? ''
+}

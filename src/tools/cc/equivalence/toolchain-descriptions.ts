@@ -1,0 +1,85 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { withDeadline } from '../../../base/deadline.ts'
+import { messageOf } from '../../../base/errors.ts'
+import { TOOLCHAIN_DESCRIPTION_MAX_BYTES, TOOLCHAIN_DESCRIPTION_MS, TOOLCHAINS_MAX } from '../../../base/limits.ts'
+import type { Logger } from '../../../base/log.ts'
+import type { Toolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import type { Mesh, MeshSession, PeerId } from '../../../protocols/mesh.ts'
+import { type BehaviourComponents, behaviourOf } from './behaviour.ts'
+import {
+  COMPILER_PROTOCOL,
+  decodeDescription,
+  decodeDescriptionRequest,
+  encodeDescription,
+  encodeDescriptionRequest,
+} from './description-protocol.ts'
+import type { ToolchainDescription } from './equivalence.ts'
+
+export interface ToolchainDescriptionsComponents extends BehaviourComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly mesh: Pick<Mesh, 'handle' | 'open'>
+  readonly toolchains: {
+    all(): readonly Toolchain[]
+    identityOf(toolchain: Toolchain): Promise<string | undefined>
+  }
+}
+
+/** Describes this machine's compilers to peers, and asks for descriptions of theirs. Serves COMPILER_PROTOCOL. */
+export class ToolchainDescriptions {
+  readonly #components: ToolchainDescriptionsComponents
+  /** Each is computed once, on the first request. */
+  readonly #own = new AgingMap<ToolchainId, Promise<ToolchainDescription | undefined>>(TOOLCHAINS_MAX)
+  /** Compilers are probed one at a time, to keep the load low. */
+  #latest: Promise<unknown> = Promise.resolve()
+
+  constructor(components: ToolchainDescriptionsComponents) {
+    this.#components = components
+    components.mesh.handle(COMPILER_PROTOCOL, (session) => this.#answer(session))
+  }
+
+  /** Undefined for a compiler that this machine lacks or that does not answer. */
+  of(id: ToolchainId): Promise<ToolchainDescription | undefined> {
+    const known = this.#own.get(id)
+    if (known !== undefined) return known
+    const description = this.#latest.then(() => this.#make(id)).catch(() => undefined)
+    this.#latest = description
+    this.#own.set(id, description)
+    void description.then((made) => made === undefined && this.#own.delete(id)) // It may answer next time.
+    return description
+  }
+
+  /** A peer's description of one of its compilers, if it has one. */
+  async ask(peer: PeerId, id: ToolchainId, signal: AbortSignal): Promise<ToolchainDescription | undefined> {
+    const { clock, log, mesh } = this.#components
+    let session: MeshSession | undefined
+    try {
+      return await withDeadline(clock, TOOLCHAIN_DESCRIPTION_MS, signal, async (deadline) => {
+        session = await mesh.open(peer, COMPILER_PROTOCOL, deadline)
+        await session.write(encodeDescriptionRequest(id), deadline)
+        const frame = await session.read(TOOLCHAIN_DESCRIPTION_MAX_BYTES, deadline)
+        return frame === undefined ? undefined : decodeDescription(frame)
+      })
+    } catch (error) {
+      log.debug('a peer did not describe its compiler', { peer, why: messageOf(error) })
+      return undefined
+    } finally {
+      session?.abort(new Error('the exchange is over'))
+    }
+  }
+
+  async #answer(session: MeshSession): Promise<void> {
+    const frame = await session.read(TOOLCHAIN_DESCRIPTION_MAX_BYTES)
+    if (frame !== undefined) await session.write(encodeDescription(await this.of(decodeDescriptionRequest(frame))))
+    await session.close()
+  }
+
+  async #make(id: ToolchainId): Promise<ToolchainDescription | undefined> {
+    const { toolchains } = this.#components
+    const toolchain = toolchains.all().find((each) => each.id === id)
+    const identity = toolchain && (await toolchains.identityOf(toolchain))
+    if (toolchain === undefined || identity === undefined) return undefined
+    return { identity, behaviour: await behaviourOf(this.#components, { ...toolchain, args: [] }) }
+  }
+}

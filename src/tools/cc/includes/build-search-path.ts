@@ -1,0 +1,128 @@
+import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { CPATH_MARK, type DefaultSearchPath } from '../../../compiler/includes/default-search-path.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import type { IncludeOptions } from './include-options.ts'
+import type { SearchFolder, SearchPath } from './search-path.ts'
+
+export interface SearchPathParts {
+  readonly family: CompilerFamily
+  readonly cwd: string
+  readonly options: IncludeOptions
+  readonly defaults: DefaultSearchPath
+  /** The directories added by `CPATH`, `C_INCLUDE_PATH` and similar variables. */
+  readonly environment: { readonly bracket: readonly string[]; readonly system: readonly string[] }
+}
+
+/** Returns an id that all paths to the same directory share, or undefined if `path` is not a directory. */
+export type FolderIdentity = (path: string) => string | undefined
+
+/**
+ * Builds the search path as gcc's `merge_include_chains` and clang's `InitHeaderSearch` do: absent and duplicate
+ * directories are dropped, and a system directory wins over a non-system duplicate. Returns undefined if part of the
+ * path cannot be determined.
+ */
+export function buildSearchPath(parts: SearchPathParts, identityOf: FolderIdentity): SearchPath | undefined {
+  const chains = chainsOf(parts)
+  if (chains === undefined) return undefined
+  const { quote, bracket, system } = chains
+  const identities = new Map([...quote, ...bracket, ...system].map(({ path }) => [path, identityOf(path)]))
+  // A directory may be searched both for headers and for frameworks.
+  const identity = ({ path, framework }: SearchFolder) => `${framework} ${identities.get(path)}`
+  const exists = ({ path }: SearchFolder) => identities.get(path) !== undefined
+
+  const systemChain = unique(system.filter(exists), identity)
+  const systems = new Set(systemChain.map(identity))
+  const bracketChain = unique(bracket.filter(exists), identity).filter((folder) => !systems.has(identity(folder)))
+  const quoteChain = unique(quote.filter(exists), identity).filter(
+    (folder) => !FAMILIES[parts.family].includes.dropsSystemQuoteFolders || !systems.has(identity(folder)),
+  )
+  const folders = [...quoteChain, ...bracketChain, ...systemChain]
+  const absent = [...identities]
+    .flatMap(([path, found]) => (found === undefined ? [path] : []))
+    .concat(parts.defaults.absent)
+  return finish(parts, folders, quoteChain.length, absent)
+}
+
+function finish(
+  { cwd, options }: SearchPathParts,
+  folders: readonly SearchFolder[],
+  bracketStart: number,
+  absent: readonly string[],
+): SearchPath {
+  const embedFolders = options.embed.map((folder) => folderPath(cwd, folder))
+  const { skipsIncluder } = options
+  const key = JSON.stringify([
+    folders.map(({ path, framework }) => [path, framework]),
+    bracketStart,
+    skipsIncluder,
+    embedFolders,
+  ])
+  return { key, folders, bracketStart, skipsIncluder, embedFolders, absent }
+}
+
+interface Chains {
+  readonly quote: readonly SearchFolder[]
+  readonly bracket: readonly SearchFolder[]
+  readonly system: readonly SearchFolder[]
+}
+
+function chainsOf({ family, cwd, options, defaults, environment }: SearchPathParts): Chains | undefined {
+  const hasFrameworks = options.frameworks.length + options.systemFrameworks.length > 0
+  if (hasFrameworks && !FAMILIES[family].includes.searchesFrameworks) return undefined
+  let isSupported = options.unsupported === undefined
+  const given = (kind: 'bracket' | 'other', paths: readonly string[]): readonly SearchFolder[] =>
+    paths.flatMap((path) => {
+      const length = sysrootMark(family, kind, path)
+      // A compiler does not report its built-in sysroot.
+      if (length > 0 && options.sysroot === undefined) isSupported = false
+      const rooted = length === 0 ? path : (options.sysroot ?? '') + path.slice(length)
+      return rooted === '' ? [] : [{ path: folderPath(cwd, rooted), framework: false }]
+    })
+  const own = (paths: readonly string[]) => given('other', paths)
+  const asFrameworks = (paths: readonly string[]) => own(paths).map(({ path }) => ({ path, framework: true }))
+  const frameworksAt = (at: number) =>
+    asFrameworks(options.frameworks.filter(({ position }) => position === at).map(({ path }) => path))
+  const byDefault = defaults.system.map(({ path, framework }) => ({ path: folderPath(cwd, path), framework }))
+  const { bracket: implicit = [] } = defaults
+  const added = implicit.includes(CPATH_MARK) ? implicit : [CPATH_MARK, ...implicit]
+  const chains = {
+    quote: [...own(options.quote), ...own(defaults.quote)],
+    bracket: [
+      ...options.bracket.flatMap((path, at) => [...frameworksAt(at), ...given('bracket', [path])]),
+      ...frameworksAt(options.bracket.length),
+      ...own(added.flatMap((path) => (path === CPATH_MARK ? environment.bracket : path))),
+    ],
+    system: [
+      ...own(options.system),
+      ...asFrameworks(options.systemFrameworks),
+      ...own(environment.system),
+      ...byDefault,
+      ...own(options.after),
+    ],
+  }
+  return isSupported ? chains : undefined
+}
+
+/** The length of the prefix of `path` that stands for the sysroot; 0 if there is none. */
+function sysrootMark(family: CompilerFamily, kind: 'bracket' | 'other', path: string): number {
+  return FAMILIES[family].includes.sysrootPrefixes[kind].find((prefix) => path.startsWith(prefix))?.length ?? 0
+}
+
+function folderPath(cwd: string, path: string): string {
+  const absolute = absolutePath(cwd, path)
+  return absolute.length > 1 ? absolute.replace(/\/\.?$/, '') || '/' : absolute
+}
+
+function unique(
+  folders: readonly SearchFolder[],
+  identity: (folder: SearchFolder) => string | undefined,
+): readonly SearchFolder[] {
+  const seen = new Set<string | undefined>()
+  return folders.filter((folder) => {
+    const found = identity(folder)
+    if (seen.has(found)) return false
+    seen.add(found)
+    return true
+  })
+}

@@ -1,0 +1,332 @@
+import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { ClockMacro, ComputedRequest, IncludeRequest } from '../../../compiler/includes/directive-scan.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { isStandardHeader, isSystemHeader } from '../../../compiler/includes/system-headers.ts'
+import type { Includer } from './candidates.ts'
+import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
+import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
+import type { IncludeGraph, IncludeNode, Resolution } from './include-graph.ts'
+
+/** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
+const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }
+
+export interface ClosureWalkComponents {
+  readonly files: KnownFiles
+  readonly graph: IncludeGraph
+}
+
+/** A computed include and the file that contains it. */
+export interface PendingInclude {
+  readonly includer: Includer
+  readonly request: ComputedRequest
+}
+
+/** One traversal of the include graph, from a source through everything that it may include. */
+export class ClosureWalk {
+  readonly #files: KnownFiles
+  readonly #graph: IncludeGraph
+  readonly #request: ClosureRequest
+  /** Marks the objects that this traversal has visited, which is cheaper than a visited set. */
+  readonly #mark: number
+  readonly #found: FileEntry[] = []
+  readonly #texts: FileEntry[] = []
+  readonly #missing: FileEntry[] = []
+  readonly #precompiled: FileEntry[] = []
+  readonly #stack: IncludeNode[] = []
+  /** Files already followed, by directory identity and name: `a/../b/x.h` and `b/x.h` have the same includes. */
+  readonly #followed = new Set<string>()
+  /** Framework bundles that contain a found file and have not been examined yet. */
+  readonly #newBundles: string[] = []
+  readonly #bundles = new Set<string>()
+  /** The `Frameworks` directories of bundles, each with the number of `#unfound` that were looked for in it. */
+  readonly #umbrellas = new Map<string, number>()
+  /** Requests for `Name/x.h` that were not found on the search path. */
+  readonly #unfound: IncludeRequest[] = []
+  readonly computed: PendingInclude[] = []
+  /** Macros that expand to the date or time, if they are used. */
+  readonly clockMacros: ClockMacro[] = []
+  /** Whether a file is included by the assembler's `.include`. */
+  includesAssembly = false
+  #unresolved: UnresolvedReason | undefined
+  #orphan: FileEntry | undefined
+  #blocked: FileEntry | undefined
+  #listsFolder = false
+  #usesDate = false
+  #usesTime = false
+  #usesTimestamp = false
+  #usesModules = false
+  #namesFiles = false
+  #marksSystem = false
+
+  constructor({ files, graph }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
+    this.#files = files
+    this.#graph = graph
+    this.#request = request
+    this.#mark = mark
+  }
+
+  /** Visits the source, the forced includes and everything that they include. */
+  begin(): void {
+    const { family, source, cwd, forcedIncludes, epoch } = this.#request
+    const entry = this.#files.lookup(absolutePath(cwd, source), epoch)
+    if (entry.state !== 'file') {
+      this.giveUp('unreadable')
+      return
+    }
+    // Forced includes are searched from the working directory, not from the source's directory.
+    const commandLine: Includer = { folder: cwd, index: -1, cwd }
+    const main = this.#graph.node(entry, -1)
+    this.#enter(main)
+    const implicit = this.#graph.resolve(commandLine, IMPLICIT_INCLUDE, epoch)
+    this.#take(implicit)
+    const { replacesFirstInclude } = FAMILIES[family].precompiled
+    if (replacesFirstInclude) {
+      // The source itself and the implicit include may be precompiled, too.
+      this.#addPrecompiled([this.#files.entry(`${entry.path}.gch`)])
+      this.#precompiledFor(implicit)
+    }
+    for (const name of forcedIncludes) {
+      const resolution = this.#graph.resolve(commandLine, { start: 'quote', purpose: 'text', name }, epoch)
+      this.#precompiledFor(resolution)
+      this.#take(this.#withoutProgram(resolution))
+    }
+    for (const name of this.#request.probed ?? []) this.#takePath(name, 'presence')
+    this.#walk()
+    // A precompiled header counts only where it is included first.
+    if (replacesFirstInclude && forcedIncludes.length === 0)
+      for (const resolution of main.resolutions) this.#precompiledFor(resolution)
+    this.#walk()
+  }
+
+  follow(includer: Includer, request: IncludeRequest): void {
+    const { family, forcedIncludes, epoch } = this.#request
+    const resolution = this.#graph.resolve(includer, request, epoch)
+    // A computed include may also be the first include.
+    const mayBeFirst = FAMILIES[family].precompiled.replacesFirstInclude && forcedIncludes.length === 0
+    if (mayBeFirst && request.purpose === 'text') this.#precompiledFor(resolution)
+    this.#take(resolution)
+    this.#walk()
+  }
+
+  /**
+   * Adds a file that the compiler reported opening, with everything that it includes. The name that it was included by
+   * is unknown, so the failed lookups of every possible name are recorded.
+   */
+  followReported(path: string): void {
+    const { cwd, searchPath, epoch } = this.#request
+    const absolute = absolutePath(cwd, path)
+    const entry = this.#files.lookup(absolute, epoch)
+    if (entry.state !== 'file') this.giveUp('unreadable')
+    if (entry.mark === this.#mark) return
+    const includer: Includer = { folder: cwd, index: -1, cwd }
+    searchPath.folders.forEach((folder, index) => {
+      if (!absolute.startsWith(`${folder.path}/`)) return
+      const start = index < searchPath.bracketStart ? 'quote' : 'angle'
+      this.follow(includer, { start, purpose: 'text', name: absolute.slice(folder.path.length + 1) })
+    })
+    this.follow(includer, { start: 'quote', purpose: 'text', name: absolute })
+  }
+
+  giveUp(reason: UnresolvedReason): void {
+    this.#unresolved ??= reason
+  }
+
+  get resolved(): boolean {
+    return this.#unresolved === undefined
+  }
+
+  /** The number of files found plus the number of failed lookups. */
+  get size(): number {
+    return this.#found.length + this.#missing.length
+  }
+
+  /** The files that were read as source. */
+  texts(): readonly FileEntry[] {
+    return this.#texts
+  }
+
+  done(): IncludeClosure {
+    return {
+      files: this.#found,
+      missing: this.#missing,
+      unresolved: this.#unresolved,
+      precompiled: this.#precompiled,
+      blocked: this.#blocked,
+      orphan: this.#orphan,
+      listsFolder: this.#listsFolder,
+      usesDate: this.#usesDate,
+      usesTime: this.#usesTime,
+      usesTimestamp: this.#usesTimestamp,
+      usesModules: this.#usesModules,
+      namesFiles: this.#namesFiles,
+      marksSystem: this.#marksSystem,
+    }
+  }
+
+  #enter(node: IncludeNode): void {
+    if (node.mark === this.#mark) return
+    node.mark = this.#mark
+    this.#addFound(node.entry)
+    if (this.#found.length > INCLUDE_CLOSURE_FILES_MAX) this.giveUp('too-many-files')
+    else this.#stack.push(node)
+  }
+
+  #walk(): void {
+    do {
+      this.#walkIncludes()
+      for (const bundle of this.#newBundles.splice(0)) this.#enterBundle(bundle)
+      this.#searchUmbrellas()
+    } while (this.resolved && this.#stack.length + this.#newBundles.length > 0)
+  }
+
+  /** Adds what clang looks at in and around a framework, besides its headers. */
+  #enterBundle(bundle: string): void {
+    const { searchPath, epoch } = this.#request
+    for (const path of hidingBundles(searchPath, bundle)) {
+      const entry = this.#files.lookup(path, epoch)
+      if (entry.state === 'absent') this.#addMissing(entry)
+      else this.giveUp('unreadable')
+    }
+    // This file makes the framework's headers system headers.
+    this.#takePath(`${bundle}/.system_framework`, 'presence')
+    const nested = this.#files.lookup(`${bundle}/Frameworks`, epoch)
+    if (nested.state === 'absent') this.#addMissing(nested)
+    else this.#umbrellas.set(nested.path, 0)
+  }
+
+  /**
+   * clang looks for a header that is not on the search path in the subframeworks of every file on the include stack. The stack
+   * is not known here, so all umbrella frameworks of the closure count.
+   */
+  #searchUmbrellas(): void {
+    for (const [umbrella, searched] of this.#umbrellas) {
+      this.#umbrellas.set(umbrella, this.#unfound.length)
+      for (const request of this.#unfound.slice(searched)) {
+        for (const { folder, name } of frameworkHeaders(umbrella, request.name)) {
+          this.#takePath(`${folder}/${name}`, request.purpose)
+        }
+      }
+    }
+  }
+
+  #takePath(name: string, purpose: IncludeRequest['purpose']): void {
+    const { cwd, epoch } = this.#request
+    this.#take(this.#graph.resolve({ folder: cwd, index: -1, cwd }, { start: 'angle', purpose, name }, epoch))
+  }
+
+  #walkIncludes(): void {
+    const { cwd, epoch } = this.#request
+    for (let node = this.#stack.pop(); node !== undefined && this.resolved; node = this.#stack.pop()) {
+      // Headers that include each other through `..` have infinitely many paths, but each is followed only once.
+      const location = this.#graph.location(node)
+      if (this.#followed.has(location)) continue
+      this.#followed.add(location)
+      const { scan, resolutions, entry, index } = this.#graph.open(node, cwd)
+      if (scan === undefined) {
+        this.giveUp('unreadable')
+        continue
+      }
+      this.#texts.push(entry)
+      if (scan.opaque !== undefined) this.giveUp(scan.opaque)
+      if (scan.usesDate) this.#usesDate = true
+      if (scan.usesTime) this.#usesTime = true
+      if (scan.usesTimestamp) this.#usesTimestamp = true
+      this.clockMacros.push(...scan.clockMacros)
+      if (scan.usesModules) this.#usesModules = true
+      if (scan.namesFiles && !isStandardHeader(entry.path)) this.#namesFiles = true
+      if (scan.marksSystem && !isSystemHeader(entry.path)) this.#marksSystem = true
+      for (const request of scan.computed) {
+        this.computed.push({ includer: { folder: entry.folder.path, index, cwd }, request })
+      }
+      for (const resolution of resolutions) {
+        if (resolution.mark !== this.#mark) this.#take(this.#graph.check(resolution, epoch))
+      }
+    }
+  }
+
+  #take(resolution: Resolution): void {
+    resolution.mark = this.#mark
+    for (const entry of resolution.absent) this.#addMissing(entry)
+    if (this.#missing.length > INCLUDE_CLOSURE_MISSING_MAX) this.giveUp('too-many-files')
+    for (const entry of resolution.present) this.#addFound(entry)
+    for (const node of resolution.nodes) this.#enter(node)
+    const { request, nodes, present } = resolution
+    if (nodes.length + present.length === 0 && request.name.indexOf('/') > 0) this.#unfound.push(request)
+    if (resolution.assembled) this.includesAssembly = true
+    this.#blocked ??= resolution.blocked
+    if (resolution.blocked !== undefined) this.giveUp('unreadable')
+  }
+
+  #addFound(entry: FileEntry): void {
+    if (entry.mark === this.#mark) return
+    entry.mark = this.#mark
+    this.#found.push(entry)
+    for (const bundle of bundlesAround(entry.path)) {
+      if (!this.#bundles.has(bundle)) this.#newBundles.push(bundle)
+      this.#bundles.add(bundle)
+    }
+  }
+
+  #addMissing(entry: FileEntry): void {
+    if (entry.mark === this.#mark) return
+    entry.mark = this.#mark
+    this.#missing.push(entry)
+  }
+
+  #precompiledFor(resolution: Resolution): void {
+    this.#addPrecompiled(this.#graph.precompiledFor(resolution, this.#request.family))
+  }
+
+  #addPrecompiled(entries: readonly FileEntry[]): void {
+    if (this.#request.precompiles) return
+    for (const entry of entries) {
+      const { state } = this.#files.refresh(entry, this.#request.epoch)
+      if (state === 'absent') this.#addMissing(entry)
+      else if (state === 'file') this.#takePrecompiled(entry, this.#hasText(entry) ? 'beside' : 'elsewhere')
+      else this.#takeFromFolder(entry)
+    }
+  }
+
+  /** Takes the one precompiled header for the source's language from a directory of them, as qmake makes it. */
+  #takeFromFolder(folder: FileEntry): void {
+    const { family, precompiledUse: use, epoch } = this.#request
+    const all = FAMILIES[family].precompiled.replacesFirstInclude ? use?.sources.filesIn(folder, epoch) : undefined
+    this.#listsFolder = true
+    if (use === undefined || all === undefined) {
+      this.giveUp('precompiled-folder')
+      return
+    }
+    const fitting = all.filter(({ path }) => (use.sources.get(path) ?? use).language === use.language)
+    for (const entry of fitting) this.#takePrecompiled(entry, 'elsewhere')
+    if (fitting.length > 1 || (use.warns && fitting.length < all.length)) this.giveUp('precompiled-folder')
+  }
+
+  /** Also follows the header that it was made from, which Meson and qmake keep elsewhere. */
+  #takePrecompiled(entry: FileEntry, text: 'beside' | 'elsewhere'): void {
+    const { precompiledUse, epoch } = this.#request
+    if (text === 'elsewhere') {
+      const source = precompiledUse?.sources.get(entry.path)
+      if (source === undefined) this.#orphan = entry
+      if (source !== undefined && this.#files.lookup(source.path, epoch).state === 'file')
+        this.#takePath(source.path, 'text')
+      else this.giveUp('precompiled-alone')
+    }
+    this.#addFound(entry)
+    this.#precompiled.push(entry)
+  }
+
+  /** qmake passes `-include app` for `app.gch/c++`, and then links the program `app`. It is not an input. */
+  #withoutProgram(resolution: Resolution): Resolution {
+    const use = this.#request.precompiledUse
+    if (use === undefined || use.onlyPreprocesses || !this.#listsFolder || this.#precompiled.length === 0)
+      return resolution
+    return { ...resolution, nodes: resolution.nodes.filter(({ entry }) => !use.sources.isProgram(entry)) }
+  }
+
+  /** Whether `x.h` exists next to `x.h.gch`. */
+  #hasText({ path }: FileEntry): boolean {
+    return this.#files.lookup(path.slice(0, path.lastIndexOf('.')), this.#request.epoch).state === 'file'
+  }
+}

@@ -1,0 +1,167 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Sha256Hex } from '../../../base/digest.ts'
+import { INCLUDE_DEFINITIONS_MAX } from '../../../base/limits.ts'
+import type { ComputedRequest, IncludeRequest, SearchStart } from '../../../compiler/includes/directive-scan.ts'
+import { decodeName } from '../../../compiler/includes/header-name.ts'
+import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { readingsOf } from '../../../compiler/includes/source-text.ts'
+import type { HeaderName } from '../../../compiler/includes/text-scanner.ts'
+import { type Definition, type Definitions, definitionFromOption, scanDefinitions } from './scan-definitions.ts'
+import { probeCalls } from './scan-probe-calls.ts'
+
+/** `from` is the directory to search first, if the macro is called in a different file than the one defining it. */
+interface FoundRequest extends IncludeRequest {
+  readonly from?: string
+}
+
+/** The header names that the macro of a computed include may expand to. */
+export interface ComputedNames {
+  readonly requests: readonly FoundRequest[]
+  /** Whether the macro may also expand to something that only a preprocessor can work out. */
+  readonly unresolved: boolean
+}
+
+/** Reserved names, and unreserved ones that compilers predefine anyway and that can occur in `<linux/x.h>`. */
+const PREDEFINED = /^(?:_[_A-Z].*|linux|unix|i386|arm|sparc|sun|vax|mips)$/
+
+/** What is cached per file content: either all its definitions, or names that do not occur in it. */
+type CachedDefinitions = Definitions | Set<string>
+
+/** Limit on identifiers in a header name, since all files are searched for each one. Boost has eight. */
+const IDENTIFIERS_MAX = 32
+
+/** Searching a file for a name that it lacks was measured at a quarter of the cost of collecting its definitions. */
+const NAME_SEARCHES_MAX = 4
+
+/** Resolves `#include NAME` from the macro definitions in an include closure, caching them per file content. */
+export class ComputedIncludes {
+  readonly #files: KnownFiles
+  readonly #cache = new AgingMap<Sha256Hex, CachedDefinitions>(INCLUDE_DEFINITIONS_MAX / 2)
+  /** The arguments of macros that wrap `__has_include`, by content digest and macro name. */
+  readonly #probes = new AgingMap<string, readonly HeaderName[]>(INCLUDE_DEFINITIONS_MAX / 2)
+
+  constructor({ files }: { readonly files: KnownFiles }) {
+    this.#files = files
+  }
+
+  /** Returns everything that `request` may expand to, given the `-D` values in `options` and the files in `entries`. */
+  resolve(request: ComputedRequest, options: readonly string[], entries: readonly FileEntry[]): ComputedNames {
+    const given = options.map(definitionFromOption)
+    const defined = (macro: string) => this.#definitions(macro, given, entries)
+    if (request.form === 'probe') return this.#calls(request, defined, entries)
+    const requests: FoundRequest[] = []
+    const visited = new Set<string>()
+    const waiting = [request.macro]
+    for (let macro = waiting.pop(); macro !== undefined; macro = waiting.pop()) {
+      if (visited.has(macro)) continue
+      visited.add(macro)
+      const definitions = defined(macro)
+      if (definitions === undefined) return UNRESOLVED
+      // Give up on built-in macros such as `__FILE__`, and on non-ASCII names, which have two spellings.
+      if (NOT_ASCII.test(macro) || (definitions.length === 0 && PREDEFINED.test(macro))) return UNRESOLVED
+      if (definitions.length > 0 && request.form === 'more') return UNRESOLVED
+      for (const definition of definitions) {
+        if (definition.kind === 'other') return UNRESOLVED
+        if (definition.kind === 'alias') waiting.push(definition.macro)
+        else if (definition.kind !== 'function') {
+          const name = decodeName(definition.name)
+          if (name === undefined) return UNRESOLVED
+          if (definition.kind === 'angle' && mayExpand(definition.name, defined)) return UNRESOLVED
+          requests.push({ start: STARTS[request.directive][definition.kind], purpose: request.purpose, name })
+        }
+      }
+    }
+    return { requests, unresolved: false }
+  }
+
+  /** Collects the arguments of all calls to a macro that wraps `__has_include`. */
+  #calls(
+    { macro, purpose, directive }: ComputedRequest,
+    defined: (word: string) => readonly Definition[] | undefined,
+    entries: readonly FileEntry[],
+  ): ComputedNames {
+    const requests: FoundRequest[] = []
+    for (const entry of entries) {
+      const calls = this.#callsIn(macro, entry)
+      // With `__has_include_next`, the search depends on where the calling file was found.
+      if (calls === undefined || (calls.length > 0 && directive !== 'include')) return UNRESOLVED
+      for (const { start, name: latin1 } of calls) {
+        const name = decodeName(latin1)
+        if (name === undefined || (start === 'angle' && mayExpand(latin1, defined))) return UNRESOLVED
+        requests.push({ start, purpose, name, from: entry.folder.path })
+      }
+    }
+    return { requests, unresolved: false }
+  }
+
+  #callsIn(macro: string, entry: FileEntry): readonly HeaderName[] | undefined {
+    const digest = this.#files.content(entry)?.digest
+    if (digest === undefined) return undefined
+    const key = `${digest} ${macro}`
+    const cached = this.#probes.get(key)
+    if (cached !== undefined) return cached
+    const bytes = this.#files.bytes(entry)
+    const calls = bytes && probeCalls(bytes, macro)
+    if (calls !== undefined) this.#probes.set(key, calls)
+    return calls
+  }
+
+  /** Returns undefined if a file has changed, is unreadable or is too complex to scan. */
+  #definitions(
+    macro: string,
+    given: readonly GivenDefinition[],
+    entries: readonly FileEntry[],
+  ): readonly Definition[] | undefined {
+    const found = given.flatMap(([name, definition]) => (name === macro ? definition : []))
+    for (const entry of entries) {
+      const inFile = this.#inFile(macro, entry)
+      if (inFile === undefined) return undefined
+      found.push(...inFile)
+    }
+    return found
+  }
+
+  #inFile(macro: string, entry: FileEntry): readonly Definition[] | undefined {
+    const digest = this.#files.content(entry)?.digest
+    if (digest === undefined) return undefined
+    const cached = this.#cache.get(digest)
+    if (cached !== undefined && !(cached instanceof Set)) return cached.get(macro) ?? NOT_DEFINED
+    if (cached?.has(macro)) return NOT_DEFINED
+    const bytes = this.#files.bytes(entry)
+    if (bytes === undefined) return undefined
+    const lacking = cached ?? new Set<string>()
+    if (lacking.size < NAME_SEARCHES_MAX && !readingsOf(bytes).some((text) => text.includes(macro))) {
+      this.#cache.set(digest, lacking.add(macro))
+      return NOT_DEFINED
+    }
+    const definitions = scanDefinitions(bytes)
+    if (definitions === undefined) return undefined
+    this.#cache.set(digest, definitions)
+    return definitions.get(macro) ?? NOT_DEFINED
+  }
+}
+
+type GivenDefinition = ReturnType<typeof definitionFromOption>
+
+const NOT_DEFINED: readonly Definition[] = []
+
+const NOT_ASCII = /[^\x20-\x7e]/
+
+/** When a macro expands to `<linux/x.h>`, the identifiers in that name are macro-expanded too. */
+function mayExpand(name: string, defined: (macro: string) => readonly Definition[] | undefined): boolean {
+  if (NOT_ASCII.test(name)) return true
+  const words = [...name.matchAll(/([a-zA-Z_$][\w$]*)(\()?/g)]
+  if (words.length > IDENTIFIERS_MAX) return true
+  return words.some(
+    ([, word = '', called]) =>
+      PREDEFINED.test(word) || (defined(word)?.some(({ kind }) => kind !== 'function' || called !== undefined) ?? true),
+  )
+}
+
+const UNRESOLVED: ComputedNames = { requests: [], unresolved: true }
+
+const STARTS: Readonly<Record<ComputedRequest['directive'], Readonly<Record<'quote' | 'angle', SearchStart>>>> = {
+  include: { quote: 'quote', angle: 'angle' },
+  next: { quote: 'next', angle: 'next' },
+  embed: { quote: 'embed-quote', angle: 'embed-angle' },
+}

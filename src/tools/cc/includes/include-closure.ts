@@ -1,0 +1,85 @@
+import type { CompilerFamily, Language } from '../../../compiler/calls/invocation.ts'
+import type { OpaqueReason } from '../../../compiler/includes/directive-scan.ts'
+import type { FileEntry } from '../../../compiler/includes/known-files.ts'
+import type { PrecompiledSources } from '../../../compiler/includes/precompiled-sources.ts'
+import type { SearchPath } from './search-path.ts'
+
+/** The translation unit whose include closure is wanted. */
+export interface ClosureRequest {
+  /** gcc picks up precompiled headers automatically; clang does so only for forced includes. */
+  readonly family: CompilerFamily
+  /** As on the command line: absolute or relative to `cwd`. */
+  readonly source: string
+  readonly cwd: string
+  readonly searchPath: SearchPath
+  /** Whether the compile creates a precompiled header. If so, it uses no other unless the command line names one. */
+  readonly precompiles: boolean
+  /** Without it, only a precompiled header next to its source can be used. */
+  readonly precompiledUse?: PrecompiledUse
+  /** Whether the source is assembly. */
+  readonly assembled: boolean
+  /** The values of `-include` and `-imacros`, in order. */
+  readonly forcedIncludes: readonly string[]
+  /** Headers that the compiler opens by itself, without including them. */
+  readonly probed?: readonly string[]
+  /** Values of `-D`. */
+  readonly defines: readonly string[]
+  /** The files that the compiler reported opening. If given, computed includes need not be resolved. */
+  readonly told: readonly string[] | undefined
+  /** An increasing number. Cached file state is checked against the disk once per epoch. */
+  readonly epoch: number
+}
+
+/** What decides which precompiled headers a compile takes, apart from their paths. */
+export interface PrecompiledUse {
+  readonly sources: Pick<PrecompiledSources, 'get' | 'filesIn' | 'isProgram'>
+  readonly language: Language
+  /** Whether the call only preprocesses, and so reads the header itself. */
+  readonly onlyPreprocesses: boolean
+  /** Whether it warns about each precompiled header that it tries in vain. */
+  readonly warns: boolean
+}
+
+/** Why a closure may be incomplete, in which case the action cannot be sent as an input tree. */
+export type UnresolvedReason =
+  | OpaqueReason
+  /** A path exists but is unreadable or not a regular file. */
+  | 'unreadable'
+  /** A directory of precompiled headers, where the result may depend on the order in which they are tried. */
+  | 'precompiled-folder'
+  /** A precompiled header without its source: its inputs, which diagnostics may quote, are unknown. */
+  | 'precompiled-alone'
+  | 'too-many-files'
+  /** The compiler does not report its search path, or an option changes it in an unsupported way. */
+  | 'search-path'
+  /**
+   * One file has several paths. clang recognizes it for `#pragma once`, but an input tree would hold separate files.
+   */
+  | 'several-names'
+  /** The compile uses modules, and the interfaces that it reads or writes cannot be listed. */
+  | 'modules'
+
+/** A superset of the files that compiling one translation unit reads. */
+export interface IncludeClosure {
+  /** The source comes first. Paths are as the compiler opens them, so callers must preserve symlinks and `..`. */
+  readonly files: readonly FileEntry[]
+  /** Failed lookups: paths that are absent or are directories. A file at one of them would change the closure. */
+  readonly missing: readonly FileEntry[]
+  readonly unresolved: UnresolvedReason | undefined
+  /** Precompiled headers that the compiler may use; they are also in `files`. */
+  readonly precompiled: readonly FileEntry[]
+  /** The first header that is unreadable or not a regular file. */
+  readonly blocked?: FileEntry | undefined
+  /** A precompiled header that left the closure unresolved because its source is not known. */
+  readonly orphan?: FileEntry | undefined
+  /** Whether the closure depends on the listing of a directory, which `files` and `missing` do not cover. */
+  readonly listsFolder?: boolean
+  readonly usesDate: boolean
+  readonly usesTime: boolean
+  readonly usesTimestamp: boolean
+  readonly usesModules: boolean
+  /** Whether `__FILE__` or similar occurs outside the standard library (see `isStandardHeader`). */
+  readonly namesFiles: boolean
+  /** Whether a file outside `/usr` has `#pragma GCC system_header`. */
+  readonly marksSystem: boolean
+}

@@ -1,0 +1,84 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import { INCLUDE_COMPUTED_ROUNDS_MAX, INCLUDE_GRAPH_FILES_MAX, INCLUDE_GRAPHS_MAX } from '../../../base/limits.ts'
+import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { AssemblyTexts } from './assembly-texts.ts'
+import { ClockMacros } from './clock-macros.ts'
+import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
+import { ComputedIncludes } from './computed-includes.ts'
+import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
+import { IncludeGraph } from './include-graph.ts'
+
+/** Computes include closures, caching one include graph per search path. */
+export class IncludeScanner {
+  readonly #files: KnownFiles
+  readonly #computed: ComputedIncludes
+  readonly #assembly: AssemblyTexts
+  readonly #clocks: ClockMacros
+  readonly #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
+  #mark = 0
+
+  constructor({ files }: { readonly files: KnownFiles }) {
+    this.#files = files
+    this.#computed = new ComputedIncludes({ files })
+    this.#assembly = new AssemblyTexts({ files })
+    this.#clocks = new ClockMacros({ files })
+  }
+
+  /** Takes about 0.1 ms for 250 cached files, plus 2 µs for each file not yet checked in this epoch. */
+  closure(request: ClosureRequest): IncludeClosure {
+    this.#mark += 1
+    const walk = new ClosureWalk({ files: this.#files, graph: this.#graph(request) }, request, this.#mark)
+    walk.begin()
+    for (const path of request.told ?? []) walk.followReported(path)
+    this.#resolveComputed(walk, request)
+    const assembled = request.assembled || walk.includesAssembly
+    if (assembled && walk.texts().some((entry) => this.#assembly.mayCompose(entry))) walk.giveUp('assembler-include')
+    return this.#withClocks(walk, request)
+  }
+
+  #withClocks(walk: ClosureWalk, { defines }: ClosureRequest): IncludeClosure {
+    const closure = walk.done()
+    const macros = walk.clockMacros.filter(({ tells }) => !closure[tells])
+    if (macros.length === 0 || !walk.resolved) return closure
+    const flags = this.#clocks.usedFlags(macros, walk.texts(), defines)
+    return { ...closure, ...Object.fromEntries([...flags].map((tells) => [tells, true])) }
+  }
+
+  #graph({ family, searchPath }: ClosureRequest): IncludeGraph {
+    const key = `${family} ${searchPath.key}`
+    const cached = this.#graphs.get(key)
+    // An oversized graph consists mostly of deleted files, and rebuilding it takes only milliseconds.
+    if (cached !== undefined && cached.size < INCLUDE_GRAPH_FILES_MAX) return cached
+    const graph = new IncludeGraph({ files: this.#files }, { searchPath, family })
+    this.#graphs.set(key, graph)
+    return graph
+  }
+
+  /** Repeats until no new file is found, because computed includes may define further macros. */
+  #resolveComputed(walk: ClosureWalk, request: ClosureRequest): void {
+    if (walk.computed.length === 0) return
+    for (let round = 0, before = -1; walk.size !== before && walk.resolved; round += 1) {
+      if (round === INCLUDE_COMPUTED_ROUNDS_MAX) walk.giveUp('computed-include')
+      before = walk.size
+      const pending = request.told === undefined ? walk.computed : walk.computed.filter(isProbe)
+      // Try function-like macros first: they most likely cannot be resolved, which makes the rest unnecessary.
+      for (const one of pending.toSorted(calledFirst)) if (walk.resolved) this.#resolveOne(walk, one, request)
+    }
+  }
+
+  #resolveOne(walk: ClosureWalk, { includer, request }: PendingInclude, { defines }: ClosureRequest): void {
+    const { requests, unresolved } = this.#computed.resolve(request, defines, walk.texts())
+    if (unresolved) walk.giveUp(request.purpose === 'text' ? 'computed-include' : 'computed-probe')
+    for (const { from, ...found } of requests) {
+      walk.follow(from === undefined ? includer : { ...includer, folder: from, index: -1 }, found)
+    }
+  }
+}
+
+function isProbe({ request }: PendingInclude): boolean {
+  return request.purpose === 'presence'
+}
+
+function calledFirst(a: PendingInclude, b: PendingInclude): number {
+  return Number(b.request.form === 'more') - Number(a.request.form === 'more')
+}

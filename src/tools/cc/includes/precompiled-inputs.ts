@@ -1,0 +1,83 @@
+import type { Clock } from '../../../base/clock.ts'
+import { PRECOMPILED_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import type { Language } from '../../../compiler/calls/invocation.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { QueryCache } from '../toolchain/query-cache.ts'
+
+export interface PrecompiledInputsComponents {
+  readonly clock: Pick<Clock, 'now'>
+  readonly files: Pick<KnownFiles, 'lookup' | 'content'>
+  readonly processes: ToolchainProcesses
+}
+
+export interface PrecompiledQuery {
+  /** Precompiled headers, as the command line names them. */
+  readonly names: readonly string[]
+  /** The compiler as it was invoked. */
+  readonly compiler: string
+  /** The language of the including source. clang may crash on a precompiled header for another language. */
+  readonly language: Language
+  readonly cwd: string
+  readonly epoch: number
+}
+
+/**
+ * Finds the files that clang's precompiled headers were built from. clang checks them all when it uses such a header,
+ * and fails if one is missing or has a different modification time or size.
+ */
+export class PrecompiledInputs {
+  readonly #files: Pick<KnownFiles, 'lookup' | 'content'>
+  readonly #processes: ToolchainProcesses
+  /** An empty list means that clang did not report the inputs, and undefined that it did not answer. */
+  readonly #answers: QueryCache<InputPaths | undefined>
+
+  constructor({ clock, files, processes }: PrecompiledInputsComponents) {
+    this.#answers = new QueryCache(clock, PRECOMPILED_ANSWERS_MAX)
+    this.#files = files
+    this.#processes = processes
+  }
+
+  /** Returns the inputs, or undefined if unknown. Synchronous when cached; running clang takes about 30 ms. */
+  find(query: PrecompiledQuery): InputPaths | undefined | Promise<InputPaths | undefined> {
+    const answers = query.names.map((name) => this.#inputsOf(name, query))
+    const cached = answers.filter((answer): answer is InputPaths => !(answer instanceof Promise))
+    return cached.length === answers.length ? joined(cached) : Promise.all(answers).then(joined)
+  }
+
+  #inputsOf(name: string, { compiler, language, cwd, epoch }: PrecompiledQuery): InputPaths | Promise<InputPaths> {
+    const entry = this.#files.lookup(absolutePath(cwd, name), epoch)
+    const content = this.#files.content(entry)
+    if (content === undefined) return NO_INPUTS
+    const key = `${compiler} ${entry.path} ${content.digest}`
+    const ask = () => this.#ask(compiler, language, entry.path).catch(() => NO_INPUTS)
+    const answer = this.#answers.get(key, ask, (paths, ageMs) => paths !== undefined || ageMs < QUERY_RETRY_MS)
+    return answer instanceof Promise ? answer.then((paths) => paths ?? NO_INPUTS) : (answer ?? NO_INPUTS)
+  }
+
+  async #ask(compiler: string, language: Language, path: string): Promise<InputPaths | undefined> {
+    const argv = [compiler, ...DEPENDENCY_ARGS, '-x', language, '-include-pch', path, EMPTY]
+    const answer = await this.#processes.ask(argv, { cwd: '/', env: {} })
+    if (answer === undefined) return undefined
+    // Ignore the exit code: clang fails if the options differ from the header's, but still lists the inputs.
+    const [, ...words] = [...answer.stdout.matchAll(WORD)].map(([word, quoted]) => quoted ?? word)
+    const paths = words.filter((word) => word !== '\\' && word !== EMPTY)
+    return paths.every((input) => input.startsWith('/')) ? paths : NO_INPUTS // The base of a relative path is unknown.
+  }
+}
+
+type InputPaths = readonly string[]
+
+const NO_INPUTS: InputPaths = []
+
+/** Arguments that print the dependencies of an empty source that uses the header, in `-MV` format. */
+const DEPENDENCY_ARGS = '-cc1 -fsyntax-only -fno-validate-pch -dependency-file - -sys-header-deps -MT x -MV'.split(' ')
+const EMPTY = '/dev/null'
+
+/** `x: /usr/include/stdio.h "/home/a b/c.h" \` */
+const WORD = /"([^"\n]+)"|\S+/g
+
+function joined(answers: readonly InputPaths[]): InputPaths | undefined {
+  return answers.some((paths) => paths.length === 0) ? undefined : answers.flat()
+}

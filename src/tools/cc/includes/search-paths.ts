@@ -1,0 +1,308 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
+import { isAmongDrives } from '../../../base/windows-path.ts'
+import type { ClassifiedOption, CompilerFamily, Language } from '../../../compiler/calls/invocation.ts'
+import { LANGUAGES } from '../../../compiler/calls/source-language.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import {
+  type DefaultSearchPath,
+  environmentFolders,
+  parseSearchPath,
+  QUERY_VARIABLES,
+  queryEnvironment,
+  searchPathArgs,
+} from '../../../compiler/includes/default-search-path.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { SavedAnswer, SavedFolder } from '../../../compiler/includes/saved-memory.ts'
+import { isSettled } from '../../../compiler/includes/settled.ts'
+import { isSameFile } from '../../../compiler/includes/sync-files.ts'
+import { sdkSettings } from '../../../compiler/preprocessed/sdk.ts'
+import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { buildSearchPath } from './build-search-path.ts'
+import { type IncludeOptions, includeOptions } from './include-options.ts'
+import { sanitizerLists } from './sanitizer-lists.ts'
+import type { SearchPath } from './search-path.ts'
+import { choiceFiles, foldersAround, SearchPathDependencies } from './search-path-dependencies.ts'
+
+export interface SearchPathsComponents {
+  readonly files: Pick<KnownFiles, 'folderIdentity' | 'folder' | 'refreshFolder' | 'lookup'>
+  readonly processes: ToolchainProcesses
+  readonly clock: Clock
+  /**
+   * Default search paths saved before the last restart, by query. Each is valid while its directories are unchanged.
+   */
+  readonly saved?: ReadonlyMap<string, SavedAnswer>
+}
+
+/** The compile whose search path is wanted. */
+export interface SearchPathQuery {
+  readonly family: CompilerFamily
+  readonly toolchain: ToolchainId
+  /** The compiler as it was invoked; clang derives the spelling of its directories from this. */
+  readonly driver: string
+  /** Changes with whatever else can add directories, such as the specs files that the options select. */
+  readonly state?: string | undefined
+  /** Runs the query, if `driver` is no compiler. */
+  readonly processes?: ToolchainProcesses | undefined
+  readonly language: Language
+  readonly options: readonly Pick<ClassifiedOption, 'args'>[]
+  readonly cwd: string
+  readonly env: ReadonlyMap<string, string>
+  readonly epoch: number
+}
+
+/** A search path and the other include options of the command line. */
+export interface SearchPathAnswer {
+  /** Identifies the query. The same object is returned for a key as long as its directories are unchanged. */
+  readonly key: string
+  readonly searchPath: SearchPath
+  readonly options: IncludeOptions
+  /** All candidate directories, including those dropped as duplicates. */
+  readonly looked: readonly string[]
+  /** Files that the driver reads implicitly if they exist, and whose content affects the object. */
+  readonly implicitInputs: readonly string[]
+}
+
+/** A cached result with the identities of the directories that it depends on. */
+interface CachedResult {
+  readonly answer: SearchPathAnswer
+  readonly folders: ReadonlyMap<string, string | undefined>
+  readonly dependencies: SearchPathDependencies
+}
+
+/** A query for a default search path. `defaults` is undefined if it failed or its output was unusable. */
+interface DefaultsQuery {
+  readonly key: string
+  readonly at: number
+  defaults: DefaultSearchPath | 'awaited' | undefined
+  answer: Promise<DefaultSearchPath | undefined>
+  /** The directories to save with the result; undefined if they had not settled or cannot be tracked. */
+  folders: readonly SavedFolder[] | undefined
+  /** Set once the result is available. */
+  dependencies?: SearchPathDependencies
+}
+
+/** Computes the include search path of a compile. Queries each compiler once per language and target. */
+export class SearchPaths {
+  readonly #files: SearchPathsComponents['files']
+  readonly #processes: ToolchainProcesses
+  readonly #clock: Clock
+  readonly #defaults = new AgingMap<string, DefaultsQuery>(SEARCH_PATHS_MAX / 2)
+  /** Saved entries that have not been used yet. */
+  readonly #saved: Map<string, SavedAnswer>
+  #answers = 0
+  readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
+
+  constructor({ files, processes, clock, saved }: SearchPathsComponents) {
+    this.#saved = new Map(saved)
+    this.#files = files
+    this.#processes = processes
+    this.#clock = clock
+  }
+
+  /**
+   * Returns undefined if the compiler does not report its search path or an option is unsupported. Synchronous when
+   * cached; running the compiler takes about 10 ms.
+   */
+  find(query: SearchPathQuery): SearchPathAnswer | undefined | Promise<SearchPathAnswer | undefined> {
+    const key = queryKey(query)
+    const result = this.#results.get(key)
+    const { epoch } = query
+    if (result?.dependencies.areUnchanged(epoch) && this.#areSame(result.folders, epoch)) return result.answer
+    const options = includeOptions(query.options)
+    if (options.unsupported !== undefined) return undefined
+    const entry = this.#ask(query, options)
+    const finish = () => this.#finish(key, query, options, entry)
+    return entry.defaults === 'awaited' ? entry.answer.then(finish) : finish()
+  }
+
+  /** Incremented by each query that changes what `saved` yields. */
+  get answers(): number {
+    return this.#answers
+  }
+
+  /** Yields the entries to save for the next start, most recently used first. */
+  *saved(): Generator<SavedAnswer> {
+    for (const { key, defaults, folders } of this.#defaults.values()) {
+      if (typeof defaults === 'object' && folders !== undefined) yield { key, defaults, folders }
+    }
+    yield* this.#saved.values()
+  }
+
+  #finish(
+    key: string,
+    query: SearchPathQuery,
+    options: IncludeOptions,
+    entry: DefaultsQuery,
+  ): SearchPathAnswer | undefined {
+    const { defaults } = entry
+    if (typeof defaults !== 'object') return undefined
+    entry.dependencies ??= new SearchPathDependencies(this.#files, defaults, query)
+    const found = this.#build(key, query, options, defaults)
+    if (found !== undefined) this.#results.set(key, { ...found, dependencies: entry.dependencies })
+    return found?.answer
+  }
+
+  #build(
+    key: string,
+    query: SearchPathQuery,
+    options: IncludeOptions,
+    defaults: DefaultSearchPath,
+  ): Omit<CachedResult, 'dependencies'> | undefined {
+    const { family, cwd, env, language, epoch } = query
+    const { bracket, system } = environmentFolders(env, language)
+    // clang's driver turns CPLUS_INCLUDE_PATH into further `-cxx-isystem` options.
+    const environment = { bracket, system: LANGUAGES[language].cxx ? [...options.cxxSystem, ...system] : system }
+    const folders = new Map(defaults.absent.map((path) => [path, this.#files.folderIdentity(path, epoch)]))
+    const searchPath = buildSearchPath({ family, cwd, options, defaults, environment }, (path) => {
+      const identity = this.#files.folderIdentity(path, epoch)
+      folders.set(path, identity)
+      return identity
+    })
+    if (searchPath === undefined) return undefined
+    const implicitInputs = FAMILIES[family].includes.readsImplicitInputs
+      ? implicitInputsOf(query, options, defaults)
+      : []
+    return { answer: { key, searchPath, options, looked: [...folders.keys()], implicitInputs }, folders }
+  }
+
+  /** Returns the cached or pending query for the default search path, or starts a new one. */
+  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): DefaultsQuery {
+    const { toolchain, driver, language, cwd, env, epoch } = query
+    const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
+    const where = targetArgs.some((arg) => /[\\/]/.test(arg)) ? cwd : drive
+    const key = JSON.stringify([
+      toolchain,
+      driver,
+      language,
+      targetArgs,
+      queryVariables(env),
+      where,
+      Boolean(env.get('CPATH')),
+      ...(query.state === undefined ? [] : [query.state]),
+    ])
+    const cached = this.#defaults.get(key)
+    if (cached !== undefined && this.#isValid(cached, epoch)) return cached
+    const restored = this.#restored(key, epoch)
+    const at = this.#clock.now()
+    const entry: DefaultsQuery = restored ?? { key, at, defaults: 'awaited', answer: NO_ANSWER, folders: undefined }
+    this.#defaults.set(key, entry)
+    if (restored !== undefined) return restored
+    const begun = this.#clock.wallTime()
+    entry.answer = this.#answer(query, targetArgs)
+      .catch(() => undefined)
+      .then((defaults) => {
+        entry.defaults = defaults
+        entry.folders = defaults && this.#snapshotFolders(defaults, begun, epoch)
+        if (entry.folders !== undefined) this.#answers += 1
+        return defaults
+      })
+    return entry
+  }
+
+  /** Returns the result saved before the last restart, if it is still valid. */
+  #restored(key: string, epoch: number): DefaultsQuery | undefined {
+    const saved = this.#saved.get(key)
+    if (saved === undefined) return undefined
+    this.#saved.delete(key)
+    const { defaults, folders } = saved
+    const entry = { key, at: this.#clock.now(), defaults, answer: NO_ANSWER, folders }
+    return folders.every((folder) => this.#isUnchanged(folder, epoch)) && this.#isValid(entry, epoch)
+      ? entry
+      : undefined
+  }
+
+  #isUnchanged({ path, mark }: SavedFolder, epoch: number): boolean {
+    const { state } = this.#files.refreshFolder(this.#files.folder(path), epoch)
+    return typeof state === 'object' && isSameFile(mark, state) && isSettled(state, this.#clock.wallTime())
+  }
+
+  /**
+   * Records the state of the search directories and their ancestors. Ancestors matter because a compiler chooses among
+   * sibling versions, so installing one changes the search path without changing any directory on it. Returns undefined
+   * if a change could go unnoticed.
+   */
+  #snapshotFolders(defaults: DefaultSearchPath, begun: number, epoch: number): readonly SavedFolder[] | undefined {
+    // Only directories are saved, so an edit to a multilib list would go unnoticed.
+    if (
+      choiceFiles(defaults).some((path) => !path.startsWith('/') || this.#files.lookup(path, epoch).state !== 'absent')
+    )
+      return undefined
+    const folders: SavedFolder[] = []
+    for (const path of foldersAround([...defaults.quote, ...defaults.system.map(({ path }) => path)])) {
+      const { state } = this.#files.refreshFolder(this.#files.folder(path), epoch)
+      if (!path.startsWith('/') || typeof state !== 'object' || !isSettled(state, begun)) return undefined
+      folders.push({ path, mark: state })
+    }
+    return folders
+  }
+
+  #areSame(folders: ReadonlyMap<string, string | undefined>, epoch: number): boolean {
+    for (const [path, identity] of folders) if (this.#files.folderIdentity(path, epoch) !== identity) return false
+    return true
+  }
+
+  /** A result is invalid once a directory appears or disappears. Failures expire, since they may be transient. */
+  #isValid({ defaults, at, dependencies }: DefaultsQuery, epoch: number): boolean {
+    if (defaults === 'awaited') return true
+    if (defaults === undefined) return this.#clock.now() - at < QUERY_RETRY_MS
+    return (
+      (dependencies?.areUnchanged(epoch) ?? true) &&
+      defaults.system.every(({ path }) => this.#files.folderIdentity(path, epoch) !== undefined) &&
+      defaults.absent.every((path) => this.#files.folderIdentity(path, epoch) === undefined)
+    )
+  }
+
+  async #answer(query: SearchPathQuery, targetArgs: readonly string[]): Promise<DefaultSearchPath | undefined> {
+    const { driver, language, cwd, env, epoch } = query
+    const answer = await (query.processes ?? this.#processes).ask([driver, ...searchPathArgs(language, targetArgs)], {
+      cwd,
+      env: Object.fromEntries(queryEnvironment(env, query.family)),
+    })
+    const parsed = answer?.exitCode === 0 ? parseSearchPath(answer.stderr) : undefined
+    return parsed !== undefined && isAmongDrives(cwd) ? this.#amongDrives(parsed, cwd, epoch) : parsed
+  }
+
+  /**
+   * Converts Windows paths. Returns undefined if a listed directory is missing: the compiler then has its own path
+   * scheme.
+   */
+  #amongDrives(
+    { quote, system, absent, ...rest }: DefaultSearchPath,
+    cwd: string,
+    epoch: number,
+  ): DefaultSearchPath | undefined {
+    const placed = (path: string) => absolutePath(cwd, path)
+    const folders = system.map(({ path, framework }) => ({ path: placed(path), framework }))
+    const areThere = folders.every(({ path }) => this.#files.folderIdentity(path, epoch) !== undefined)
+    return areThere ? { ...rest, quote: quote.map(placed), system: folders, absent: absent.map(placed) } : undefined
+  }
+}
+
+function implicitInputsOf(
+  { options }: SearchPathQuery,
+  { sysroot }: IncludeOptions,
+  { resources, inputs = [] }: DefaultSearchPath,
+): readonly string[] {
+  const lists = resources === undefined ? [] : sanitizerLists(options).map((list) => `${resources}/${list}`)
+  return [...new Set([...lists, ...inputs, ...(sysroot === undefined ? [] : [sdkSettings(sysroot)])])]
+}
+
+/** Placeholder for queries that are never awaited, because their result is already available. */
+const NO_ANSWER: DefaultsQuery['answer'] = Promise.resolve(undefined)
+
+/** Serializes everything in a query that affects the result, apart from the state of the directories. */
+function queryKey({ toolchain, driver, state, language, options, cwd, env }: SearchPathQuery): string {
+  const { bracket, system } = environmentFolders(env, language)
+  const args = options.flatMap((option) => option.args)
+  return [toolchain, driver, state, language, cwd, ...args, '', ...queryVariables(env), ...bracket, '', ...system].join(
+    '\0',
+  )
+}
+
+function queryVariables(env: ReadonlyMap<string, string>): readonly string[] {
+  return QUERY_VARIABLES.map((name) => env.get(name) ?? '')
+}

@@ -1,0 +1,167 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import { asBuffer } from '../../../base/bytes.ts'
+import type { Sha256Hex } from '../../../base/digest.ts'
+import { LINKER_ANSWERS_MAX } from '../../../base/limits.ts'
+import { readArchive } from '../../../compiler/formats/archive.ts'
+import { isElf } from '../../../compiler/formats/elf.ts'
+import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import { hasHiddenInputs } from './hidden-inputs.ts'
+import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
+import { type LinkLimits, LinkWalk } from './link-walk.ts'
+import { type LinkerAnswer, LinkerAnswers, type LinkerAnswersComponents } from './linker-answers.ts'
+import { type LinkerQuestion, type LinkQuery, linkerQuestion } from './linker-question.ts'
+import { configuredFolders } from './loader-folders.ts'
+import { oncePerContent } from './once-per-content.ts'
+
+/** The files that a link reads, apart from the object compiled from its source. */
+export interface LinkClosure {
+  readonly files: readonly FileEntry[]
+  /** Failed lookups. The linker would use a file that appeared at one of these paths. */
+  readonly missing: readonly FileEntry[]
+  /** Absent paths where a linker would take precedence over the one in `files`. These vary with PATH. */
+  readonly absentLinkers: readonly FileEntry[]
+}
+
+export interface FoundLink extends LinkClosure {
+  readonly answer: LinkerAnswer
+  readonly linker: LinkerKind
+  /** The objects and archives among `files`. */
+  readonly linked: ReadonlyMap<FileEntry, LinkPart>
+}
+
+export interface LinkerKind {
+  /** A string that the linker's own file contains, and a wrapper does not. */
+  readonly signature: string
+  /** Whether it reads the dependencies of shared libraries. Some versions of mold do. */
+  readonly readsNeeded: boolean
+  /** Whether it colours its messages at a terminal. */
+  readonly colours: boolean
+}
+
+export const LLD_SIGNATURE = 'lld is a generic driver'
+const BFD: LinkerKind = { signature: 'SEARCH_DIR("', readsNeeded: true, colours: false }
+const LINKERS: readonly LinkerKind[] = [
+  { signature: LLD_SIGNATURE, readsNeeded: false, colours: true },
+  { signature: 'MOLD_REPRO', readsNeeded: true, colours: true },
+  { signature: 'GNU gold (%s)', readsNeeded: false, colours: false },
+  BFD,
+]
+
+const MIB = 1024 * 1024
+/** A configure test reads a dozen of the compiler's own files and a few per library, and is too quick to hash LLVM. */
+const TEST_LIMITS: LinkLimits = { filesMax: 256, fileMaxBytes: 32 * MIB, totalMaxBytes: 512 * MIB }
+/** Hashing this much takes a second or two, once for each version of a file. */
+export const LINK_LIMITS: LinkLimits = { filesMax: 16_384, fileMaxBytes: 256 * MIB, totalMaxBytes: 512 * MIB }
+/** Classified inputs, about 100 bytes each: those of the largest link, twice. */
+const PARTS_MAX = 2 * LINK_LIMITS.filesMax
+
+export interface LinkClosuresComponents extends LinkerAnswersComponents {
+  readonly files: KnownFiles
+  readonly disk: SyncFiles
+}
+
+/**
+ * The include scanner's counterpart for links: finds a link's inputs without linking. They are the linker, `collect2`,
+ * plugins, start files, objects, scripts, libraries and their dependencies, and each place where one was not found.
+ *
+ * The driver is asked once per kind of link which linker it would start and how, and the linker where it searches
+ * (`--verbose`). The first `libx.so` or `libx.a` on that path counts, or only `libx.a` for a static link, and scripts
+ * such as `libc.so` and thin archives are followed.
+ *
+ * The inputs are unknown with an option that `linker-options.ts` lacks, with scripts that `linker-script.ts` refuses,
+ * with a linker that is a script or starts another program, and if a needed library is missing.
+ */
+export class LinkClosures {
+  readonly #files: KnownFiles
+  readonly #disk: SyncFiles
+  readonly #answers: LinkerAnswers
+  readonly #part: (entry: FileEntry) => LinkPart | undefined
+  readonly #kindOf: (entry: FileEntry) => LinkerKind | 'unknown' | undefined
+  readonly #hidesInputs = new AgingMap<Sha256Hex, boolean>(PARTS_MAX / 2)
+
+  constructor(components: LinkClosuresComponents) {
+    this.#files = components.files
+    this.#disk = components.disk
+    this.#answers = new LinkerAnswers(components)
+    this.#part = oncePerContent(this.#files, PARTS_MAX, readLinkPart)
+    this.#kindOf = oncePerContent(this.#files, LINKER_ANSWERS_MAX, linkerKind)
+  }
+
+  /** Returns undefined if a file is missing or the linker may read unknown files. Synchronous when cached. */
+  find(query: LinkQuery): FoundLink | undefined | Promise<FoundLink | undefined> {
+    const question = linkerQuestion(query)
+    if (question === undefined) return undefined
+    const answer = this.#answers.find(query, question)
+    if (answer instanceof Promise) return answer.then((resolved) => resolved && this.#walk(query, question, resolved))
+    return answer && this.#walk(query, question, answer)
+  }
+
+  #walk({ cwd, epoch, invocation }: LinkQuery, question: LinkerQuestion, answer: LinkerAnswer): FoundLink | undefined {
+    const isTest = invocation.source !== undefined
+    const linker = this.#kindOf(this.#files.lookup(answer.linker, epoch)) ?? 'unknown'
+    // A test's result has one output, and its key does not cover what lld finds through `#pragma comment(lib)`.
+    if (linker === 'unknown' || (isTest && (linker !== BFD || answer.call.extraOutputs.length > 0))) return undefined
+    if (linker === BFD && answer.linkerFolders.length === 0) return undefined
+    let configured: readonly string[] | undefined
+    const walk = new LinkWalk(
+      {
+        files: this.#files,
+        part: (entry) => this.#part(entry) ?? UNKNOWN_PART,
+        configuredFolders: () => (configured ??= configuredFolders(this.#disk)),
+      },
+      { cwd, epoch, question, answer, limits: isTest ? TEST_LIMITS : LINK_LIMITS, readsNeeded: linker.readsNeeded },
+    )
+    if (!walk.run()) return undefined
+    const absentLinkers = answer.absentLinkers.map((path) => this.#files.lookup(path, epoch))
+    const optimizes = isTest && invocation.args.some((arg) => arg.startsWith('-flto'))
+    const programs = optimizes ? this.#ltoPrograms(answer, walk.linked, epoch) : []
+    if (programs === undefined) return undefined
+    const files = [...walk.files, ...programs.filter(({ state }) => state !== 'absent')]
+    const missing = [...walk.missing, ...programs.filter(({ state }) => state === 'absent')]
+    return { files, missing, absentLinkers, answer, linker, linked: walk.linked }
+  }
+
+  /** Where gcc's programs for LTO are or would be. Undefined for another LTO, or if an object makes it use further files. */
+  #ltoPrograms(
+    { call, programs }: LinkerAnswer,
+    linked: FoundLink['linked'],
+    epoch: number,
+  ): readonly FileEntry[] | undefined {
+    if (!call.plugins.some((path) => path.endsWith('/liblto_plugin.so'))) return undefined
+    if ([...this.searchHiddenInputs(linked.keys())].includes(true)) return undefined
+    return programs.filter((path) => /\/lto(?:1|-wrapper)$/.test(path)).map((path) => this.#files.lookup(path, epoch))
+  }
+
+  /**
+   * Searches objects and archives for hidden inputs, as they are now. Yields false before each step, so that the caller
+   * can pause, and ends with true if a file has any, cannot be read, or has changed since this call.
+   */
+  searchHiddenInputs(entries: Iterable<FileEntry>): Iterable<boolean> {
+    const objects = [...entries].map((entry) => [entry, this.#files.content(entry)?.digest] as const)
+    return { [Symbol.iterator]: () => this.#search(objects) }
+  }
+
+  *#search(objects: readonly (readonly [FileEntry, Sha256Hex | undefined])[]): Generator<boolean> {
+    for (const [entry, digest] of objects) {
+      if (digest === undefined) return yield true
+      let hides = this.#hidesInputs.get(digest)
+      if (hides === undefined) {
+        const file = this.#files.content(entry)?.digest === digest ? this.#files.bytes(entry) : undefined
+        if (file === undefined) return yield true
+        hides = false
+        for (const object of readArchive(asBuffer(file))?.members ?? [asBuffer(file)]) {
+          yield false
+          hides ||= hasHiddenInputs(object)
+        }
+        this.#hidesInputs.set(digest, hides)
+      }
+      if (hides) return yield true
+    }
+  }
+}
+
+/** Recognizes a real linker. A wrapper could pass any arguments to the linker that it starts. */
+function linkerKind(bytes: Buffer): LinkerKind | 'unknown' {
+  return (isElf(bytes) && LINKERS.find(({ signature }) => bytes.includes(signature))) || 'unknown'
+}

@@ -1,0 +1,197 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { sha256 } from '../../../base/digest.ts'
+import { LINKER_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { baseName } from '../../../compiler/calls/file-name.ts'
+import {
+  hasRandomName,
+  type RandomNames,
+  randomNamesOf,
+  withNames,
+  withPlaceholders,
+} from '../../../compiler/calls/random-names.ts'
+import { joinedPath, tidyPath } from '../../../compiler/includes/header-name.ts'
+import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { loadedLibraries } from '../../../compiler/toolchain/loaded-libraries.ts'
+import { driverFolders, pathFolders } from '../../../compiler/toolchain/program-folders.ts'
+import { findInPath } from '../../../compiler/toolchain/toolchain-driver.ts'
+import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { QueryCache } from '../toolchain/query-cache.ts'
+import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
+import { type LinkerCall, parseLinkerCall } from './linker-call.ts'
+import type { LinkerQuestion, LinkQuery } from './linker-question.ts'
+
+/** A driver's linker command and search directories. */
+export interface LinkerAnswer {
+  readonly call: LinkerCall
+  /** The absolute path of the linker. */
+  readonly linker: string
+  /** The directories in which the driver looks for its own files, in order, whether or not they exist. */
+  readonly driverFolders: readonly string[]
+  /** The `driverFolders` that were absent. If one appears, the driver passes it to the linker. */
+  readonly absentFolders: readonly string[]
+  /** Absent paths that the driver tries before it finds `linker`. */
+  readonly absentLinkers: readonly string[]
+  /** The linker's built-in library directories, which it searches after all `-L` directories. */
+  readonly linkerFolders: readonly string[]
+  /** Where further code that the link may run is or would be: the linker's libraries and gcc's programs for LTO. */
+  readonly programs: readonly string[]
+  /** The specs files that the driver read or looked for, and their state at that time. */
+  readonly specs: SpecsState
+}
+
+/** What a linker says about itself. */
+interface LinkerFacts {
+  readonly folders: readonly string[]
+  readonly libraries: readonly string[]
+}
+
+interface CachedQuery {
+  /** The random names that the driver was asked with. */
+  readonly names: RandomNames
+  /** Undefined if the query failed or its output was unusable. */
+  readonly answer: LinkerAnswer | undefined
+}
+
+export interface LinkerAnswersComponents {
+  readonly files: Pick<KnownFiles, 'lookup'>
+  readonly processes: ToolchainProcesses
+  readonly clock: Clock
+}
+
+/** Queries compilers for how they link, and caches the result per set of link arguments. */
+export class LinkerAnswers {
+  readonly #files: LinkerAnswersComponents['files']
+  readonly #processes: ToolchainProcesses
+  readonly #clock: Clock
+  readonly #cache: QueryCache<CachedQuery>
+  readonly #facts = new AgingMap<string, LinkerFacts>(LINKER_ANSWERS_MAX / 2)
+
+  constructor({ files, processes, clock }: LinkerAnswersComponents) {
+    this.#files = files
+    this.#processes = processes
+    this.#clock = clock
+    this.#cache = new QueryCache(clock, LINKER_ANSWERS_MAX)
+  }
+
+  /** Synchronous when cached; running the compiler takes about 20 ms. */
+  find(query: LinkQuery, question: LinkerQuestion): LinkerAnswer | undefined | Promise<LinkerAnswer | undefined> {
+    const { toolchain, compiler, cwd, epoch } = query
+    // Configure tests that differ only in their random names share an answer.
+    const names = randomNamesOf({ cwd, args: question.args })
+    const key = sha256(withPlaceholders(JSON.stringify([toolchain, compiler, cwd, question.args, question.env]), names))
+    const ask = async () => ({ names, answer: await this.#ask(query, question).catch(() => undefined) })
+    const cached = this.#cache.get(key, ask, ({ answer }, ageMs) => this.#isValid(answer, ageMs, epoch))
+    const own = (found: CachedQuery) => found.answer && renamed(found.answer, found.names, names)
+    return cached instanceof Promise ? cached.then(own) : own(cached)
+  }
+
+  /** Whether a cached result is still valid. Failures expire, since they may be transient. */
+  #isValid(answer: LinkerAnswer | undefined, ageMs: number, epoch: number): boolean {
+    if (answer === undefined) return ageMs < QUERY_RETRY_MS
+    const absent = [...answer.absentFolders, ...answer.absentLinkers]
+    return absent.every((path) => this.#isAbsent(path, epoch)) && areSpecsUnchanged(answer.specs)
+  }
+
+  #isAbsent(path: string, epoch: number): boolean {
+    return this.#files.lookup(path, epoch).state === 'absent'
+  }
+
+  async #ask(query: LinkQuery, { args, env }: LinkerQuestion): Promise<LinkerAnswer | undefined> {
+    const { compiler, cwd, epoch, invocation } = query
+    const ask = (extraArg: string) => this.#processes.ask([compiler, ...args, extraArg], { cwd, env })
+    const begun = this.#clock.wallTime()
+    const [linking, searchDirs] = await Promise.all([ask('-###'), ask('-print-search-dirs')])
+    const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr, invocation.source) : undefined
+    if (linking === undefined || call === undefined) return undefined
+    const searched = searchDirs?.stdout ?? ''
+    const inPath = pathFolders(env['PATH'], cwd)
+    const own = driverFolders(searched, 'programs')
+    const collects = baseName(call.program) === 'collect2'
+    const name = collects ? `ld${call.flavour === undefined ? '' : `.${call.flavour}`}` : baseName(call.program)
+    const linker = findProgram(
+      collects ? ((await ask(`-print-prog-name=${name}`))?.stdout.trim() ?? '') : call.program,
+      inPath,
+    )
+    if (linker === undefined) return undefined
+    const absentLinkers = candidatesBefore(linker, name, own, inPath)
+    if (!absentLinkers.every((path) => this.#isAbsent(path, epoch))) return undefined
+    const facts = await this.#factsOf(query, [linker, ...emulation(linking.stderr)], env)
+    const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
+    const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
+    if (facts === undefined || !areKnown) return undefined
+    const absentFolders = ownFolders.filter((path) => this.#isAbsent(path, epoch))
+    // A driver may prefer a linker whose name begins with the target.
+    const prefixed = `${/^Target: (.+)$/m.exec(linking.stderr)?.[1]}-${name}`
+    const programs = [
+      ...facts.libraries,
+      ...own.flatMap((folder) => ['lto1', 'lto-wrapper'].map((program) => joinedPath(folder, program))),
+      ...[...own, ...inPath].map((folder) => joinedPath(folder, prefixed)),
+    ]
+    return {
+      call,
+      linker,
+      linkerFolders: facts.folders,
+      driverFolders: ownFolders,
+      absentFolders,
+      absentLinkers,
+      programs,
+      specs: specsState(reportedSpecs(linking.stderr, searched, cwd), begun),
+    }
+  }
+
+  /** Undefined for a linker with a built-in sysroot, which changes the meaning of absolute paths. */
+  async #factsOf(
+    { epoch, invocation }: LinkQuery,
+    argv: readonly [string, ...string[]],
+    env: LinkerQuestion['env'],
+  ): Promise<LinkerFacts | undefined> {
+    const [linker] = argv
+    const isTest = invocation.source !== undefined
+    const key = JSON.stringify([argv, isTest, this.#files.lookup(linker, epoch).stat])
+    const cached = this.#facts.get(key)
+    if (cached !== undefined) return cached
+    const ask = (option: string) => this.#processes.ask([...argv, option], { cwd: '/', env })
+    const [about, sysroot, loaded] = await Promise.all([
+      ask('--verbose'),
+      ask('--print-sysroot'),
+      isTest ? undefined : loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker),
+    ])
+    if (about === undefined || sysroot === undefined || /^\/./.test(sysroot.stdout)) return undefined
+    const folders = [...about.stdout.matchAll(/SEARCH_DIR\("=?([^"]+)"\)/g)].flatMap(([, path]) => path ?? [])
+    const facts = { folders, libraries: loaded?.libraries ?? [] }
+    this.#facts.set(key, facts)
+    return facts
+  }
+}
+
+/** An answer for a test with other random names. Undefined if the driver itself searches a directory with such a name. */
+function renamed(answer: LinkerAnswer, from: RandomNames, to: RandomNames): LinkerAnswer | undefined {
+  if (from.every(({ name }, at) => name === to[at]?.name)) return answer
+  const { call, ...rest } = answer
+  if (hasRandomName(JSON.stringify(rest), from)) return undefined
+  return { ...rest, call: JSON.parse(withNames(withPlaceholders(JSON.stringify(call), from), to)) }
+}
+
+function findProgram(name: string, inPath: readonly string[]): string | undefined {
+  if (name.startsWith('/')) return tidyPath(name)
+  return name === '' || name.includes('/') ? undefined : findInPath(name, inPath)
+}
+
+/** Returns the paths tried before `linker`. gcc's `collect2` prefers other names in the driver's own directories. */
+function candidatesBefore(
+  linker: string,
+  name: string,
+  own: readonly string[],
+  inPath: readonly string[],
+): readonly string[] {
+  const searchDirs = [...own, ...inPath].map((folder) => joinedPath(folder, name))
+  const preferred = own.flatMap((folder) => ['real-ld', 'collect-ld'].map((other) => joinedPath(folder, other)))
+  return [...new Set([...preferred, ...searchDirs.slice(0, Math.max(searchDirs.indexOf(linker), 0))])]
+}
+
+/** Extracts the `-m` option, because the linker's built-in directories depend on the target. */
+function emulation(printed: string): readonly string[] {
+  const found = /\s"?-m(?:"?\s+"?|(?=aarch64|arm|elf))(\w+)"?\s/.exec(printed.slice(printed.lastIndexOf('\n ')))
+  return found?.[1] === undefined ? [] : ['-m', found[1]]
+}

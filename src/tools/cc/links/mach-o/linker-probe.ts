@@ -1,0 +1,131 @@
+import { copyFile, mkdir, mkdtemp, readFile, realpath, rm, utimes, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { messageOf } from '../../../../base/errors.ts'
+import type { SyncFiles } from '../../../../compiler/includes/sync-files.ts'
+import type { ToolchainProcesses } from '../../../../compiler/toolchain/toolchain-process.ts'
+import type { LinkInputs } from '../link-inputs.ts'
+import { withObjectTimes, withoutUuid } from './debug-map.ts'
+import { type DependencyInfo, dependencyInfoArgs, parseDependencyInfo } from './dependency-info.ts'
+import { type MachOLink, queryEnv } from './mach-o-linkers.ts'
+import { objectTimes } from './object-times.ts'
+
+export interface LinkerProbeComponents {
+  readonly files: SyncFiles
+  readonly processes: ToolchainProcesses
+  readonly inputs: Pick<LinkInputs, 'machO' | 'ofPaths'>
+  readonly temporaryFolder: string
+}
+
+/** One object for LTO, one with machine code, and two versions of a library's member. */
+const SOURCES = {
+  'main.c': 'int native(void);\nint member(void);\nint main(void) { return native() + member(); }\n',
+  'native.c': 'int puts(const char *);\nint native(void) { return puts("probe"); }\n',
+  'member.c': 'int member(void) { return 1; }\n',
+  'changed.c': 'int member(void) { return 2; }\n',
+} as const
+
+/** The link that the probe repeats. Its library is in the second of two directories. */
+export const PROBE_ARGS = ['-O3', '-flto', '-g', 'main.o', 'native.o', '-Lfirst', '-Lsecond', '-lprobe', '-o', 'probe']
+const LIBRARY = 'second/libprobe.a'
+const SHADOWING_LIBRARY = 'first/libprobe.a'
+/** The objects' modification times in two builds, in seconds. */
+const TIMES = [1_600_000_000, 1_700_000_000] as const
+/** It runs beside a build, on a busy machine. */
+const STEP_MAX_MS = 120_000
+
+/** Tests with a small program whether a linker's results can be cached. Resolves to the reason if not. Never rejects. */
+export async function probeLinker(components: LinkerProbeComponents, link: MachOLink): Promise<string | undefined> {
+  let folder: string | undefined
+  try {
+    folder = await realpath(await mkdtemp(join(components.temporaryFolder, 'hybridgrid-linker-')))
+    return await new LinkerProbe(components, link, folder).run()
+  } catch (error) {
+    return messageOf(error)
+  } finally {
+    if (folder !== undefined) await rm(folder, { recursive: true, force: true }).catch(() => undefined) // It is tiny.
+  }
+}
+
+class LinkerProbe {
+  readonly #components: LinkerProbeComponents
+  readonly #link: MachOLink
+  readonly #folder: string
+  readonly #env: Record<string, string>
+
+  constructor(components: LinkerProbeComponents, link: MachOLink, folder: string) {
+    this.#components = components
+    this.#link = link
+    this.#folder = folder
+    this.#env = { ...queryEnv(link.setup.variables, link.path), TMPDIR: folder }
+  }
+
+  async run(): Promise<string | undefined> {
+    const { inputs, files } = this.#components
+    const { compiler, args, programs } = this.#link.setup
+    const cwd = this.#folder
+    for (const [name, text] of Object.entries(SOURCES)) await writeFile(join(cwd, name), text)
+    for (const name of ['first', 'second']) await mkdir(join(cwd, name))
+    await this.#drive('-c', '-g', '-O3', '-flto', 'main.c')
+    await this.#drive('-c', '-g', 'native.c', 'member.c', 'changed.c')
+    const ar = (await this.#drive('-print-prog-name=ar')).trim()
+    await this.#prepare(ar, TIMES[0])
+    const env = new Map(Object.entries(this.#env))
+    const own = await inputs.machO.find({ compiler, args: [...args, ...PROBE_ARGS], cwd, env })
+    if (typeof own === 'string') return own
+    if (own.setup.programs !== programs) return 'the compiler uses another linker in another directory'
+
+    const plain = await this.#linked()
+    const listed = await this.#linked(...dependencyInfoArgs('report'))
+    if (!plain.equals(listed)) return 'two links of the same objects gave different programs'
+    const report = parseDependencyInfo(await readFile(join(cwd, 'report')).catch(() => Buffer.alloc(0)))
+    if (report === undefined) return 'the linker wrote no readable list of its inputs'
+    const omitted = omittedFrom(report)
+    if (omitted !== undefined) return `the linker's list of inputs omits ${omitted}`
+
+    await this.#prepare(ar, TIMES[1])
+    const restored = withObjectTimes(listed, objectTimes(files, cwd))
+    const fresh = withoutUuid(await this.#linked())
+    if (fresh === undefined || restored === undefined || !withoutUuid(restored)?.equals(fresh))
+      return 'a restored program differs from a new link of objects with newer times'
+
+    const state = () => JSON.stringify(inputs.ofPaths(cwd, [...report.inputs, ...report.missing])?.files)
+    const before = state()
+    await copyFile(join(cwd, 'changed.o'), join(cwd, 'member.o'))
+    await this.#prepare(ar, TIMES[1])
+    const changed = state()
+    await copyFile(join(cwd, LIBRARY), join(cwd, SHADOWING_LIBRARY))
+    return new Set([before, changed, state()]).size === 3 ? undefined : 'a change to a library was not noticed'
+  }
+
+  /** Gives the objects a time, and makes the library from one of them. */
+  async #prepare(ar: string, seconds: number): Promise<void> {
+    for (const name of ['main.o', 'native.o', 'member.o']) await utimes(join(this.#folder, name), seconds, seconds)
+    await rm(join(this.#folder, LIBRARY), { force: true })
+    await this.#run(ar, 'rcs', LIBRARY, 'member.o')
+  }
+
+  async #linked(...added: readonly string[]): Promise<Buffer> {
+    const program = join(this.#folder, 'probe')
+    await rm(program, { force: true })
+    await this.#drive(...added, ...PROBE_ARGS)
+    return readFile(program)
+  }
+
+  #drive(...args: readonly string[]): Promise<string> {
+    return this.#run(this.#link.setup.compiler, ...this.#link.setup.args, ...args)
+  }
+
+  async #run(...argv: readonly string[]): Promise<string> {
+    const init = { cwd: this.#folder, env: this.#env, withinMs: STEP_MAX_MS }
+    const answer = await this.#components.processes.ask(argv, init)
+    if (answer?.exitCode === 0) return answer.stdout
+    throw new Error(`${argv[0]} failed: ${answer?.stderr.trim().split('\n')[0] ?? 'it did not start or did not end'}`)
+  }
+}
+
+function omittedFrom({ inputs, missing }: DependencyInfo): string | undefined {
+  const has = (paths: readonly string[], name: string) => paths.some((path) => `/${path}`.endsWith(`/${name}`))
+  if (!inputs.some((path) => /\/libSystem\b/.test(path))) return 'libSystem'
+  if (!has(missing, SHADOWING_LIBRARY)) return 'the places where it found no library'
+  return ['main.o', 'native.o', LIBRARY].find((name) => !has(inputs, name))
+}

@@ -1,0 +1,131 @@
+import { readdirSync, realpathSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { AgingMap } from '../../../../base/aging-map.ts'
+import { asBuffer } from '../../../../base/bytes.ts'
+import { INCLUDE_FILE_MAX_BYTES, LINKER_ANSWERS_MAX } from '../../../../base/limits.ts'
+import type { SyncFiles } from '../../../../compiler/includes/sync-files.ts'
+import { loadedLibraries } from '../../../../compiler/toolchain/loaded-libraries.ts'
+import type { ToolchainProcesses } from '../../../../compiler/toolchain/toolchain-process.ts'
+import { xcodeChoice } from '../../toolchain/xcode-choice.ts'
+import { LLD_SIGNATURE } from '../link-closure.ts'
+import { DEPENDENCY_INFO_OPTION } from './dependency-info.ts'
+import { type LinkerCommand, parseLinkerCommand } from './linker-command.ts'
+
+export interface MachOQuery {
+  readonly compiler: string
+  readonly args: readonly string[]
+  readonly cwd: string
+  readonly env: ReadonlyMap<string, string>
+}
+
+/** A linker, and how a driver is made to use it. A probe's verdict holds for one of these. */
+export interface LinkerSetup {
+  readonly compiler: string
+  /** The driver's arguments that choose the target, the SDK and the linker. */
+  readonly args: readonly string[]
+  /** The variables that the driver and the linker read, apart from PATH. */
+  readonly variables: Readonly<Record<string, string>>
+  /** The paths, sizes and times of the linker and its libraries, which are too large to hash. */
+  readonly programs: string
+}
+
+export interface MachOLink {
+  readonly command: LinkerCommand
+  readonly setup: LinkerSetup
+  readonly path: string | undefined
+  /** Whether the linker colours its messages at a terminal. */
+  readonly colours: boolean
+}
+
+interface LinkerFacts {
+  readonly colours: boolean
+  readonly programs: readonly string[]
+}
+
+/** Whether a driver with this default target links Mach-O when it is given `args`. */
+export function linksMachO(target: string, args: readonly string[]): boolean {
+  const at = args.findLastIndex((arg) => /^(?:-target$|--target=)/.test(arg))
+  return /-apple-|-darwin/.test((args[at] === '-target' ? args[at + 1] : args[at]) ?? target)
+}
+
+/** Variables that are part of the key. */
+const KEYED =
+  /^(?:SDKROOT|\w+_DEPLOYMENT_TARGET|ZERO_AR_DATE|(?:LD_|DYLD_|DYLD_FALLBACK_)?LIBRARY_PATH|CONDA_BUILD_\w+)$/
+/** Apple's linkers and their ports read dozens of these, and some make them write logs. Preloads are judged elsewhere. */
+const REFUSED = /^(?!LD_PRELOAD$)(?:LD|LD64|LLD|RC|DYLD|OSXCROSS|CCTOOLS)_/
+
+const CHOOSES = /^(?:--target=|--sysroot=|-isysroot.|-fuse-ld=|--ld-path=|-mlinker-version=|-m[a-z-]+-version-min=)/
+const CHOOSES_BY_NEXT = /^(?:-target|-arch|-isysroot|--sysroot)$/
+
+/** Asks a driver how it would link Mach-O, and identifies that linker. */
+export class MachOLinkers {
+  readonly #files: SyncFiles
+  readonly #processes: ToolchainProcesses
+  readonly #facts = new AgingMap<string, LinkerFacts | 'unknown'>(LINKER_ANSWERS_MAX / 2)
+
+  constructor({ files, processes }: { readonly files: SyncFiles; readonly processes: ToolchainProcesses }) {
+    this.#files = files
+    this.#processes = processes
+  }
+
+  /** Returns a reason if the link cannot be cached. The driver is asked every time, because its answer is in the key. */
+  async find({ compiler, args, cwd, env }: MachOQuery): Promise<MachOLink | string> {
+    const refused = [...env.keys()].find((name) => REFUSED.test(name) && !KEYED.test(name))
+    if (refused !== undefined) return `the variable ${refused} is set`
+    const variables = Object.fromEntries([...env].filter(([name]) => KEYED.test(name)).sort())
+    const path = env.get('PATH')
+    const answer = await this.#processes.ask([compiler, ...args, '-###'], { cwd, env: queryEnv(variables, path) })
+    if (answer?.exitCode !== 0) return 'the compiler did not say how it links'
+    const command = parseLinkerCommand(answer.stderr)
+    if (typeof command === 'string') return command
+    const { program, ltoLibraries } = command
+    const facts = program.startsWith('/') ? await this.#factsOf(program) : 'unknown'
+    if (facts === 'unknown') return `${program} is a wrapper, or a linker without ${DEPENDENCY_INFO_OPTION}`
+    const programs = JSON.stringify([...facts.programs, ...ltoLibraries].map((each) => this.#stamp(each)))
+    const choosing = args.filter(
+      (arg, at) => CHOOSES.test(arg) || CHOOSES_BY_NEXT.test(arg) || CHOOSES_BY_NEXT.test(args[at - 1] ?? ''),
+    )
+    return { command, setup: { compiler, args: choosing, variables, programs }, path, colours: facts.colours }
+  }
+
+  async #factsOf(linker: string): Promise<LinkerFacts | 'unknown'> {
+    // Apple's /usr/bin/ld starts the linker of the selected Xcode.
+    const selectable = xcodeChoice(linker).map((clang) => `${dirname(clang)}/ld`)
+    const key = JSON.stringify([linker, ...selectable].map((each) => this.#stamp(each)))
+    const cached = this.#facts.get(key)
+    if (cached !== undefined) return cached
+    const file = this.#files.read(linker, INCLUDE_FILE_MAX_BYTES) ?? new Uint8Array()
+    const bytes = asBuffer(file)
+    const isScript = bytes.toString('latin1', 0, 2) === '#!'
+    let facts: LinkerFacts | 'unknown' = 'unknown'
+    if (!isScript && (selectable.length > 0 || bytes.includes(DEPENDENCY_INFO_OPTION.slice(1)))) {
+      const { libraries } = await loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker)
+      const programs = [...[linker, ...selectable].flatMap((each) => [each, ...companionsOf(each)]), ...libraries]
+      facts = { programs, colours: bytes.includes(LLD_SIGNATURE) }
+    }
+    this.#facts.set(key, facts)
+    return facts
+  }
+
+  #stamp(path: string): readonly unknown[] {
+    const stat = this.#files.stat(path)
+    return typeof stat === 'object' ? [path, stat.size, stat.mtimeMs, stat.ctimeMs] : [path]
+  }
+}
+
+/** The environment in which the node runs a driver in place of the user. */
+export function queryEnv(variables: LinkerSetup['variables'], path: string | undefined): Record<string, string> {
+  return { ...variables, ...(path !== undefined && { PATH: path }), LC_ALL: 'C' }
+}
+
+/** The code that a linker loads or starts from its own installation. Its report lists none of it. */
+function companionsOf(linker: string): readonly string[] {
+  try {
+    const bin = dirname(realpathSync(linker))
+    const lib = `${dirname(bin)}/lib`
+    const libraries = readdirSync(lib).filter((name) => /^lib(?:LTO|tapi|LLVM|lld).*\.(?:dylib|so)/.test(name))
+    return [`${bin}/ld-classic`, ...libraries.sort().map((name) => `${lib}/${name}`)]
+  } catch {
+    return [] // It is not installed, or has no libraries.
+  }
+}

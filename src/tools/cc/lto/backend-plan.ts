@@ -1,0 +1,148 @@
+import { readFile, writeFile } from 'node:fs/promises'
+import { sha256 } from '../../../base/digest.ts'
+import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import { inFolder } from '../../../compiler/calls/file-name.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { PLAIN_FORMAT } from '../../../compiler/diagnostics/format.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { TreeFile } from '../../../compiler/trees/input-tree.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
+import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
+import { printed } from '../../../scheduler/remote/remote-result.ts'
+import type { TreeShipment } from '../../../scheduler/remote/shipment.ts'
+import {
+  type BackendOptions,
+  backendArgs,
+  moduleName,
+  REMOTE_FOLDER,
+  REMOTE_INDEX,
+  REMOTE_OUTPUT,
+} from '../thin-lto/backend-args.ts'
+import { parseModuleIndex } from '../thin-lto/module-index.ts'
+import { LTO_COST } from './lto-cost.ts'
+import type { LinkComponents } from './split-link.ts'
+import type { ThinModule } from './thin-modules.ts'
+
+export interface BackendInit {
+  readonly toolchain: Toolchain
+  readonly options: BackendOptions
+  readonly module: ThinModule
+  /** All modules of the link, by the paths that indexes have for them. */
+  readonly modules: ReadonlyMap<string, ThinModule>
+  /** The index that lld wrote. */
+  readonly index: string
+  /** Where a local run finds its index and the modules, and writes the object. */
+  readonly local: { readonly index: string; readonly output: string; pathOf(module: ThinModule): string }
+}
+
+/**
+ * Plans the ThinLTO backend of one module. Its inputs are numbered in the order of imports, and its index is rewritten to
+ * match, so the key has none of lld's temporary names. Rejects if the index is not understood.
+ */
+export async function planBackend(
+  components: LinkComponents,
+  call: Call,
+  { toolchain, options, module, modules, local, ...init }: BackendInit,
+): Promise<Planned | Untouched> {
+  const { cwd } = call.hello
+  const subject = `${module.name} (ThinLTO)`
+  const described = { subject, isCompile: true }
+  const untouched = (reason: LocalReason): Untouched => ({ kind: 'untouched', ...described, reason, light: false })
+  const index = parseModuleIndex(await readFile(init.index))
+  if (index === undefined) throw new Error(`the index of ${module.name} has an unknown format`)
+  const moduleAt = (path: string) => {
+    const found = modules.get(path)
+    if (found === undefined) throw new Error(`the index of ${module.name} names a file that is no module`)
+    return found
+  }
+  await writeFile(
+    local.index,
+    index.renamed((path) => local.pathOf(moduleAt(path))),
+  )
+
+  const inputs = [...new Set([module, ...index.paths.map(moduleAt)])].sort((a, b) => a.rank - b.rank)
+  const nameOf = (input: ThinModule) => moduleName(inputs.indexOf(input))
+  const portable = index.renamed((path) => nameOf(moduleAt(path)))
+  const files = [remoteFile(REMOTE_INDEX, { digest: sha256(portable), bytes: portable.length })]
+  const origins: string[] = []
+  for (const input of inputs) {
+    const contents = await input.contents()
+    if (contents === undefined) return untouched('unknown-language')
+    if (contents.readsFiles) return untouched('assembler-input')
+    files.push(remoteFile(nameOf(input), contents))
+    origins.push(...contents.origins)
+  }
+
+  const args = backendArgs(options, { module: nameOf(module), index: REMOTE_INDEX, output: REMOTE_OUTPUT })
+  const command = { toolchain: toolchain.id, args, cwd: REMOTE_FOLDER, env: [], outputs: [REMOTE_OUTPUT] }
+  const tree = { files, links: [], folders: [REMOTE_FOLDER], absent: [] }
+  const compiler = toolchain.driver
+  const contents: TreeShipment['contents'] = (at) =>
+    at === 0 ? portable : files[at] && inputs[at - 1]?.read(files[at].digest)
+  const description: ActionDescription = { ...command, compiler, tree, date: undefined, usesTimestamp: false }
+  const step = { cwd, source: subject, output: subject }
+  call.times.treeMs = components.clock.now() - call.began.now
+  return {
+    kind: 'action',
+    ...described,
+    action: {
+      command,
+      inputs: { kind: 'tree', compiler, tree, contents },
+      outputs: [{ path: REMOTE_OUTPUT, kind: 'object' }],
+      localOutputs: [local.output],
+      origins,
+      size: { source: inFolder(cwd, subject), bytes: (await module.contents())?.bytes ?? 0, prior: LTO_COST },
+      identity: { key: actionKey(description), description, site: undefined, step },
+    },
+    policy: { where: 'any', priority: 'build', retries: true, hedges: true, cache: { lookup: 'mesh', store: 'now' } },
+    reader: PLAIN_READER,
+    remote: {
+      placement: (job) => ({ ...job, only: new Set(backendPeers(components, toolchain).map(({ id }) => id)) }),
+      actionFor: (action) => action,
+      accept({ exitCode, outputs, stdout, stderr }) {
+        if (exitCode !== 0) return 'remote-failed'
+        const result = { outputs, stdout, stderr }
+        return printed(result) ? 'remote-printed' : { result, readFrom: 'copies' }
+      },
+    },
+    caching: {
+      isValid: async ({ result, readFrom }) =>
+        !printed(result) &&
+        (readFrom === 'copies' || (await Promise.all(inputs.map((input) => input.isUnchanged()))).every(Boolean)),
+    },
+    // The inputs are gone when a sample would be checked, so only `--verify` compares it.
+    comparison: { outputs: [REMOTE_OUTPUT], links: false, redirectedTo: undefined },
+    async deliver(launcher, { result, exitCode }) {
+      const object = result.outputs.get(REMOTE_OUTPUT)
+      if (object === undefined) return false
+      await launcher.write(local.output, 0o666, object)
+      return launcher.exit(exitCode)
+    },
+  }
+}
+
+/** The peers that run backends with this toolchain. */
+export function backendPeers(
+  { peers, treePacker }: LinkComponents,
+  toolchain: Toolchain,
+): ReturnType<LinkComponents['peers']> {
+  return peers().filter(
+    ({ id, announcement }) =>
+      treePacker.mayGoTo(id, toolchain) &&
+      announcement.toolchains.some((each) => each.id === toolchain.id && each.compilesPartitions),
+  )
+}
+
+function remoteFile(name: string, { digest, bytes }: Pick<TreeFile, 'digest' | 'bytes'>): TreeFile {
+  return { path: `${REMOTE_FOLDER}/${name}`, digest, bytes, mtimeSeconds: 0 }
+}
+
+/** Nobody reads a backend's diagnostics: if there are any, the link runs again without a distributor. */
+const PLAIN_READER: DiagnosticsReader = {
+  format: PLAIN_FORMAT,
+  ownFormat: PLAIN_FORMAT,
+  isCommon: async () => true,
+  show: async (stderr) => stderr,
+  showOwn: async (stderr) => stderr,
+}

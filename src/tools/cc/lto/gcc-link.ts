@@ -1,0 +1,116 @@
+import { mkdtempSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { inFolder } from '../../../compiler/calls/file-name.ts'
+import { isNameOf } from '../../../compiler/toolchain/toolchain-driver.ts'
+import type { LauncherCall } from '../../../scheduler/calls/call.ts'
+import { printAll } from '../../../scheduler/calls/launcher-connection.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import type { RunPart } from '../../../scheduler/planning/tool.ts'
+import { expandResponseFiles } from '../calls/response-file.ts'
+import { Batch, type BatchInit, type BatchJob } from './batch.ts'
+import { type LtransCall, ltransArgs, ltransObjection, parseLtransCall, partitionFiles } from './ltrans-call.ts'
+import { planPartition } from './partition-plan.ts'
+import type { LinkComponents, LinkInit, SplitLink } from './split-link.ts'
+
+/** Options with which the link runs other programs than the toolchain's, has a cache of its own, or makes no partitions. */
+const UNSPLIT = /^(?:-wrapper$|-B|--prefix|--?specs|-flto-incremental|-flto-partition=none$)/
+/** lto-wrapper writes the path into a makefile without quotes, and `-wrapper` splits at commas. */
+const PLAIN_PATH = /^[\w/.+@-]+$/
+
+/**
+ * Splits a link with gcc. Its lto-wrapper runs `$COLLECT_GCC` for the whole-program analysis and then for each partition.
+ * The driver sets that variable itself, so only `-wrapper` can change it.
+ */
+export function splitGccLink(components: LinkComponents, init: LinkInit): SplitLink | undefined {
+  const isSplit = PLAIN_PATH.test(init.launcherPath) && !init.args.some((arg) => UNSPLIT.test(arg))
+  return isSplit && process.platform === 'linux' ? new GccLink(components, init) : undefined
+}
+
+class GccLink implements SplitLink {
+  readonly compiler: string
+  readonly #components: LinkComponents
+  readonly #init: LinkInit
+  /** By the prefix of their files. A link nearly always has one. */
+  readonly #batches = new Map<string, Batch>()
+
+  constructor(components: LinkComponents, init: LinkInit) {
+    const { call, toolchain } = init
+    this.#components = components
+    this.#init = init
+    this.compiler = isNameOf(call.hello.compiler, toolchain.driver) ? call.hello.compiler : toolchain.driver
+    components.ltoCompilers.prepare(toolchain) // The first time, this takes as long as the analysis.
+  }
+
+  command(argv: readonly string[]): readonly string[] {
+    return argv.toSpliced(1, 0, '-wrapper', `/usr/bin/env,COLLECT_GCC=${this.#init.launcherPath}`)
+  }
+
+  async serve(inner: LauncherCall, run: RunPart): Promise<void> {
+    const { files, localSlots, nativeTuning } = this.#components
+    const { launcher, hello } = inner
+    const { compiler, cwd } = hello
+    const args = expandResponseFiles(hello.args, cwd, files)
+    const ltrans = typeof args === 'string' ? undefined : parseLtransCall(args)
+    if (ltrans === undefined) return launcher.become([compiler, ...hello.args])
+
+    this.#init.slot.release()
+    const { toolchain } = this.#init
+    const options = await nativeTuning.concrete({ toolchain, compiler, args: ltrans.options, cwd })
+    const reason = ltransObjection(options)
+    if (reason !== undefined) {
+      const subject = subjectOf(ltrans, ltrans.number)
+      return run(inner, async () => ({ kind: 'untouched', subject, isCompile: true, reason, light: false }))
+    }
+    const batch = this.#batchOf(inner, { ...ltrans, options }, run)
+    // gcc starts as many inner calls as it would have run compilers, so one local job for each keeps its parallelism.
+    await batch.join(inner, 1)
+    const printed = await batch.collect(inFolder(cwd, partitionFiles(ltrans.prefix, ltrans.number).output))
+    if (printed !== undefined) {
+      printAll(launcher, printed)
+      await launcher.exit(0)
+      return
+    }
+    const slot = await slotFor(launcher, localSlots)
+    await launcher.become([compiler, ...hello.args]).finally(() => slot.release())
+  }
+
+  async end(): Promise<void> {
+    await Promise.all([...this.#batches.values()].map((batch) => batch.end()))
+  }
+
+  #batchOf(inner: LauncherCall, ltrans: LtransCall, run: RunPart): Batch {
+    const components = this.#components
+    const peerSlots = () => components.dispatcher.slotsFor(this.#init.toolchain.id)
+    const batch =
+      this.#batches.get(ltrans.prefix) ?? new Batch({ ...components, run, peerSlots }, this.#jobs(inner, ltrans))
+    this.#batches.set(ltrans.prefix, batch)
+    return batch
+  }
+
+  /** All partitions have been written when lto-wrapper asks for the first. */
+  #jobs({ hello: { compiler, cwd } }: LauncherCall, ltrans: LtransCall): BatchInit {
+    const { options, prefix } = ltrans
+    const { toolchain } = this.#init
+    const folder = mkdtempSync(join(dirname(inFolder(cwd, prefix)), 'hg-lto-'))
+    this.#init.call.launcher?.temporary(folder) // If the node is lost, it may kill the link with its inner calls.
+    const jobs: BatchJob[] = []
+    for (let number = 0; ; number += 1) {
+      const { input, output } = partitionFiles(inFolder(cwd, prefix), number)
+      const found = this.#components.treeFiles.stat(input)
+      if (typeof found !== 'object') return { compiler, jobs, folder }
+      const staged = join(folder, `${number}.o`)
+      const subject = subjectOf(ltrans, number)
+      jobs.push({
+        args: ltransArgs(options, { input, output: staged }),
+        staged,
+        output,
+        bytes: found.size,
+        plan: (call) => planPartition(this.#components, call, { toolchain, subject, options, input, staged }),
+      })
+    }
+  }
+}
+
+function subjectOf({ program = 'a.out' }: LtransCall, number: number): string {
+  return `${program} (LTO partition ${number})`
+}

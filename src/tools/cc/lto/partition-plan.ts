@@ -1,0 +1,126 @@
+import { readFile } from 'node:fs/promises'
+import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import { shippedWithoutLocale } from '../../../compiler/calls/environment.ts'
+import { inFolder } from '../../../compiler/calls/file-name.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { isGuarded, NOTHING_MORE } from '../../../compiler/shown-paths.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { RemotePlan } from '../../../scheduler/execution/action.ts'
+import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
+import { printed } from '../../../scheduler/remote/remote-result.ts'
+import { type TextShipment, textShipment } from '../../../scheduler/remote/shipment.ts'
+import { readerOf } from '../plans/diagnostics.ts'
+import { LTO_COST } from './lto-cost.ts'
+import { readLtoObject } from './lto-object.ts'
+import { ltransArgs, PORTABLE_FILES } from './ltrans-call.ts'
+import type { LinkComponents } from './split-link.ts'
+
+export interface PartitionInit {
+  readonly toolchain: Toolchain
+  readonly subject: string
+  /** They have passed the allowlist. */
+  readonly options: readonly string[]
+  readonly input: string
+  /** Where the call writes the object. */
+  readonly staged: string
+}
+
+/** Plans the compile of one partition of a link with gcc. It needs no file but its own. */
+export async function planPartition(
+  components: LinkComponents,
+  call: Call,
+  init: PartitionInit,
+): Promise<Planned | Untouched> {
+  const { toolchain, subject, options, input, staged } = init
+  const { cwd } = call.hello
+  const described = { subject, isCompile: true }
+  const local = (reason: LocalReason): Untouched => ({ kind: 'untouched', ...described, reason, light: false })
+  if (isGuarded(cwd, NOTHING_MORE)) return local('system-folder')
+  const lto1 = await components.ltoCompilers.digestOf(toolchain)
+  if (lto1 === undefined) return local('unknown-compiler')
+  const contents = await readFile(input)
+  const bytes = contents.length
+  if (bytes > INPUT_MAX_BYTES) return local('input-too-large')
+  const partition = readLtoObject(contents)
+  if (partition === undefined) return local('unknown-language')
+  if (partition.readsFiles) return local('assembler-input')
+
+  const { output } = PORTABLE_FILES
+  const args = ltransArgs(options, PORTABLE_FILES)
+  const command = { toolchain: toolchain.id, args, cwd, env: shippedWithoutLocale(call.env), outputs: [output] }
+  const files = [
+    { path: inFolder(cwd, PORTABLE_FILES.input), digest: partition.digest, bytes, mtimeSeconds: 0 },
+    { path: 'lto1', digest: lto1, bytes: 0, mtimeSeconds: 0 },
+  ]
+  const tree = { files, links: [], folders: [] }
+  const description: ActionDescription = { ...command, compiler: 'lto1', tree, date: undefined, usesTimestamp: false }
+  const step = { cwd, source: subject, output: subject }
+  const noneIsAble = components.peers().length > 0 && ablePeers(components, toolchain).size === 0
+  call.times.treeMs = components.clock.now() - call.began.now
+  return {
+    kind: 'action',
+    ...described,
+    action: {
+      command: { ...command, lto1 },
+      inputs: undefined,
+      outputs: [{ path: output, kind: 'object' }],
+      localOutputs: [staged],
+      origins: partition.sources,
+      size: { source: inFolder(cwd, subject), bytes, prior: LTO_COST },
+      identity: { key: actionKey(description), description, site: undefined, step },
+    },
+    policy: {
+      where: 'any',
+      priority: 'build',
+      localReason: noneIsAble ? 'no-lto-peers' : undefined,
+      retries: true,
+      hedges: true,
+      cache: { lookup: 'mesh', store: 'now' },
+    },
+    reader: readerOf(components, call, toolchain, options),
+    remote: remotePlan(components, init),
+    caching: {
+      // Diagnostics quote sources, which the key does not cover.
+      isValid: async ({ result }) => !printed(result) && (await components.ltoCompilers.digestOf(toolchain)) === lto1,
+    },
+    // The input is gone when a sample would be checked, so only `--verify` compares it.
+    comparison: { outputs: [output], links: false, redirectedTo: undefined },
+    async deliver(launcher, { result, exitCode }) {
+      const object = result.outputs.get(output)
+      if (object === undefined) return false
+      await launcher.write(staged, 0o666, object)
+      return launcher.exit(exitCode)
+    },
+  }
+}
+
+function remotePlan(components: LinkComponents, { toolchain, input }: PartitionInit): RemotePlan {
+  let inputs: TextShipment | undefined
+  return {
+    placement: (job) => ({ ...job, only: ablePeers(components, toolchain) }),
+    async prepare(peer) {
+      if (peer !== undefined) inputs ??= await textShipment(PORTABLE_FILES.input, await readFile(input))
+      return undefined
+    },
+    actionFor: (action) => inputs && { ...action, inputs },
+    accept({ exitCode, outputs, stdout, stderr }) {
+      if (exitCode !== 0) return 'remote-failed'
+      // A worker lacks the sources that diagnostics quote.
+      return printed({ stdout, stderr })
+        ? 'remote-printed'
+        : { result: { outputs, stdout, stderr }, readFrom: 'copies' }
+    },
+  }
+}
+
+function ablePeers({ peers }: LinkComponents, toolchain: Toolchain): ReadonlySet<PeerId> {
+  // Only a sandbox has the client's working directory, which debug information names.
+  const able = peers().filter(
+    ({ announcement: { takesTrees, toolchains } }) =>
+      takesTrees && toolchains.some(({ id, compilesPartitions }) => id === toolchain.id && compilesPartitions),
+  )
+  return new Set(able.map(({ id }) => id))
+}

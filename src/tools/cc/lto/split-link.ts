@@ -1,0 +1,38 @@
+import type { Slot } from '../../../base/slots.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { Call, LauncherCall } from '../../../scheduler/calls/call.ts'
+import type { PreparedRun } from '../../../scheduler/execution/action.ts'
+import type { Dispatcher } from '../../../scheduler/placing/dispatcher.ts'
+import type { RunPart } from '../../../scheduler/planning/tool.ts'
+import type { CcComponents } from '../components.ts'
+import type { LtoCompilers } from './lto-compilers.ts'
+
+/** A running link that calls the launcher in place of the compiler. These inner calls bring its code generation to the agent. */
+export interface SplitLink extends PreparedRun {
+  /** The program that inner calls are meant for. Their launchers become it if the node is lost. */
+  readonly compiler: string
+  /** Serves one inner call, and ends its launcher. */
+  serve(inner: LauncherCall, run: RunPart): Promise<void>
+}
+
+export interface LinkInit {
+  readonly call: Call
+  readonly toolchain: Toolchain
+  /** With response files expanded. */
+  readonly args: readonly string[]
+  /** The path of the native launcher. */
+  readonly launcherPath: string
+  /** The link's local slot. It must be released before the link's jobs wait for slots. */
+  readonly slot: Slot
+}
+
+export interface LinkComponents extends CcComponents {
+  readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
+  readonly ltoCompilers: Pick<LtoCompilers, 'digestOf' | 'prepare'>
+}
+
+/** Returns undefined for a link that has to run untouched. */
+export type Splitter = (
+  components: LinkComponents,
+  init: LinkInit,
+) => Promise<SplitLink | undefined> | SplitLink | undefined

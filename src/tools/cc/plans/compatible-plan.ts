@@ -1,0 +1,180 @@
+import { sha256 } from '../../../base/digest.ts'
+import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { hashesSourcePath } from '../../../compiler/formats/object-formats.ts'
+import type { Toolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import type { Accepted, Action, Alternative, RemotePlan } from '../../../scheduler/execution/action.ts'
+import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
+import type { DispatchJob } from '../../../scheduler/placing/dispatcher.ts'
+import type { Planned } from '../../../scheduler/planning/tool.ts'
+import type { RemoteResult } from '../../../scheduler/remote/remote-result.ts'
+import { workerCommand } from '../compatible/commands.ts'
+import type { DriverDefaults } from '../compatible/driver-defaults.ts'
+import { compileNeeds, targetArgs } from '../compatible/options.ts'
+import { callsUnknownBuiltin, diagnosticsVerdict } from '../compatible/worker-output.ts'
+import type { CcComponents } from '../components.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
+import type { CompatibleLedger } from './compatible-ledger.ts'
+import { checkSyntax, type ExpandedSource, expandSource } from './compatible-source.ts'
+import { canRunCompiler } from './local-preprocessor.ts'
+
+type CompilePlan = Planned & { readonly invocation: CompileInvocation; readonly remote: RemotePlan }
+
+/** Extends the plan of a compile to the compatible compilers that have qualified, if the call allows them. */
+export async function withCompatible(
+  components: CcComponents,
+  call: Call,
+  toolchain: Toolchain,
+  plan: CompilePlan,
+): Promise<Planned> {
+  const { compatible, privacy } = components
+  const { options, hello, env } = call
+  const { invocation, action } = plan
+  compatible?.compilers.noteUse(toolchain, options.build)
+  if (compatible === undefined || !allowsCompatible(components, call)) return plan
+  if (!canRunCompiler(call) || hasOtherView(components, call)) return plan
+  const needs = compileNeeds(invocation)
+  if (needs === undefined || privacy.ofJob({ call, action }) !== undefined) return plan
+
+  const client = { toolchain, compiler: hello.compiler, cwd: hello.cwd, env }
+  const targeted = { ...client, targetArgs: targetArgs(invocation) }
+  // A single call that prints its place is a trial of the mesh. A build loses no time waiting for a probe.
+  const compilers =
+    options.announces && call.launcher !== undefined
+      ? await compatible.compilers.whenQualified(targeted, needs)
+      : compatible.compilers.qualified(targeted, needs)
+  const llvmMajor = llvmMajorOf(toolchain)
+  if (compilers.length === 0 || llvmMajor === undefined) return plan
+  const defaults = await compatible.drivers.defaults({ ...client, invocation })
+  if (defaults === undefined) return plan
+  const alternatives = compilers.map((compiler) => alternativeOf(action, compiler))
+  const remote = compatibleRemote(components, compatible.ledger, { call, plan, defaults, llvmMajor, alternatives })
+  return { ...plan, remote, action: { ...action, alternatives } }
+}
+
+/** The key of a compatible compiler's result names both compilers, so that no exact lookup finds it. */
+function alternativeOf({ identity }: Action, { id, version }: AnnouncedToolchain): Alternative {
+  // Version 0.3 paired different versions of LLVM. It used another prefix, so none of its results is found.
+  const keyOf = (own: ActionDescription) =>
+    actionKey({ ...own, toolchain: sha256(`same-llvm ${own.toolchain} ${id}`) as ToolchainId, root: undefined })
+  return { toolchain: id, key: identity && keyOf(identity.description), madeBy: { compatible: version } }
+}
+
+/** Whether a call accepts the objects of compatible compilers. `--verify` asks for the local compiler's bytes. */
+export function allowsCompatible({ compatible }: Pick<CcComponents, 'compatible'>, { options, env }: Call): boolean {
+  return (options.compatible ?? compatible?.byDefault) === true && !options.verify && !isStoredByCcache(env)
+}
+
+/** Whether ccache made the call, and would give its object to builds that did not opt in. It sets this variable for distcc. */
+function isStoredByCcache(env: Call['env']): boolean {
+  return env.has('UNCACHED_ERR_FD') && !env.has('CCACHE_READONLY')
+}
+
+interface CompatibleJob {
+  readonly call: Call
+  readonly plan: CompilePlan
+  readonly defaults: DriverDefaults
+  readonly llvmMajor: number
+  readonly alternatives: readonly Alternative[]
+}
+
+/** Leaves peers with the identical toolchain to the exact plan, and sends expanded source to the others. */
+function compatibleRemote(
+  components: CcComponents,
+  ledger: CompatibleLedger,
+  { call, plan, defaults, llvmMajor, alternatives }: CompatibleJob,
+): RemotePlan {
+  const { clock, peers } = components
+  const { invocation, remote: exact, reader } = plan
+  const { toolchain: own, outputs: ownOutputs } = plan.action.command
+  const [main = invocation.output] = ownOutputs
+  const clientKey = `${own} ${invocation.language}`
+  const keyOf = ({ toolchain }: Alternative) => `${clientKey} ${toolchain}`
+  /** The user has ruled out the local compiler, so neither cost nor earlier outcomes count. */
+  const isForced = !call.options.fallback || call.options.peer !== undefined
+  /** `hgbuild cc` outside a build is how people try the mesh, so any source is sent, even to a slow peer. */
+  const isTrial = call.hello.announcesPlace && call.options.build === undefined && !call.env.has('MAKELEVEL')
+  let source: ExpandedSource | LocalReason | undefined
+
+  const usable = () => alternatives.filter((compiler) => isForced || !ledger.isPaused(keyOf(compiler)))
+  /** Undefined for a peer that gets exact compiles. One that was paused meanwhile keeps a job that it was given. */
+  const compilerAt = (peer: PeerId) => {
+    const offered = peers().find(({ id }) => id === peer)?.announcement.toolchains ?? []
+    if (offered.some(({ id }) => id === own)) return undefined
+    const ids = offered.filter((each) => offeredLlvmMajor(each) === llvmMajor).map(({ id }) => id)
+    return [...usable(), ...alternatives].find(({ toolchain }) => ids.includes(toolchain))
+  }
+
+  async function judge(answer: RemoteResult, { outputs }: Action, expanded: ExpandedSource): Promise<Accepted> {
+    const object = answer.outputs.get(outputs[0]?.path ?? '')
+    if (answer.exitCode !== 0 || object === undefined || callsUnknownBuiltin(object)) return 'remote-failed'
+    if (hashesSourcePath(object)) return 'text-unfit'
+    const verdict = diagnosticsVerdict(answer.stderr)
+    if (verdict === 'doubtful' || answer.stdout.length > 0) return 'remote-printed'
+    const { written, warned } = expanded
+    const checked = verdict === 'silent' && !warned ? SILENT : await checkSyntax(components, call, invocation, reader)
+    if (checked === undefined) return 'remote-printed'
+    ledger.noteClientCost(clientKey, expanded.cpuMs + checked.cpuMs, expanded.isElapsed ? 'elapsed' : 'cpu')
+    return {
+      result: { outputs: new Map([[main, object], ...(written ?? [])]), stdout: answer.stdout, stderr: checked.stderr },
+      readFrom: written && 'files',
+      readUntil: checked === SILENT ? expanded.madeAt : undefined,
+    }
+  }
+
+  return {
+    placement(job, tried): DispatchJob {
+      const costs =
+        isForced || isTrial
+          ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
+          : {
+              clientMs: source !== undefined ? 0 : ledger.clientMs(clientKey),
+              slackMs: ledger.slackMs(call.options.build),
+            }
+      const compatible = { toolchains: usable().map(({ toolchain }) => toolchain), ...costs }
+      return { ...(exact.placement?.(job, tried) ?? job), compatible, prefersPeer: isTrial }
+    },
+
+    async prepare(peer) {
+      if (peer === undefined) return undefined // The form depends on the peer.
+      const compatible = compilerAt(peer)
+      if (compatible === undefined) return exact.prepare?.(peer)
+      if (source === undefined) {
+        const begun = clock.now()
+        source = await expandSource(components, call, invocation, plan.action)
+        call.times.preprocessMs = clock.now() - begun
+      }
+      return typeof source === 'string' ? source : undefined
+    },
+
+    actionFor(action, peer) {
+      const compatible = compilerAt(peer)
+      if (compatible === undefined) return exact.actionFor(action, peer)
+      if (typeof source !== 'object') return undefined
+      const { inputPath: _, ...command } = workerCommand(invocation, defaults, llvmMajor, call.hello.cwd)
+      return {
+        command: { ...command, toolchain: compatible.toolchain },
+        inputs: source.shipment,
+        outputs: [{ path: command.outputs[0], kind: 'object' }],
+        size: action.size,
+        alternative: compatible,
+      }
+    },
+
+    async accept(answer, action, peer) {
+      if (action.alternative === undefined) return exact.accept(answer, action, peer)
+      const accepted = typeof source === 'object' ? await judge(answer, action, source) : 'internal'
+      if (typeof accepted !== 'string') ledger.noteOutcome(keyOf(action.alternative), 'used')
+      return accepted
+    },
+
+    blame: (compiler) => ledger.noteOutcome(keyOf(compiler), 'returned'),
+  }
+}
+
+const SILENT = { stderr: new Uint8Array(), cpuMs: 0 } as const

@@ -1,0 +1,66 @@
+import { PRINTED_MAX_BYTES } from '../../../base/limits.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
+import type { Action, DiagnosticsReader } from '../../../scheduler/execution/action.ts'
+import { preprocessedFiles } from '../../../scheduler/privacy/named-paths.ts'
+import { type Shipment, textShipment } from '../../../scheduler/remote/shipment.ts'
+import { preprocessArgs, syntaxCheckArgs, textPath } from '../compatible/commands.ts'
+import { compatibleText } from '../compatible/compatible-text.ts'
+import type { CcComponents } from '../components.ts'
+import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
+
+/** A source as the client's compiler has expanded it. */
+export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'> {
+  readonly shipment: Shipment
+  /** The dependency file that preprocessing wrote, if any. Undefined if another call may have written it. */
+  readonly written: ReadonlyMap<string, Uint8Array> | undefined
+  /** Whether the preprocessor or the driver printed a warning. */
+  readonly warned: boolean
+  /** On the monotonic clock. */
+  readonly madeAt: number
+}
+
+/** Expands a source locally for compatible compilers. */
+export async function expandSource(
+  components: CcComponents,
+  call: Call,
+  invocation: CompileInvocation,
+  { command, inputs }: Action,
+): Promise<ExpandedSource | LocalReason> {
+  const { clock, privacy } = components
+  const { cwd } = call.hello
+  const others = command.outputs.slice(1)
+  const tree = inputs?.kind === 'tree' ? inputs.tree : undefined
+  const run = await runPreprocessor(components, call, { invocation, argsFor: preprocessArgs, others })
+  const { child, others: written } = run ?? {}
+  if (child?.overflowed) return 'input-too-large'
+  if (child?.exitCode !== 0) return 'preprocess-failed'
+  if (privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(child.stdout)], tree)) return 'local-only'
+  const text = compatibleText(child.stdout)
+  if (text.kind === 'local') return text.reason
+  const shipment = await textShipment(textPath(invocation), text.bytes)
+  return {
+    madeAt: clock.now(),
+    shipment,
+    written,
+    warned: child.stderr.length > 0,
+    cpuMs: child.cpuMs,
+    isElapsed: child.isElapsed,
+  }
+}
+
+/** The local compiler's own diagnostics, at a fraction of a compile's cost. Undefined if only a compile can report them. */
+export async function checkSyntax(
+  components: CcComponents,
+  call: Call,
+  invocation: CompileInvocation,
+  { format }: Pick<DiagnosticsReader, 'format'>,
+): Promise<{ readonly stderr: Uint8Array; readonly cpuMs: number } | undefined> {
+  const args = [...(format?.args ?? []), ...syntaxCheckArgs(invocation)]
+  const child = await runCompiler(components, call, args, PRINTED_MAX_BYTES)
+  if (child?.exitCode !== 0 || child.overflowed || (format === undefined && child.stderr.length > 0)) return undefined
+  // An option that a syntax check does not use may well be used by the compile.
+  return Buffer.from(child.stderr).includes('argument unused during compilation') ? undefined : child
+}

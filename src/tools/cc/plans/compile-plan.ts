@@ -1,0 +1,140 @@
+import { withOwnLocale } from '../../../compiler/calls/environment.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { expectedOutputs, lacksOptionalOutput } from '../../../compiler/expected-outputs.ts'
+import { importsModules } from '../../../compiler/includes/module-inputs.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import type { Action, Policy, RemotePlan } from '../../../scheduler/execution/action.ts'
+import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
+import { printed } from '../../../scheduler/remote/remote-result.ts'
+import type { CcComponents } from '../components.ts'
+import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
+import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
+import { comparisonOf } from './comparison.ts'
+import { withCompatible } from './compatible-plan.ts'
+import { linkObject, writeOutputs } from './delivery.ts'
+import { readerOf } from './diagnostics.ts'
+import { ParsedCompile, untouched } from './parsed-compile.ts'
+import { type Preprocessed, preprocess } from './preprocess.ts'
+import type { PackedTree, TreeJob } from './tree-packer.ts'
+
+/** Plans the compile of one translation unit. If the call also links, that happens locally on delivery. */
+export async function planCompile(
+  components: CcComponents,
+  call: Call,
+  invocation: CompileInvocation,
+  toolchain: Toolchain,
+): Promise<Planned | Untouched> {
+  const { hello, options } = call
+  const { source, output, mode } = invocation
+  const reader = readerOf(components, call, toolchain, invocation.args)
+  const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
+  const tree = await compile.scan({ after: call.guess?.scannedAfter })
+  if (tree === undefined && hasOtherView(components, call)) {
+    return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
+  }
+  if (compile.includesSpecialFile)
+    return { ...untouched(call, { reason: 'extra-input', light: false }), subject: source }
+  const { identity, ...action } = compile.action(tree)
+  call.times.treeMs = components.clock.now() - call.began.now
+  const isUnshared = !components
+    .peers()
+    .some((peer) => peer.announcement.toolchains.some(({ id }) => id === toolchain.id))
+  const policy: Policy = {
+    where: 'any',
+    priority: 'build',
+    retries: true,
+    hedges: options.peer === undefined,
+    cache: identity && { lookup: 'exclusive', isUnshared, store: 'now', remoteOnly: mode === 'link' },
+  }
+  return withCompatible(components, call, toolchain, {
+    kind: 'action',
+    subject: source,
+    isCompile: true,
+    invocation,
+    action: {
+      ...action,
+      identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },
+    },
+    policy,
+    reader,
+    remote: remotePlan(components, call, compile.job, tree),
+    caching: compile,
+    comparison: comparisonOf(invocation, toolchain, tree),
+    deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),
+  })
+}
+
+/** Sends the input tree to peers that take it, and preprocessed source to the others. */
+function remotePlan(components: CcComponents, call: Call, job: TreeJob, tree: PackedTree | undefined): RemotePlan {
+  const { clock, treePacker, honoursFormat } = components
+  const { invocation, toolchain, format } = job
+  const { peer: only } = call.options
+  const takesTree = (peer?: PeerId) =>
+    tree?.distributable === true && (peer === undefined || treePacker.mayGoTo(peer, toolchain))
+  let text: Preprocessed | LocalReason | undefined
+
+  /** Version 0.1.0 formats diagnostics as the environment says, and would store the result under another key. */
+  const forOldPeer = (action: Action): Action => {
+    const { cache: _, format: _format, ...command } = action.command
+    return { ...action, command: { ...command, env: withOwnLocale(command.env, call.env) } }
+  }
+
+  return {
+    placement(placed) {
+      components.toolchainsInUse?.note(toolchain, programsFor(invocation))
+      return only === undefined ? placed : { ...placed, only: new Set([only]), remoteOnly: true }
+    },
+
+    async prepare(peer) {
+      if (ltoCompilerFor(invocation) !== undefined) components.ltoCompilers?.prepare(toolchain)
+      if (tree?.distributable === false) return 'tells-time'
+      if (takesTree(peer)) return undefined
+      if (text === undefined) {
+        const begun = clock.now()
+        text = await preprocess(components, call, job, tree?.request.outputs)
+        call.times.preprocessMs = clock.now() - begun
+      }
+      return typeof text === 'string' ? text : undefined
+    },
+
+    actionFor(action, peer) {
+      const asText = typeof text === 'object' ? text : undefined
+      const sent = takesTree(peer)
+        ? action
+        : asText && {
+            ...action,
+            command: asText.request,
+            inputs: asText.shipment,
+            outputs: expectedOutputs(invocation, asText.request.outputs),
+          }
+      return sent && format !== undefined && !honoursFormat(peer) ? forOldPeer(sent) : sent
+    },
+
+    /** The local compiler reports errors itself, and so it does warnings that a peer may have worded differently. */
+    accept(answer, { inputs, outputs: expected }, peer) {
+      const { outputs, stdout, stderr } = answer
+      const [object] = expected.flatMap(({ path }) => outputs.get(path) ?? [])
+      if (answer.exitCode !== 0 || object === undefined) return 'remote-failed'
+      const isTree = inputs?.kind === 'tree'
+      const printsAsAsked = format !== undefined && honoursFormat(peer)
+      const { stderrIsTerminal } = call.hello
+      if (
+        printed(answer) &&
+        !(isTree && (printsAsAsked || printsAlikeElsewhere({ stderrIsTerminal, env: call.env })))
+      ) {
+        return 'remote-printed'
+      }
+      if (printed(answer) && isTree && importsModules(inputs.tree)) return 'remote-printed'
+      if (lacksOptionalOutput(expected, outputs)) return 'extra-output'
+      if (isTree) return { result: { outputs, stdout, stderr }, readFrom: 'copies' }
+      const { outputsWith, unwritten = [] } = typeof text === 'object' ? text : {}
+      const complete = outputsWith?.(object)
+      const delivered = complete ?? new Map([...outputs, ...unwritten])
+      return { result: { outputs: delivered, stdout, stderr }, readFrom: complete && 'files' }
+    },
+  }
+}

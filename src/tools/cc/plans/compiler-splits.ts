@@ -1,0 +1,92 @@
+import { LAUNCHER_FILES_MAX } from '../../../base/limits.ts'
+import type { SeparateCalls } from '../../../compiler/calls/invocation.ts'
+import { BufferedLauncher, type BufferedResult, replay } from '../../../scheduler/calls/buffered-launcher.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { LauncherConnection } from '../../../scheduler/calls/launcher-connection.ts'
+import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
+import { runParts, splitInto } from '../../../scheduler/planning/parts.ts'
+import type { Split } from '../../../scheduler/planning/tool.ts'
+import type { CcComponents } from '../components.ts'
+
+/** Enough to keep some peers busy. */
+const COMPILES_AT_ONCE = 4
+/** A compile writes an object and a dependency file. */
+const COMPILES_MAX = LAUNCHER_FILES_MAX / 2
+
+/** Splits a call into one compile for each source, and a link if it has one. Undefined if it has to run as one. */
+export function splitCompiles(
+  components: CcComponents,
+  call: Call,
+  { compiles, link }: SeparateCalls,
+): Split | undefined {
+  if (compiles.length > COMPILES_MAX) return undefined
+  const parts = compiles.map((args) => ({ args }))
+  if (link === undefined) return splitInto(parts, { logsParts: true, atOnce: COMPILES_AT_ONCE, combine: endAsDriver })
+  // The link would no longer name the private sources, so its LTO partitions could leave the machine.
+  if (call.options.remote && components.privacy.ofJob({ call }) !== undefined) return undefined
+  return {
+    logsParts: true,
+    async serve(whole, run) {
+      const { launcher } = whole
+      const claim = components.pendingOutputs.begin(launcher.hello.cwd, [link.prefix])
+      try {
+        // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
+        if (claim.shared) return false
+        for (const object of link.objects) launcher.temporary(object)
+        const results = await runParts(whole, parts, COMPILES_AT_ONCE, run)
+        // Drivers differ in what they do after a compile has failed.
+        if (!results?.every((result) => result.exitCode === 0 && !hasDriverMessage(result))) return false
+        for (const result of results) await replay(launcher, result)
+        launcher.commit()
+        const linker = await launcherOfLink(launcher, link.args)
+        await run({ ...whole, launcher: linker }).catch(async (error: unknown) => {
+          launcher.closed.throwIfAborted()
+          await leaveToCompiler(components, linker, error)
+        })
+        return true
+      } finally {
+        claim.end()
+      }
+    },
+  }
+}
+
+/** Ends a launcher as a driver that took the parts' sources in turn, after printing `note`. False if it has to do so itself. */
+export async function endAsDriver(
+  launcher: LauncherConnection,
+  results: readonly BufferedResult[],
+  note?: string,
+): Promise<boolean> {
+  if (results.some(hasDriverMessage)) return false
+  if (note !== undefined) launcher.print('stderr', note)
+  for (const result of results) await replay(launcher, result)
+  return launcher.exit(Math.max(...results.map(({ exitCode }) => exitCode)))
+}
+
+/** The link holds nothing back. It runs as a child, so that the launcher can remove the objects afterwards. */
+async function launcherOfLink(real: LauncherConnection, args: readonly string[]): Promise<LauncherConnection> {
+  /** A launcher starts no child after it could not write an object. */
+  let lacksObject = false
+  const run: LauncherConnection['run'] = async (request) => {
+    const child = lacksObject ? undefined : await real.run(request)
+    lacksObject = child === undefined
+    return child
+  }
+  const become = async (argv: readonly string[]) => {
+    const child = await run({ argv, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 })
+    if (child === undefined) await real.become([real.hello.compiler, ...real.hello.args])
+    else await real.exit(child.exitCode ?? 128 + (child.signal ?? 0))
+  }
+  const launcher = new BufferedLauncher(real, { args, signal: real.closed, run, become })
+  await launcher.release()
+  return launcher
+}
+
+/** Whether the driver itself printed a message, in any language: `gcc: warning: …`. The whole call would print it only once. */
+function hasDriverMessage({ stdout, stderr }: BufferedResult): boolean {
+  return [stdout, stderr].some((text) => DRIVER.test(Buffer.from(text).toString('latin1').replace(COLOURS, '')))
+}
+
+/** Messages of the compiler proper (`cc1: …`) do not count, because it runs once for each source anyway. */
+const DRIVER = /^(?!cc1(?:plus)?: )[\w+-]*(?:cc|\+\+|clang)[-\w]*(?:\.\d+)*: /m
+const COLOURS = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*[mK]`, 'g')

@@ -1,0 +1,143 @@
+import { PRINTED_MAX_BYTES } from '../../../base/limits.ts'
+import type { CompileInvocation, Invocation, LocalInvocation } from '../../../compiler/calls/invocation.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
+import type { AheadPlan, Planned, Tool, Untouched } from '../../../scheduler/planning/tool.ts'
+import { apparentReason, parseInvocation } from '../calls/parse-invocation.ts'
+import { syntaxCheckArgs } from '../compatible/commands.ts'
+import type { CcComponents } from '../components.ts'
+import { isExact, textObjection } from '../preprocessed/preprocess.ts'
+import type { ImplicitOptionsCall } from '../toolchain/implicit-options.ts'
+import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
+import { treeArguments } from '../trees/tree-arguments.ts'
+import { allowsCompatible } from './compatible-plan.ts'
+import { planCompile } from './compile-plan.ts'
+import { splitCompiles } from './compiler-splits.ts'
+import { planLink } from './link-plan.ts'
+import { planDependencyLists, planLocalOnly, planPrecompiledHeader } from './local-only-plans.ts'
+import { runCompiler } from './local-preprocessor.ts'
+import { needsOptIn, OPT_IN_HINT } from './needs-opt-in.ts'
+import { seenFromElsewhere } from './other-view.ts'
+import { concreteArgs, runsOtherPrograms, untouched } from './parsed-compile.ts'
+
+/** gcc and clang: identifies the compiler, parses the command line, and picks the plan for that kind of call. */
+export function compilerTool(components: CcComponents): Tool {
+  return {
+    plan: (call) => plan(components, call),
+    giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
+  }
+}
+
+async function plan(components: CcComponents, call: Call): Promise<Planned | Untouched> {
+  const { env, hello } = call
+  const { tool, cwd } = hello
+  const isElsewhere = hasOtherView(components, call)
+  const toolchain = await components.toolchains.byDriver(hello.compiler, { cwd, env })
+  if (toolchain === undefined) {
+    const reason = isElsewhere ? 'other-files' : 'unknown-compiler'
+    // Its links, queries and configure tests must not count as compiles.
+    const apparent = apparentReason(hello) ?? reason
+    return { ...untouched(call, local(apparent)), isProbe: apparent === 'configure-test', reason }
+  }
+
+  const args = await concreteArgs(components, call, toolchain)
+  const parsed = parseInvocation({ family: toolchain.family, toolchain, tool, args, cwd, env }, components.files)
+  const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])
+  if (compiled !== undefined && runsOtherPrograms(components, call, compiled))
+    return untouched(call, withOtherPrograms(parsed))
+
+  const complete = await withDriverInputs(
+    components,
+    { ...hello, family: toolchain.family, toolchain, args, env },
+    parsed,
+  )
+  const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
+  const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, seen)
+  if (invocation.kind === 'compile') {
+    const planned = await planCompile(components, call, invocation, toolchain)
+    if (planned.kind === 'untouched') return planned
+    const hintFor = (reason: LocalReason) =>
+      reason === 'no-toolchain' && needsOptIn(components, call, invocation, toolchain) ? OPT_IN_HINT : undefined
+    return { ...planned, hintFor, ahead: aheadPlan(components, call, invocation) }
+  }
+  const { localOnly, lists, separate, reason, light } = invocation
+  const link = reason === 'not-a-compile' && !light ? await planLink(components, call, toolchain) : undefined
+  if (link !== undefined) return link
+  const usesCache = call.options.cache || call.options.recache
+  if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
+  const mayGain = usesCache || localOnly?.modules?.kind === 'scan' // A module scan can also go to a peer.
+  if (!mayGain || localOnly === undefined)
+    return { ...untouched(call, invocation), split: separate && splitCompiles(components, call, separate) }
+  return (localOnly.mode === 'precompile' ? planPrecompiledHeader : planLocalOnly)(
+    components,
+    call,
+    { ...invocation, localOnly },
+    toolchain,
+  )
+}
+
+function aheadPlan(components: CcComponents, call: Call, invocation: CompileInvocation): AheadPlan {
+  return {
+    allowsAlternatives: allowsCompatible(components, call),
+    isExactAsText: (version) => isExact(invocation) && !(invocation.needsTree ?? textObjection(invocation, version)),
+    checkSyntax: async () =>
+      invocation.extraOutputs.length > 0
+        ? undefined
+        : runCompiler(components, call, syntaxCheckArgs(invocation), PRINTED_MAX_BYTES),
+  }
+}
+
+/** Adds the files that the driver reads because of the options. If these are unknown, the call is local and uncached. */
+async function withDriverInputs(
+  { implicitOptions }: CcComponents,
+  call: ImplicitOptionsCall,
+  invocation: Invocation,
+): Promise<Invocation> {
+  const complete = (compile: CompileInvocation) => implicitOptions.withInputs(call, compile)
+  if (invocation.kind === 'compile') return (await complete(invocation)) ?? local('host-specific')
+  const { localOnly: whole, lists: parts, ...uncached } = invocation
+  const localOnly = whole && (await complete(whole))
+  const lists: CompileInvocation[] = []
+  for (const part of parts ?? []) {
+    const list = await complete(part)
+    if (list === undefined) return uncached
+    lists.push(list)
+  }
+  return { ...uncached, ...(localOnly && { localOnly }), ...(parts && { lists }) }
+}
+
+/** Gives the compiles of a call that also links what the driver adds to them. If that cannot be done, the call is not split. */
+async function withFlagsOfLink(
+  { linkedCompiles }: CcComponents,
+  call: Omit<LinkingCall, 'compiles'>,
+  invocation: Invocation,
+): Promise<Invocation> {
+  if (invocation.kind === 'compile') {
+    if (invocation.mode !== 'link') return invocation
+    const compiles = [{ source: invocation.source, args: treeArguments(invocation).args }]
+    const added = await linkedCompiles.addedFlags({ ...call, compiles })
+    if (added === undefined) return local('not-a-compile')
+    const { options } = invocation
+    const names = options.map(({ args: [name = ''] }) => name)
+    const flags = added.flags.map((flag) => ({ args: [flag], stage: 'compile' }) as const)
+    return { ...invocation, options: options.toSpliced(indexOfFlags(names, added.before), 0, ...flags) }
+  }
+  const { separate, ...whole } = invocation
+  if (separate?.link === undefined) return invocation
+  const compiles = separate.compiles.map((args, at) => ({ source: separate.link?.sources[at] ?? '', args }))
+  const added = await linkedCompiles.addedFlags({ ...call, compiles })
+  return added
+    ? { ...whole, separate: { ...separate, compiles: compiles.map(({ args }) => withFlags(args, added)) } }
+    : whole
+}
+
+/** A call whose PATH leads to another assembler or linker than the toolchain's may do anything. */
+function withOtherPrograms(invocation: Invocation): LocalInvocation {
+  return invocation.kind === 'compile' ? local('other-programs') : invocation
+}
+
+function local(reason: LocalReason): LocalInvocation {
+  return { kind: 'local', reason, light: false }
+}

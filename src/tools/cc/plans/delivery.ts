@@ -1,0 +1,53 @@
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY } from '../../../protocols/launcher-messages.ts'
+import { type LauncherConnection, printAll } from '../../../scheduler/calls/launcher-connection.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import type { Plan, Produced } from '../../../scheduler/execution/action.ts'
+import { writeFiles } from '../../../scheduler/planning/delivery.ts'
+import { linkCommand } from '../calls/link-command.ts'
+import { whenWrittenInto } from '../calls/written-into.ts'
+import type { CcComponents } from '../components.ts'
+
+type Delivered = Pick<Produced, 'result' | 'exitCode'>
+
+/** `writeFiles` with the modes that the compiler would give its outputs. */
+export function writeOutputs(
+  components: CcComponents,
+  invocation: CompileInvocation,
+  ...delivery: Parameters<Plan['deliver']>
+): Promise<boolean> {
+  const rights = invocation.mode === 'link' ? 0o777 : 0o666
+  return writeFiles(components, (path) => rights | KEPT_RIGHTS[whenWrittenInto(invocation, path)], ...delivery)
+}
+
+const KEPT_RIGHTS = { always: KEEPS_RIGHTS, 'if-empty': KEEPS_RIGHTS_IF_EMPTY, never: 0 } as const
+
+/** Ends a call that compiles and links: the user's own compiler links the object that was compiled elsewhere. */
+export async function linkObject(
+  { random, localSlots, temporaryFolder, pendingOutputs }: CcComponents,
+  invocation: CompileInvocation,
+  launcher: LauncherConnection,
+  { result }: Delivered,
+  note?: string,
+): Promise<boolean> {
+  const [object] = result.outputs.values()
+  if (object === undefined) return false
+  const path = `${temporaryFolder}/hg-${random.hex(8)}.o`
+  launcher.temporary(path)
+  await launcher.write(path, 0o600, object)
+  launcher.commit()
+  printAll(launcher, result) // The compiler's diagnostics come before the linker's.
+  const slot = await slotFor(launcher, localSlots)
+  const writing = pendingOutputs.begin(launcher.hello.cwd, [invocation.output])
+  try {
+    const argv = [launcher.hello.compiler, ...linkCommand(invocation, path)]
+    const child = await launcher.run({ argv, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 })
+    if (child === undefined) return false
+    if (note !== undefined) launcher.print('stderr', note)
+    await launcher.exit(child.exitCode ?? 128 + (child.signal ?? 0))
+    return true
+  } finally {
+    writing.end()
+    slot.release()
+  }
+}

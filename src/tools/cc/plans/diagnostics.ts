@@ -1,0 +1,111 @@
+import { type DiagnosticsFormat, WITH_LINKS, withoutRecordedOptions } from '../../../compiler/diagnostics/format.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
+import type { CcComponents } from '../components.ts'
+import { columnsNeeded } from '../diagnostics/caret-room.ts'
+import { diagnosticsFormatFor } from '../diagnostics/choose-format.ts'
+import type { Ask } from '../diagnostics/diagnostics-probe.ts'
+import { DECIDES_LINKS, showsLinks, withLinks } from '../diagnostics/gcc-links.ts'
+import { isEnglishLocale, localeByName } from '../diagnostics/message-locale.ts'
+import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
+
+/** Determines the diagnostics format that a call's terminal and locale require. */
+export function readerOf(
+  components: CcComponents,
+  call: Call,
+  toolchain: Toolchain,
+  args: readonly string[],
+): DiagnosticsReader {
+  const { stderrIsTerminal } = call.hello
+  const { env } = call
+  const messageLocale = components.diagnosticsProbe.messageLocale(toolchain, env)
+  const colours = components.diagnosticsProbe.colours(toolchain, env)
+  const format = diagnosticsFormatFor({ toolchain, args, env, stderrIsTerminal, colours }, messageLocale)
+  const { sure } = localeByName(env, toolchain)
+  // A message catalogue could translate the comments that `-fverbose-asm` writes into the assembly.
+  if (format === undefined || (!sure && args.includes('-fverbose-asm'))) return readerWithUnknownFormat(call)
+  if (!FAMILIES[toolchain.family].diagnostics.dependsOnLocale) {
+    // The format includes the terminal's width, so only the guess about colours is left to check.
+    const isRight = async () =>
+      (await components.diagnosticsProbe.askColours(toolchain, env, askLocally(components, call, 'stdout'))) === colours
+    const shown = async (stderr: Uint8Array) =>
+      stderr.length === 0 || !stderrIsTerminal || (await isRight()) ? stderr : undefined
+    return { ...sameForOwn(format, shown), isCommon: async () => true }
+  }
+
+  const hear = () => components.diagnosticsProbe.hear(toolchain, env, askLocally(components, call, 'stderr'))
+  const isCommon = async (stderr: Uint8Array) =>
+    sure ||
+    ((isEnglishLocale(env) || !OF_OTHERS.test(Buffer.from(stderr).toString('latin1'))) &&
+      (await hear())?.messageLocale === messageLocale)
+  const show = async (stderr: Uint8Array) => {
+    if (stderr.length === 0 || !stderrIsTerminal) return stderr
+    if (columnsNeeded(Buffer.from(stderr).toString()) > (await columnsOf(call))) return undefined
+    if (format.args.includes(WITH_LINKS)) return stderr
+    if (!showsLinks(toolchain, env) || args.some((option) => DECIDES_LINKS.test(option))) return stderr
+    const manual = env.has('GCC_URLS') ? undefined : (await hear())?.manual
+    const linked = manual && withLinks(Buffer.from(stderr).toString('latin1'), manual)
+    return linked === undefined ? undefined : Buffer.from(linked, 'latin1')
+  }
+  const ownFormat = withoutRecordedOptions(format, toolchain.family, args)
+  if (ownFormat === format) return { ...sameForOwn(format, show), isCommon }
+  return { format, ownFormat, isCommon, show, showOwn: async (stderr) => (stderr.length === 0 ? stderr : undefined) }
+}
+
+function sameForOwn(
+  format: DiagnosticsFormat | undefined,
+  show: DiagnosticsReader['show'],
+): Pick<DiagnosticsReader, 'format' | 'ownFormat' | 'show' | 'showOwn'> {
+  return { format, ownFormat: format, show, showOwn: show }
+}
+
+/** The fallback when the format cannot be determined: the compiler's diagnostics are passed on unchanged. */
+export function readerWithUnknownFormat({ hello: { stderrIsTerminal }, env }: Call): DiagnosticsReader {
+  return {
+    ...sameForOwn(undefined, async (stderr) => stderr),
+    isCommon: async () => printsAlikeElsewhere({ stderrIsTerminal, env }),
+  }
+}
+
+/** Messages from the assembler and the C library, which have their own translation catalogues. */
+const OF_OTHERS = /Assembler messages:|No such file or directory/
+
+/** Probes the compiler as a child of the call's launcher, so that it sees the call's environment. */
+function askLocally({ lightSlots }: CcComponents, { launcher }: Call, answerOn: 'stdout' | 'stderr'): Ask {
+  const streams =
+    answerOn === 'stdout'
+      ? ({ stdout: 'send', stderr: 'inherit' } as const)
+      : ({ stdout: 'discard', stderr: 'send' } as const)
+  return async (args, env) => {
+    if (launcher === undefined) return undefined
+    const slot = await slotFor(launcher, lightSlots)
+    try {
+      const argv = [launcher.hello.compiler, ...args]
+      const child = await launcher.run({ argv, env, ...streams, maxBytes: ANSWER_MAX_BYTES })
+      return child?.exitCode === 0 ? Buffer.from(child[answerOn]).toString() : undefined
+    } finally {
+      slot.release()
+    }
+  }
+}
+
+/** The terminal width that gcc would use. Oddly, gcc measures the terminal on its stdin. */
+async function columnsOf({ launcher, env }: Call): Promise<number> {
+  const told = Number.parseInt(env.get('COLUMNS') ?? '', 10)
+  if (told > 0) return told
+  const child = await launcher?.run({
+    argv: ['stty', 'size'],
+    stdout: 'send',
+    stderr: 'discard',
+    maxBytes: ANSWER_MAX_BYTES,
+  })
+  if (child === undefined) return 0 // The width is unknown.
+  const columns = Number(Buffer.from(child.stdout).toString().split(' ')[1])
+  return columns > 0 ? columns : Number.POSITIVE_INFINITY
+}
+
+/** A probe prints only a few lines. */
+const ANSWER_MAX_BYTES = 65_536

@@ -1,0 +1,202 @@
+import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import { type LinkKeys, QUOTED_SOURCES_MAX } from '../../../cache/link-results.ts'
+import { inFolder } from '../../../compiler/calls/file-name.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import type { CachingPlan, Produced } from '../../../scheduler/execution/action.ts'
+import { writeFiles } from '../../../scheduler/planning/delivery.ts'
+import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
+import type { CcComponents, LinkComponents } from '../components.ts'
+import type { LinkInvocation } from '../links/link-invocation.ts'
+import { quotedSources } from '../links/quoted-sources.ts'
+import { hasSerialLto } from '../links/serial-lto.ts'
+import {
+  isDeliverable,
+  keyWithMessages,
+  type LinkAction,
+  linkAction,
+  linkOf,
+  mayWrite,
+  NO_CLOCK,
+} from './link-action.ts'
+import { linkReader } from './link-diagnostics.ts'
+import { ReportedLink } from './reported-link.ts'
+import { planTestLink } from './test-link-plan.ts'
+
+interface LinkJob {
+  readonly call: Call
+  readonly toolchain: Toolchain
+  readonly link: LinkInvocation
+  readonly isWorthCaching: () => boolean
+}
+
+/** Plans a call that only links; undefined for any other. It runs locally, and is cached if that is slow. */
+export async function planLink(
+  components: CcComponents,
+  call: Call,
+  toolchain: Toolchain,
+): Promise<Planned | Untouched | undefined> {
+  const { links, clock, treeFiles } = components
+  const { hello, options, times } = call
+  const link = await linkOf(components, call, toolchain)
+  if (link === undefined) return undefined
+  const described = {
+    subject: link.output,
+    isCompile: false,
+    isLink: true,
+    hasSerialLto: hasSerialLto(toolchain.family, link.args),
+  }
+  const uncached = { kind: 'untouched', ...described, reason: 'not-a-compile', light: false } as const
+  const usesCache = (options.cache || options.recache) && !options.verify
+  if (links === undefined || !usesCache || hasOtherView(components, call)) return link.isTest ? undefined : uncached
+  if (link.isTest) return planTestLink(components, links, call, toolchain, link)
+
+  const step = inFolder(hello.cwd, link.output)
+  if (hello.stderrIsTerminal && links.costs.wasRepeated(step)) return uncached
+  const sizeOf = (name: string) => {
+    const stat = treeFiles.stat(inFolder(hello.cwd, name))
+    return typeof stat === 'object' ? stat.size : 0
+  }
+  const inputBytes = link.inputs.reduce((sum, name) => sum + sizeOf(name), 0)
+  const isWorthCaching = () => link.optimizes || links.costs.isWorthCaching(step, inputBytes)
+  const planned = isWorthCaching() && (await planCached(components, links, { call, toolchain, link, isWorthCaching }))
+  if (planned) return { ...planned, ...described }
+  const onOutcome = () => times.atSince !== undefined && links.costs.note(step, clock.wallTime() - times.atSince)
+  return { ...uncached, onOutcome }
+}
+
+async function planCached(
+  components: CcComponents,
+  links: LinkComponents,
+  job: LinkJob,
+): Promise<Omit<Planned, 'subject' | 'isCompile'> | undefined> {
+  const { call, toolchain, link } = job
+  const { cwd } = call.hello
+  const { output, args } = link
+  const named = await linkAction(components, links.inputs, call, toolchain, link)
+  if (named === undefined || call.launcher === undefined || !mayWrite(components, cwd, named.outputs)) return undefined
+  const reported = named.machO && new ReportedLink(components, links, named.machO, cwd)
+  if (reported?.verdict === false) return undefined
+  if (reported !== undefined) call.launcher.temporary(reported.path)
+  const paths = reported && (await links.results.reportedBy(named.key, call.launcher.closed))
+  const action = (paths && reported?.completed(named, paths)) ?? named
+  const { description, outputs } = action
+  const names = await links.results.quotedBy(action.key, call.launcher.closed)
+  const quoted = names && links.inputs.ofFiles(cwd, names)
+  const key = quoted ? keyWithMessages(action, call, quoted) : action.key
+  call.times.treeMs = components.clock.now() - call.began.now
+
+  const caching = new LinkCaching(components, links, job, named, reported)
+  const { outputMaxBytes } = links.results
+  const reader = linkReader(components, call, toolchain, args, action.linker)
+  const step = inFolder(cwd, output)
+  return {
+    kind: 'action',
+    action: {
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs },
+      localArgs: reported?.args,
+      inputs: undefined,
+      outputs: outputs.map((path) => ({ path, kind: path === output ? 'program' : 'text' })),
+      size: { source: step, bytes: 0 },
+      identity: { key, description, site: undefined, step: { cwd, source: '', output } },
+    },
+    policy: {
+      where: 'local',
+      priority: 'build',
+      localReason: 'not-a-compile',
+      cache: { lookup: 'local', store: 'now', checksFirst: true, outputMaxBytes },
+    },
+    reader: reported?.guarded(reader) ?? reader,
+    caching,
+    onMiss: () => void caching.isComplete(),
+    onOutcome(outcome) {
+      if (outcome.kind !== 'finished') return
+      if (outcome.lookup?.found) links.results.noteUse(key)
+      if (outcome.exitCode === 0 && reader.wasRepeated()) links.costs.noteRepeated(step)
+    },
+    async deliver(launcher, produced, note) {
+      const result = reported === undefined ? produced.result : reported.refreshed(produced.result)
+      const modeOf = (path: string) => (path === output ? 0o777 : 0o666 | KEEPS_RIGHTS)
+      return result !== undefined && writeFiles(components, modeOf, launcher, { ...produced, result }, note)
+    },
+  }
+}
+
+/** Checks and stores the result of one link. */
+class LinkCaching implements CachingPlan {
+  readonly #components: CcComponents
+  readonly #links: LinkComponents
+  readonly #job: LinkJob
+  readonly #action: LinkAction
+  #isComplete: Promise<boolean> | undefined
+  readonly #reported: ReportedLink | undefined
+  /** Set once the result has been found valid. */
+  #keys: LinkKeys | undefined
+
+  constructor(
+    components: CcComponents,
+    links: LinkComponents,
+    job: LinkJob,
+    action: LinkAction,
+    reported: ReportedLink | undefined,
+  ) {
+    this.#reported = reported
+    this.#components = components
+    this.#links = links
+    this.#job = job
+    this.#action = action
+  }
+
+  /** Searches the objects while the link runs. A hit needs no search: the same objects passed it before. */
+  isComplete(): Promise<boolean> {
+    this.#isComplete ??= this.#action.isComplete().catch(() => false) // Then the result is not stored.
+    return this.#isComplete
+  }
+
+  async isValid({ result, exitCode }: Produced, ended: Moment): Promise<boolean> {
+    const { call, link, isWorthCaching } = this.#job
+    if (exitCode !== 0) return false
+    this.#links.costs.note(inFolder(call.hello.cwd, link.output), result.costMs ?? 0)
+    if (!isWorthCaching() || !isDeliverable(this.#components, call, this.#action, result) || !(await this.isComplete()))
+      return false
+    const named = await this.#again().catch(() => undefined) // Then it is not known.
+    const names = quotedSources(result.stderr)
+    const quoted = names && names.length <= QUOTED_SOURCES_MAX && this.#links.inputs.ofFiles(call.hello.cwd, names)
+    if (named?.key !== this.#action.key || !quoted) return false
+    const reported = this.#reported
+    const { paths, changes = [] } = reported?.report() ?? {}
+    const now = reported === undefined ? named : paths && reported.completed(named, paths)
+    if (now === undefined) return false
+    // Unless the debug map's times are those that we find, too, we could not update them.
+    if (reported && (reported.refreshed(result) !== result || !(await now.isComplete().catch(() => false))))
+      return false
+    const prints = result.stderr.length + result.stdout.length > 0
+    this.#keys = {
+      inputs: now.key,
+      ...(prints && { messages: { key: keyWithMessages(now, call, quoted), quoted: names } }),
+      ...(paths && { report: { key: named.key, paths } }),
+    }
+    const inputs = [...now.changes, ...quoted.changes, ...changes]
+    const run = { clock: NO_CLOCK, exitCode, stdoutBytes: result.stdout.length, began: call.began, ended }
+    return whyNotStored({ ...run, readFrom: 'files', inputs }) === undefined
+  }
+
+  /** The build has gone on by now, so it does not wait for the linker's probe. */
+  async store(result: CompileResult, costMs: number): Promise<void> {
+    const verdict = this.#reported?.verdict ?? true
+    if (this.#keys !== undefined && (verdict === true || (await verdict)))
+      await this.#links.results.store(this.#keys, result, costMs)
+  }
+
+  /** The same call with the compiler, response files and inputs as they are now. */
+  async #again(): Promise<LinkAction | undefined> {
+    const { call } = this.#job
+    const { compiler, cwd } = call.hello
+    const toolchain = await this.#components.toolchains.byDriver(compiler, { cwd, env: call.env })
+    const link = toolchain && (await linkOf(this.#components, call, toolchain))
+    return toolchain && link && linkAction(this.#components, this.#links.inputs, call, toolchain, link)
+  }
+}

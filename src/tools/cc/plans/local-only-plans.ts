@@ -1,0 +1,139 @@
+import { actionKey } from '../../../cache/action-key.ts'
+import { STDOUT_NAME } from '../../../compiler/calls/file-name.ts'
+import type { CompileInvocation, LocalInvocation } from '../../../compiler/calls/invocation.ts'
+import { announcedReason } from '../../../compiler/calls/local-reason.ts'
+import { randomNamesOf } from '../../../compiler/calls/random-names.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { Action, CachePolicy, Outcome } from '../../../scheduler/execution/action.ts'
+import { splitInto } from '../../../scheduler/planning/parts.ts'
+import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
+import type { CcComponents } from '../components.ts'
+import { endAsDriver } from './compiler-splits.ts'
+import { writeOutputs } from './delivery.ts'
+import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
+import { ParsedCompile, untouched } from './parsed-compile.ts'
+import { LIST_TIMEOUT_MS, remoteList, type Siblings } from './remote-list.ts'
+
+/** A call that is cached as a whole, its link included. */
+export interface LocalOnlyCall extends LocalInvocation {
+  readonly localOnly: CompileInvocation
+}
+
+/** Dependency lists are short, so it takes more of them than of compiles to keep peers busy. */
+const LISTS_AT_ONCE = 8
+
+/** Plans a configure test, a dependency list or a module scan. Most end before a peer could answer, but the next build repeats them. */
+export async function planLocalOnly(
+  components: CcComponents,
+  call: Call,
+  local: LocalOnlyCall,
+  toolchain: Toolchain,
+  /** Set for one of many lists, which may go to a peer. */
+  siblings?: Siblings,
+): Promise<Planned | Untouched> {
+  const { localOnlyLookups } = components
+  const isProbe = local.reason === 'configure-test'
+  // The order in which the preprocessor's text and its messages arrive in one file cannot be repeated.
+  if (isProbe && local.localOnly.output === STDOUT_NAME && !call.hello.streamsAreSeparate) return untouched(call, local)
+  // A private call tells nothing about what the mesh has.
+  const asksMesh = localOnlyLookups.asks() && components.privacy.ofJob({ call }) === undefined
+  const { compile, plan } = localOnlyCall(components, call, local, toolchain)
+  const cache = { lookup: asksMesh ? 'mesh' : 'local', store: 'later', isProbe } as const
+  const onOutcome = (outcome: Outcome) => {
+    if (outcome.kind !== 'finished' || outcome.lookup === undefined) return
+    const { lookup, place, exitCode } = outcome
+    if (place.at === 'cache' && place.name !== 'local') localOnlyLookups.note(true)
+    // Failures are not shared, so the mesh could not have had them.
+    else if (asksMesh && !lookup.found && place.at === 'local' && exitCode === 0) localOnlyLookups.note(false)
+  }
+
+  const tree = await compile.scan(siblings?.look)
+  const action = compile.action(tree)
+  if (tree === undefined || action.identity === undefined) return untouched(call, local)
+  const planned = { ...plan(action, cache), onOutcome }
+  const remote = remoteList(components, tree, toolchain, local.localOnly, siblings)
+  return remote
+    ? { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
+    : planned
+}
+
+/** Plans `-MM *.c` as one action for each source. A build waits for all of them before it starts, so peers are worth asking. */
+export function planDependencyLists(
+  components: CcComponents,
+  call: Call,
+  local: LocalInvocation,
+  lists: readonly CompileInvocation[],
+  toolchain: Toolchain,
+): Untouched {
+  const { hello } = call
+  if (hello.stderrIsTerminal && readerOf(components, call, toolchain, hello.args).format === undefined)
+    return untouched(call, local)
+  const siblings = { look: {}, netFailures: 0 }
+  const parts = lists.map((localOnly) => ({
+    args: localOnly.args,
+    plan: (part: Call) => planLocalOnly(components, part, { ...local, localOnly }, toolchain, siblings),
+  }))
+  const note = call.options.announces ? announcedReason(local.reason) : undefined
+  const split = splitInto(parts, {
+    logsParts: false,
+    atOnce: LISTS_AT_ONCE,
+    combine: (launcher, results) => endAsDriver(launcher, results, note),
+  })
+  return { ...untouched(call, local), split }
+}
+
+/** Plans a precompiled header. Reusing the stored one also makes every compile that includes it a cache hit. */
+export async function planPrecompiledHeader(
+  components: CcComponents,
+  call: Call,
+  local: LocalOnlyCall,
+  toolchain: Toolchain,
+): Promise<Planned | Untouched> {
+  const { precompiled } = components
+  const { compile, plan } = localOnlyCall(components, call, local, toolchain)
+  const { identity, ...action } = compile.action(await compile.scan())
+  if (identity === undefined) return untouched(call, local)
+  const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
+  const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
+  const key = actionKey(description)
+  const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
+  const making = { key: identity.key, timed: holdsTimes ? description.tree.files : [], source }
+  return {
+    ...plan({ ...action, identity: { ...identity, key, description } }, { lookup: 'local', store: 'now' }),
+    caching: {
+      isValid: compile.isValid.bind(compile),
+      store: (result, costMs) => precompiled.store(key, result, costMs, making),
+    },
+    // The compiles that include it are about to start.
+    onOutcome: (outcome) => outcome.kind === 'finished' && outcome.stored && precompiled.expect(outcome.stored),
+  }
+}
+
+/** What all local-only plans have in common. */
+function localOnlyCall(components: CcComponents, call: Call, local: LocalOnlyCall, toolchain: Toolchain) {
+  const { localOnly: invocation, reason, light } = local
+  // A linker checks for a terminal by itself.
+  const asksLinker = invocation.mode === 'link' && call.hello.stderrIsTerminal
+  const reader = asksLinker ? readerWithUnknownFormat(call) : readerOf(components, call, toolchain, invocation.args)
+  const randomNames = reason === 'configure-test' ? randomNamesOf(call.hello) : undefined
+  const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'whole', randomNames })
+  const plan = (action: Action, cache: CachePolicy): Planned => {
+    call.times.treeMs = components.clock.now() - call.began.now
+    const { subject, isCompile } = untouched(call, local)
+    return {
+      kind: 'action',
+      subject,
+      isCompile,
+      isProbe: reason === 'configure-test',
+      action,
+      policy: { where: 'local', priority: 'build', localReason: reason, light, cache },
+      reader,
+      caching: compile,
+      deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
+    }
+  }
+  return { compile, plan }
+}

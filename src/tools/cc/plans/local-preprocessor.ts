@@ -1,0 +1,101 @@
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { isDevice } from '../../../compiler/calls/file-name.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import { watchOutputs } from '../../../scheduler/execution/pending-outputs.ts'
+import type { CcComponents } from '../components.ts'
+
+type Files = ReadonlyMap<string, Uint8Array>
+
+/** A run of the local preprocessor. */
+export interface PreprocessorRun {
+  readonly child: ChildResult
+  /** The call's other outputs, such as its dependency file. Undefined if another call may have written them. */
+  readonly others: Files | undefined
+  /** Those of them that are not in their places, and have to be delivered with the object. */
+  readonly unwritten: Files
+}
+
+export interface PreprocessorInit {
+  readonly invocation: CompileInvocation
+  readonly argsFor: (invocation: CompileInvocation) => readonly string[]
+  /** The outputs to read back. */
+  readonly others: readonly string[]
+}
+
+/** Whether the local compiler can be run for a call: by its launcher, or by the node for a guess. */
+export function canRunCompiler({ launcher, guess }: Call): boolean {
+  return launcher !== undefined || guess !== undefined
+}
+
+/** Preprocesses a call's source. Undefined if that could not be started. */
+export async function runPreprocessor(
+  components: CcComponents,
+  call: Call,
+  init: PreprocessorInit,
+): Promise<PreprocessorRun | undefined> {
+  if (call.launcher === undefined) {
+    const run = call.guess && (await runElsewhere(components, call, init))
+    const again = async () => {
+      const { child } = (await runElsewhere(components, call, init)) ?? {}
+      return child?.exitCode === 0 ? child.stdout : undefined
+    }
+    if (run?.child.exitCode === 0) call.guess?.onText?.({ text: run.child.stdout, again })
+    return run
+  }
+  const { treeFiles, pendingOutputs } = components
+  const { invocation, argsFor, others } = init
+  const { cwd } = call.hello
+  const writing = pendingOutputs.begin(cwd, others)
+  const freshOutputs = watchOutputs(treeFiles, cwd, others, call.began.wallTime)
+  const child = await runCompiler(components, call, argsFor(invocation), INPUT_MAX_BYTES).finally(writing.end)
+  return child && { child, others: writing.shared ? undefined : freshOutputs(), unwritten: new Map() }
+}
+
+/** A guess must not write into the project, so its dependency file goes to a temporary directory. */
+async function runElsewhere(
+  components: CcComponents,
+  call: Call,
+  { invocation, argsFor }: PreprocessorInit,
+): Promise<PreprocessorRun | undefined> {
+  const { dependency, extraOutputs } = invocation
+  if (extraOutputs.length > 0 || (dependency !== undefined && isDevice(dependency.path))) return undefined
+  const run = (given: CompileInvocation) => runCompiler(components, call, argsFor(given), INPUT_MAX_BYTES)
+  if (dependency === undefined) {
+    const child = await run(invocation)
+    return child && { child, others: new Map(), unwritten: new Map() }
+  }
+  const folder = await mkdtemp(join(components.temporaryFolder, 'hg-guess-'))
+  try {
+    const path = join(folder, 'dependencies')
+    const args = dependency.args.with(dependency.args.indexOf('-MF') + 1, path)
+    const child = await run({ ...invocation, dependency: { path, args } })
+    const others = new Map(child?.exitCode === 0 ? [[dependency.path, await readFile(path)]] : [])
+    return child && { child, others, unwritten: others }
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}
+
+/** Runs the call's compiler with other arguments, and captures what it prints. Undefined if it could not be started. */
+export async function runCompiler(
+  { lightSlots, runInNode }: CcComponents,
+  { hello, launcher, guess }: Call,
+  args: readonly string[],
+  maxBytes: number,
+): Promise<ChildResult | undefined> {
+  const signal = launcher?.closed ?? guess?.cancelled
+  if (signal === undefined) return undefined
+  const argv = [hello.compiler, ...args]
+  const slot = await slotFor(launcher ?? { closed: signal }, lightSlots)
+  try {
+    return await (launcher?.run({ argv, stdout: 'send', stderr: 'send', maxBytes }) ??
+      runInNode(argv, { cwd: hello.cwd, env: hello.env, maxBytes }, signal))
+  } finally {
+    slot.release()
+  }
+}

@@ -1,0 +1,44 @@
+import { type PathState, seenFolder, seenNothing } from '../../../base/path-states.ts'
+import type { Invocation } from '../../../compiler/calls/invocation.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { CcComponents } from '../components.ts'
+import type { PackedTree } from './tree-packer.ts'
+
+/** Whether the launcher finds the very files that the node found: its compiler, and all that `tree` was built from. */
+export async function seesTheSame(
+  { toolchains, treeFiles }: CcComponents,
+  { hello, env, launcher }: Call,
+  tree: PackedTree,
+): Promise<boolean> {
+  const compilers = toolchains.pathStatesOf({ compiler: hello.compiler, cwd: hello.cwd, env })
+  if (compilers === undefined || launcher === undefined) return false
+  const languages = CATALOGUES.map((path) => stateOf(path, treeFiles))
+  return launcher.sees([...compilers, ...languages, ...tree.pathStates()])
+}
+
+/**
+ * Restricts a call whose launcher sees other files: its linker is unknown, and its `@file`s were read in the node's
+ * view.
+ */
+export function seenFromElsewhere(invocation: Invocation, given: readonly string[]): Invocation {
+  if (given.some((word) => word.startsWith('@'))) return { kind: 'local', reason: 'other-files', light: false }
+  if (invocation.kind === 'compile') return invocation
+  const { reason, light, separate, localOnly } = invocation
+  const isLink = localOnly === undefined || localOnly.mode === 'link'
+  return {
+    kind: 'local',
+    reason,
+    light,
+    ...(separate && !separate.link && { separate }),
+    ...(!isLink && { localOnly }),
+  }
+}
+
+/** The directories of translations and locales, which decide how diagnostics look. */
+const CATALOGUES = ['/usr/share/locale', '/usr/lib/locale']
+
+function stateOf(path: string, files: Pick<SyncFiles, 'stat'>): PathState {
+  const found = files.stat(path)
+  return typeof found === 'object' ? seenFolder(path, found) : seenNothing(path)
+}

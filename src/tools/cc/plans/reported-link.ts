@@ -1,0 +1,108 @@
+import { dirname, resolve } from 'node:path'
+import { sha256 } from '../../../base/digest.ts'
+import { actionKey } from '../../../cache/action-key.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { ChangeTimes } from '../../../compiler/includes/sync-files.ts'
+import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
+import type { CcComponents, LinkComponents } from '../components.ts'
+import { withObjectTimes } from '../links/mach-o/debug-map.ts'
+import { DEPENDENCY_INFO_OPTION, dependencyInfoArgs, parseDependencyInfo } from '../links/mach-o/dependency-info.ts'
+import type { MachOLink } from '../links/mach-o/mach-o-linkers.ts'
+import { objectTimes } from '../links/mach-o/object-times.ts'
+import type { LinkAction } from './link-action.ts'
+
+/** lld repeats a library's path for each library that it re-exports. */
+const REPORT_MAX_BYTES = 16 * 1024 * 1024
+/** What a linker can find by itself. The object that LTO made, which is always gone, is none of these. */
+const LIBRARY = /\.(?:a|dylib|tbd|so)$|\.framework\//
+
+/**
+ * A Mach-O link. Its linker reports the inputs only while it links, so the key has two steps: the command and the files
+ * that it names lead to the paths that were reported last time, and the files at those paths lead to the result.
+ */
+export class ReportedLink {
+  /** Where the linker writes its report. */
+  readonly path: string
+  /** Whether the linker has passed its probe; a promise while that runs. */
+  readonly verdict: boolean | Promise<boolean>
+  readonly #components: CcComponents
+  readonly #links: LinkComponents
+  readonly #link: MachOLink
+  readonly #cwd: string
+
+  constructor(components: CcComponents, links: LinkComponents, link: MachOLink, cwd: string) {
+    this.#components = components
+    this.#links = links
+    this.#link = link
+    this.#cwd = cwd
+    this.path = `${components.temporaryFolder}/hg-${components.random.hex(8)}.dat`
+    this.verdict = links.verdicts.of(link)
+  }
+
+  get args(): readonly string[] {
+    return dependencyInfoArgs(this.path)
+  }
+
+  /**
+   * The paths that the link has read or tried. Undefined unless it reported them, and wrote only its output. A library that
+   * it read but that does not exist is an install name, unless its directory has changed: `changes` has those times.
+   */
+  report(): { readonly paths: readonly string[]; readonly changes: readonly ChangeTimes[] } | undefined {
+    const bytes = this.#components.treeFiles.read(this.path, REPORT_MAX_BYTES)
+    const report = bytes && parseDependencyInfo(bytes)
+    if (report?.outputs.length !== 1) return undefined
+    // lld also lists the members of archives, by names that unrelated objects may have.
+    const { inputs } = this.#links
+    const members = inputs.membersOf(this.#cwd, report.inputs)
+    const named = new Set(this.#link.command.files)
+    const read = report.inputs.filter((path) => named.has(path) || !members.has(path))
+    const { treeFiles } = this.#components
+    const libraries = read.filter((path) => LIBRARY.test(path)).map((path) => resolve(this.#cwd, path))
+    const folders = new Set(libraries.filter((path) => treeFiles.stat(path) === undefined).map(dirname))
+    const changes = [...folders].map((folder) => treeFiles.stat(folder)).filter((stat) => typeof stat === 'object')
+    return { paths: [...new Set([...read, ...report.missing])].sort(), changes }
+  }
+
+  /** The action with the files that are at `paths` now. */
+  completed(named: LinkAction, paths: readonly string[]): LinkAction | undefined {
+    const found = this.#links.inputs.ofPaths(this.#cwd, paths)
+    if (found === undefined) return undefined
+    const { tree, env } = named.description
+    const files = [...new Map([...tree.files, ...found.files].map((file) => [file.path, file])).values()]
+    const description = {
+      ...named.description,
+      env: [...env, `reported ${sha256(JSON.stringify(paths))}`],
+      tree: { ...tree, files },
+    }
+    return {
+      ...named,
+      files,
+      changes: [...named.changes, ...found.changes],
+      isComplete: async () => (await named.isComplete()) && found.isComplete(),
+      description,
+      key: actionKey(description),
+    }
+  }
+
+  /** The result with the objects' present times in its debug map; `result` itself if it has them. */
+  refreshed(result: CompileResult): CompileResult | undefined {
+    const { output } = this.#link.command
+    const stored = result.outputs.get(output) ?? new Uint8Array()
+    const before = Buffer.from(stored.buffer, stored.byteOffset, stored.length)
+    const after = withObjectTimes(before, objectTimes(this.#components.treeFiles, this.#cwd))
+    if (after === before) return result
+    const { stored: _files, ...rest } = result
+    return after && { ...rest, outputs: new Map([[output, after]]) }
+  }
+
+  /** Makes the link run again as it was typed if our option may have caused its messages, or its failure. */
+  guarded<Reader extends DiagnosticsReader>(reader: Reader): Reader {
+    const showOwn = async (stderr: Uint8Array) => {
+      const text = Buffer.from(stderr).toString()
+      const isBlamed = text.includes(DEPENDENCY_INFO_OPTION) || text.includes(this.path)
+      const mayBeUnknown = this.verdict !== true && this.#components.treeFiles.stat(this.path) === undefined
+      return isBlamed || (mayBeUnknown && text !== '') ? undefined : reader.showOwn(stderr)
+    }
+    return { ...reader, showOwn }
+  }
+}

@@ -1,0 +1,82 @@
+import { realpath } from 'node:fs/promises'
+import { dirname, isAbsolute } from 'node:path'
+import { inFolder, STDOUT_NAME } from '../../../compiler/calls/file-name.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { prerequisites } from '../../../compiler/includes/reported-includes.ts'
+import { compilerFamily } from '../../../compiler/toolchain/compiler-names.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import type { Produced } from '../../../scheduler/execution/action.ts'
+import type { Planned, Tool, Untouched } from '../../../scheduler/planning/tool.ts'
+import { parseInvocation } from '../calls/parse-invocation.ts'
+import type { CcComponents } from '../components.ts'
+import { compilerTool } from './compiler-tool.ts'
+import { readerWithUnknownFormat } from './diagnostics.ts'
+import { planLocalOnly } from './local-only-plans.ts'
+import { concreteArgs, untouched } from './parsed-compile.ts'
+
+/** Caches `clang-scan-deps -format=p1689 -- clang++ …`, which CMake runs for every C++20 source before it compiles any. */
+export function scanDepsTool(components: CcComponents): Tool {
+  return { ...compilerTool(components), plan: async (call) => (await plan(components, call)) ?? untouched(call, SCAN) }
+}
+
+const SCAN = { kind: 'local', reason: 'preprocess-only', light: true } as const
+const FORMAT = '-format=p1689'
+
+async function plan(components: CcComponents, call: Call): Promise<Planned | Untouched | undefined> {
+  const { hello, env, options } = call
+  const { cwd } = hello
+  const [format, separator, compiler = '', ...given] = hello.args
+  if (format !== FORMAT || separator !== '--' || !isAbsolute(compiler)) return undefined
+  if (!(options.cache || options.recache) || hello.stderrIsTerminal || hasOtherView(components, call)) return undefined
+  // The toolchain's ID covers the libraries of a scanner that is installed with it.
+  const [scanner, driver] = await Promise.all([hello.compiler, compiler].map(realPathOf))
+  if (scanner === undefined || driver === undefined) return undefined
+  if (dirname(scanner) !== dirname(driver) || compilerFamily(driver) === undefined) return undefined
+  const toolchain = await components.toolchains.byDriver(compiler, { cwd, env })
+  if (toolchain === undefined || FAMILIES[toolchain.family].driver.moduleScanner === undefined) return undefined
+
+  const compile = { ...call, hello: { ...hello, compiler, tool: compiler, args: given } }
+  const args = await concreteArgs(components, compile, toolchain)
+  const parsed = parseInvocation(
+    { family: toolchain.family, toolchain, tool: compiler, args, cwd, env },
+    components.files,
+  )
+  if (parsed.kind !== 'compile' || parsed.mode !== 'object' || parsed.modules !== undefined) return undefined
+  const { dependency } = parsed
+  if (dependency?.args[0] !== '-MD' || parsed.extraOutputs.length > 0) return undefined
+  const localOnly: CompileInvocation = {
+    ...parsed,
+    mode: 'dependencies',
+    output: STDOUT_NAME,
+    args: [FORMAT, ...parsed.args],
+    extraInputs: [...parsed.extraInputs, scanner],
+    modules: { kind: 'named', imports: [] },
+  }
+  const planned = await planLocalOnly(components, compile, { ...SCAN, localOnly }, toolchain)
+  if (planned.kind !== 'action' || planned.caching === undefined) return undefined
+  const { caching, action } = planned
+  const inputs = new Set(action.identity?.description.tree.files.map(({ path }) => path))
+
+  /** The scanner works out its search path by itself, so it may have found headers that the compiler would not. */
+  const readOnlyInputs = async ({ result }: Produced) => {
+    const rule = result.outputs.get(dependency.path)
+    if (rule === undefined || result.stderr.length > 0) return false
+    const paths = prerequisites(Buffer.from(rule).toString()).map((name) => inFolder(cwd, name))
+    const real = await Promise.all(paths.filter((path) => !inputs.has(path)).map(realPathOf))
+    return real.every((path) => path !== undefined && inputs.has(path))
+  }
+  return {
+    ...planned,
+    subject: hello.tool,
+    reader: readerWithUnknownFormat(call),
+    caching: {
+      isValid: async (produced, ended) => (await caching.isValid(produced, ended)) && readOnlyInputs(produced),
+    },
+  }
+}
+
+function realPathOf(path: string): Promise<string | undefined> {
+  return realpath(path).catch(() => undefined)
+}

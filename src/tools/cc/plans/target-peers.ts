@@ -1,0 +1,56 @@
+import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
+import { makesFor, readTarget, runsOn, type Target } from '../../../compiler/targets.ts'
+import type { AnnouncedToolchain, Announcement } from '../../../protocols/announcement.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+
+export interface AnnouncedPeer {
+  readonly id: PeerId
+  readonly announcement: Announcement
+}
+
+/** The peers that offer to compile and link for a target. */
+export function programMakers(peers: readonly AnnouncedPeer[], target: Target): readonly AnnouncedPeer[] {
+  return peers.filter(
+    ({ announcement: { makesPrograms, slots, toolchains } }) =>
+      makesPrograms && slots > 0 && toolchains.some((each) => makesFor(each.target, target)),
+  )
+}
+
+export interface ChosenMakers {
+  readonly makers: readonly AnnouncedPeer[]
+  /** The compiler that most of them have. */
+  readonly toolchain: AnnouncedToolchain
+}
+
+/**
+ * Chooses the peers to ask first. Machines of the target's platform come first, because others may lack its C library.
+ * An architecture alone means Linux, or another system if no Linux peer has it.
+ */
+export function chooseMakers(
+  peers: readonly AnnouncedPeer[],
+  target: Target,
+  family?: CompilerFamily,
+): ChosenMakers | undefined {
+  for (const wanted of [readTarget(target.triple) ?? target, target]) {
+    const able = programMakers(peers, wanted)
+    const native = able.filter(({ announcement }) => runsOn(announcement, wanted))
+    const makers = native.length > 0 ? native : able
+    const toolchain = commonest(makers, wanted, family)
+    if (toolchain !== undefined) return { makers, toolchain }
+  }
+  return undefined
+}
+
+function commonest(
+  makers: readonly AnnouncedPeer[],
+  target: Target,
+  family?: CompilerFamily,
+): AnnouncedToolchain | undefined {
+  const able = makers.flatMap(({ announcement }) =>
+    announcement.toolchains.filter((each) => makesFor(each.target, target)),
+  )
+  const count = (toolchain: AnnouncedToolchain) => able.filter(({ id }) => id === toolchain.id).length
+  // The families may differ in their exact target: on Windows, gcc has MinGW's, and LLVM's clang needs Visual Studio.
+  const fits = ({ version }: AnnouncedToolchain) => Number(version.split(' ')[0] === family)
+  return able.toSorted((a, b) => count(b) - count(a) || fits(b) - fits(a))[0]
+}

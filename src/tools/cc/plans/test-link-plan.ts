@@ -1,0 +1,93 @@
+import { sha256 } from '../../../base/digest.ts'
+import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
+import { namelessObject } from '../../../cache/renamed-result.ts'
+import { inFolder } from '../../../compiler/calls/file-name.ts'
+import { hasRandomName, type RandomNames, randomNamesOf } from '../../../compiler/calls/random-names.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { TreeFile } from '../../../compiler/trees/input-tree.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { Produced } from '../../../scheduler/execution/action.ts'
+import { writeFiles } from '../../../scheduler/planning/delivery.ts'
+import type { Planned } from '../../../scheduler/planning/tool.ts'
+import type { CcComponents, LinkComponents } from '../components.ts'
+import type { LinkInvocation } from '../links/link-invocation.ts'
+import { quotesSource } from '../links/quoted-sources.ts'
+import { readerWithUnknownFormat } from './diagnostics.ts'
+import { isDeliverable, type LinkAction, linkAction, mayWrite, NO_CLOCK, withMessages } from './link-action.ts'
+
+/** Plans the link of a configure test whose object was compiled separately, as in CMake. Undefined if it is not cached. */
+export async function planTestLink(
+  components: CcComponents,
+  { inputs }: LinkComponents,
+  call: Call,
+  toolchain: Toolchain,
+  link: LinkInvocation,
+): Promise<Planned | undefined> {
+  const { cwd, stderrIsTerminal } = call.hello
+  const { args, output } = link
+  const randomNames = randomNamesOf({ cwd, args })
+  // LTO objects hide the names, and so are never cached themselves.
+  if (stderrIsTerminal || (link.optimizes && randomNames.length > 0)) return undefined
+  const identify = async () => {
+    const action = await linkAction(components, inputs, call, toolchain, link)
+    const description = action && described(components, call, action, randomNames)
+    return description && { action, description, key: actionKey(description) }
+  }
+  const before = await identify()
+  if (before?.action.outputs.length !== 1 || !mayWrite(components, cwd, [output])) return undefined
+  const { action, description, key } = before
+
+  async function isValid({ result, exitCode }: Produced, ended: Moment): Promise<boolean> {
+    if (quotesSource(result.stderr) || (exitCode === 0 && !isDeliverable(components, call, action, result)))
+      return false
+    const present = await components.toolchains.byDriver(call.hello.compiler)
+    const now = present?.id === toolchain.id && (await action.isComplete()) ? await identify() : undefined
+    const run = { clock: NO_CLOCK, exitCode: 0, stdoutBytes: result.stdout.length, began: call.began, ended }
+    return now?.key === key && whyNotStored({ ...run, readFrom: 'files', inputs: now.action.changes }) === undefined
+  }
+
+  return {
+    kind: 'action',
+    subject: call.hello.tool,
+    isCompile: false,
+    action: {
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs: [output] },
+      inputs: undefined,
+      outputs: [{ path: output, kind: 'program' }],
+      size: { source: inFolder(cwd, output), bytes: 0 },
+      identity: { key, description, site: undefined },
+    },
+    policy: {
+      where: 'local',
+      priority: 'build',
+      localReason: 'configure-test',
+      light: true,
+      cache: { lookup: 'local', store: 'later', isProbe: true, isPrivate: true },
+    },
+    // The key has the locale, so the messages are valid as they are.
+    reader: { ...readerWithUnknownFormat(call), isCommon: async () => true },
+    caching: { isValid: (...ended) => isValid(...ended).catch(() => false) }, // Then it is not known.
+    deliver: (...delivery) => writeFiles(components, () => 0o777, ...delivery),
+  }
+}
+
+/** The link without its random names, which its objects contain, too. Undefined if they are in more than debug information. */
+function described(
+  { treeFiles }: CcComponents,
+  call: Call,
+  action: LinkAction,
+  randomNames: RandomNames,
+): ActionDescription | undefined {
+  const description = withMessages(action, call, [])
+  const files: TreeFile[] = []
+  for (const file of description.tree.files) {
+    if (hasRandomName(file.path, randomNames)) {
+      const bytes = treeFiles.read(file.path, file.bytes)
+      const nameless = bytes && sha256(bytes) === file.digest && namelessObject(randomNames, bytes)
+      if (!nameless) return undefined
+      files.push({ ...file, digest: sha256(nameless) })
+    } else files.push(file)
+  }
+  return { ...description, tree: { ...description.tree, files }, randomNames }
+}

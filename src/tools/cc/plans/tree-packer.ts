@@ -1,0 +1,243 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../../base/limits.ts'
+import type { PathState } from '../../../base/path-states.ts'
+import type { ActionDescription } from '../../../cache/action-key.ts'
+import { type ClockUse, clockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
+import { type Layout, layoutOf } from '../../../cache/layout.ts'
+import type { SharingCure } from '../../../cache/miss-reason.ts'
+import type { PrecompiledHeaders } from '../../../cache/precompiled-headers.ts'
+import { siteOf } from '../../../cache/relocated-result.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import { isModuleInterface } from '../../../compiler/calls/module-map.ts'
+import type { RandomNames } from '../../../compiler/calls/random-names.ts'
+import { type DiagnosticsFormat, formatName } from '../../../compiler/diagnostics/format.ts'
+import type { ChangeTimes } from '../../../compiler/includes/sync-files.ts'
+import { movableRoot, recordsNamesLiterally } from '../../../compiler/movable.ts'
+import type { Site } from '../../../compiler/moved-dependencies.ts'
+import { isOfMachine } from '../../../compiler/shown-paths.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { isNameOf } from '../../../compiler/toolchain/toolchain-driver.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
+import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
+import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
+import { sharingCure } from '../sharing-cure.ts'
+import { epochToSend, honoursEpoch, isStamped } from '../source-date-epoch.ts'
+import type { Frontend } from '../trees/frontend.ts'
+import { localOnlyArguments, type TreeArguments, treeArguments } from '../trees/tree-arguments.ts'
+import type { Look, TreeBuilder, TreeContext } from '../trees/tree-builder.ts'
+
+export interface TreePackerComponents {
+  readonly clock: Clock
+  readonly trees: TreeBuilder
+  /** Whether a peer announces that it takes input trees. */
+  readonly takesTrees: (peer: PeerId) => boolean
+  readonly precompiled: Pick<PrecompiledHeaders, 'marked' | 'markedInTime' | 'sourceOf'>
+  /** This node's TZ. */
+  readonly timeZone: string | undefined
+  /** Whether debug information may name another worktree (`--shared-debug-info`). */
+  readonly sharesDebugInfo?: boolean
+}
+
+/** A command with its input tree. */
+export interface PackedTree extends Packed {
+  readonly shipment: TreeShipment
+  readonly clocks: ClockUse
+  /** When its files were last changed, as of the latest scan. Undefined if one is gone. */
+  readonly changes: () => readonly ChangeTimes[] | undefined
+  /** Every path that the latest scan examined. */
+  readonly pathStates: () => readonly PathState[]
+  /** False if a peer would write its own time or time zone into the object. */
+  readonly distributable: boolean
+  /** The project's directory, if the result may be shared with other worktrees. */
+  readonly site?: Site | undefined
+  /** Its directories that may move independently, if there are any. */
+  readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
+  readonly randomNames?: RandomNames | undefined
+  readonly revision?: ActionDescription['revision']
+  readonly cure?: () => SharingCure | undefined
+}
+
+/** The name that input trees use for a driver, and when that was checked. */
+interface CompilerName {
+  readonly driver: string
+  readonly name: string
+  readonly at: number
+}
+
+/** What an input tree is built from. */
+export interface TreeJob {
+  readonly hello: Pick<LauncherHello, 'compiler' | 'cwd'>
+  readonly invocation: CompileInvocation
+  readonly toolchain: Toolchain
+  /** The launcher's environment. */
+  readonly env: ReadonlyMap<string, string>
+  /** The variables that are sent with the command, as `NAME=value`. */
+  readonly shippedEnv: readonly string[]
+  /** The diagnostics format to ask for, if it is known. */
+  readonly format?: DiagnosticsFormat | undefined
+  /** Whether the result may be shared with other worktrees. */
+  readonly movable?: boolean
+  /** Lets the parts of one call share their file checks. */
+  readonly look?: Look | undefined
+  /** For a configure test: the names that its next run will not have. */
+  readonly randomNames?: RandomNames | undefined
+  readonly frontend?: Frontend | undefined
+  readonly onBlocked?: TreeContext['onBlocked']
+}
+
+/** Builds the input trees of compiles, so that sources and headers can be sent without running a preprocessor. */
+export class TreePacker {
+  readonly #components: TreePackerComponents
+  /** Until when a peer gets no input trees for a toolchain, by peer and toolchain. */
+  readonly #refused = new Map<string, number>()
+  /** By the path that was called. */
+  readonly #names = new AgingMap<string, CompilerName>(TOOLCHAIN_PATHS_MAX / 2)
+
+  constructor(components: TreePackerComponents) {
+    this.#components = components
+  }
+
+  /** Undefined if only a preprocessor could list the inputs, or no worker would take them. */
+  async pack(job: TreeJob): Promise<PackedTree | undefined> {
+    const packed = await this.#pack(job, treeArguments(job.invocation), 'apart')
+    // Every worker would refuse a file from a system directory.
+    return packed?.shipment.tree.files.some(({ path }) => isOfMachine(path)) ? undefined : packed
+  }
+
+  /**
+   * Like `pack`, for a local-only action including its link. Also undefined if the linker's inputs are not all known,
+   * or if the result is of no use under other random names.
+   */
+  packLocalOnly(job: TreeJob): Promise<PackedTree | undefined> {
+    return this.#pack(job, localOnlyArguments(job.invocation), 'whole')
+  }
+
+  async #pack(
+    { hello, invocation, toolchain, env, shippedEnv, format, movable, look, randomNames, frontend, onBlocked }: TreeJob,
+    { args, outputs }: TreeArguments,
+    extent: 'apart' | 'whole',
+  ): Promise<PackedTree | undefined> {
+    const { cwd } = hello
+    const localOnly = extent === 'whole'
+    const linked = localOnly && invocation.mode === 'link'
+    const compiler = this.#nameOf(toolchain.driver, hello.compiler)
+    const built = await this.#components.trees.build(invocation, {
+      toolchain,
+      compiler,
+      cwd,
+      env,
+      outputs,
+      linked,
+      look,
+      frontend,
+      onBlocked,
+      sourceOfPrecompiled: (digest) => this.#components.precompiled.sourceOf(digest),
+    })
+    if (built.kind === 'unfit') return undefined
+    if (randomNames?.length && !recordsNamesLiterally(invocation, built)) return undefined
+    const { precompiled, sharesDebugInfo = false } = this.#components
+    // A local-only action may itself be making a precompiled header, and would then wait for itself.
+    const tree = await (localOnly ? precompiled.marked(built.tree) : precompiled.markedInTime(built.tree))
+    const clocks = this.#clocks(clockUse(built, args), env)
+    const timeVariables = this.#timeVariables(clocks, toolchain, env)
+    const epoch = env.get('SOURCE_DATE_EPOCH')
+    // Replicas compute the key from the request, so a SOURCE_DATE_EPOCH without effect is left out of both.
+    const recordsTime = linked || outputs.some(isModuleInterface)
+    const usesClock = recordsTime || clocks.usesTimestamp || clocks.usesDate || clocks.usesTime
+    const isIdle = epoch !== undefined && !usesClock && !isStamped(toolchain, epoch)
+    const given = isIdle ? shippedEnv.filter((variable) => !variable.startsWith('SOURCE_DATE_EPOCH=')) : shippedEnv
+    const request = { toolchain: toolchain.id, args, cwd, env: [...given, ...(timeVariables ?? [])], outputs }
+    const { target } = toolchain
+    const question = { invocation, cwd, compiler, target, env: given, outputs, tree, naming: built, sharesDebugInfo }
+    const root = movable ? movableRoot(question) : undefined
+    const { openedPaths } = built
+    const driver = compiler === toolchain.driver ? undefined : toolchain.driver
+    const site = siteOf({ ...request, root })
+    return {
+      request: { ...request, ...formatField(format), ...(root && { root }) },
+      site: site && { ...site, sharesDebugInfo },
+      layout: movable && openedPaths ? (action) => layoutOf(action, { ...question, openedPaths }) : undefined,
+      randomNames,
+      // Up to 0.4.0, such objects from preprocessed mode were stored as exact.
+      revision: !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,
+      shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
+      // A fixed SOURCE_DATE_EPOCH is part of the key already.
+      clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
+      cure: () => sharingCure(question),
+      changes: built.changes,
+      pathStates: built.pathStates,
+      distributable: timeVariables !== undefined && !clocks.usesTimestamp,
+    }
+  }
+
+  /** In another time zone than the node's, a compile's date is unknown, so it counts as using the time. */
+  #clocks(clocks: ClockUse, env: ReadonlyMap<string, string>): ClockUse {
+    const elsewhere = env.get('TZ') !== this.#components.timeZone && !env.has('SOURCE_DATE_EPOCH')
+    return elsewhere && clocks.usesDate ? { ...clocks, usesTime: true } : clocks
+  }
+
+  /** Variables that make a peer's compiler use this machine's date and time. Undefined if that is impossible. */
+  #timeVariables(
+    { usesDate, usesTime }: ClockUse,
+    toolchain: Toolchain,
+    env: ReadonlyMap<string, string>,
+  ): readonly string[] | undefined {
+    if ((!usesDate && !usesTime) || env.has('SOURCE_DATE_EPOCH')) return []
+    const { clock, timeZone } = this.#components
+    if (!honoursEpoch(toolchain) || env.get('TZ') !== timeZone) return undefined
+    return [`SOURCE_DATE_EPOCH=${epochToSend(clock.wallTime(), usesTime)}`]
+  }
+
+  /** The path that was called, unless that is a wrapper: then the driver's. Rechecked as often as compilers are. */
+  #nameOf(driver: string, called: string): string {
+    const now = this.#components.clock.now()
+    const known = this.#names.get(called)
+    if (known?.driver === driver && now - known.at < TOOLCHAIN_FRESH_MS) return known.name
+    const name = isNameOf(called, driver) ? called : driver
+    this.#names.set(called, { driver, name, at: now })
+    return name
+  }
+
+  mayGoTo(peer: PeerId, { id }: Toolchain): boolean {
+    const until = this.#refused.get(`${peer} ${id}`)
+    if (until !== undefined && this.#components.clock.now() >= until) this.#refused.delete(`${peer} ${id}`)
+    return !this.#refused.has(`${peer} ${id}`) && this.#components.takesTrees(peer)
+  }
+
+  /** A peer refused an input tree because its own files differ. It gets preprocessed source for a while. */
+  refusedBy(peer: PeerId, { id }: Pick<Toolchain, 'id'>): void {
+    this.#refused.set(`${peer} ${id}`, this.#components.clock.now() + TREE_REFUSED_MS)
+  }
+}
+
+/** The plain format is left out of requests. */
+function formatField(format: DiagnosticsFormat | undefined): { readonly format?: DiagnosticsFormat | undefined } {
+  return formatName(format) === '' ? {} : { format }
+}
+
+/** Everything that goes into the action key. Undefined if the result depends on more, such as the time. */
+export function actionOf(
+  { request, shipment, clocks, randomNames, revision }: PackedTree,
+  { wallTime }: Moment,
+): ActionDescription | undefined {
+  if (whyNotLookedUp(clocks) !== undefined) return undefined
+  const { toolchain, cwd, args, env, root, outputs } = request
+  const { compiler, tree } = shipment
+  const date = clocks.usesDate ? localDate(wallTime) : undefined
+  return {
+    toolchain,
+    compiler,
+    cwd,
+    args,
+    env,
+    tree,
+    date,
+    usesTimestamp: clocks.usesTimestamp,
+    root,
+    outputs,
+    ...(randomNames && { randomNames }),
+    ...(revision && { revision }),
+  }
+}

@@ -1,0 +1,109 @@
+import { asBuffer } from '../../../base/bytes.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { isPreprocessed } from '../../../compiler/calls/source-language.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { majorVersion } from '../../../compiler/toolchain/toolchain.ts'
+import { type ReadIncluded, withKeptPragmas } from './kept-pragmas.ts'
+import { hidesMisleadingIndentation } from './misleading-indentation.ts'
+import { hidesNullabilityWarnings } from './nullability.ts'
+import { GCC_MINDS_RAW_STRINGS, standsForSource } from './preprocess.ts'
+
+/** Preprocessed source that is ready to send, or the reason to compile locally. */
+export type ShippableText =
+  | { readonly kind: 'text'; readonly bytes: Uint8Array }
+  | { readonly kind: 'local'; readonly reason: LocalReason }
+
+/** The compiler and the files that preprocessed source came from. */
+export interface TextOrigin {
+  /** The compiler's version, such as `gcc 12.2.0`. */
+  readonly version: string
+  /** Reads an included file by the name in its line marker. */
+  readonly read: ReadIncluded
+}
+
+/**
+ * Checks the output of `preprocessCommand` and prepares it for a worker, which compiles it with `remoteArguments`.
+ * Costs one native search per pattern, about a millisecond per megabyte.
+ */
+export function shippableText(
+  invocation: CompileInvocation,
+  output: Uint8Array,
+  { version, read }: TextOrigin,
+): ShippableText {
+  const bytes = asWritten(asBuffer(output))
+  const holds = (needle: string) => bytes.includes(needle)
+  if (holds('.incbin')) return local('assembler-input')
+  if (holds(USED_PRECOMPILED)) return local('precompiled-header')
+  if (CLOCK_MACROS.some(holds)) return local('tells-time')
+  if (isPreprocessed(invocation.language)) return { kind: 'text', bytes: output }
+  // clang's output does not include macros defined on the command line.
+  const defined = (needle: string) => definitions(invocation).some((arg) => arg.includes(needle))
+  if (CLOCK_MACROS.some(defined)) return local('tells-time')
+  const { method, unfitNames } = FAMILIES[invocation.family].preprocessed
+  if (unfitNames.some((needle) => holds(needle) || defined(needle))) return local('text-unfit')
+  if (method === 'rewrite-includes') {
+    const losesWarnings = hidesNullabilityWarnings(invocation, bytes.toString('latin1'))
+    return losesWarnings ? local('text-unfit') : { kind: 'text', bytes: output }
+  }
+  if (majorVersion({ version }) < GCC_MINDS_RAW_STRINGS && isMisread(bytes.toString('latin1')))
+    return local('text-unfit')
+  if (hidesMisleadingIndentation(invocation, bytes)) return local('text-unfit')
+  const whole = withKeptPragmas(bytes, read)
+  const text = whole && standsForSource(invocation) ? withoutPredefined(whole, invocation.source) : whole
+  return text === undefined ? local('text-unfit') : { kind: 'text', bytes: text }
+}
+
+/** Undoes the conversion of `\n` to `\r\n` in gcc's output on Windows, which shows in the first line marker. */
+function asWritten(bytes: Buffer): Buffer {
+  const first = bytes.subarray(0, bytes.indexOf('\n') + 1).toString('latin1')
+  if (!/^# \d+ ".*"\r\n$/.test(first)) return bytes
+  return Buffer.from(bytes.toString('latin1').replaceAll('\r\n', '\n'), 'latin1')
+}
+
+/** Whether the source has raw strings or digit separators, which an old `gcc -fdirectives-only` misreads. */
+function isMisread(text: string): boolean {
+  for (const { groups } of text.matchAll(QUOTING)) if (groups?.['unseen'] !== undefined) return true
+  return false
+}
+
+/** Consumes comments and literals whole, so that `'0'` and `NAME_DIR"/lib"` are not false positives. */
+const QUOTING =
+  /\/\*[\s\S]*?\*\/|\/\/(?:\\\n|[^\n])*|(?<unseen>\b(?:u8?|[UL])?R"|\b\d[\w.]*')|"(?:\\[\s\S]|[^"\\\n])*"|'(?:\\[\s\S]|[^'\\\n])*'/g
+
+function local(reason: LocalReason): ShippableText {
+  return { kind: 'local', reason }
+}
+
+function definitions({ options }: CompileInvocation): readonly string[] {
+  return options.filter(({ stage }) => stage === 'macro').flatMap(({ args }) => args)
+}
+
+/** Marks the use of a precompiled header, which changes gcc's dependency file and possibly its object. */
+const USED_PRECOMPILED = '#pragma GCC pch_preprocess'
+
+/** On a worker, these would expand using the worker's clock, time zone and file modification time. */
+const CLOCK_MACROS = ['__TIME__', '__DATE__', '__TIMESTAMP__']
+
+/**
+ * Removes the predefined macros at the start of `gcc -fdirectives-only` output, since the worker's compiler defines
+ * them again. Keeps the C library's definitions and everything from the source's first line marker on. Returns
+ * undefined if the output has an unexpected layout.
+ */
+function withoutPredefined(bytes: Buffer, source: string): Uint8Array | undefined {
+  const commandLine = bytes.indexOf('"<command-line>"\n')
+  if (commandLine < 0) return undefined
+  const marker = `\n# 1 "${source.replaceAll('\\', '\\\\')}"\n`
+  const start = bytes.indexOf(marker, commandLine) + 1
+  if (start === 0) return undefined
+  const library = bytes.toString('latin1', commandLine, start)
+  const entered = library.match(ENTERED_FILE) ?? []
+  if (entered.length > 1) return undefined
+  const definitions = entered.length === 0 ? [] : library.slice(library.indexOf('stdc-predef.h')).match(DEFINITION)
+  const head = (definitions ?? []).join('')
+  return head === '' ? bytes.subarray(start) : Buffer.concat([Buffer.from(head, 'latin1'), bytes.subarray(start)])
+}
+
+/** A line marker that enters a file. Only `stdc-predef.h`, which gcc includes implicitly, is expected. */
+const ENTERED_FILE = /^# \d+ ".*" 1\b/gm
+const DEFINITION = /^#(?:define|undef) .*\n/gm

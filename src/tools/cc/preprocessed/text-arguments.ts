@@ -1,0 +1,132 @@
+import { ARGUMENTS_MAX } from '../../../base/limits.ts'
+import { baseName, isFileName, withSuffix } from '../../../compiler/calls/file-name.ts'
+import type { CompileInvocation, CompilerFamily, OptionStage } from '../../../compiler/calls/invocation.ts'
+import { canCompile, isAssembly, isLanguage, isPreprocessed } from '../../../compiler/calls/source-language.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { matchOption, type OptionMatch } from '../../../compiler/option-allowlist/option.ts'
+import type { Sdk } from '../../../compiler/preprocessed/sdk.ts'
+import { assemblerObjection } from '../option-allowlist/assembler.ts'
+import { standsForSource } from './preprocess.ts'
+
+/** A worker's command in preprocessed mode. */
+export interface RemoteArguments {
+  /** The arguments for the worker's compiler. */
+  readonly args: readonly string[]
+  /** Where `args` expect the input. It is the source's own path, so derived names match a local compile. */
+  readonly inputPath: string
+  /** The output paths as `args` name them, starting with the object. */
+  readonly outputs: readonly string[]
+}
+
+/** Builds the command with which a worker compiles the result of `shippableText`. */
+export function remoteArguments(invocation: CompileInvocation): RemoteArguments {
+  const { mode, source, options, extraOutputs } = invocation
+  const output = mode === 'link' ? withSuffix(baseName(source), '.o') : invocation.output
+  const { stages, flags, language } = textForm(invocation)
+  const read = options.filter(({ stage }) => stages.includes(stage)).flatMap(({ args }) => args)
+  return {
+    args: [mode === 'assembly' ? '-S' : '-c', ...read, ...flags, '-x', language, source, '-o', output],
+    inputPath: source,
+    outputs: [output, ...extraOutputs],
+  }
+}
+
+interface TextForm {
+  readonly stages: readonly OptionStage[]
+  readonly flags: readonly string[]
+  readonly language: string
+}
+
+const COMPILE_STAGES: readonly OptionStage[] = ['compile', 'both']
+const WITH_MACROS: readonly OptionStage[] = ['compile', 'both', 'macro']
+
+function textForm(invocation: CompileInvocation): TextForm {
+  const { family, language } = invocation
+  if (isPreprocessed(language)) return { stages: COMPILE_STAGES, flags: [], language }
+  if (FAMILIES[family].preprocessed.method === 'rewrite-includes') return { stages: WITH_MACROS, flags: [], language }
+  if (!standsForSource(invocation)) return { stages: COMPILE_STAGES, flags: TOLD_PREPROCESSED, language }
+  // The preprocessed source already contains gcc's implicit include.
+  return { stages: WITH_MACROS, flags: ['-nostdinc'], language }
+}
+
+const TOLD_PREPROCESSED = ['-fpreprocessed', '-fdirectives-only'] as const
+
+/** The input and output of an accepted command, or the argument that was rejected. */
+export type CheckedArguments =
+  | { readonly ok: true; readonly inputPath: string; readonly output: string }
+  | { readonly ok: false; readonly argument: string }
+
+/**
+ * Validates untrusted arguments on the worker: exactly one input, one output, and no option that is unknown, names
+ * another file or starts another program. `inputPath` and `output` may be absolute or contain `..`, because they are
+ * resolved inside the sandbox. `sdk` is an SDK that the worker has too.
+ */
+export function checkRemoteArguments(
+  family: CompilerFamily,
+  args: readonly string[],
+  sdk?: Pick<Sdk, 'folder'>,
+): CheckedArguments {
+  if (args.length > ARGUMENTS_MAX) return refused('')
+  const table = FAMILIES[family].driver.options
+  let inputPath: string | undefined
+  let output: string | undefined
+  let stops = 0
+  for (let at = 0; at < args.length; ) {
+    const arg = args[at] ?? ''
+    if (arg.includes('\0')) return refused(arg)
+    if (!arg.startsWith('-')) {
+      if (inputPath !== undefined || !isFileName(arg)) return refused(arg)
+      inputPath = arg
+      at += 1
+      continue
+    }
+    if (FAMILIES[family].preprocessed.workerFlags.includes(arg)) {
+      at += 1
+      continue
+    }
+    const match = matchOption(table, args, at)
+    if (match === undefined || match.value?.includes('\0') || !isHarmless(match, family, sdk)) return refused(arg)
+    if (isRole(match, 'output')) {
+      if (output !== undefined || !isFileName(match.value ?? '')) return refused(arg)
+      output = match.value
+    } else if (isRole(match, 'object') || isRole(match, 'assembly')) {
+      stops += 1
+    }
+    at += match.argCount
+  }
+  if (inputPath === undefined || output === undefined || stops !== 1) return refused(args.at(-1) ?? '')
+  return { ok: true, inputPath, output }
+}
+
+function isHarmless(
+  { meaning, value = '' }: OptionMatch,
+  family: CompilerFamily,
+  sdk: Pick<Sdk, 'folder'> | undefined,
+): boolean {
+  if ('local' in meaning) return false
+  if ('trait' in meaning && meaning.trait === 'sdk') return value === sdk?.folder
+  if ('stage' in meaning) return meaning.needsTree === undefined && WITH_MACROS.includes(meaning.stage)
+  switch (meaning.role) {
+    case 'object':
+    case 'assembly':
+    case 'output':
+    case 'architecture':
+      return true
+    case 'language':
+      return isLanguage(value) && !isAssembly(value) && canCompile(family, value)
+    case 'assembler-args':
+      return assemblerObjection(value.split(',')) === undefined
+    case 'preprocessor-args':
+      return value.split(',').every((part) => /^-[DU]./.test(part))
+    default:
+      return false
+  }
+}
+
+function isRole({ meaning }: OptionMatch, role: 'output' | 'object' | 'assembly'): boolean {
+  return 'role' in meaning && meaning.role === role
+}
+
+function refused(argument: string): CheckedArguments {
+  return { ok: false, argument }
+}

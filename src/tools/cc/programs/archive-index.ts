@@ -1,0 +1,69 @@
+import { asBuffer, unlessMalformed } from '../../../base/bytes.ts'
+import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { readArchive } from '../../../compiler/formats/archive.ts'
+import { definedSymbols } from './object-symbols.ts'
+
+/**
+ * Rewrites a static library of ELF or COFF objects in the GNU format, with a symbol index. Apple's `ar` writes the BSD
+ * format and indexes only Mach-O objects, and GNU ld refuses a library without an index. Other files, and libraries
+ * that already have a GNU index, are returned unchanged.
+ */
+export function withSymbolIndex(file: Uint8Array): Uint8Array {
+  const archive = asBuffer(file)
+  const start = archive.toString('latin1', 0, MAGIC.length + NAME_BYTES)
+  if (!start.startsWith(MAGIC) || /^\/(?:SYM64\/)? /.test(start.slice(MAGIC.length))) return file
+  const { members = [], times = [] } = readArchive(archive) ?? {}
+  const indexed = unlessMalformed(() => {
+    const named = members.map((bytes, at) => ({
+      name: plainName(times[at]?.name),
+      bytes,
+      symbols: definedSymbols(bytes),
+    }))
+    return named.some(({ symbols }) => symbols !== undefined) ? writeArchive(named) : undefined
+  })
+  return indexed ?? file // Let the linker report any damage.
+}
+
+const MAGIC = '!<arch>\n'
+const NAME_BYTES = 16
+const HEADER_BYTES = 60
+
+interface Member {
+  readonly name: string
+  readonly bytes: Buffer
+  readonly symbols?: readonly Buffer[] | undefined
+}
+
+function plainName(name = ''): string {
+  return name.slice(0, LONG_NAME_MAX).replace(/[/\0\n].*/s, '')
+}
+
+/** The longest file name that file systems allow. */
+const LONG_NAME_MAX = 255
+
+function writeArchive(members: readonly Member[]): Buffer {
+  const symbols = members.flatMap((member) => member.symbols ?? [])
+  const indexBytes = symbols.reduce((sum, name) => sum + 4 + name.length + 1, 4)
+  if (indexBytes > INPUT_MAX_BYTES) throw new RangeError('the index is too large')
+  const index = Buffer.alloc(indexBytes)
+  const names = entry('//', Buffer.from(members.map(({ name }) => `${name}/\n`).join('')))
+  let at = MAGIC.length + HEADER_BYTES + indexBytes + (indexBytes % 2) + names.length
+  let indexAt = index.writeUInt32BE(symbols.length)
+  let nameAt = 0
+  const entries = members.map((member) => {
+    const written = entry(`/${nameAt}`, member.bytes)
+    for (const _ of member.symbols ?? []) indexAt = index.writeUInt32BE(at, indexAt)
+    at += written.length
+    nameAt += Buffer.byteLength(`${member.name}/\n`)
+    return written
+  })
+  for (const name of symbols) indexAt += name.copy(index, indexAt) + 1
+  return Buffer.concat([Buffer.from(MAGIC), entry('/', index), names, ...entries])
+}
+
+/** Name, time, owner, group, mode and size; then the contents, padded to an even length. */
+function entry(name: string, contents: Buffer): Buffer {
+  const fields = [name.padEnd(NAME_BYTES), '0'.padEnd(12), '0'.padEnd(6), '0'.padEnd(6), '644'.padEnd(8)]
+  const header = `${fields.join('')}${String(contents.length).padEnd(10)}\`\n`
+  return Buffer.concat([Buffer.from(header), contents, Buffer.from('\n'.repeat(contents.length % 2))])
+}

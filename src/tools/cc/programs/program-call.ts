@@ -1,0 +1,80 @@
+import { OUTPUTS_MAX } from '../../../base/limits.ts'
+import { baseName, isDevice, isFileName, withSuffix } from '../../../compiler/calls/file-name.ts'
+import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
+import { LOCAL_REASONS, withCause } from '../../../compiler/calls/local-reason.ts'
+import { compilerFamily, isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
+import { type CommandLine, parseCommandLine } from '../calls/command-line.ts'
+import { dependencyOutput } from '../calls/dependency-options.ts'
+import { unsafeLinkOption } from './link-args.ts'
+
+/** A compiler call that a peer of another platform runs in full, including the link. */
+export interface ProgramCall {
+  readonly mode: CommandLine['mode']
+  readonly sources: CommandLine['sources']
+  readonly options: CommandLine['options']
+  /** Inputs other than sources, such as objects and archives, as given on the command line. */
+  readonly inputs: readonly string[]
+  /** All files that the call may write. The first is always written. */
+  readonly outputs: readonly string[]
+}
+
+export type ReadProgramCall = ProgramCall | { readonly refused: string }
+
+/** The family whose options a tool accepts. `cc` and `c++` are assumed to be gcc. */
+export function familyOf(tool: string): CompilerFamily {
+  return compilerFamily(tool) ?? 'gcc'
+}
+
+/**
+ * Parses a call, or returns the reason why it cannot run remotely. The client uses it to find the inputs, and the
+ * worker to validate the untrusted request. Response files in `args` must already be expanded.
+ */
+export function readProgramCall(tool: string, family: CompilerFamily, args: readonly string[]): ReadProgramCall {
+  const cxx = isCxxDriver(tool)
+  const commandLine = parseCommandLine(family, args, cxx)
+  if (commandLine.asks)
+    return { mode: commandLine.mode, sources: [], options: commandLine.options, inputs: [], outputs: [] }
+  const why = refusalReason(commandLine)
+  if (why !== undefined) return { refused: why }
+  const outputs = outputsOf(family, commandLine)
+  if (outputs === undefined || outputs.length > OUTPUTS_MAX)
+    return { refused: 'has outputs that cannot all be returned from a peer' }
+  const { mode, sources, options, linkerInputs, namedInputs, precompiled } = commandLine
+  return { mode, sources, options, inputs: [...linkerInputs, ...namedInputs, ...precompiled], outputs }
+}
+
+function refusalReason(commandLine: CommandLine): string | undefined {
+  const { refusal, sources, linkerInputs, readsStdin, mode, options, precompiles, profilesUsed } = commandLine
+  if (refusal !== undefined) return withCause(LOCAL_REASONS[refusal], commandLine.refusedOption)
+  if (readsStdin) return LOCAL_REASONS['stdin-source']
+  if (precompiles) return LOCAL_REASONS['precompiled-header']
+  if (profilesUsed.length > 0) return LOCAL_REASONS.profile
+  if (sources.length === 0 && (linkerInputs.length === 0 || mode !== 'link')) return LOCAL_REASONS['no-source']
+  if (mode === 'preprocess' && sources.length > 1) return LOCAL_REASONS['several-sources']
+  const names = [...sources.map(({ name }) => name), ...linkerInputs]
+  if (!names.every((name) => isFileName(name) && !isDevice(name))) return LOCAL_REASONS['stdin-source']
+  const unsafeOption = unsafeLinkOption(options)
+  return unsafeOption === undefined
+    ? undefined
+    : `has a linker option that is not known to be safe on a peer: ${unsafeOption}`
+}
+
+const SUFFIX = { object: '.o', assembly: '.s' } as const
+
+function outputsOf(family: CompilerFamily, commandLine: CommandLine): readonly string[] | undefined {
+  const { mode, sources, output, suffixes, namedOutputs, dependencies } = commandLine
+  if (mode === 'preprocess') return [...(output === undefined ? [] : [output])]
+  const main =
+    mode === 'link'
+      ? [output ?? 'a.out']
+      : sources.map(({ name }) => output ?? withSuffix(baseName(name), SUFFIX[mode]))
+  const [source] = sources
+  if (new Set(main).size < main.length || !main.every((name) => isFileName(name) && !isDevice(name))) return undefined
+  const lists = dependencies.headers !== undefined || dependencies.file !== undefined
+  const depends = source && lists ? dependencyOutput(dependencies, { family, source: source.name, output }) : undefined
+  const writesMore = suffixes.length + namedOutputs.length > 0
+  if (depends === 'unclear' || ((lists || writesMore) && sources.length > 1)) return undefined
+  if (writesMore && mode !== 'object') return undefined
+  const more = main.slice(0, 1).flatMap((name) => suffixes.map((suffix) => withSuffix(name, suffix)))
+  return [...main, ...(depends === undefined || isDevice(depends.path) ? [] : [depends.path]), ...more, ...namedOutputs]
+}

@@ -1,0 +1,144 @@
+import { posix } from 'node:path'
+import type { Clock } from '../../../base/clock.ts'
+import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../base/limits.ts'
+import type { CompilerFamily, Language } from '../../../compiler/calls/invocation.ts'
+import { isAssembly } from '../../../compiler/calls/source-language.ts'
+import { environmentFolders } from '../../../compiler/includes/default-search-path.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import { KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import { isInstalled } from '../../../compiler/includes/system-headers.ts'
+import type { ProgramFile, ProgramInputs } from '../../../scheduler/remote/shipment.ts'
+import { buildSearchPath } from '../includes/build-search-path.ts'
+import { includeOptions } from '../includes/include-options.ts'
+import { IncludeScanner } from '../includes/include-scanner.ts'
+import type { SearchPath } from '../includes/search-path.ts'
+import { withSymbolIndex } from './archive-index.ts'
+import type { ProgramCall } from './program-call.ts'
+
+export interface ProgramContext {
+  readonly family: CompilerFamily
+  readonly cwd: string
+  readonly env: ReadonlyMap<string, string>
+}
+
+/** Finds the project files that a call reads. System headers and libraries are skipped, since the peer has its own. */
+export class ProgramFiles {
+  readonly #disk: SyncFiles
+  readonly #known: KnownFiles
+  readonly #scanner: IncludeScanner
+  #epoch = 0
+
+  constructor({ files, clock }: { readonly files: SyncFiles; readonly clock: Clock }) {
+    this.#disk = files
+    this.#known = new KnownFiles({ files, clock })
+    this.#scanner = new IncludeScanner({ files: this.#known })
+  }
+
+  /** Collects the inputs. `refused` explains to the user why they cannot be determined or sent. */
+  gather(call: ProgramCall, context: ProgramContext): ProgramInputs | { readonly refused: string } {
+    this.#epoch += 1
+    const paths = new Set<string>()
+    for (const source of call.sources) {
+      const found = this.#included(call, source, context)
+      if (typeof found === 'string') return { refused: found }
+      for (const path of found) paths.add(path)
+    }
+    for (const name of call.inputs) {
+      const path = absolutePath(context.cwd, name)
+      if (isInstalled(path))
+        return { refused: `${name} is a system file of this machine: link the library with \`-l\` instead` }
+      paths.add(path)
+    }
+    for (const path of this.#libraries(call, context.cwd)) paths.add(path)
+    return this.#read([...paths], context.cwd)
+  }
+
+  #included(
+    { options }: ProgramCall,
+    { name, language }: ProgramCall['sources'][number],
+    { family, cwd, env }: ProgramContext,
+  ): readonly string[] | string {
+    if (language === undefined) return `${name} is in a language that cannot be distributed`
+    const includes = includeOptions(options)
+    const searchPath = this.#searchPath(includes, language, { family, cwd, env })
+    if (searchPath === undefined) return `${includes.unsupported ?? 'an option'} changes the include search path`
+    const { files, unresolved } = this.#scanner.closure({
+      family,
+      source: name,
+      cwd,
+      searchPath,
+      precompiles: false,
+      assembled: isAssembly(language),
+      forcedIncludes: includes.forcedIncludes,
+      defines: includes.defines,
+      told: undefined,
+      epoch: this.#epoch,
+    })
+    const [source] = files
+    if (source === undefined) return `${name} cannot be read`
+    if (unresolved !== undefined) return `the headers that ${name} includes cannot be determined (${unresolved})`
+    return files.map(({ path }) => path).filter((path) => path === source.path || !isInstalled(path))
+  }
+
+  #searchPath(
+    options: ReturnType<typeof includeOptions>,
+    language: Language,
+    { family, cwd, env }: ProgramContext,
+  ): SearchPath | undefined {
+    const environment = environmentFolders(env, language)
+    return buildSearchPath({ family, cwd, options, defaults: NO_FOLDERS, environment }, (path) =>
+      isInstalled(path) ? undefined : this.#known.folderIdentity(path, this.#epoch),
+    )
+  }
+
+  /** The project's libraries: those named by `-l` that exist in a `-L` directory. */
+  #libraries({ options }: ProgramCall, cwd: string): readonly string[] {
+    const valuesOf = (name: string) =>
+      options.flatMap(({ args: [arg = '', value] }) =>
+        arg === name ? (value ?? []) : arg.startsWith(name) ? arg.slice(name.length) : [],
+      )
+    const folders = valuesOf('-L').map((folder) => absolutePath(cwd, folder))
+    return valuesOf('-l').flatMap((name) => {
+      const names = name.startsWith(':') ? [name.slice(1)] : [`lib${name}.so`, `lib${name}.a`]
+      const candidates = folders.flatMap((folder) => names.map((file) => `${folder}/${file}`))
+      return candidates.filter((path) => !isInstalled(path) && this.#isFile(path))
+    })
+  }
+
+  #isFile(path: string): boolean {
+    const found = this.#disk.stat(path)
+    return typeof found === 'object' && found.kind === 'file'
+  }
+
+  #read(paths: readonly string[], cwd: string): ProgramInputs | { readonly refused: string } {
+    if (paths.length > PROGRAM_FILES_MAX) return { refused: 'reads more files than can be sent' }
+    const files: ProgramFile[] = []
+    const placed = new Set<string>()
+    let left = INPUT_MAX_BYTES
+    for (const path of paths) {
+      if (placed.has(posix.normalize(path))) continue
+      placed.add(posix.normalize(path))
+      const bytes = this.#disk.read(path, left)
+      if (bytes === undefined) return { refused: `${fromFolder(cwd, path)} cannot be read, or is too large to be sent` }
+      const sent = withSymbolIndex(bytes)
+      left -= sent.length
+      files.push({ path: fromFolder(cwd, path), bytes: sent })
+    }
+    return { files, folders: [...new Set(paths.flatMap((path) => foldersPassed(fromFolder(cwd, path))))] }
+  }
+}
+
+const NO_FOLDERS = { quote: [], system: [], absent: [] }
+
+function fromFolder(cwd: string, path: string): string {
+  return path.startsWith(`${cwd}/`) ? path.slice(cwd.length + 1) : path
+}
+
+/** The directories that a path enters and leaves again through `..`. */
+function foldersPassed(path: string): readonly string[] {
+  const parts = path.split('/')
+  return parts.flatMap((part, index) =>
+    part === '..' && index > 0 && parts[index - 1] !== '..' ? parts.slice(0, index).join('/') : [],
+  )
+}

@@ -1,0 +1,23 @@
+import { readFileSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
+import { CONDA_ENVIRONMENTS_MAX } from '../../../base/limits.ts'
+
+/**
+ * The `bin` directories of the conda environments registered in the given home directories. An environment is in PATH
+ * only while it is active, which is rarely the case when a node starts.
+ */
+export function condaFolders(homes: readonly string[]): readonly string[] {
+  const environments = [...new Set(homes)].flatMap(environmentsOf).filter(isAbsolute)
+  // The newest environments are listed last and are the most likely to be in use.
+  return [...new Set(environments)].slice(-CONDA_ENVIRONMENTS_MAX).map((environment) => join(environment, 'bin'))
+}
+
+function environmentsOf(home: string): readonly string[] {
+  try {
+    return readFileSync(join(home, '.conda/environments.txt'), 'utf8')
+      .split('\n')
+      .map((line) => line.trim())
+  } catch {
+    return [] // This user has no conda environments.
+  }
+}

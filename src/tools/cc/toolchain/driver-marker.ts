@@ -1,0 +1,20 @@
+import { readFileSync } from 'node:fs'
+import { ifThere } from '../../../base/if-there.ts'
+import { FAMILIES, FAMILY_NAMES } from '../../../compiler/families/families.ts'
+import { hasText } from '../../../compiler/toolchain/toolchain-files.ts'
+
+/** Whether a file looks like the driver of gcc or clang. No other program may be run to find out what it is. */
+export async function hasDriverMarker(file: string): Promise<boolean> {
+  for (const marker of markers()) if (await hasText(file, marker)) return true
+  return false
+}
+
+/** Like `hasDriverMarker`, but reads the whole file at once. False if it cannot be read. */
+export function hasDriverMarkerSync(file: string): boolean {
+  const bytes = ifThere(() => readFileSync(file))
+  return markers().some((marker) => bytes?.includes(marker))
+}
+
+function markers(): readonly string[] {
+  return FAMILY_NAMES.map((family) => FAMILIES[family].identity.driverMarker)
+}

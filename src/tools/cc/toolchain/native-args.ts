@@ -1,0 +1,82 @@
+import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
+
+/**
+ * Candidate replacements for the `native` options, best first, derived from the command line of the compiler proper.
+ */
+export function nativeArgs(family: CompilerFamily, command: readonly string[]): readonly (readonly string[])[] {
+  return READINGS[family].candidates(command)
+}
+
+/** Whether two command lines of the compiler proper select the same CPU and features. */
+export function sameTuning(family: CompilerFamily, one: readonly string[], other: readonly string[]): boolean {
+  const { facts } = READINGS[family]
+  const [a, b] = [facts(one), facts(other)].map((list) => [...list].sort().join('\0'))
+  return a === b
+}
+
+interface Reading {
+  readonly candidates: (command: readonly string[]) => readonly (readonly string[])[]
+  /** The CPU and feature settings of a command line, in no particular order. */
+  readonly facts: (command: readonly string[]) => readonly string[]
+}
+
+/** gcc's driver inserts the detected options after the source file and before all other options. */
+function gccCandidates(command: readonly string[]): readonly (readonly string[])[] {
+  const from = command.indexOf('/dev/null') + 1
+  const until = command.indexOf('-quiet', from)
+  const args = from === 0 || until < 0 ? [] : command.slice(from, until)
+  const understood = args.length > 0 && args.every((arg) => /^(?:-m[\w.=+-]+|--param|[\w-]+=\d+)$/.test(arg))
+  return understood ? [args] : []
+}
+
+function gccFacts(command: readonly string[]): readonly string[] {
+  const args = command
+    .map((arg, at) => (command[at - 1] === '--param' ? `--param=${arg}` : arg))
+    .filter((arg) => /^-m|^--param=/.test(arg))
+  // The last of `-mavx` and `-mno-avx` wins, and the driver may drop the other.
+  return [...new Map(args.map((arg) => [arg.replace(/^-mno-/, '-m'), arg])).values()]
+}
+
+/** Features that have no option of their own because the CPU name implies them. */
+const IMPLIED_FEATURES: ReadonlySet<string> = new Set(['+64bit', '+cmov', '+cx8'])
+
+function valuesOf(command: readonly string[], name: string): readonly string[] {
+  return command.filter((_, at) => command[at - 1] === name)
+}
+
+/** Features that share an option. */
+const APX_FEATURES: ReadonlySet<string> = new Set(['egpr', 'push2pop2', 'ppx', 'ndd', 'ccmp', 'nf', 'cf', 'zu'])
+
+function clangCandidates(command: readonly string[]): readonly (readonly string[])[] {
+  const [processor] = valuesOf(command, '-target-cpu')
+  const [tuned] = valuesOf(command, '-tune-cpu')
+  if (processor === undefined) return []
+  const named = [`-march=${processor}`, ...(tuned === undefined ? [] : [`-mtune=${tuned}`])]
+  const features = clangFeatures(command)
+  const options = features.map((feature) => {
+    const name = feature.slice(1)
+    return `-m${feature[0] === '+' ? '' : 'no-'}${APX_FEATURES.has(name) ? `apx-features=${name}` : name}`
+  })
+  // The driver rejects or warns about the options of some features, so the fallback passes them to `-cc1` directly.
+  const inner = features.flatMap((feature) => ['-Xclang', '-target-feature', '-Xclang', feature])
+  return [
+    [...named, ...options],
+    [...named, ...inner],
+  ]
+}
+
+function clangFeatures(command: readonly string[]): readonly string[] {
+  return valuesOf(command, '-target-feature').filter((feature) => !IMPLIED_FEATURES.has(feature))
+}
+
+function clangFacts(command: readonly string[]): readonly string[] {
+  const named = ['-target-cpu', '-tune-cpu'].flatMap((name) =>
+    valuesOf(command, name).map((value) => `${name} ${value}`),
+  )
+  return [...named, ...new Set(clangFeatures(command))]
+}
+
+const READINGS: Readonly<Record<CompilerFamily, Reading>> = {
+  gcc: { candidates: gccCandidates, facts: gccFacts },
+  clang: { candidates: clangCandidates, facts: clangFacts },
+}

@@ -1,0 +1,26 @@
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { ToolchainManifest } from '../../../compiler/shipping/manifest.ts'
+import { isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
+import { parseCommandLine } from '../calls/command-line.ts'
+
+/** The programs that this compile and the link of its object start, of those that are shipped only when needed. */
+export function programsFor(invocation: CompileInvocation): readonly string[] {
+  const { compilers } = FAMILIES[invocation.family].shipping
+  const compiler = invocation.language.includes('++') ? compilers?.cxx : compilers?.c
+  return [compiler ?? [], ltoCompilerFor(invocation) ?? []].flat()
+}
+
+/** Whether a worker's copy has the compiler for a command line. That for C++ arrives only after a client has needed it. */
+export function hasCompilerFor({ family, driver, omitted }: ToolchainManifest, args: readonly string[]): boolean {
+  if (family === undefined) return false
+  const cxx = FAMILIES[family].shipping.compilers?.cxx
+  if (cxx === undefined || !omitted?.includes(cxx)) return true
+  return !parseCommandLine(family, args, isCxxDriver(driver)).sources.some(({ language }) => language?.includes('++'))
+}
+
+/** The separate program that generates code when this compile's object is linked, if there is one. */
+export function ltoCompilerFor({ family, args }: CompileInvocation): string | undefined {
+  const usesLto = args.some((arg) => arg === '-flto' || arg.startsWith('-flto='))
+  return usesLto ? FAMILIES[family].shipping.ltoCompiler : undefined
+}

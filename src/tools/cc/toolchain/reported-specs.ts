@@ -1,0 +1,85 @@
+import { readFileSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
+import { inFolder } from '../../../compiler/calls/file-name.ts'
+import { isSettled } from '../../../compiler/includes/settled.ts'
+import { driverFolders } from '../../../compiler/toolchain/program-folders.ts'
+import {
+  areUnchanged,
+  type FileStamp,
+  isAbsent,
+  stampFile,
+  stampTimes,
+} from '../../../compiler/toolchain/toolchain-files.ts'
+
+/** The specs files that one run of gcc's driver depended on. */
+export interface ReportedSpecs {
+  /** The files that it read, in order, including those of `%include`. */
+  readonly read: readonly string[]
+  /** Where it would have found another file first, one that an `%include_noerr` asked for in vain, or one that a spec tests for. */
+  readonly passed: readonly string[]
+}
+
+export interface SpecsState extends ReportedSpecs {
+  /** Those of `read` and `passed` that exist. */
+  readonly stamps: readonly FileStamp[]
+  readonly absent: readonly string[]
+  /** False if a file is so new that it may have changed since the driver read it, or may change unnoticed. */
+  readonly isSettled: boolean
+}
+
+const READ = /^Reading specs from (.+?)\r?$/gm
+const NOT_FOUND = /^could not find specs file (.+?)\r?$/gm
+
+/** Whether the output of `-v` or `-###` in the C locale names a specs file. */
+export function mentionsSpecs(printed: string): boolean {
+  return printed.search(READ) >= 0 || printed.search(NOT_FOUND) >= 0
+}
+
+/**
+ * Parses that output. `searched` is the driver's answer to `-print-search-dirs`: it looks for a relative name in its
+ * library directories, and then in `cwd`.
+ */
+export function reportedSpecs(printed: string, searched: string, cwd: string): ReportedSpecs {
+  const folders = driverFolders(searched, 'libraries')
+  const named = (pattern: RegExp) => [...new Set(Array.from(printed.matchAll(pattern), ([, name = '']) => name))]
+  const candidates = (name: string) => (isAbsolute(name) ? [name] : folders.map((folder) => folder + name))
+  // The driver prints the path, so any directory that the path begins with may be the one that had the file.
+  const before = (path: string) =>
+    folders.flatMap((folder, at) => (path.startsWith(folder) ? candidates(path.slice(folder.length)).slice(0, at) : []))
+  const passed = [
+    ...named(READ).flatMap((path) => (isAbsolute(path) ? before(path) : candidates(path))),
+    ...named(NOT_FOUND).flatMap(candidates),
+  ]
+  const read = named(READ).map((path) => inFolder(cwd, path))
+  const others = [...passed, ...read.flatMap(testedPaths)]
+    .map((path) => inFolder(cwd, path))
+    .filter((path) => !read.includes(path))
+  return { read, passed: [...new Set(others)] }
+}
+
+/**
+ * The paths that a specs file tests with `%:if-exists` and its variants. The driver does not report these, and only
+ * takes absolute ones: https://gcc.gnu.org/onlinedocs/gcc/Spec-Files.html
+ */
+function testedPaths(file: string): readonly string[] {
+  try {
+    const tests = readFileSync(file, 'utf8').matchAll(/%:if-exists[\w-]*\(\s*([^\s%)]+)[\s)]/g)
+    return Array.from(tests, ([, path = '']) => path).filter((path) => isAbsolute(path))
+  } catch {
+    return [] // `specsState` notices a file that is gone.
+  }
+}
+
+/** Looks at the files that a driver has reported. It was started at the wall time `begun`. */
+export function specsState(specs: ReportedSpecs, begun: number): SpecsState {
+  const paths = [...specs.read, ...specs.passed]
+  const stamps = paths.flatMap((path) => stampFile(path) ?? [])
+  const isNew = specs.read.some(isAbsent) || stamps.some((stamp) => !isSettled(stampTimes(stamp), begun))
+  return { ...specs, stamps, absent: paths.filter(isAbsent), isSettled: !isNew }
+}
+
+/** Whether the driver would surely read the same specs again. */
+export function areSpecsUnchanged(state: SpecsState): boolean {
+  const isAsBefore = (path: string) => isAbsent(path) === state.absent.includes(path) // A directory has no stamp.
+  return state.isSettled && areUnchanged(state.stamps) && state.passed.every(isAsBefore)
+}

@@ -1,0 +1,25 @@
+import { existsSync } from 'node:fs'
+import { posix } from 'node:path'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { AnyToolchain } from '../../../compiler/toolchain/toolchain.ts'
+
+/** The files that a compiler uses besides the `parts` that its id covers. */
+export function shippedWithCompiler({ family }: AnyToolchain, parts: readonly string[]): readonly string[] {
+  if (family === undefined) return []
+  const { shipping, diagnostics } = FAMILIES[family]
+  const paths = (name: string) => parts.map((part) => `${posix.dirname(part)}/${name}`)
+  const beside = [shipping.ltoCompiler ?? [], shipping.expectedFiles]
+    .flat()
+    .flatMap((name) => paths(name).find(existsSync) ?? [])
+  return [...beside, ...(diagnostics.dependsOnLocale ? localeFiles() : [])]
+}
+
+/** The parts of the locale C.UTF-8 that decide which quotes gcc prints. */
+function localeFiles(): readonly string[] {
+  const categories = ['LC_CTYPE', 'LC_MESSAGES/SYS_LC_MESSAGES']
+  const files = ['C.utf8', 'C.UTF-8'].flatMap((name) => categories.map((file) => `${LOCALES}/${name}/${file}`))
+  const present = files.filter((file) => existsSync(file))
+  return present.length > 0 ? present : [`${LOCALES}/locale-archive`].filter((file) => existsSync(file))
+}
+
+const LOCALES = '/usr/lib/locale'

@@ -1,0 +1,123 @@
+import { basename, delimiter, dirname } from 'node:path'
+import { sha256 } from '../../../base/digest.ts'
+import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
+import { FAMILIES, FAMILY_NAMES } from '../../../compiler/families/families.ts'
+import { isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
+import { askDriverMode } from '../../../compiler/toolchain/driver-mode.ts'
+import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import { isBinary } from '../../../compiler/toolchain/toolchain-driver.ts'
+import { absentPart, hasText, stampFile } from '../../../compiler/toolchain/toolchain-files.ts'
+import type { IdentifiedToolchain, ToolchainComponents } from '../../../compiler/toolchain/toolchain-kind.ts'
+import type { Answer } from '../../../compiler/toolchain/toolchain-process.ts'
+import { askToIdentify, broken } from '../../../compiler/toolchain/toolchain-question.ts'
+import { hasDriverMarker } from './driver-marker.ts'
+import { versionSchemeOf } from './llvm-version.ts'
+import { compileProbe } from './probes.ts'
+import { findParts } from './toolchain-parts.ts'
+
+/**
+ * Identifies a compiler independently of its name and location, so that the same build gets the same ID on every
+ * machine. Takes about 100 ms. `driver` is run by exactly that path, even if it is a symlink. Resolves to undefined if
+ * it is not a supported compiler, and rejects if that could not be determined.
+ */
+export async function identifyToolchain(
+  components: ToolchainComponents,
+  driver: string,
+): Promise<IdentifiedToolchain | undefined> {
+  if (!isBinary(driver) || !(isAppleShim(driver) || (await hasDriverMarker(driver)))) return undefined
+  const ask = questions(components, driver)
+  const combinedArgs = CLANG_NAME.test(basename(driver)) ? [CLANG_QUESTION] : []
+  const first = await ask('-v', ...combinedArgs)
+  const { exitCode, stderr: text } = first
+  if (exitCode !== 0) throw broken('it does not report its version', text)
+  const detected = detectFamily(text)
+  if (detected === undefined || !(await containsSignature(driver, detected.family, text))) return undefined
+  const target = /^Target: (\S+)$/m.exec(text)?.[1]
+  if (target === undefined) return undefined
+
+  const askRest: Ask = async (...args) => (args.join() === combinedArgs.join() ? first : ask(...args))
+  const { cxx = isCxxDriver(driver) } = await askDriverMode(components, driver)
+  const parts = await findParts({ ...components, ask: askRest }, { driver, family: detected.family, target, cxx, text })
+  if (parts === undefined) return undefined
+  const { fromPath, passed, configFolders, configurable } = parts
+  const named = [...new Map([['driver', driver], ...parts.files])].map(([name, file]) => ({
+    name,
+    stamp: stampFile(file),
+  }))
+  const absent = new Set(passed.flatMap((path) => absentPart(path) ?? []))
+  const probe = await compileProbe(components, driver)
+  // Also watch files that exist but were skipped, since a change such as `chmod +x` could make the driver use them.
+  const files = new Map(passed.flatMap((path) => stampFile(path) ?? []).map((stamp) => [stamp.path, stamp]))
+  const digests: string[] = []
+  for (const { name, stamp } of named) {
+    if (stamp === undefined) throw broken(`its ${name} has disappeared`)
+    files.set(stamp.path, stamp)
+    digests.push(`${name} ${await components.digests.of(stamp)}`) // Sequential: two names often lead to one file.
+  }
+  const lines = [
+    detected.family,
+    cxx ? 'c++' : 'c',
+    target,
+    ...configuration(text),
+    ...digests.sort(),
+    `probe ${probe}`,
+  ]
+  const identity = lines.join('\n')
+  const id = sha256(identity) as ToolchainId
+  const version = `${detected.family} ${detected.version}`
+  const scheme = FAMILIES[detected.family].identity.isBasedOnLlvm && { versionScheme: versionSchemeOf(text) }
+  return {
+    toolchain: { id, family: detected.family, version, ...scheme, target, driver, cxx, configurable },
+    identity,
+    files: [...files.values()],
+    absent: [...absent],
+    configFolders,
+    fromPath: fromPath.map(({ name, file }) => ({ name, file: file === undefined ? undefined : stampFile(file) })),
+  }
+}
+
+/** Combined with `-v` to save a start of clang (30 ms of CPU). This answer goes to stdout, that of `-v` to stderr. */
+const CLANG_QUESTION = '-print-prog-name=clang'
+const CLANG_NAME = /clang/
+
+type Ask = (...args: readonly string[]) => Promise<Answer>
+
+function questions({ processes, pathFolders, temporaryFolder }: ToolchainComponents, driver: string): Ask {
+  const env = { PATH: pathFolders.join(delimiter), LC_ALL: 'C' }
+  return (...args) => askToIdentify(processes, [driver, ...args], { cwd: temporaryFolder, env })
+}
+
+function detectFamily(text: string): { readonly family: CompilerFamily; readonly version: string } | undefined {
+  for (const family of FAMILY_NAMES) {
+    const version = FAMILIES[family].identity.versionLine.exec(text)?.[1]
+    if (version !== undefined) return { family, version }
+  }
+  return undefined
+}
+
+/**
+ * Whether the driver's binary contains the signature that it prints. This rules out unknown wrappers, which print the
+ * real compiler's output but may add arguments from the environment or a file.
+ */
+async function containsSignature(driver: string, family: CompilerFamily, text: string): Promise<boolean> {
+  if (isAppleShim(driver)) return true
+  const { driverMarker, driverSignature } = FAMILIES[family].identity
+  const signature = driverSignature === undefined ? driverMarker : driverSignature(text)
+  return signature !== undefined && hasText(driver, signature)
+}
+
+/** Apple's drivers are shims for the selected Xcode, in a directory that only the system can write to. */
+function isAppleShim(driver: string): boolean {
+  return process.platform === 'darwin' && dirname(driver) === '/usr/bin'
+}
+
+/** Lines of `-v` output that describe locations on this machine rather than the compiler itself. */
+const LOCATION_LINES =
+  /^(?:COLLECT_|InstalledDir:|Found |Selected |Candidate |Reading specs from |Configuration file:|(?:System|User) configuration file|Build config:)/
+
+function configuration(text: string): readonly string[] {
+  return text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !LOCATION_LINES.test(line))
+}

@@ -1,0 +1,80 @@
+import type { Clock } from '../../../base/clock.ts'
+import { messageOf } from '../../../base/errors.ts'
+import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../base/limits.ts'
+import type { Logger } from '../../../base/log.ts'
+import { pause } from '../../../base/repeat.ts'
+import type { AnyToolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import type { ToolchainRegistry } from '../../../compiler/toolchain/toolchain-registry.ts'
+
+export interface ToolchainWatchComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly toolchains: Pick<ToolchainRegistry, 'ofAllTools' | 'byId' | 'look'>
+  /** Called when the set of compilers on this machine has changed. */
+  readonly changed: () => void
+}
+
+/**
+ * Keeps the node's announced toolchains up to date. Local builds notice an upgrade on their own, but peers request only
+ * announced toolchains, so without polling a worker's new compiler would never be used.
+ */
+export class ToolchainWatch {
+  readonly #components: ToolchainWatchComponents
+  #wake = new AbortController()
+  #stopping = new AbortController()
+  #loop: Promise<void> | undefined
+
+  constructor(components: ToolchainWatchComponents) {
+    this.#components = components
+  }
+
+  /** Looks up the toolchain that a peer requested. A miss triggers an early rescan, to correct the announcement. */
+  async byId(id: ToolchainId, driver?: string): Promise<AnyToolchain | undefined> {
+    const found = await this.#components.toolchains.byId(id, driver)
+    if (found === undefined) this.#wake.abort(WOKEN)
+    return found
+  }
+
+  async start(): Promise<void> {
+    if (this.#loop !== undefined) return
+    this.#stopping = new AbortController()
+    this.#loop = this.#run(this.#stopping.signal)
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(WOKEN)
+    this.#wake.abort(WOKEN)
+    await this.#loop
+    this.#loop = undefined
+  }
+
+  async #run(stopping: AbortSignal): Promise<void> {
+    const { clock, log, toolchains, changed } = this.#components
+    const stopped = new Promise<void>((resolve) => {
+      stopping.addEventListener('abort', () => resolve(), { once: true })
+    })
+    while (!stopping.aborted) {
+      const before = idsOf(toolchains.ofAllTools())
+      const looking = toolchains.look(stopping).catch((error: unknown) => {
+        log.warn('the compilers of this machine could not be listed', { why: messageOf(error) })
+      })
+      await Promise.race([looking, stopped]) // The scan may hang on an unresponsive disk.
+      if (stopping.aborted) return
+      if (idsOf(toolchains.ofAllTools()) !== before) changed()
+      this.#wake = new AbortController()
+      await pause(clock, TOOLCHAINS_LOOK_MIN_MS, stopping)
+      const restMs = TOOLCHAINS_LOOK_MS - TOOLCHAINS_LOOK_MIN_MS
+      await pause(clock, restMs, this.#wake.signal)
+    }
+  }
+}
+
+/** A shared abort reason. Without one, each `abort` call creates an error with a stack trace. */
+const WOKEN = new Error('woken early')
+
+function idsOf(toolchains: readonly AnyToolchain[]): string {
+  return toolchains
+    .map(({ id }) => id)
+    .sort()
+    .join()
+}

@@ -1,0 +1,126 @@
+import type { Folder } from '../../../compiler/includes/folder-cache.ts'
+import { absolutePath, folderOf } from '../../../compiler/includes/header-name.ts'
+import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { InputTree } from '../../../compiler/trees/input-tree.ts'
+import type { IncludeClosure } from '../includes/include-closure.ts'
+import type { SearchPath } from '../includes/search-path.ts'
+import { FileRoutes } from './file-routes.ts'
+import { type FolderRoute, FolderRoutes, inside } from './folder-routes.ts'
+import { GatheredTree } from './gathered-tree.ts'
+
+/** The inputs from which a tree is built. */
+export interface TreeParts {
+  readonly closure: Pick<IncludeClosure, 'files' | 'missing'>
+  /** The path by which the compiler was invoked. */
+  readonly compiler: string
+  readonly cwd: string
+  readonly searchPath: Pick<SearchPath, 'folders' | 'embedFolders' | 'absent'>
+  /** The output paths as given on the command line. Their directories must exist on the worker. */
+  readonly outputs: readonly string[]
+  /** clang warns if the sysroot is missing, even when it reads nothing from it. */
+  readonly sysroot?: string | undefined
+  /** The epoch in which the closure was computed. */
+  readonly epoch: number
+}
+
+/** A tree and the files and directories it was derived from. The tree stays valid while these are unchanged. */
+export interface FoundTree {
+  readonly tree: InputTree
+  readonly entries: readonly FileEntry[]
+  readonly folders: readonly Readonly<Folder>[]
+}
+
+export interface ClosureTreesComponents {
+  readonly files: KnownFiles
+  /** Whether a worker's sandbox may expose its own file at `path`. A directory path ends with `/`. */
+  readonly mayBeShown: (path: string, compiler: string) => boolean
+}
+
+/** A directory in which header lookups failed, and whether a worker has to verify that they fail there too. */
+interface MissedFolder {
+  readonly route: FolderRoute
+  readonly isChecked: boolean
+}
+
+/** Converts include closures, which hold paths as the compiler opens them, into trees with symlinks resolved. */
+export class ClosureTrees {
+  readonly #mayBeShown: ClosureTreesComponents['mayBeShown']
+  readonly #folders: FolderRoutes
+  readonly #files: FileRoutes
+  readonly #absent = new WeakMap<FileEntry, { readonly folder: FolderRoute; readonly path: string }>()
+  #mark = 0
+
+  constructor({ files, mayBeShown }: ClosureTreesComponents) {
+    this.#mayBeShown = mayBeShown
+    this.#folders = new FolderRoutes({ files })
+    this.#files = new FileRoutes({ files, folders: this.#folders })
+  }
+
+  /** Builds the input tree. Undefined if a file has disappeared since the scan. */
+  tree({ closure, compiler, cwd, searchPath, outputs, sysroot, epoch }: TreeParts): FoundTree | undefined {
+    this.#mark += 1
+    const gathered = new GatheredTree(this.#mark)
+    const entries: FileEntry[] = []
+    for (const entry of closure.files) {
+      const route = this.#files.route(entry, epoch)
+      if (route === undefined) return undefined
+      entries.push(...route.entries)
+      for (const folder of route.folders) gathered.pass(folder)
+      for (const link of route.links) gathered.addLink(link)
+      gathered.addFile(route.file)
+    }
+    for (const folder of [cwd, ...outputs.map((path) => folderOf(absolutePath(cwd, path)))]) {
+      gathered.enter(this.#folders.route(folder, epoch))
+    }
+    for (const { path } of searchPath.folders) gathered.enter(this.#folders.route(path, epoch))
+    const root = sysroot === undefined ? undefined : absolutePath(cwd, sysroot)
+    if (root !== undefined && !searchPath.folders.some(({ path }) => path.startsWith(root.replace(/\/?$/, '/')))) {
+      gathered.enter(this.#folders.route(root, epoch))
+    }
+    for (const path of searchPath.embedFolders) gathered.enter(this.#folders.route(absolutePath(cwd, path), epoch))
+    for (const path of searchPath.absent) {
+      const route = this.#folders.route(path, epoch)
+      gathered.lookInto(route)
+      if (this.#mayBeShown(route.real, compiler)) gathered.addAbsent(route.real)
+    }
+    this.#addMissing(gathered, closure.missing, compiler, epoch)
+    entries.push(...closure.missing)
+    return { tree: gathered.done(), entries, folders: gathered.folders() }
+  }
+
+  /** A file's path with symlinks resolved. */
+  realPath(entry: FileEntry, epoch: number): string | undefined {
+    return this.#files.route(entry, epoch)?.file.path
+  }
+
+  #addMissing(gathered: GatheredTree, missing: readonly FileEntry[], compiler: string, epoch: number): void {
+    // There are thousands of candidates in a few dozen directories, and workers need to check only one or two of those.
+    const missedFolders = new Map<Readonly<Folder>, MissedFolder>()
+    for (const entry of missing) {
+      let missedFolder = missedFolders.get(entry.folder)
+      if (missedFolder === undefined) {
+        missedFolder = this.#missedFolder(entry.folder, compiler, epoch)
+        missedFolders.set(entry.folder, missedFolder)
+        gathered.lookInto(missedFolder.route)
+      }
+      if (!missedFolder.isChecked || entry.state !== 'absent') continue
+      const { route } = missedFolder
+      if (route.end === 'nowhere') gathered.addNowhere(route.real)
+      else gathered.addAbsent(this.#absentPath(entry, route))
+    }
+  }
+
+  #missedFolder(folder: Readonly<Folder>, compiler: string, epoch: number): MissedFolder {
+    const route = this.#folders.routeTo(folder, epoch)
+    const { real, end } = route
+    return { route, isChecked: this.#mayBeShown(end === 'nowhere' ? real : inside(real, ''), compiler) }
+  }
+
+  #absentPath(entry: FileEntry, folder: FolderRoute): string {
+    const cached = this.#absent.get(entry)
+    if (cached?.folder === folder) return cached.path
+    const path = inside(folder.real, entry.path.slice(entry.path.lastIndexOf('/') + 1))
+    this.#absent.set(entry, { folder, path })
+    return path
+  }
+}

@@ -1,0 +1,75 @@
+import type { Clock } from '../../../base/clock.ts'
+import { messageOf } from '../../../base/errors.ts'
+import { SAVE_MEMORY_INTERVAL_MS, SAVED_MEMORY_MAX_BYTES } from '../../../base/limits.ts'
+import type { Logger } from '../../../base/log.ts'
+import { repeat } from '../../../base/repeat.ts'
+import { replaceFile } from '../../../base/replace-file.ts'
+import { localFiles } from '../../../compiler/calls/local-files.ts'
+import { decodeMemory, encodeMemory, NOTHING_SAVED, type SavedMemory } from '../../../compiler/includes/saved-memory.ts'
+import type { TreeMemory } from './tree-builder.ts'
+
+export interface MemoryFile {
+  /** Must be in a directory that only the user can write to. */
+  readonly file: string
+  /** The hybridgrid version. A file saved by another release is ignored. */
+  readonly version: string
+}
+
+export interface ScanCacheSaverComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly trees: TreeMemory
+}
+
+/** Loads the scan cache that an earlier run saved. Empty if the file is missing or corrupt. */
+export function readMemory({ file, version }: MemoryFile): SavedMemory {
+  const bytes = localFiles.read(file, SAVED_MEMORY_MAX_BYTES)
+  return (bytes && decodeMemory(bytes, version)) ?? NOTHING_SAVED
+}
+
+/** Saves the tree builder's scan cache for the next run, periodically and on shutdown. This is only an optimization. */
+export class ScanCacheSaver {
+  readonly #components: ScanCacheSaverComponents
+  readonly #init: MemoryFile
+  #saved: number
+  #stopping = new AbortController()
+  #loop: Promise<void> | undefined
+
+  constructor(components: ScanCacheSaverComponents, init: MemoryFile) {
+    this.#components = components
+    this.#init = init
+    this.#saved = components.trees.learned
+  }
+
+  start(): void {
+    if (this.#loop !== undefined) return
+    this.#stopping = new AbortController()
+    this.#loop = repeat(
+      this.#components.clock,
+      { everyMs: SAVE_MEMORY_INTERVAL_MS, stopping: this.#stopping.signal },
+      () => this.#save(),
+    )
+  }
+
+  /** Resolves once the cache has been saved. */
+  async stop(): Promise<void> {
+    if (this.#loop === undefined) return
+    this.#stopping.abort()
+    await this.#loop
+    this.#loop = undefined
+    await this.#save()
+  }
+
+  async #save(): Promise<void> {
+    const { trees, log } = this.#components
+    const { file, version } = this.#init
+    const { learned } = trees
+    if (learned === this.#saved) return
+    this.#saved = learned
+    try {
+      await replaceFile(file, encodeMemory(trees.memory(), version))
+    } catch (error) {
+      log.debug('the scan cache could not be saved', { why: messageOf(error) })
+    }
+  }
+}

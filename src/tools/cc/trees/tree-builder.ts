@@ -1,0 +1,382 @@
+import type { Clock } from '../../../base/clock.ts'
+import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import type { PathState } from '../../../base/path-states.ts'
+import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import { isAssembly, LANGUAGES } from '../../../compiler/calls/source-language.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import { type FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { ModuleInputs, STANDARD_HEADER_UNIT } from '../../../compiler/includes/module-inputs.ts'
+import { type PrecompiledSource, PrecompiledSources } from '../../../compiler/includes/precompiled-sources.ts'
+import { ReportedIncludes } from '../../../compiler/includes/reported-includes.ts'
+import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../../../compiler/includes/saved-memory.ts'
+import type { ChangeTimes, SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { FileNaming } from '../../../compiler/movable.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { InputTree } from '../../../compiler/trees/input-tree.ts'
+import type { IncludeClosure, UnresolvedReason } from '../includes/include-closure.ts'
+import { IncludeScanner } from '../includes/include-scanner.ts'
+import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
+import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
+import { type LinkClosure, LinkClosures } from '../links/link-closure.ts'
+import { linkEnvironment } from '../links/linker-question.ts'
+import { ClosureTrees, type ClosureTreesComponents, type FoundTree } from './closure-tree.ts'
+import { foundPathStates } from './found-path-states.ts'
+import { type Frontend, pathsAbove } from './frontend.ts'
+import { RememberedTrees } from './remembered-trees.ts'
+
+export interface TreeBuilderComponents {
+  readonly files: SyncFiles
+  readonly clock: Clock
+  readonly processes: ToolchainProcesses
+  readonly mayBeShown: ClosureTreesComponents['mayBeShown']
+  /** The scan cache that an earlier run saved from `memory()`. */
+  readonly saved?: SavedMemory
+}
+
+/** Lets several trees share one check of the file system. */
+export interface Look {
+  /** The builder's epoch, set when the first of the trees is built. */
+  epoch?: number
+  /** The latest check will do if it began after this time on the monotonic clock. */
+  readonly after?: number | undefined
+}
+
+/** The context of a compile, apart from its command line. */
+export interface TreeContext {
+  readonly toolchain: Pick<Toolchain, 'id' | 'family'>
+  /** The path by which the compiler was invoked. clang derives the spelling of its own directories from it. */
+  readonly compiler: string
+  readonly cwd: string
+  readonly env: ReadonlyMap<string, string>
+  /** The output paths as given on the command line. */
+  readonly outputs: readonly string[]
+  /** Set if it reads the source in place of a compiler. */
+  readonly frontend?: Frontend | undefined
+  /** Called with the path of a header that is unreadable or not a regular file. */
+  readonly onBlocked?: ((path: string) => void) | undefined
+  /** Whether the tree also includes the linker's inputs. */
+  readonly linked?: boolean
+  /** Shared by all trees that are built for the same call. */
+  readonly look?: Look | undefined
+  /** Finds the source of a precompiled header that was made before this builder was, by its digest. */
+  readonly sourceOfPrecompiled?: (digest: Sha256Hex) => Promise<PrecompiledSource | undefined>
+}
+
+export type BuiltTree =
+  | ({
+      readonly kind: 'tree'
+      readonly tree: InputTree
+      /** The content of `tree.files[index]`; undefined if it no longer matches its digest. */
+      bytes(index: number): Uint8Array | undefined
+      /** The last observed change times of the tree's files; undefined if one has been removed. */
+      changes(): readonly ChangeTimes[] | undefined
+      /** The last observed state of every path that the tree was derived from. */
+      pathStates(): readonly PathState[]
+      /** The paths by which the compiler may open the files, including `..` and symlinks. */
+      readonly openedPaths?: () => readonly string[]
+      /** Whether this build of the tree found a directory without that entry. It spares a `stat`, and is false if unsure. */
+      lacked?(folder: string, name: string): boolean
+      /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */
+      readonly usesDate: boolean
+      readonly usesTime: boolean
+      readonly usesTimestamp: boolean
+    } & FileNaming)
+  /** The inputs cannot be determined without running the preprocessor. */
+  | { readonly kind: 'unfit'; readonly why: UnresolvedReason | 'link' }
+
+export interface TreeBuilder {
+  /**
+   * Builds the current input tree of one compile. Synchronous, and under a millisecond if most files are cached.
+   * Returns a promise only if the compiler has to be queried first, for example for its search path.
+   */
+  build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree>
+}
+
+/** A builder's scan cache, which can be saved for the next run. */
+export interface TreeMemory {
+  /** A counter that increases whenever there is something new to save. */
+  readonly learned: number
+  memory(): StateToSave
+  /** Drops the cache. Files are read again when they are needed. */
+  forget(): void
+}
+
+/**
+ * Builds input trees on the client. It caches this machine's files and notices when they change. Sharing the closures
+ * of common headers would save only 1 % of the CPU: most of the time goes into `lstat`, without which edits would be
+ * missed.
+ */
+export function createTreeBuilder({ saved, ...components }: TreeBuilderComponents): TreeBuilder & TreeMemory {
+  let trees = new RememberingTreeBuilder({ ...components, ...(saved && { saved }) })
+  return {
+    get learned() {
+      return trees.learned
+    },
+    memory: () => trees.memory(),
+    // A build in progress keeps using the cache that it started with, even after `forget`.
+    build: (invocation, context) => trees.build(invocation, context),
+    forget: () => {
+      trees = new RememberingTreeBuilder(components)
+    },
+  }
+}
+
+class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> {
+  readonly #files: SyncFiles
+  readonly #view: KnownFiles
+  readonly #searchPaths: SearchPaths
+  readonly #scanner: IncludeScanner
+  readonly #precompiled: PrecompiledInputs
+  readonly #modules: ModuleInputs
+  readonly #reportedIncludes: ReportedIncludes
+  readonly #links: LinkClosures
+  readonly #trees: ClosureTrees
+  readonly #remembered: RememberedTrees<BuiltTree>
+  readonly #precompiledSources: PrecompiledSources
+  readonly #clock: Clock
+  #epoch = 0
+  #epochBegan = Number.NEGATIVE_INFINITY
+
+  constructor({ files, clock, processes, mayBeShown, saved = NOTHING_SAVED }: TreeBuilderComponents) {
+    this.#files = files
+    this.#clock = clock
+    this.#view = new KnownFiles({ files, clock, saved: saved.files })
+    this.#searchPaths = new SearchPaths({ files: this.#view, processes, clock, saved: saved.answers })
+    this.#scanner = new IncludeScanner({ files: this.#view })
+    this.#precompiled = new PrecompiledInputs({ clock, files: this.#view, processes })
+    this.#precompiledSources = new PrecompiledSources({ files: this.#view, disk: files })
+    this.#modules = new ModuleInputs({ files: this.#view })
+    this.#reportedIncludes = new ReportedIncludes({ processes })
+    this.#links = new LinkClosures({ files: this.#view, disk: files, processes, clock })
+    this.#trees = new ClosureTrees({ files: this.#view, mayBeShown })
+    this.#remembered = new RememberedTrees({ files: this.#view })
+  }
+
+  get learned(): number {
+    return this.#view.reads + this.#searchPaths.answers
+  }
+
+  memory(): StateToSave {
+    return { files: this.#view.saved(), answers: this.#searchPaths.saved() }
+  }
+
+  build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree> {
+    // Each call gets a new epoch, because the build may have written a file just before this compile began.
+    const { toolchain, compiler, cwd, env, look, frontend } = context
+    const isRecent = look?.after !== undefined && this.#epochBegan > look.after
+    const epoch = look?.epoch ?? (isRecent ? this.#epoch : this.#epoch + 1)
+    if (epoch > this.#epoch) [this.#epoch, this.#epochBegan] = [epoch, this.#clock.now()]
+    if (look !== undefined) look.epoch = epoch
+    const { options, language, mode, source, output } = invocation
+    if (mode === 'precompile')
+      this.#precompiledSources.set(absolutePath(cwd, output), { path: absolutePath(cwd, source), language })
+    const { id, family } = toolchain
+    const found = this.#searchPaths.find({
+      family,
+      toolchain: id,
+      driver: compiler,
+      state: frontend?.state ?? invocation.specs?.state,
+      processes: frontend?.processes,
+      language,
+      options,
+      cwd,
+      env,
+      epoch,
+    })
+    const built = after(found, (answer) => this.#build(invocation, context, answer, epoch))
+    const lacked = (folder: string, name: string) => this.#view.lacked(folder, name, epoch)
+    return after(built, (tree) => (tree.kind === 'tree' ? { ...tree, lacked } : tree))
+  }
+
+  #build(
+    invocation: CompileInvocation,
+    context: TreeContext,
+    answer: SearchPathAnswer | undefined,
+    epoch: number,
+  ): BuiltTree | Promise<BuiltTree> {
+    if (answer === undefined) return unfit('search-path')
+    // The search path's own key is included too, because its directories may have changed.
+    const precompiles = invocation.mode === 'precompile' ? 'precompiles' : ''
+    const modules = invocation.modules && JSON.stringify(invocation.modules)
+    const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
+    const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
+    const key = [answer.searchPath.key, answer.key, ...answer.implicitInputs, ...named, ...linkedWith].join('\0')
+    const cached = this.#remembered.find(key, epoch)
+    if (cached !== undefined) return cached
+    return after(this.#precompiledInputs(invocation, context, epoch), (precompiled) => {
+      if (precompiled === undefined) return unfit('unreadable')
+      const linked = context.linked ? this.#linked(invocation, context, epoch) : NOTHING_LINKED
+      return after(linked, (links) => {
+        if (links === undefined) return unfit('link')
+        const asked = { answer, precompiled, linked: links, told: undefined }
+        const finish = ({ built, found }: Found) => {
+          if (found !== undefined) this.#remembered.remember(key, found, built)
+          return built
+        }
+        const first = this.#find(invocation, context, asked, epoch)
+        if (first.orphan !== undefined)
+          return this.#learnSource(first.orphan, context).then((known) =>
+            known ? this.build(invocation, context) : first.built,
+          )
+        if (first.built.kind === 'tree' || first.built.why !== 'computed-include') return finish(first)
+        return this.#reportedIncludes
+          .find({ invocation, ...context, processes: context.frontend?.processes })
+          .then((told) => {
+            if (told === undefined) return first.built
+            this.#epoch += 1 // Files may have changed while the compiler read them.
+            return finish(this.#find(invocation, context, { ...asked, told }, this.#epoch))
+          })
+      })
+    })
+  }
+
+  async #learnSource(precompiled: FileEntry, { sourceOfPrecompiled }: TreeContext): Promise<boolean> {
+    const digest = this.#view.content(precompiled)?.digest
+    const source = digest && (await sourceOfPrecompiled?.(digest))
+    if (source) this.#precompiledSources.set(precompiled.path, source)
+    return Boolean(source)
+  }
+
+  #precompiledInputs({ precompiled, language }: CompileInvocation, { compiler, cwd }: TreeContext, epoch: number) {
+    return precompiled.length === 0
+      ? []
+      : this.#precompiled.find({ names: precompiled, compiler, language, cwd, epoch })
+  }
+
+  #linked(invocation: CompileInvocation, { toolchain, compiler, cwd, env }: TreeContext, epoch: number) {
+    return this.#links.find({ toolchain: toolchain.id, compiler, invocation, cwd, env, epoch })
+  }
+
+  #find(
+    { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
+    { compiler, cwd, outputs, frontend, onBlocked }: TreeContext,
+    { answer: { searchPath, options, looked, implicitInputs }, precompiled, linked, told }: Asked,
+    epoch: number,
+  ): Found {
+    const { defines } = options
+    // The sources of precompiled headers define macros that affect includes, even if the command line does not include
+    // them.
+    const forcedIncludes = [...options.forcedIncludes, ...precompiled]
+    const notThere = searchPath.absent.map((path) => this.#view.lookup(path, epoch))
+    // The compiler warns about a search path entry that exists but is not a directory.
+    if (notThere.some(({ state }) => state !== 'absent')) return { built: unfit('unreadable') }
+    const included = this.#scanner.closure({
+      family,
+      source,
+      cwd,
+      searchPath,
+      precompiles: mode === 'precompile',
+      precompiledUse: {
+        sources: this.#precompiledSources,
+        language,
+        onlyPreprocesses: mode === 'dependencies',
+        warns: args.some((arg) => arg.endsWith('invalid-pch')),
+      },
+      assembled: isAssembly(language),
+      forcedIncludes,
+      probed: modules === undefined || modules.kind === 'named' ? [] : [STANDARD_HEADER_UNIT],
+      defines,
+      told,
+      epoch,
+    })
+    // A header is known by the path that it was found at or, if it is a system header, maybe by its real path.
+    const headers = () =>
+      included.files.flatMap((entry) => [entry.path, this.#trees.realPath(entry, epoch) ?? entry.path])
+    const configs = frontend ? pathsAbove(headers(), frontend.configName) : []
+    const closure = this.#withExtraInputs(
+      included,
+      cwd,
+      [...extraInputs, ...implicitInputs, ...(specs?.paths ?? []), ...configs],
+      epoch,
+    )
+    if (closure.blocked !== undefined) onBlocked?.(closure.blocked.path)
+    if (closure.unresolved !== undefined) return { built: unfit(closure.unresolved), orphan: closure.orphan }
+    // Outside C++, `import` and `module` are ordinary names. `@import` needs `-fmodules`, which stays local.
+    if (closure.usesModules && LANGUAGES[language].cxx && modules === undefined) return { built: unfit('modules') }
+    // A call with modules does not link.
+    const more = modules ? this.#modules.find({ use: modules, source, outputs, headers, cwd, epoch }) : linked
+    if (more === undefined) return { built: unfit('modules') }
+    const all = more === NOTHING_LINKED ? closure : joined(closure, more)
+    const { warnsOfMissingSysroot, identifiesFilesByInode } = FAMILIES[family].includes
+    const sysroot = warnsOfMissingSysroot ? options.sysroot : undefined
+    const found = this.#trees.tree({ closure: all, compiler, cwd, searchPath, outputs, sysroot, epoch })
+    if (found === undefined) return { built: unfit('unreadable') }
+    const { tree, folders } = found
+    const files = found.entries.filter(({ state }) => state === 'file')
+    if (identifiesFilesByInode && filesAmong(files) < tree.files.length) return { built: unfit('several-names') }
+    const { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem } = closure
+    const uses = { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem }
+    const bytes = (index: number) => this.#bytes(tree, index)
+    const changes = () => {
+      const stats = files.flatMap(({ stat }) => stat ?? [])
+      return stats.length === files.length ? stats : undefined
+    }
+    const from = { entries: [...found.entries, ...notThere, ...linked.absentLinkers], folders }
+    const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
+    const pathStates = () => foundPathStates({ ...from, folders: [...folders, ...searched] })
+    const openedPaths = () => included.files.map(({ path }) => path)
+    const built = { kind: 'tree', tree, bytes, changes, pathStates, openedPaths, ...uses } as const
+    return closure.listsFolder ? { built } : { built, found: from }
+  }
+
+  /** Adds optional inputs that are read rather than included, such as profiles and ignore lists. */
+  #withExtraInputs(closure: IncludeClosure, cwd: string, names: readonly string[], epoch: number): IncludeClosure {
+    if (names.length === 0) return closure
+    const entries = names.map((name) => this.#view.lookup(absolutePath(cwd, name), epoch))
+    const there = entries.filter((entry) => this.#view.content(entry) !== undefined)
+    const rest = entries.filter((entry) => !there.includes(entry))
+    const unresolved = rest.every(({ state }) => state === 'absent' || state === 'folder')
+      ? closure.unresolved
+      : 'unreadable'
+    return { ...closure, unresolved, files: [...closure.files, ...there], missing: [...closure.missing, ...rest] }
+  }
+
+  #bytes({ files }: InputTree, index: number): Uint8Array | undefined {
+    const file = files[index]
+    if (file === undefined) return undefined
+    const bytes = this.#files.read(file.path, file.bytes)
+    return bytes !== undefined && sha256(bytes) === file.digest ? bytes : undefined
+  }
+}
+
+/** The results of querying the compiler and linker. */
+interface Asked {
+  readonly answer: SearchPathAnswer
+  /** The sources of the precompiled headers. */
+  readonly precompiled: readonly string[]
+  readonly linked: LinkClosure
+  /** The files that the compiler reported opening, if it was queried. */
+  readonly told: readonly string[] | undefined
+}
+
+interface Found {
+  readonly built: BuiltTree
+  /** What the tree was derived from; undefined if it cannot be cached. */
+  readonly found?: Omit<FoundTree, 'tree'>
+  /** A precompiled header whose source is needed. */
+  readonly orphan?: FileEntry | undefined
+}
+
+/** Like `then`, but synchronous if the value is not a promise. */
+function after<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
+  return value instanceof Promise ? value.then(next) : next(value)
+}
+
+/** The number of distinct files among the entries, counting hard links once. */
+function filesAmong(entries: readonly FileEntry[]): number {
+  return new Set(entries.map(({ stat }) => `${stat?.dev}:${stat?.ino}`)).size
+}
+
+const NOTHING_LINKED: LinkClosure = { files: [], missing: [], absentLinkers: [] }
+
+type FoundAndNot = Pick<LinkClosure, 'files' | 'missing'>
+
+function joined(included: FoundAndNot, linked: FoundAndNot): FoundAndNot {
+  return { files: [...included.files, ...linked.files], missing: [...included.missing, ...linked.missing] }
+}
+
+function unfit(why: Extract<BuiltTree, { kind: 'unfit' }>['why']): BuiltTree {
+  return { kind: 'unfit', why }
+}

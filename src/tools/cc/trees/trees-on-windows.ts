@@ -1,0 +1,97 @@
+import { amongDrives, fromDrives, isOnDrive } from '../../../base/windows-path.ts'
+import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { ADDS_FOLDERS } from '../../../compiler/includes/default-search-path.ts'
+import type { FileStat, SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { createTreeBuilder, type TreeBuilder, type TreeBuilderComponents, type TreeMemory } from './tree-builder.ts'
+
+export interface TreesOnWindowsComponents extends Omit<TreeBuilderComponents, 'mayBeShown'> {
+  /** The drive letter mappings of this node's logon session, in the format that launchers send in HG_DRIVES. */
+  readonly drives: string | undefined
+}
+
+/**
+ * The tree builder for Windows. The scanner expects a single root, so drives are mapped below one: `/C:/code/x.c`.
+ * These trees are used only for cache lookups and are never sent to a worker.
+ */
+export function treesOnWindows({
+  files,
+  processes,
+  drives = '',
+  ...rest
+}: TreesOnWindowsComponents): TreeBuilder & TreeMemory {
+  const trees = createTreeBuilder({
+    ...rest,
+    files: filesAmongDrives(files),
+    processes: processesAmongDrives(processes),
+    mayBeShown: () => false,
+  })
+  return {
+    get learned() {
+      return trees.learned
+    },
+    memory: () => trees.memory(),
+    forget: () => trees.forget(),
+    build: (invocation, context) => {
+      const { cwd, env, linked = false } = context
+      const { mode, precompiled, family } = invocation
+      const isPlain = !linked && mode !== 'precompile' && precompiled.length === 0
+      const seesTheSame = isOnDrive(cwd) && (env.get('HG_DRIVES') ?? '') === drives
+      if (!isPlain || !seesTheSame || hasFolders(env, family)) return { kind: 'unfit', why: 'search-path' }
+      return trees.build(invocation, { ...context, cwd: amongDrives('', cwd).replace(/\/$/, '') })
+    },
+  }
+}
+
+/**
+ * Whether the environment changes a search path. That is unsupported on Windows, where variable names are
+ * case-insensitive and lists use a different separator.
+ */
+function hasFolders(env: ReadonlyMap<string, string>, family: CompilerFamily): boolean {
+  const names = [...env.keys()].map((name) => name.toUpperCase())
+  return names.some((name) => FOLDER_VARIABLES.has(name) || FAMILIES[family].includes.windowsVariables.includes(name))
+}
+
+const FOLDER_VARIABLES: ReadonlySet<string> = new Set([...ADDS_FOLDERS, 'COMPILER_PATH', 'GCC_EXEC_PREFIX'])
+
+/**
+ * Presents all drives under one root. Paths that Windows may treat as another file, and files without a unique ID, are
+ * reported as blocked.
+ */
+export function filesAmongDrives({ stat, read }: SyncFiles): SyncFiles {
+  return {
+    stat: (path) => {
+      if (path === '/') return ROOT
+      const native = fromDrives(path)
+      const found = native === undefined ? 'blocked' : stat(native)
+      if (typeof found !== 'object') return found
+      // Windows resolves `..` from a link's location rather than from its target, so a link is treated as its target.
+      return found.ino === 0 || found.ino === NO_ID ? 'blocked' : { ...found, link: undefined }
+    },
+    read: (path, maxBytes) => {
+      const native = fromDrives(path)
+      return native === undefined ? undefined : read(native, maxBytes)
+    },
+    // A listing cannot prove a file absent, since it can also be opened in another case or by its 8.3 name.
+    list: () => undefined,
+  }
+}
+
+/** The file ID reported on file systems whose real IDs do not fit. */
+const NO_ID = 2 ** 48 - 1
+
+const ROOT: FileStat = { kind: 'folder', dev: 0, ino: 1, size: 0, mode: 0, mtimeMs: 0, ctimeMs: 0, link: undefined }
+
+/** Windows compilers may not support `/dev/null`, so queries read from a closed stdin instead. */
+function processesAmongDrives({ ask }: ToolchainProcesses): ToolchainProcesses {
+  return {
+    ask: async (argv, init) => {
+      const nothing = argv.indexOf('/dev/null')
+      const portableArgv = nothing === -1 ? argv : [...argv.slice(0, nothing), '-']
+      const answer = await ask(portableArgv, { ...init, cwd: fromDrives(init.cwd) ?? init.cwd })
+      const plain = (text: string) => text.replaceAll('\r\n', '\n')
+      return answer && { ...answer, stdout: plain(answer.stdout), stderr: plain(answer.stderr) }
+    },
+  }
+}

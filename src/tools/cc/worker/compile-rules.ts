@@ -1,0 +1,104 @@
+import { delimiter } from 'node:path'
+import { messageOf } from '../../../base/errors.ts'
+import { isShippedVariable } from '../../../compiler/calls/environment.ts'
+import {
+  asked,
+  isDiagnosticsFormat,
+  PLAIN_FORMAT,
+  withoutRecordedOptions,
+} from '../../../compiler/diagnostics/format.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import { sdkIn } from '../../../compiler/preprocessed/sdk.ts'
+import type { RunRequest, RunResult } from '../../../compiler/runner.ts'
+import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
+import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
+import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
+import { refusalFor, refused } from '../../../scheduler/worker/worker-tool.ts'
+import { mentionsPipe, pipedStages } from '../calls/piped-stages.ts'
+import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
+import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
+import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../thin-lto/backend-args.ts'
+import { hasCompilerFor } from '../toolchain/needed-programs.ts'
+import { checkedTreeOutputs } from '../trees/tree-arguments.ts'
+import { equivalentToolchainRefusal } from './equivalence-refusal.ts'
+import { relocatedClang } from './relocated-clang.ts'
+
+/** How a worker runs gcc and clang for a peer. */
+export const CC_RULES: WorkerRules = {
+  async refusal(request, runnable, tree, files) {
+    const { sdk, lto1 } = request
+    if (sdk !== undefined && sdkIn(sdk.folder, files)?.settings !== sdk.settings) return 'toolchain-missing'
+    if (lto1 !== undefined && (await runnable.ltoCompiler()) !== lto1) return 'toolchain-missing'
+    return refusalOf(request, runnable, tree)
+  },
+  run: compile,
+  // An SDK is a directory of this machine, which a shipped toolchain cannot see.
+  suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
+  ignoresLocation: ({ args }) => isBackendCall(args),
+  relocated: (own, input, { args }) => ({ ...own, ...relocatedClang(own, { ...input, args }) }),
+}
+
+/** Checks a request against the same option allowlist that the client used. Undefined if it may run. */
+function refusalOf(
+  request: CompileRequest,
+  { toolchain: { family, equivalenceArgs }, answersTo }: RunnableToolchain,
+  tree: RequestedTree,
+): WorkerRefusal | undefined {
+  const { args, cwd, env, input, outputs, format, sdk } = request
+  if (family === undefined) return 'toolchain-missing'
+  const objection = equivalenceArgs && equivalentToolchainRefusal(request, { family }, tree)
+  if (objection !== undefined) return objection
+  if (!env.every(isShippedVariable) || (format && !isDiagnosticsFormat(format, family))) return 'arguments-refused'
+  if (request.lto1 !== undefined) {
+    const isPartition = input.kind === 'text' && input.path === PORTABLE_FILES.input && isPortableLtrans(args)
+    return isPartition && outputs.every((path) => path === PORTABLE_FILES.output) ? undefined : 'arguments-refused'
+  }
+  if (isBackendCall(args)) {
+    const hasBackend = FAMILIES[family].driver.ltoInterface === 'distributor' && equivalenceArgs === undefined
+    const isBackend = hasBackend && input.kind === 'tree' && format === undefined && areBackendArgs(args)
+    return isBackend && outputs.every((path) => path === REMOTE_OUTPUT) ? undefined : 'arguments-refused'
+  }
+  if (input.kind === 'text') {
+    const checked = checkRemoteArguments(family, args, sdk)
+    // The file that is put in place must be the one that is compiled, and the output one that is asked for.
+    const consistent = checked.ok && checked.inputPath === input.path && outputs.includes(checked.output)
+    return consistent ? undefined : 'arguments-refused'
+  }
+  if (!answersTo(input.compiler)) return 'tree-refused'
+  const written = new Set(checkedTreeOutputs({ family, tool: input.compiler, args, cwd, outputs }))
+  return written.size > 0 && outputs.every((path) => written.has(path)) ? undefined : 'arguments-refused'
+}
+
+/** Runs the compiler in the sandbox, and once more if its diagnostics would otherwise differ from the client's own. */
+async function compile(
+  request: CompileRequest,
+  { toolchain, runner, doubt, ended }: RunnableToolchain,
+  placed: Pick<RunRequest, 'compiler' | 'files' | 'tree'>,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const { family, equivalenceArgs = [] } = toolchain
+  if (family === undefined) throw refused('toolchain-missing')
+  const { cwd, outputs, format = PLAIN_FORMAT } = request
+  const unrecorded = withoutRecordedOptions(format, family, request.args)
+  const formatted = asked(request, unrecorded)
+  // Debug information names the working directory as PWD does, which may lead through symbolic links.
+  const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...formatted.env]
+  const run = (args: readonly string[]) => runner.run({ ...placed, args, cwd, env, outputs }, signal)
+  const args = [...equivalenceArgs, ...formatted.args]
+  const piped = pipedStages(family, args)
+  let result: RunResult
+  try {
+    result = await run(piped)
+    if (piped !== args && mentionsPipe(result.stderr)) result = await run(args)
+    if (unrecorded !== format && result.stderr.length > 0 && result.exitCode === 0) {
+      // The format that was asked for would be recorded in the object, so it is used for the diagnostics alone.
+      result = { ...result, stderr: (await run([...equivalenceArgs, ...asked(request, format).args])).stderr }
+    }
+  } catch (error) {
+    if (refusalFor(error) === 'sandbox-failed') doubt(messageOf(error))
+    throw error
+  }
+  // If the compiler was upgraded while the job waited or ran, nobody knows which version made the result.
+  if (!(await ended(result.exitCode, result.stderr))) throw refused('toolchain-missing')
+  return result
+}

@@ -1,0 +1,123 @@
+import { delimiter } from 'node:path'
+import type { ByteBudget } from '../../../base/byte-budget.ts'
+import { asBlobDigest } from '../../../cache/digest.ts'
+import type { BlobStore } from '../../../cache/store/blob-store.ts'
+import { isShippedVariable } from '../../../compiler/calls/environment.ts'
+import type { CompilerRunner } from '../../../compiler/runner.ts'
+import { readTarget } from '../../../compiler/targets.ts'
+import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
+import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { decompress } from '../../../protocols/compression.ts'
+import type { MeshSession } from '../../../protocols/mesh.ts'
+import { PROGRAM_PROTOCOL, type ProgramRequest } from '../../../protocols/program.ts'
+import { decodeProgramRequest } from '../../../protocols/program-codec.ts'
+import { receiveBytes } from '../../../protocols/transfer.ts'
+import { askForContents, split } from '../../../scheduler/worker/tree-intake.ts'
+import { refused, type WorkerTool, type WorkRequest } from '../../../scheduler/worker/worker-tool.ts'
+import { readProgramCall } from '../programs/program-call.ts'
+import type { ProgramCompilers } from './program-compilers.ts'
+
+export interface ProgramRequestsComponents {
+  /** Its sandbox shows this machine's own headers. Made when the first program is asked for. */
+  readonly runner: () => Promise<Pick<CompilerRunner, 'run'>>
+  readonly compilers: Pick<ProgramCompilers, 'find'>
+  readonly blobs: Pick<BlobStore, 'read' | 'write'>
+  /** Memory for the inputs of jobs that wait or run. */
+  readonly inputs: ByteBudget
+}
+
+/** The worker's half of `--target`: compiles and links with this machine's compiler and libraries. Spec: docs/protocols/program.md */
+export function programRequests(components: ProgramRequestsComponents): WorkerTool {
+  const read = (session: MeshSession, request: ProgramRequest): WorkRequest => ({
+    unaskedBytes: request.sentBytes,
+    async validate() {
+      const { args, cwd, folders, outputs } = request
+      const runner = await components.runner()
+      const target = readTarget(request.target)
+      const toolchain = target && (await components.compilers.find(target, request.tool, runner))
+      if (toolchain === undefined) return 'toolchain-missing'
+      if (!isAllowed(request, toolchain)) return 'arguments-refused'
+      const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...request.env]
+      return async (receiving) => {
+        const { contents, release } = await (request.sentBytes === 0 ? byDigest : inline)(
+          components,
+          session,
+          request,
+          receiving,
+        )
+        const run = async (signal: AbortSignal) => {
+          const all = await contents()
+          const files = request.files.map(({ path }, at) => ({ path, bytes: all[at] ?? new Uint8Array() }))
+          return runner.run(
+            { compiler: toolchain.driver, args, cwd, env, files, folders, outputs, mayRecordPaths: true },
+            signal,
+          )
+        }
+        return { run, ...(release && { release }) }
+      }
+    },
+  })
+  return {
+    protocol: PROGRAM_PROTOCOL,
+    open: (session) => ({ read: (frame) => read(session, decodeProgramRequest(frame)) }),
+  }
+}
+
+/** By the same rules as at the client. The request must name all that the call may write, so that the runner checks those paths. */
+function isAllowed({ tool, args, env, outputs }: ProgramRequest, { family }: Toolchain): boolean {
+  if (!env.every(isShippedVariable) || args.some((word) => word.startsWith('@'))) return false
+  const call = readProgramCall(tool, family, args)
+  if ('refused' in call) return false
+  return call.outputs.length === outputs.length && call.outputs.every((path) => outputs.includes(path))
+}
+
+interface ReceivedFiles {
+  /** In the order of the request's files. */
+  contents(): Promise<readonly (Uint8Array | undefined)[]>
+  readonly release?: () => void
+}
+
+/** All files follow the request. They are unpacked only when there is a slot. */
+async function inline(
+  _: ProgramRequestsComponents,
+  session: MeshSession,
+  { files, sentBytes }: ProgramRequest,
+  signal: AbortSignal,
+): Promise<ReceivedFiles> {
+  const packed = await receiveBytes(session, sentBytes, signal)
+  return { contents: async () => split(await decompress(packed, totalBytes(files)), files) }
+}
+
+/** The client sends only the files that this node's store lacks. */
+async function byDigest(
+  { blobs, inputs }: ProgramRequestsComponents,
+  session: MeshSession,
+  { files }: ProgramRequest,
+  signal: AbortSignal,
+): Promise<ReceivedFiles> {
+  const release = inputs.take(totalBytes(files))
+  if (release === undefined) throw refused('busy')
+  try {
+    const contents: (Uint8Array | undefined)[] = []
+    const lacking = []
+    for (const [number, { digest, bytes }] of files.entries()) {
+      if (digest === undefined) throw refused('malformed')
+      contents[number] = await blobs.read(asBlobDigest(digest))
+      if (contents[number] === undefined) lacking.push({ number, digest, bytes })
+      else if (contents[number].length !== bytes) throw refused('malformed')
+    }
+    const received = lacking.length === 0 ? [] : await askForContents(session, lacking, signal)
+    for (const [at, { number, digest }] of lacking.entries()) {
+      contents[number] = received[at]
+      if (received[at] !== undefined) await blobs.write(asBlobDigest(digest), received[at])
+    }
+    return { contents: async () => contents, release }
+  } catch (error) {
+    release()
+    throw error
+  }
+}
+
+function totalBytes(files: ProgramRequest['files']): number {
+  return files.reduce((sum, { bytes }) => sum + bytes, 0)
+}

@@ -1,0 +1,76 @@
+import { posix } from 'node:path'
+import { isBelow } from '../../../base/is-below.ts'
+import { recordsCommandLine } from '../../../compiler/calls/recorded-options.ts'
+import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { CompilerRunner } from '../../../compiler/runner.ts'
+import type { AnyToolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { hasFamily } from '../../../compiler/toolchain/toolchain.ts'
+import type { InputTree } from '../../../compiler/trees/input-tree.ts'
+import type { PlacedPart } from '../../../compiler/trees/own-files.ts'
+import { followLinks } from '../../../compiler/trees/tree-links.ts'
+import type { TreeInput } from '../../../protocols/compile.ts'
+
+/** The part of a `RunnableToolchain` that depends on where the compiler is. */
+export interface PlacedToolchain {
+  readonly toolchain: AnyToolchain
+  readonly runner: Pick<CompilerRunner, 'run' | 'view'>
+  answersTo(compiler: string): boolean
+  partToPlace(tree: InputTree, compiler: string): PlacedPart | undefined
+}
+
+/** What a request says about its compiler. */
+export interface ClientCompiler extends Pick<TreeInput, 'compiler' | 'driver'> {
+  readonly args: readonly string[]
+}
+
+/** Makes clang derive its directories from the path that it was started by, not from where that link leads. */
+const BY_CALLED_PATH = '-no-canonical-prefixes'
+
+/**
+ * Lets an installed clang compile the tree of a client that has the same one in another directory. It is started through
+ * a link at the client's path, so it reads the client's built-in headers and names them as the client would.
+ * Undefined if the result could differ.
+ */
+export function relocatedClang(
+  installed: PlacedToolchain,
+  { compiler, driver = compiler, args }: ClientCompiler,
+): PlacedToolchain | undefined {
+  const { toolchain, runner } = installed
+  const folder = posix.dirname(compiler)
+  if (!hasFamily(toolchain)) return undefined
+  if (!FAMILIES[toolchain.family].identity.isSelfContained || toolchain.equivalenceArgs !== undefined) return undefined
+  if (posix.resolve(compiler) !== compiler || posix.dirname(driver) !== folder) return undefined
+  if (recordsCommandLine(args) || args.includes('-canonical-prefixes')) return undefined
+  const link = { path: compiler, target: toolchain.driver }
+  return {
+    toolchain,
+    answersTo: (name) => name === compiler,
+    partToPlace(tree) {
+      if (!isInstalledIn(tree, folder)) return undefined
+      const part = installed.partToPlace({ ...tree, links: [...tree.links, link] }, toolchain.driver)
+      return part?.links.includes(link) ? part : undefined
+    },
+    runner: {
+      get view() {
+        return runner.view
+      },
+      run: (request, signal) =>
+        runner.run(
+          { ...request, compiler: toolchain.driver, calledAs: compiler, args: [BY_CALLED_PATH, ...request.args] },
+          signal,
+        ),
+    },
+  }
+}
+
+/**
+ * Whether the client's clang has its built-in headers beside `folder`, which shows that the driver is no link to another
+ * installation. The tree must have nothing in `folder`, where clang looks for configuration files and programs.
+ */
+function isInstalledIn({ files, links, folders }: InputTree, folder: string): boolean {
+  const targets = new Map(links.map(({ path, target }) => [path, target]))
+  if (followLinks(folder, targets) !== folder) return false
+  if ([...files, ...links].some(({ path }) => isBelow(path, folder))) return false
+  const resources = ['lib', 'lib64'].flatMap((name) => followLinks(`${folder}/../${name}/clang`, targets) ?? [])
+  return [...folders, ...targets.keys()].some((path) => resources.some((resource) => isBelow(path, resource)))
+}

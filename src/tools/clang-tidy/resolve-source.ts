@@ -1,0 +1,53 @@
+import { dirname } from 'node:path'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { FileReader } from '../../compiler/calls/local-files.ts'
+import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import { expandResponseFiles } from '../cc/calls/response-file.ts'
+import type { CcComponents } from '../cc/components.ts'
+import type { CompilationDatabase } from './compilation-database.ts'
+import { compileOf, type TidyAction, type TidyCompile } from './tidy-action.ts'
+import type { TidyCommand } from './tidy-command.ts'
+import type { TidyConfig } from './tidy-config.ts'
+import type { TidyQueries } from './tidy-queries.ts'
+
+export type TidyComponents = CcComponents & { readonly tidyQueries: TidyQueries }
+
+/** What clang-tidy will do for one source of a call. */
+export interface ResolvedSource {
+  readonly action: TidyAction
+  readonly config: TidyConfig
+  readonly compile: TidyCompile
+  readonly database: CompilationDatabase | undefined
+  /** The paths of the entry's `@file`s. The action has their contents instead. */
+  readonly responseFiles: readonly string[]
+}
+
+/** Finds a source's entry in the database and its configuration. Returns a reason if its inputs cannot be listed. */
+export async function resolveSource(
+  { tidyQueries, files }: TidyComponents,
+  { hello: { cwd }, env }: Call,
+  toolchain: Toolchain,
+  { options, sources: [first = ''], buildPath, flags }: TidyCommand,
+  source: string,
+): Promise<ResolvedSource | LocalReason> {
+  const start = buildPath === undefined ? dirname(inFolder(cwd, first)) : inFolder(cwd, buildPath)
+  const database = flags ? undefined : tidyQueries.databases.find(start)
+  // Without an entry, clang-tidy infers the flags from other entries. With several, it checks the source once for each.
+  const [listed, another] = database?.entriesOf(inFolder(cwd, source)) ?? []
+  const responseFiles: string[] = []
+  const read: FileReader['read'] = (path, maxBytes) => {
+    responseFiles.push(path)
+    return files.read(path, maxBytes)
+  }
+  const expanded = listed ? expandResponseFiles(listed.arguments, listed.directory, { read }) : []
+  if (typeof expanded === 'string') return expanded
+  const entry = listed && { ...listed, arguments: expanded }
+  const action = flags ? { options, source, flags } : entry && !another ? { options, source, entry } : undefined
+  if (action === undefined) return 'no-database-entry'
+  const config = await tidyQueries.config(toolchain, action, cwd)
+  if (config === undefined) return 'tidy-config'
+  const compile = compileOf(action, { toolchain, config, cwd, env }, files)
+  return typeof compile === 'string' ? compile : { action, config, compile, database, responseFiles }
+}

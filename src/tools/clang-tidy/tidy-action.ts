@@ -1,0 +1,136 @@
+import { isAbsolute, resolve } from 'node:path'
+import { baseName, inFolder } from '../../compiler/calls/file-name.ts'
+import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
+import type { FileReader } from '../../compiler/calls/local-files.ts'
+import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import { parseCommandLine } from '../cc/calls/command-line.ts'
+import { parseInvocation } from '../cc/calls/parse-invocation.ts'
+import type { DatabaseEntry } from './compilation-database.ts'
+import { parseTidyCommand, valuesOf } from './tidy-command.ts'
+import type { TidyConfig } from './tidy-config.ts'
+
+/** One run of clang-tidy on one source, with either the compiler's flags or the source's entry in the database. */
+export type TidyAction = { readonly options: readonly string[]; readonly source: string } & (
+  | { readonly flags: readonly string[]; readonly entry?: undefined }
+  | { readonly entry: DatabaseEntry; readonly flags?: undefined }
+)
+
+/** The variables that checks read. They name the author in suggested `TODO` comments. */
+export const TIDY_VARIABLES: readonly string[] = ['USER', 'USERNAME']
+
+/** Separates the database's entry from the rest in the arguments of a request. */
+const ENTRY = '--entry'
+
+/** The arguments of a request and of the cache key: `OPTION… SOURCE -- FLAG…` or `OPTION… SOURCE --entry DIRECTORY FILE ARGUMENT…`. */
+export function requestArgs({ options, source, flags, entry }: TidyAction): readonly string[] {
+  return [...options, source, ...(entry ? [ENTRY, entry.directory, entry.file, ...entry.arguments] : ['--', ...flags])]
+}
+
+/** The reverse of `requestArgs`, for arguments from a peer. Undefined unless the allowlist has all options. */
+export function requestedAction(args: readonly string[]): TidyAction | undefined {
+  const end = args.findIndex((arg) => arg === '--' || arg === ENTRY)
+  const command = end < 0 || args.some((arg) => /^@|\0/.test(arg)) ? undefined : parseTidyCommand(args.slice(0, end))
+  if (typeof command !== 'object' || command.buildPath !== undefined || command.exportFixes !== undefined)
+    return undefined
+  const { options, sources } = command
+  const [source] = sources
+  if (source === undefined || sources.length > 1) return undefined
+  if (args[end] === '--') return { options, source, flags: args.slice(end + 1) }
+  const [directory = '', file = '', ...compile] = args.slice(end + 1)
+  return isAbsolute(directory) ? { options, source, entry: { directory, file, arguments: compile } } : undefined
+}
+
+/** The arguments that run an action, given a directory whose database has its entry. Fixes follow the findings on stdout. */
+export function runArgs({ options, source, flags }: TidyAction, databaseFolder: string | undefined): readonly string[] {
+  return [...options, '--export-fixes=-', ...(flags ? [source, '--', ...flags] : [`-p=${databaseFolder}`, source])]
+}
+
+/** The path above which the configuration of the compile is found. An entry may reach the source through other directories. */
+export function configuredPath({ source, entry }: TidyAction): string {
+  return entry ? inFolder(entry.directory, entry.file) : source
+}
+
+/** The arguments with which clang-tidy prints the configuration of an action. */
+export function configArgs(action: TidyAction): readonly string[] {
+  return [...action.options, '--dump-config', configuredPath(action), '--']
+}
+
+/** The compile that clang-tidy's frontend does for an action. */
+export interface TidyCompile {
+  readonly invocation: CompileInvocation
+  readonly cwd: string
+  /** The compiler that the entry names. The frontend derives its target and its headers' directories from that name. */
+  readonly compiler: string | undefined
+}
+
+export interface TidyCompileInit {
+  readonly toolchain: Pick<Toolchain, 'target' | 'version'>
+  readonly config: Pick<TidyConfig, 'extraArgs' | 'extraArgsBefore' | 'removedArgs'>
+  readonly cwd: string
+  readonly env: ReadonlyMap<string, string>
+}
+
+/** Checks the compile of an action against clang's option allowlist. Returns a reason if its inputs cannot be listed. */
+export function compileOf(
+  { options, source, flags, entry }: TidyAction,
+  { toolchain, config, cwd, env }: TidyCompileInit,
+  files: FileReader,
+): TidyCompile | LocalReason {
+  const [compiler, ...ofEntry] = withoutWrapper(entry?.arguments ?? [])
+  const given = flags ? [...withoutInputs(flags), source] : ofEntry
+  if (entry && !DRIVER_NAME.test(compiler ?? '')) return 'unknown-compiler'
+  if (config.removedArgs.some((arg) => arg === compiler || IMPLIED.test(arg))) return 'tidy-config'
+  const before = valuesOf(options, 'extra-arg-before')
+  const all = [
+    ...config.extraArgsBefore,
+    ...withoutOutputs([...before, ...given, ...valuesOf(options, 'extra-arg')]).filter(
+      (arg) => !config.removedArgs.includes(arg),
+    ),
+    ...config.extraArgs,
+  ]
+  if (all.some((arg) => arg.startsWith('@'))) return 'response-file'
+  const mode = all.findLast((arg) => arg.startsWith(DRIVER_MODE))?.slice(DRIVER_MODE.length)
+  if (all.includes('--') || ![undefined, 'gcc', 'g++'].includes(mode)) return 'unknown-option'
+  const cxx = mode === undefined ? /\+\+[^/\\]*$/.test(compiler ?? '') : mode === 'g++'
+  // Nothing is written. The output only puts the call's own directory into the input tree.
+  const args = [...all.filter((arg) => !arg.startsWith(DRIVER_MODE)), '-c', '-o', `${cwd}/clang-tidy.o`]
+  const folder = entry?.directory ?? cwd
+  const call = { family: 'clang', tool: 'clang', toolchain: { ...toolchain, cxx }, args, cwd: folder, env } as const
+  const invocation = parseInvocation(call, { ...files, mayBeReplaced: () => true })
+  if (invocation.kind === 'local') return invocation.reason
+  if (invocation.modules !== undefined) return 'modules'
+  if (invocation.precompiled.length > 0) return 'precompiled-header'
+  const writes = invocation.extraOutputs.some((name) => !FROM_CODE_GENERATION.test(name))
+  if (writes || invocation.dependency !== undefined) return 'extra-output'
+  const isOfSource = resolve(folder, invocation.source) === resolve(folder, entry?.file ?? source)
+  return isOfSource && invocation.mode === 'object' ? { invocation, cwd: folder, compiler } : 'no-source'
+}
+
+const DRIVER_MODE = '--driver-mode='
+/** Arguments that clang-tidy may add to a compile by itself, so that the effect of removing one is not known. */
+const IMPLIED = /^(?:--driver-mode|--?target|-fsyntax-only)|clang-tool$/
+/** A driver with gcc's options, by name alone or by absolute path. Other names may select another mode, such as `cl`. */
+const DRIVER_NAME = /^(?:(?:\/|[A-Za-z]:[/\\]).*[/\\])?[^/\\]*(?:cc|\+\+|clang)(?:-?[\d.]+)?(?:\.exe)?$/
+const FROM_CODE_GENERATION = /\.(?:dwo|gcno|su)$/
+
+/** clang's tools skip these programs if a compiler follows. */
+function withoutWrapper(args: readonly string[]): readonly string[] {
+  const [first = '', second = '-'] = args.map((arg) => arg.replace(/\.exe$/, ''))
+  const isWrapped = /^(?:distcc|ccache|sccache)$/.test(baseName(first)) && !/^-|\.[^/\\]*$/.test(second)
+  return isWrapped ? withoutWrapper(args.slice(1)) : args
+}
+
+/** After `--`, clang-tidy ignores what is no option. CMake passes the whole command there, compiler and source included. */
+function withoutInputs(flags: readonly string[]): readonly string[] {
+  const { sources, linkerInputs } = parseCommandLine('clang', flags, false)
+  const inputs = new Set([...sources.map(({ name }) => name), ...linkerInputs])
+  return flags.filter((flag) => !inputs.has(flag))
+}
+
+/** Drops what clang-tidy drops, since it only parses: the output, the dependency file and the kind of output. */
+function withoutOutputs(args: readonly string[]): readonly string[] {
+  return args.filter(
+    (arg, at) => !/^-(?:[oM]|c$|fsyntax-only$)/.test(arg) && !/^-(?:o|M[FTQ])$/.test(args[at - 1] ?? ''),
+  )
+}

@@ -1,0 +1,62 @@
+import { basename } from 'node:path'
+import { asBuffer } from '../../base/bytes.ts'
+import { sha256 } from '../../base/digest.ts'
+import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
+import { hasText, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
+import type {
+  IdentifiedToolchain,
+  ToolchainComponents,
+  ToolchainKind,
+} from '../../compiler/toolchain/toolchain-kind.ts'
+import { askToIdentify, broken } from '../../compiler/toolchain/toolchain-question.ts'
+import { probesInC } from '../cc/toolchain/probes.ts'
+import { sharedLibraries } from '../cc/toolchain/toolchain-parts.ts'
+
+/** Checks that every version of clang-tidy has. With this option it reads no `.clang-tidy`. */
+export const TIDY_PROBE_CONFIG = '--config={Checks: "-*,readability-*"}'
+
+export const TIDY_TOOLCHAINS: ToolchainKind = {
+  identify: identifyClangTidy,
+  ...probesInC(
+    (options) => [TIDY_PROBE_CONFIG, '--export-fixes=probe.o', 'probe.c', '--', ...options],
+    // The findings name their directory.
+    (findings) =>
+      sha256(
+        asBuffer(findings)
+          .toString('latin1')
+          .replace(/(?:File|FilePath|Directory): .*/g, ''),
+      ),
+  ),
+}
+
+/** Identifies clang-tidy by its program and by its LLVM libraries. Undefined for another program of that name. */
+async function identifyClangTidy(
+  components: ToolchainComponents,
+  driver: string,
+): Promise<IdentifiedToolchain | undefined> {
+  const { processes, digests, temporaryFolder } = components
+  if (!isBinary(driver) || !(await hasText(driver, 'clang-tidy options'))) return undefined
+  // It reports its version and target even though the source is missing.
+  const argv = [driver, TIDY_PROBE_CONFIG, 'absent.c', '--', '-v']
+  const { stderr } = await askToIdentify(processes, argv, { cwd: temporaryFolder, env: {} })
+  const [, number, target] = /clang version ([\w.+-]+).*\r?\nTarget: (\S+)/.exec(stderr) ?? []
+  if (number === undefined || target === undefined) throw broken('it does not report its version', stderr)
+  const paths = [driver, ...(await sharedLibraries(components, driver))]
+  const files = paths.flatMap((path) => stampFile(path) ?? [])
+  if (files.length < paths.length) throw broken('one of its files has disappeared')
+  const lines = ['clang-tidy', target]
+  for (const file of files)
+    lines.push(`${file.path === driver ? 'driver' : basename(file.path)} ${await digests.of(file)}`)
+  const identity = lines.join('\n')
+  const id = sha256(identity) as ToolchainId
+  const toolchain = {
+    id,
+    family: 'clang',
+    version: `clang-tidy ${number}`,
+    versionScheme: 'llvm',
+    target,
+    driver,
+  } as const
+  return { toolchain, identity, files, absent: [], configFolders: [], fromPath: [] }
+}

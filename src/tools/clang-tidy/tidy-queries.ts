@@ -1,0 +1,137 @@
+import { writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import type { Clock } from '../../base/clock.ts'
+import { sha256 } from '../../base/digest.ts'
+import { namesIn } from '../../base/names-in.ts'
+import { isDevice } from '../../compiler/calls/file-name.ts'
+import { absolutePath } from '../../compiler/includes/header-name.ts'
+import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import { listConfigFolder } from '../../compiler/toolchain/config-folders.ts'
+import { inScratchFolder } from '../../compiler/toolchain/scratch-folder.ts'
+import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { ToolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
+import { reportedConfigFolders } from '../cc/toolchain/clang-configuration.ts'
+import { QueryCache } from '../cc/toolchain/query-cache.ts'
+import { type Frontend, pathsAbove } from '../cc/trees/frontend.ts'
+import { CompilationDatabases, DATABASE_NAME } from './compilation-database.ts'
+import { type MergeProbeComponents, probeMerging } from './merge-probe.ts'
+import { configArgs, configuredPath, type TidyAction, type TidyCompile } from './tidy-action.ts'
+import { valuesOf } from './tidy-command.ts'
+import { CONFIG_NAME, namesAnalyzerFiles, parseConfig, type TidyConfig } from './tidy-config.ts'
+import { TIDY_PROBE_CONFIG } from './tidy-identity.ts'
+
+export interface TidyQueriesComponents extends MergeProbeComponents {
+  readonly clock: Clock
+  readonly files: SyncFiles
+}
+
+type Program = Pick<Toolchain, 'id' | 'driver'>
+
+const ANSWERS_MAX = 256
+const CONFIG_MAX_BYTES = 2 ** 20
+/** A query may have failed because the machine was overloaded. */
+const RETRY_MS = 10_000
+
+/** Asks this machine's clang-tidy what only it can tell, and caches the answers. */
+export class TidyQueries {
+  readonly #components: TidyQueriesComponents
+  readonly databases: CompilationDatabases
+  readonly #configs: QueryCache<TidyConfig | undefined>
+  readonly #configFolders: QueryCache<readonly string[] | undefined>
+  readonly #merging: QueryCache<Awaited<ReturnType<typeof probeMerging>>>
+
+  constructor(components: TidyQueriesComponents) {
+    this.#components = components
+    this.databases = new CompilationDatabases(components)
+    this.#configs = new QueryCache(components.clock, ANSWERS_MAX)
+    this.#configFolders = new QueryCache(components.clock, ANSWERS_MAX)
+    this.#merging = new QueryCache(components.clock, ANSWERS_MAX)
+  }
+
+  /** The configuration of a source. Undefined unless it is understood, and that of the working directory as well. */
+  async config(program: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
+    const ofDirectory = await this.#config(program, { options: action.options, source: CONFIG_NAME, flags: [] }, cwd)
+    return ofDirectory && this.#config(program, action, cwd)
+  }
+
+  /** Undefined if clang-tidy rejects the configuration or the options, or if they name further inputs. */
+  async #config({ id, driver }: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
+    const before = this.#configTexts(action, cwd)
+    if (before === undefined || namesAnalyzerFiles(before)) return undefined
+    const ask = async () => {
+      const answer = await this.#components.processes.ask([driver, ...configArgs(action)], { cwd, env: { PWD: cwd } })
+      const isSound = answer?.exitCode === 0 && answer.stderr === '' && this.#configTexts(action, cwd) === before
+      return isSound ? parseConfig(answer.stdout) : undefined
+    }
+    return this.#configs.get(sha256(id + before), ask, isValid)
+  }
+
+  /** The options, and the contents of all files that the configuration may come from. */
+  #configTexts(action: TidyAction, cwd: string): string | undefined {
+    const { options } = action
+    const source = absolutePath(cwd, configuredPath(action))
+    const { files } = this.#components
+    const named = valuesOf(options, 'config-file').map((name) => absolutePath(cwd, name))
+    const present = [...named, ...pathsAbove([source], CONFIG_NAME)].filter((path) => files.stat(path))
+    const isRegular = (path: string) => {
+      const stat = isDevice(path) ? undefined : files.stat(path)
+      return typeof stat === 'object' && stat.kind === 'file'
+    }
+    const contents = present.filter(isRegular).flatMap((path) => files.read(path, CONFIG_MAX_BYTES) ?? [])
+    if (contents.length < present.length) return undefined
+    return [...options, ...present, ...contents.map((bytes) => Buffer.from(bytes).toString('latin1'))].join('\0')
+  }
+
+  /** How the tree builder queries clang-tidy for a compile. Undefined if the compile has inputs that a tree cannot list. */
+  async frontend(
+    program: Program,
+    { cwd, compiler }: TidyCompile,
+    env: ReadonlyMap<string, string>,
+  ): Promise<Frontend | undefined> {
+    // The static analyzer reads the body of a function from `FUNCTION.model` in the compile's directory.
+    if (namesIn(cwd).some((name) => name.endsWith('.model'))) return undefined
+    const processes = this.#asCompiler(program, compiler)
+    const home = env.get('HOME') ?? ''
+    const ask = async () => {
+      const answer = await processes.ask(['', '-v', '-x', 'c'], { cwd, env: { HOME: home } })
+      return answer?.exitCode === 0 ? [...reportedConfigFolders(answer.stderr).values()] : undefined
+    }
+    const reported = await this.#configFolders.get([program.id, compiler, home].join('\0'), ask, isValid)
+    if (reported === undefined) return undefined
+    // A search path is refused if one of clang's `.cfg` files was read, so it is queried again when there is a new one.
+    const configFolders = [...reported, dirname(compiler ?? program.driver)].map(listConfigFolder)
+    return { state: JSON.stringify([compiler, configFolders]), processes, configName: CONFIG_NAME }
+  }
+
+  /** Answers queries for a compiler's search path by checking an empty source. It refuses all others. */
+  #asCompiler({ driver }: Program, compiler: string | undefined): ToolchainProcesses {
+    const { processes, temporaryFolder } = this.#components
+    return {
+      async ask([, ...args], init) {
+        if (!args.includes('-v')) return undefined
+        const flags = args.filter((arg) => !['-E', '-o', '/dev/null'].includes(arg))
+        return inScratchFolder(temporaryFolder, async (folder) => {
+          const file = join(folder, 'empty.c')
+          const entry = { directory: init.cwd, file, arguments: [compiler, ...flags, file] }
+          await Promise.all([writeFile(file, ''), writeFile(join(folder, DATABASE_NAME), JSON.stringify([entry]))])
+          const rest = compiler === undefined ? ['--', ...flags] : [`-p=${folder}`]
+          return processes.ask([driver, TIDY_PROBE_CONFIG, file, ...rest], init)
+        })
+      },
+    }
+  }
+
+  /** How the reports of several sources are merged for a call with these options. Undefined if they cannot be. */
+  async merging({ id, driver }: Program, options: readonly string[]): ReturnType<typeof probeMerging> {
+    const ofOutput = options.filter((option) => /^--(?:quiet|use-color)/.test(option))
+    return this.#merging.get(
+      [id, ...ofOutput].join(' '),
+      () => probeMerging(this.#components, driver, ofOutput),
+      isValid,
+    )
+  }
+}
+
+function isValid(answer: unknown, ageMs: number): boolean {
+  return answer !== undefined || ageMs < RETRY_MS
+}

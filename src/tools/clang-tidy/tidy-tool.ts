@@ -1,0 +1,136 @@
+import { basename, isAbsolute } from 'node:path'
+import { inFolder, isDevice, isFileName } from '../../compiler/calls/file-name.ts'
+import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
+import { type BufferedResult, replay } from '../../scheduler/calls/buffered-launcher.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../scheduler/calls/call.ts'
+import type { ChildResult, LauncherConnection } from '../../scheduler/calls/launcher-connection.ts'
+import { leaveToCompiler } from '../../scheduler/planning/delivery.ts'
+import { splitInto } from '../../scheduler/planning/parts.ts'
+import type { Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
+import { expectedColours } from '../cc/diagnostics/terminal-colours.ts'
+import { includeOptions } from '../cc/includes/include-options.ts'
+import { mergeReports } from './merge-reports.ts'
+import { type ResolvedSource, resolveSource, type TidyComponents } from './resolve-source.ts'
+import { planSource, untouchedTidy } from './source-plan.ts'
+import { runArgs } from './tidy-action.ts'
+import { parseTidyCommand, type TidyCommand } from './tidy-command.ts'
+import { decodeReport, encodeReport, reportOf, type TidyReport } from './tidy-report.ts'
+
+/** A run takes seconds, so this many keep a mesh of a few machines busy. */
+const SOURCES_AT_ONCE = 32
+
+/** clang-tidy: each source of a call is an action, and their reports are printed as one process would print them. */
+export function tidyTool(components: TidyComponents): Tool {
+  return {
+    plan: (call) => plan(components, call),
+    planGuess: (call) => planSource(components, call),
+    giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
+  }
+}
+
+async function plan(components: TidyComponents, call: Call): Promise<Untouched> {
+  const { hello, env } = call
+  const command = parseTidyCommand(hello.args)
+  if (typeof command === 'string') return untouchedTidy(call, command)
+  if (hasOtherView(components, call)) return untouchedTidy(call, 'other-files')
+  if (!mayWriteFixes(components, hello.cwd, command)) return untouchedTidy(call, 'output-not-a-file')
+  const toolchain = await components.toolchains.byDriver(hello.compiler)
+  if (toolchain === undefined) return untouchedTidy(call, 'unknown-compiler')
+  const sources: ResolvedSource[] = []
+  for (const source of command.sources) {
+    const resolved = await resolveSource(components, call, toolchain, command, source)
+    if (typeof resolved === 'string') return untouchedTidy(call, resolved)
+    sources.push(resolved)
+  }
+
+  // The parts print into pipes, so they are told what clang-tidy would do at the terminal.
+  const isColoured =
+    hello.stdoutIsTerminal && !sources[0]?.config.decidesColours && expectedColours(toolchain, env).colours
+  const options = [...command.options, ...(isColoured ? ['--use-color'] : [])]
+  const isSeveral = sources.length > 1
+  const merging = isSeveral && areIndependent(sources) && (await components.tidyQueries.merging(toolchain, options))
+  if (isSeveral && !merging) return untouchedTidy(call, 'several-sources')
+  const paths = command.sources.map((source) => inFolder(hello.cwd, source.replace(/^\.\//, '')))
+  const inputs = new Map<number, ReadonlySet<string> | undefined>()
+  // Only names are compared, because a report may spell a file's directory differently.
+  const mayRead = (source: number, file: string) =>
+    inputs.get(source)?.has(Buffer.from(basename(file), 'latin1').toString()) ?? true
+  const merge = (reports: readonly TidyReport[]) =>
+    merging ? mergeReports(reports, { ...merging, sources: paths, mayRead }) : reports[0]
+
+  const parts = sources.map(({ action, database }, at) => ({
+    args: runArgs({ ...action, options }, database?.folder),
+    async plan(part: Call) {
+      const planned = await planSource(components, part)
+      if (isSeveral) inputs.set(at, inputNames(planned))
+      return planned
+    },
+    capture: asReport,
+  }))
+  const combine = (launcher: LauncherConnection, results: readonly BufferedResult[]) =>
+    endAsTidy(launcher, results, merge, command.exportFixes)
+  const split = splitInto(parts, { logsParts: true, atOnce: SOURCES_AT_ONCE, combine })
+  return { ...untouchedTidy(call, isSeveral ? 'several-sources' : 'no-report'), isCompile: false, split }
+}
+
+/** The file names of an action's inputs. Undefined if they are not known. */
+function inputNames(planned: Planned | Untouched): ReadonlySet<string> | undefined {
+  const inputs = planned.kind === 'action' ? planned.action.inputs : undefined
+  if (inputs?.kind !== 'tree') return undefined
+  return new Set([...inputs.tree.files, ...inputs.tree.links].map(({ path }) => basename(path)))
+}
+
+/** The launcher renames the file into place, which is only the same as writing it if it is a regular file. */
+function mayWriteFixes({ files }: TidyComponents, cwd: string, { exportFixes }: TidyCommand): boolean {
+  if (exportFixes === undefined) return true
+  return isFileName(exportFixes) && !isDevice(exportFixes) && files.mayBeReplaced(inFolder(cwd, exportFixes))
+}
+
+/**
+ * Whether one process would check each source as if it were alone. It keeps the header filter of the first, filters the
+ * last finding of each by the checks of the next, and remembers files by their relative names when it changes directory.
+ */
+function areIndependent(sources: readonly ResolvedSource[]): boolean {
+  const hasRelativePath = ({ compile: { invocation } }: ResolvedSource) => {
+    const { quote, bracket, system, cxxSystem, after, forcedIncludes } = includeOptions(invocation.options)
+    return ![invocation.source, quote, bracket, system, cxxSystem, after, forcedIncludes].flat().every(isAbsolute)
+  }
+  const differ = (key: (source: ResolvedSource) => string) => new Set(sources.map(key)).size > 1
+  // Without caret lines, clang does not count its warnings.
+  if (sources.some(({ compile }) => compile.invocation.args.includes('-fno-caret-diagnostics'))) return false
+  if (differ(({ config }) => config.text)) return false
+  return !differ(({ compile }) => compile.cwd) || !sources.some(hasRelativePath)
+}
+
+/** Makes a local run look like a worker's: it succeeds and prints its report. A crash has no exit code, so it is not stored. */
+function asReport(child: ChildResult): ChildResult {
+  const report = reportOf(child)
+  if (report === undefined) return { ...child, exitCode: undefined }
+  return { ...child, exitCode: 0, stdout: encodeReport(report), stderr: new Uint8Array() }
+}
+
+/** Writes and prints what clang-tidy would have, in the same order. False if it has to run itself. */
+async function endAsTidy(
+  launcher: LauncherConnection,
+  results: readonly BufferedResult[],
+  merge: (reports: readonly TidyReport[]) => TidyReport | undefined,
+  exportFixes: string | undefined,
+): Promise<boolean> {
+  // Only `--no-fallback` ends a part with a message and without a report.
+  const refused = results.find(({ exitCode, stderr }) => exitCode !== 0 && stderr.length > 0)
+  if (refused !== undefined) return replay(launcher, refused).then(() => launcher.exit(refused.exitCode))
+  const reports = results.flatMap(({ stdout }) => decodeReport(stdout) ?? [])
+  const report = reports.length === results.length ? merge(reports) : undefined
+  if (report === undefined) return false
+  const bytes = (text: string) => Buffer.from(text, 'latin1')
+  if (exportFixes !== undefined && report.fixes !== '')
+    await launcher.write(exportFixes, 0o666 | KEEPS_RIGHTS, bytes(report.fixes))
+  const streams = [
+    ['stderr', report.progress],
+    ['stdout', report.findings],
+    ['stderr', report.totals],
+  ] as const
+  for (const [stream, text] of streams) if (text !== '') launcher.print(stream, bytes(text))
+  return launcher.exit(report.exitCode)
+}

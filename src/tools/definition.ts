@@ -1,0 +1,19 @@
+import type { ToolchainKind } from '../compiler/toolchain/toolchain-kind.ts'
+import type { Call } from '../scheduler/calls/call.ts'
+import type { Tool } from '../scheduler/planning/tool.ts'
+import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
+
+/** All that is special about one tool. */
+export interface ToolDefinition<Components> {
+  readonly programs: {
+    readonly names: readonly string[]
+    /** A compiler is also caught outside PATH, and `hgbuild NAME …` is a single call instead of a build. */
+    readonly isCompiler: boolean
+    /** The programs that start it during builds, besides shells, make and the like. */
+    readonly startedBy: readonly string[]
+  }
+  readonly toolchains: ToolchainKind
+  /** Called once for each node. Returns what plans a call. */
+  client(components: Components): (call: Call) => Tool
+  readonly worker: WorkerRules
+}

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { sha256 } from '../../../../../src/base/digest.ts'
+import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../../../src/base/limits.ts'
+import { silentLog } from '../../../../../src/base/log.ts'
+import type { Toolchain, ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
+import { ToolchainWatch } from '../../../../../src/tools/cc/toolchain/toolchain-watch.ts'
+import { SimClock } from '../../../../sim/clock.ts'
+
+function gcc(version: string): Toolchain {
+  const id = sha256(version) as ToolchainId
+  return { id, family: 'gcc', version: `gcc ${version}`, target: 'x86_64-linux-gnu', driver: '/usr/bin/gcc' }
+}
+
+/** A watched machine with one compiler, which is found out at the next look. */
+function watchedMachine() {
+  const clock = new SimClock()
+  const machine = { installed: gcc('12'), known: [] as readonly Toolchain[], looks: 0, told: 0, hangs: false }
+  const toolchains = {
+    ofAllTools: () => machine.known,
+    byId: async (id: ToolchainId) => machine.known.find((each) => each.id === id),
+    look: async () => {
+      machine.looks += 1
+      if (machine.hangs) await new Promise(() => undefined)
+      machine.known = [machine.installed]
+    },
+  }
+  const changed = () => {
+    machine.told += 1
+  }
+  return { clock, machine, watch: new ToolchainWatch({ clock, log: silentLog, toolchains, changed }) }
+}
+
+test('a node announces its current compilers, also after an upgrade', async () => {
+  const { clock, machine, watch } = watchedMachine()
+  await watch.start()
+  await clock.run(10 * TOOLCHAINS_LOOK_MS)
+  assert.equal(machine.told, 1)
+  machine.installed = gcc('13')
+  await clock.run(TOOLCHAINS_LOOK_MS)
+  assert.equal(machine.told, 2)
+  await watch.stop()
+  assert.equal(clock.pending, 0)
+})
+
+test('a request for a missing compiler triggers a rate-limited scan', async () => {
+  const { clock, machine, watch } = watchedMachine()
+  await watch.start()
+  await clock.run(TOOLCHAINS_LOOK_MIN_MS)
+  const { id } = gcc('13')
+  assert.equal(await watch.byId(id), undefined)
+  machine.installed = gcc('13')
+  await clock.run(0)
+  assert.equal((await watch.byId(id))?.id, id)
+
+  const { looks } = machine
+  const stranger = gcc('of nobody').id
+  for (let at = 0; at < 10 * TOOLCHAINS_LOOK_MIN_MS; at += 10) {
+    await watch.byId(stranger)
+    await clock.run(10)
+  }
+  assert.ok(machine.looks - looks <= 10, `${machine.looks - looks} looks in ten pauses`)
+  await watch.stop()
+})
+
+test('an unresponsive disk does not block shutdown', async () => {
+  const { clock, machine, watch } = watchedMachine()
+  machine.hangs = true
+  await watch.start()
+  await clock.run(TOOLCHAINS_LOOK_MS)
+  await watch.stop()
+  assert.deepEqual([machine.looks, clock.pending], [1, 0])
+})
