@@ -51,3 +51,51 @@ export async function resolveSource(
   const compile = compileOf(action, { toolchain, config, cwd, env }, files)
   return typeof compile === 'string' ? compile : { action, config, compile, database, responseFiles }
 }
+
+/** How one file of a call with several is checked. */
+export interface CheckedFile extends Pick<ResolvedSource, 'config' | 'database'> {
+  readonly action: Pick<TidyAction, 'source' | 'flags'>
+  /** Its compile, or all those that clang-tidy could infer its flags from. */
+  readonly compiles: readonly TidyCompile[]
+}
+
+/** Resolves the files of a call. One without an entry, such as a header, is checked locally while the others are cached. */
+export async function resolveFiles(
+  components: TidyComponents,
+  call: Call,
+  toolchain: Toolchain,
+  command: TidyCommand,
+): Promise<readonly CheckedFile[] | LocalReason> {
+  const { tidyQueries, files } = components
+  const {
+    hello: { cwd },
+    env,
+  } = call
+  const { options, sources } = command
+  const resolved = new Map<string, ResolvedSource>()
+  for (const source of sources) {
+    const found = await resolveSource(components, call, toolchain, command, source)
+    if (typeof found === 'object') resolved.set(source, found)
+    else if (found !== 'no-database-entry') return found
+  }
+  const [first] = resolved.values()
+  let models: readonly (TidyCompile | LocalReason)[] | undefined
+  const checked: CheckedFile[] = []
+  for (const source of sources) {
+    const own = resolved.get(source)
+    if (own !== undefined) {
+      checked.push({ ...own, compiles: [own.compile] })
+      continue
+    }
+    const database = first?.database
+    if (database === undefined || database.entriesOf(inFolder(cwd, source)).length > 0) return 'no-database-entry'
+    const config = await tidyQueries.config(toolchain, { options, source, flags: [] }, cwd)
+    if (config === undefined) return 'tidy-config'
+    models ??= database.sources
+      .flatMap(database.entriesOf)
+      .map((entry) => compileOf({ options, source: entry.file, entry }, { toolchain, config, cwd, env }, files))
+    if (!models.every((compile) => typeof compile === 'object')) return 'no-database-entry'
+    checked.push({ action: { source }, config, database, compiles: models })
+  }
+  return checked
+}

@@ -42,7 +42,10 @@ export function requestedAction(args: readonly string[]): TidyAction | undefined
 }
 
 /** The arguments that run an action, given a directory whose database has its entry. Fixes follow the findings on stdout. */
-export function runArgs({ options, source, flags }: TidyAction, databaseFolder: string | undefined): readonly string[] {
+export function runArgs(
+  { options, source, flags }: Pick<TidyAction, 'options' | 'source' | 'flags'>,
+  databaseFolder: string | undefined,
+): readonly string[] {
   return [...options, '--export-fixes=-', ...(flags ? [source, '--', ...flags] : [`-p=${databaseFolder}`, source])]
 }
 

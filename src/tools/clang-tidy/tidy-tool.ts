@@ -11,8 +11,10 @@ import type { Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
 import { expectedColours } from '../cc/diagnostics/terminal-colours.ts'
 import { includeOptions } from '../cc/includes/include-options.ts'
 import { mergeReports } from './merge-reports.ts'
-import { type ResolvedSource, resolveSource, type TidyComponents } from './resolve-source.ts'
+import type { CheckedFile } from './resolve-source.ts'
+import { resolveFiles, type TidyComponents } from './resolve-source.ts'
 import { planSource, untouchedTidy } from './source-plan.ts'
+import type { TidyCompile } from './tidy-action.ts'
 import { runArgs } from './tidy-action.ts'
 import { parseTidyCommand, type TidyCommand } from './tidy-command.ts'
 import { decodeReport, encodeReport, reportOf, type TidyReport } from './tidy-report.ts'
@@ -37,12 +39,8 @@ async function plan(components: TidyComponents, call: Call): Promise<Untouched> 
   if (!mayWriteFixes(components, hello.cwd, command)) return untouchedTidy(call, 'output-not-a-file')
   const toolchain = await components.toolchains.byDriver(hello.compiler)
   if (toolchain === undefined) return untouchedTidy(call, 'unknown-compiler')
-  const sources: ResolvedSource[] = []
-  for (const source of command.sources) {
-    const resolved = await resolveSource(components, call, toolchain, command, source)
-    if (typeof resolved === 'string') return untouchedTidy(call, resolved)
-    sources.push(resolved)
-  }
+  const sources = await resolveFiles(components, call, toolchain, command)
+  if (typeof sources === 'string') return untouchedTidy(call, sources)
 
   // The parts print into pipes, so they are told what clang-tidy would do at the terminal.
   const isColoured =
@@ -91,16 +89,16 @@ function mayWriteFixes({ files }: TidyComponents, cwd: string, { exportFixes }: 
  * Whether one process would check each source as if it were alone. It keeps the header filter of the first, filters the
  * last finding of each by the checks of the next, and remembers files by their relative names when it changes directory.
  */
-function areIndependent(sources: readonly ResolvedSource[]): boolean {
-  const hasRelativePath = ({ compile: { invocation } }: ResolvedSource) => {
+function areIndependent(sources: readonly CheckedFile[]): boolean {
+  const hasRelativePath = ({ invocation }: TidyCompile) => {
     const { quote, bracket, system, cxxSystem, after, forcedIncludes } = includeOptions(invocation.options)
     return ![invocation.source, quote, bracket, system, cxxSystem, after, forcedIncludes].flat().every(isAbsolute)
   }
-  const differ = (key: (source: ResolvedSource) => string) => new Set(sources.map(key)).size > 1
+  const compiles = [...new Set(sources.map((source) => source.compiles))].flat()
   // Without caret lines, clang does not count its warnings.
-  if (sources.some(({ compile }) => compile.invocation.args.includes('-fno-caret-diagnostics'))) return false
-  if (differ(({ config }) => config.text)) return false
-  return !differ(({ compile }) => compile.cwd) || !sources.some(hasRelativePath)
+  if (compiles.some(({ invocation }) => invocation.args.includes('-fno-caret-diagnostics'))) return false
+  if (new Set(sources.map(({ config }) => config.text)).size > 1) return false
+  return new Set(compiles.map(({ cwd }) => cwd)).size === 1 || !compiles.some(hasRelativePath)
 }
 
 /** Makes a local run look like a worker's: it succeeds and prints its report. A crash has no exit code, so it is not stored. */

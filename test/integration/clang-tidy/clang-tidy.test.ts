@@ -179,6 +179,20 @@ for (const tidy of VERSIONS) {
       ])
     })
 
+    test('a header without an entry is checked locally, and the sources beside it are cached', async () => {
+      const cwd = newProject()
+      const env = { HG_REMOTE: 'off' }
+      const call = `${tidy} -p build --header-filter=none --export-fixes=fixes.yaml`
+      const { stdout } = await expectAlike(
+        cwd,
+        `${call} src/two.cpp include/shared.h`,
+        ['remote-off', 'no-database-entry'],
+        env,
+      )
+      assert.match(stdout, /shared\.h.*use nullptr/)
+      await expectAlike(cwd, `${call} include/shared.h src/two.cpp`, ['cache', 'no-database-entry'], env)
+    })
+
     test('sources are merged if their fixes differ, unless one process would drop other fixes', async () => {
       const cwd = mkdtempSync(join(root, 'größe-'))
       const checks = '-*,bugprone-reserved-identifier,modernize-use-trailing-return-type'

@@ -9,7 +9,14 @@ const SRC = join(import.meta.dirname, '../../../../src')
 const OTHERS = /^(?:HG_\w+|LD_LIBRARY_PATH|MAKEFLAGS)$/
 
 test('a call that is remembered has all variables that anybody asks it for, and no others', () => {
-  const files = globSync(['compiler/**/*.ts', 'scheduler/{agent,remote}/*.ts'], { cwd: SRC })
+  const files = globSync(
+    [
+      'compiler/**/*.ts',
+      'tools/cc/{calls,diagnostics,includes,links,preprocessed,programs,toolchain,trees,.}/*.ts',
+      'scheduler/{agent,remote}/*.ts',
+    ],
+    { cwd: SRC },
+  )
   const asked = files.flatMap((file) =>
     [...readFileSync(join(SRC, file), 'utf8').matchAll(/\benv\.(?:get|has)\('(\w+)'\)/g)].map(([, name = '']) => name),
   )
