@@ -6,6 +6,7 @@ import { installMacTools, macToolsObstacle } from './mac-tools.ts'
 import { installNewerTools } from './newer-tools.ts'
 import { installNewestCompilers, newestCompilersObstacle } from './newest-compilers.ts'
 import { preparePackages, preparingObstacle } from './packages/prepared-packages.ts'
+import { installRust } from './rust-toolchain.ts'
 import { installStorageTools } from './storage-tools.ts'
 import type { Requirement } from './test-requirements.ts'
 import { unpackingObstacle } from './unpacked-packages.ts'
@@ -73,6 +74,7 @@ const TOOLS: readonly Requirement[] = [
   },
   { name: 'Wine and compilers for other systems', levels: BOTH, install: preparePackages, obstacle: preparingObstacle },
   { name: 'the tools of the simulated Mac', levels: BOTH, install: installMacTools, obstacle: macToolsObstacle },
+  { name: 'Rust', levels: INTEGRATION, install: installRust, obstacle: condaForgeObstacle },
   { name: 'MinIO', levels: INTEGRATION, install: installStorageTools, obstacle: condaForgeObstacle },
   { name: "Apple's ld64", levels: ['lan'], install: installAppleLinker, obstacle: condaForgeObstacle },
   {

@@ -67,6 +67,20 @@ const NATIVE: readonly NativeProgram[] = [
     flags: ['-nostdlib', '-fno-stack-protector', '-U_FORTIFY_SOURCE'],
     without: 'compilers behind wrapper scripts then run locally',
   },
+  {
+    name: 'observe',
+    kind: 'program',
+    sources: (platform) => (platform === 'linux' ? ['src/tools/rustc/observer/{observe,system-calls}.c'] : []),
+    without: 'Rust programs and crates that load macros are then not cached',
+  },
+  {
+    name: 'observe.so',
+    kind: 'library',
+    sources: (platform) => (platform === 'linux' ? ['src/tools/rustc/observer/library-calls.c'] : []),
+    // Like follow.so, it has to load with the C library of any toolchain.
+    flags: ['-nostdlib', '-fno-stack-protector', '-U_FORTIFY_SOURCE'],
+    without: 'Rust programs and crates that load macros are then not cached',
+  },
 ]
 
 /** Compiles the package's C programs into `folder`. Failures go to `report`; the package works without them. */

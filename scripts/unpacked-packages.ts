@@ -49,7 +49,7 @@ export function debianMirror(): string | undefined {
 }
 
 /** Has apt work in a folder of its own. */
-function optionsFor(folder: string, architecture: string | undefined): readonly string[] {
+export function optionsFor(folder: string, architecture: string | undefined): readonly string[] {
   const settings = {
     'Dir::Etc::sourcelist': join(folder, 'sources.list'),
     'Dir::Etc::sourceparts': '/dev/null',
@@ -61,7 +61,7 @@ function optionsFor(folder: string, architecture: string | undefined): readonly 
   return Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`])
 }
 
-function run(cwd: string, [program = '', ...args]: readonly string[]): string {
+export function run(cwd: string, [program = '', ...args]: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 })
   if (status !== 0) throw new Error(`${program} failed: ${stderr}`)
   return stdout

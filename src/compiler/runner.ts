@@ -21,9 +21,13 @@ export interface RunRequest {
   readonly folders?: readonly string[]
   /** Files to return if they exist, relative to `cwd` or absolute. */
   readonly outputs: readonly string[]
+  /** One of `outputs` to pass on as soon as it exists. The run does not end before that is done. */
+  readonly early?: { readonly path: string; readonly send: OnEarlyOutput } | undefined
   /** The outputs need not equal a local compiler's, so they may contain the sandbox's path. */
   readonly mayRecordPaths?: boolean
 }
+
+export type OnEarlyOutput = (bytes: Uint8Array) => Promise<void>
 
 /** The input tree to create in the sandbox before a compile. It must not contain paths for which `shows` is true. */
 export interface RunTree {

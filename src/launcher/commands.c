@@ -144,6 +144,16 @@ static bool handle_print(struct fields *fields) {
   return failure.error != 0 || buffer_print(stream, bytes, count);
 }
 
+#ifndef _WIN32
+static bool handle_flush(struct fields *fields) {
+  char **fallback = take_list(fields);
+  if (!well_formed(fields) || fallback[0] == NULL) return false;
+  replace_fallback(fallback);
+  flush_prints();
+  return true;
+}
+#endif
+
 static bool handle_exit(struct fields *fields) {
   uint32_t code = take_u32(fields);
   if (!well_formed(fields) || code > 255) return false;
@@ -178,6 +188,9 @@ static const struct {
     {DATA, handle_data}, {COPY, handle_copy},           {COMMIT, handle_commit},
     {EXIT, handle_exit}, {PRINT, handle_print},         {TEMPORARY, handle_temporary},
     {KILL, handle_kill}, {KEEPALIVE, handle_keepalive}, {COMPARE, handle_compare},
+#ifndef _WIN32
+    {FLUSH, handle_flush},
+#endif
 };
 
 static bool handle(uint8_t type, struct fields *fields) {

@@ -21,6 +21,14 @@ static const struct call *call;
 
 void prepare_ending(const struct call *the_call) { call = the_call; }
 
+void replace_fallback(char **argv) {
+  static struct call changed;
+  changed = *call;
+  changed.compiler = argv[0];
+  changed.args = argv + 1;
+  call = &changed;
+}
+
 void clean_up(void) {
   kill_children();
   drop_files();

@@ -32,6 +32,7 @@ import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
 import { makeShipping } from './make-shipping.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { identifyOnDemand } from './tools-on-demand.ts'
 
 export interface WorkerParts {
   readonly mesh: Libp2pMesh
@@ -74,11 +75,13 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     toolchains,
     changed,
   })
+  const identified = basics.settings.slots > 0 ? identifyOnDemand({ peers, toolchains, changed }) : undefined
   const shipping = makeShipping(basics, {
     ...parts,
     distrusted: shared.provenance.distrusted,
     contentFolder: cache.blobs.folder,
     isInstalled: async ({ id, driver }) => {
+      await identified?.()
       // A path from a peer is looked up only among known compilers, since identifying a program runs it.
       const own = toolchains.knows(driver) ? await toolchains.ofProgram(driver) : undefined
       return own?.id === id && own.driver === driver && (await fitness.objection(own)) !== 'toolchain-missing'

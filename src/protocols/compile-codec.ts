@@ -70,7 +70,9 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
   const queues = field(fields, 'queues', added(flag))
   const lto1 = field(fields, 'lto1', added(isSha256))
   const tool = field(fields, 'tool', added(cleanText))
+  const earlyOutput = field(fields, 'earlyOutput', added(isAbsolutePath))
   return {
+    ...(earlyOutput && { earlyOutput }),
     ...(tool && { tool }),
     toolchain: field(fields, 'toolchain', isToolchainId),
     args: field(fields, 'args', isArguments),
@@ -136,6 +138,7 @@ export function decodeCompileReply(frame: Uint8Array): CompileReply {
     if (files === undefined || files.length === 0) throw bad('files')
     return { status: 'lacking', files }
   }
+  if (fields.get('status') === 'early') return { status: 'early', ...sizes(fields, OUTPUT_MAX_BYTES) }
   if (fields.get('status') !== 'done') throw bad('status')
   const exitCode = field(fields, 'exitCode', added(isExitCode))
   const signal = field(fields, 'signal', added(isSignal))

@@ -23,6 +23,8 @@ export interface CompileRequest {
   readonly input: TextInput | TreeInput
   /** The files to return, as `args` name them. */
   readonly outputs: readonly string[]
+  /** One of `outputs` that the tool renames into place before it ends. It is also sent as soon as it exists. */
+  readonly earlyOutput?: string | undefined
   /** How a worker that is a replica for the action key should use its cache. Applies only to input trees. */
   readonly cache?: CacheMode | undefined
   /** The diagnostics format, unless it is plain. The first release ignores it. */
@@ -106,7 +108,12 @@ export const WORKER_REFUSALS = [
 export type WorkerRefusal = (typeof WORKER_REFUSALS)[number]
 
 /** The first frame of a reply. After `done`, outputs that are not inlined follow in order, zstd-compressed. */
-export type CompileReply = CompileEnd | CompileLack
+export type CompileReply = CompileEnd | CompileLack | CompileEarly
+
+/** Precedes the request's `earlyOutput`, zstd-compressed. Another reply follows. */
+export interface CompileEarly extends ContentsHeader {
+  readonly status: 'early'
+}
 
 /** Requests files that the worker lacks. The client sends their contents, and another reply follows. */
 export interface CompileLack {

@@ -103,6 +103,8 @@ export function encodeToLauncher(message: ToLauncher): Uint8Array {
       return frame(TO.data, [], message.bytes)
     case 'copy':
       return frame(TO.copy, [string(message.path), u32(message.crc32)])
+    case 'flush':
+      return frame(TO.flush, [list(message.fallback)])
     case 'commit':
       return frame(TO.commit, [])
     case 'temporary':
@@ -155,6 +157,7 @@ const TO = {
   copy: 0x4c,
   compare: 0x4d,
   show: 0x4e,
+  flush: 0x4f,
 } as const
 
 const STDERR_IS_TERMINAL = 1
@@ -190,6 +193,7 @@ const TO_DECODERS: ReadonlyMap<number, (fields: FieldReader) => ToLauncher> = ne
   [TO.write, (fields) => ({ type: 'write', path: fields.string(), mode: fields.u32(), size: fields.u64() })],
   [TO.data, (fields) => ({ type: 'data', bytes: fields.rest() })],
   [TO.copy, (fields) => ({ type: 'copy', path: fields.string(), crc32: fields.u32() })],
+  [TO.flush, (fields) => ({ type: 'flush', fallback: fields.list() })],
   [TO.commit, () => ({ type: 'commit' })],
   [TO.temporary, (fields) => ({ type: 'temporary', path: fields.string() })],
   [TO.print, (fields) => ({ type: 'print', stream: fields.oneOf(STREAMS.meaning), bytes: fields.rest() })],

@@ -112,6 +112,8 @@ export type ToLauncher =
   | { readonly type: 'print'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
   /** Draws the build's progress in the terminal's last row. */
   | { readonly type: 'show'; readonly text: string }
+  /** Shows what `print` has held back. `fallback` replaces the call if the agent is lost. Only for the native POSIX launcher. */
+  | { readonly type: 'flush'; readonly fallback: readonly string[] }
   /** Commits, then exits with this code, at most 255. A build's launcher exits the way the build did. */
   | { readonly type: 'exit'; readonly code: number }
   /** Ends a child and its descendants. */

@@ -25,6 +25,7 @@ import {
 } from '../compiler/shown-paths.ts'
 import { gccTarget } from '../compiler/toolchain/gcc-installation.ts'
 import { toolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
+import { withEarlyOutput } from './early-output.ts'
 import { collectFiles, placeFiles, placeList } from './job-files.ts'
 import { isAbsolutePath, type JobPaths, jobPaths, pathRefused, plainJobPaths } from './job-paths.ts'
 import { confinedOnMac, confinesOnMac } from './mac-sandbox.ts'
@@ -76,7 +77,7 @@ export async function createSandboxRunner(
   const sandboxes =
     'why' in confined ? spawnedSandboxes(components, { folder: plainFolder, limits, ...confined }) : confined
   for (const shown of shownFolders) sandboxes.expose(shown)
-  return new SandboxRunner(sandboxes, { workFolder, limits, shownFolders })
+  return new SandboxRunner(sandboxes, { clock: components.clock, workFolder, limits, shownFolders })
 }
 
 /** Creates the runner for one shipped toolchain. Rejects unless it gets namespaces: a peer's programs never run without. */
@@ -99,7 +100,7 @@ export async function createShippedRunner(
   })
   if ('why' in sandboxes)
     throw new RunnerError({ code: 'RUNNER_COMPILER_REFUSED' }, `it has no sandbox: ${sandboxes.why}`)
-  return new SandboxRunner(sandboxes, { workFolder, limits, shownFolders: [], root })
+  return new SandboxRunner(sandboxes, { clock: components.clock, workFolder, limits, shownFolders: [], root })
 }
 
 /** The confinement available on macOS or Windows, if any. */
@@ -118,6 +119,7 @@ const ON_MAC = 'on macOS they cannot use the network or read home directories, b
 const NOT_BUILT = 'the native sandbox was not built: no C compiler was found'
 
 interface RunnerInit extends Required<Pick<SandboxRunnerInit, 'workFolder' | 'limits' | 'shownFolders'>> {
+  readonly clock: Clock
   readonly root?: ShippedRoot
 }
 
@@ -194,7 +196,8 @@ class SandboxRunner implements CompilerRunner {
     try {
       if (request.tree !== undefined && request.tree.view !== this.view)
         throw new RunnerError({ code: 'RUNNER_VIEW_CHANGED' }, 'the exposed directories have changed')
-      if (list === undefined || request.files.length > 0) await placeFiles(sandbox.root, paths, request.files)
+      const { early } = request
+      if (list === undefined || request.files.length > 0 || early) await placeFiles(sandbox.root, paths, request.files)
       if (list !== undefined) await placeList(sandbox.root, list)
       const confined = this.sandbox.kind === 'namespaces'
       const argv = [
@@ -202,7 +205,11 @@ class SandboxRunner implements CompilerRunner {
         ...(confined ? request.args : plainArguments(request, sandbox.root, paths)),
       ]
       const env = this.#environment(request)
-      const end = await sandbox.run({ cwd: paths.cwd, argv, env, placing: list !== undefined }, signal)
+      const run = () => sandbox.run({ cwd: paths.cwd, argv, env, placing: list !== undefined }, signal)
+      const watched = early && paths.outputs[request.outputs.indexOf(early.path)]
+      const end = await (early && watched
+        ? withEarlyOutput(this.#init, { ...early, path: sandbox.root + watched }, run)
+        : run())
       return await this.#result(sandbox.root, request, paths.outputs, end)
     } finally {
       sandbox.discard()

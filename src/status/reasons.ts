@@ -36,6 +36,28 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy: '`clang-tidy --dump-config FILE --` shows any errors in it.',
   },
   'no-report': { brief: 'clang-tidy ran again', remedy: 'See what it printed.' },
+  incremental: { brief: 'incremental', remedy: 'No action needed while you edit. In CI, set CARGO_INCREMENTAL=0.' },
+  links: { brief: 'linked', remedy: 'No action needed: the result is cached.' },
+  'loads-macro': {
+    brief: 'procedural macros',
+    counted: 'with procedural macros',
+    remedy: 'No action needed: the result is cached.',
+  },
+  unobserved: {
+    brief: 'unknown inputs',
+    counted: 'with unknown inputs',
+    remedy: 'See docs/rust.md for what can be observed on each system.',
+  },
+  'side-effect': {
+    brief: 'side effects',
+    counted: 'with side effects',
+    remedy: 'Move that work into a build script, which always runs.',
+  },
+  'private-variable': {
+    brief: 'private variables',
+    counted: 'with private variables',
+    remedy: 'Unset the variable, or read it when the program runs.',
+  },
   'stdin-source': { brief: 'source from stdin', counted: 'from stdin', remedy: 'Compile from a file.' },
   'assembler-source': { brief: 'assembly', remedy: HARMLESS },
   'unknown-language': {

@@ -8,12 +8,16 @@ import type { CcClientComponents } from './cc/definition.ts'
 import { CC } from './cc/definition.ts'
 import type { TidyClientComponents } from './clang-tidy/definition.ts'
 import { CLANG_TIDY } from './clang-tidy/definition.ts'
+import type { RustcClientComponents } from './rustc/components.ts'
+import { RUSTC } from './rustc/definition.ts'
 
 /** After a change here or to a tool's `programs`, run scripts/write-tool-programs.ts. */
-export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY } as const
+export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY, rustc: RUSTC } as const
 
 /** Creates the client's half of every tool. Returns the function that picks one for a call. */
-export function createTools(components: CcClientComponents & TidyClientComponents): (call: Call) => Tool {
+export function createTools(
+  components: CcClientComponents & TidyClientComponents & RustcClientComponents,
+): (call: Call) => Tool {
   const clients: Partial<Record<ToolName, (call: Call) => Tool>> = {}
   return (call) => {
     const name = toolOf(call.hello.compiler)

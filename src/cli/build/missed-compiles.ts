@@ -92,5 +92,5 @@ function findNewObject(top: string, { begunAt, durationMs }: MissedCompilesInit)
 const ENTRIES_MAX = 20_000
 /** Keeps the search from slowing down a build that has nothing to do. */
 const ENTRIES_PER_BUILD_MS = 10
-/** Directories with objects that are not the build's compiles: CMake's probes and rustc's incremental state. */
+/** Directories with objects that are not the build's compiles: CMake's probes and cargo's incremental state. */
 const SKIPPED = /^(?:\.git|CompilerId\w+|incremental)$/

@@ -31,6 +31,12 @@ export const LOCAL_REASONS = {
   'no-report': 'clang-tidy crashed, printed too much or could not export its fixes, so it ran again as it was called',
   'tidy-config':
     'its clang-tidy configuration is invalid, has a key that is not known to be safe, or names files for the static analyzer',
+  incremental: 'it is an incremental compile, whose result depends on earlier ones',
+  links: 'it links, which needs the linker and the libraries of this machine',
+  'loads-macro': 'it loads a procedural macro, which other machines do not run',
+  unobserved: 'it is not cached, because it runs code whose inputs cannot all be observed',
+  'side-effect': 'it is not cached, because a macro or the linker did more than read files',
+  'private-variable': 'it is not cached, because its output may contain the value of one of your variables',
   // The mesh
   'remote-off': 'compiling on other machines is switched off',
   'local-only': 'it uses files of a project that is marked local-only',

@@ -31,8 +31,8 @@ export function searchFolders(
  * Lists the programs of all tools in `folders`, compilers without a target prefix first because most builds use them. Symlinks to the
  * same driver count once unless their names select different targets.
  */
-export function discoverDrivers(folders: readonly string[]): readonly string[] {
-  const candidates = folders.flatMap(compilersIn).slice(0, TOOLCHAIN_CANDIDATES_MAX)
+export function discoverDrivers(folders: readonly string[], isWanted = (_path: string) => true): readonly string[] {
+  const candidates = folders.flatMap(compilersIn).filter(isWanted).slice(0, TOOLCHAIN_CANDIDATES_MAX)
   const found = new Map<string, string>()
   for (const path of candidates) {
     const behind = findBehindWrappers(path, folders)

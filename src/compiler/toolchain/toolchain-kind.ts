@@ -8,6 +8,8 @@ import type { ToolchainProcesses } from './toolchain-process.ts'
 export interface ToolchainKind {
   /** Undefined for another program of that name, which must not be run to find that out. Rejects if it is unclear. */
   identify(components: ToolchainComponents, driver: string): Promise<IdentifiedToolchain<AnyToolchain> | undefined>
+  /** Lists the drivers of a tool that is too costly to identify before a build or a peer uses it. */
+  findOnDemand?(pathFolders: readonly string[]): readonly string[]
   /** Shows that an installed toolchain works the same in the sandbox. */
   readonly probe: ToolchainProbe
   /** Shows that a shipped copy works like the original. Its messages are compared too. */

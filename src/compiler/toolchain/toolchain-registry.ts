@@ -196,7 +196,8 @@ export class ToolchainRegistry {
       if (!isSame || !this.#configFolders.areUnchanged(entry.configFolders ?? [])) await this.#identify(entry.path).soon
     }
     // After a change, the next scan searches again: a compiler may have been added just after this listing.
-    this.#discovered = isNew || this.#searched.isNew ? discoverDrivers(folders) : []
+    this.#discovered =
+      isNew || this.#searched.isNew ? discoverDrivers(folders, (path) => !this.#kindOf(path).findOnDemand) : []
     for (const path of this.#discovered) {
       // Each identification takes 0.1 s of CPU, which would compete with the node's first build.
       if (!this.#entries.has(path)) await this.#leisure(stopping)

@@ -6,6 +6,7 @@ interface RunningChild {
   readonly maxBytes: number
   readonly stdout: Uint8Array[]
   readonly stderr: Uint8Array[]
+  readonly onOutput: ChildRequest['onOutput']
   bytes: number
   overflowed: boolean
   readonly reject: (reason: unknown) => void
@@ -27,24 +28,41 @@ export class LauncherChildren {
     })
   }
 
-  run({ argv, env = [], stdout, stderr, maxBytes, signal }: ChildRequest): Promise<ChildResult | undefined> {
+  run({ argv, env = [], stdout, stderr, maxBytes, signal, onOutput }: ChildRequest): Promise<ChildResult | undefined> {
     signal?.throwIfAborted()
     let kill = () => {}
-    const ended = this.answered(maxBytes, (run) => {
-      kill = () => this.#send({ type: 'kill', run })
-      return { type: 'run', run, stdout, stderr, argv, env }
-    })
+    const ended = this.answered(
+      maxBytes,
+      (run) => {
+        kill = () => this.#send({ type: 'kill', run })
+        return { type: 'run', run, stdout, stderr, argv, env }
+      },
+      onOutput,
+    )
     signal?.addEventListener('abort', kill, { once: true })
     return ended.finally(() => signal?.removeEventListener('abort', kill))
   }
 
   /** Sends a command that the launcher answers with an `exited` message of the same number. */
-  answered(maxBytes: number, ask: (run: number) => ToLauncher): Promise<ChildResult | undefined> {
+  answered(
+    maxBytes: number,
+    ask: (run: number) => ToLauncher,
+    onOutput?: ChildRequest['onOutput'],
+  ): Promise<ChildResult | undefined> {
     this.#closed.throwIfAborted()
     this.#runs += 1
     const run = this.#runs
     return new Promise((settle, reject) => {
-      this.#children.set(run, { maxBytes, stdout: [], stderr: [], bytes: 0, overflowed: false, settle, reject })
+      this.#children.set(run, {
+        maxBytes,
+        onOutput,
+        stdout: [],
+        stderr: [],
+        bytes: 0,
+        overflowed: false,
+        settle,
+        reject,
+      })
       this.#send(ask(run))
     })
   }
@@ -61,11 +79,12 @@ export class LauncherChildren {
 
   #output({ run, stream, bytes }: Extract<FromLauncher, { type: 'output' }>): void {
     const child = this.#children.get(run)
+    child?.onOutput?.(stream, bytes)
     if (child === undefined || child.overflowed) return
     child.bytes += bytes.length
     if (child.bytes > child.maxBytes) {
       child.overflowed = true
-      this.#send({ type: 'kill', run })
+      if (child.onOutput === undefined) this.#send({ type: 'kill', run })
     } else {
       child[stream].push(bytes)
     }
@@ -75,7 +94,7 @@ export class LauncherChildren {
     const child = this.#children.get(run)
     this.#children.delete(run)
     child?.settle({
-      exitCode: child.overflowed ? undefined : exitCode,
+      exitCode: child.overflowed && child.onOutput === undefined ? undefined : exitCode,
       signal,
       stdout: Buffer.concat(child.stdout),
       stderr: Buffer.concat(child.stderr),

@@ -85,6 +85,10 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     this.#send({ type: 'print', stream, bytes: typeof text === 'string' ? Buffer.from(text) : text })
   }
 
+  flush(fallback: readonly string[]): void {
+    this.#send({ type: 'flush', fallback })
+  }
+
   exit(code: number): Promise<boolean> {
     return new Promise((resolve) => {
       this.#finished = resolve

@@ -13,6 +13,8 @@ export interface ChildRequest {
   readonly stderr: StreamUse
   /** The most bytes of stdout and stderr together. A child that prints more is killed. */
   readonly maxBytes: number
+  /** Receives all output as it comes. Such a child is not killed for printing too much; only its result lacks the rest. */
+  readonly onOutput?: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void
   /** Kills the child and its descendants when aborted. */
   readonly signal?: AbortSignal
 }
@@ -53,6 +55,8 @@ export interface LauncherConnection {
   /** Names a file, or a directory of files, to be removed when the launcher ends. */
   temporary(path: string): void
   print(stream: 'stdout' | 'stderr', text: string | Uint8Array): void
+  /** Shows now what was printed. If the launcher loses the agent later, it runs `fallback` in place of the call. */
+  flush?(fallback: readonly string[]): void
   /**
    * Ends the launcher. False if a file could not be written: nothing was printed then, and another command may follow.
    */

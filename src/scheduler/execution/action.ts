@@ -12,6 +12,7 @@ import type { Redirected } from '../../compiler/calls/reproducibility.ts'
 import type { DiagnosticsFormat } from '../../compiler/diagnostics/format.ts'
 import type { ExpectedOutput } from '../../compiler/expected-outputs.ts'
 import type { Site } from '../../compiler/moved-dependencies.ts'
+import type { OnEarlyOutput } from '../../compiler/runner.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Call } from '../calls/call.ts'
@@ -21,6 +22,7 @@ import type { DispatchJob, Lease } from '../placing/dispatcher.ts'
 import type { CompileSize } from '../placing/job-costs.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
+import type { Writing } from './pending-outputs.ts'
 
 /** A command with its inputs, outputs and toolchain. It is data: nothing in it refers to a launcher. */
 export interface Action {
@@ -118,6 +120,8 @@ export interface Plan {
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
   readonly prepareLocalRun?: PrepareLocalRun | undefined
+  /** Runs the call locally and ends its launcher, for a tool that learns the inputs from that run. */
+  readonly capture?: ((run: CapturedRun) => Promise<CapturedEnd>) | undefined
   /** The hint to allow alternatives, if that would remove this reason to run it locally. */
   readonly hintFor?: ((reason: LocalReason) => string | undefined) | undefined
   /** Ends the launcher with a result, and prints `note`. False if the outputs could not be written: nothing was printed then. */
@@ -127,6 +131,14 @@ export interface Plan {
     note?: string,
   ): Promise<boolean>
 }
+
+export interface CapturedRun extends Pick<Job, 'onResult'> {
+  readonly launcher: LauncherConnection
+  readonly writing: Writing
+}
+
+/** `place` is set if the run has shown a better reason than the plan had. */
+export type CapturedEnd = Partial<Pick<Finished, 'exitCode' | 'place'>>
 
 /** Called before a call runs locally in `slot`. Resolves to undefined if it should run as it is. */
 export type PrepareLocalRun = (slot: Slot) => Promise<PreparedRun | undefined>
@@ -143,6 +155,8 @@ export interface RemotePlan {
   prepare?(peer?: PeerId): Promise<LocalReason | undefined>
   /** The action in the form that a peer takes; undefined if that form has not been prepared. */
   actionFor(action: Action, peer: PeerId): Action | undefined
+  /** Receives the request's `earlyOutput`, at most once for each attempt. */
+  readonly onEarlyOutput?: OnEarlyOutput
   /** What a peer's answer is worth, or why the local compiler has to run after all. */
   accept(answer: RemoteResult, action: Action, peer: PeerId): Accepted | Promise<Accepted>
   /** Reports that the local compiler has succeeded where this one's answer was of no use. */
@@ -151,7 +165,7 @@ export interface RemotePlan {
   placement?(job: DispatchJob, tried: ReadonlySet<PeerId>): DispatchJob
 }
 
-export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil'> | LocalReason
+export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'identity' | 'inputList'> | LocalReason
 
 export interface CachingPlan {
   /** Whether a result surely belongs to the action's key: its inputs may have changed while it ran. Never rejects. */
@@ -222,6 +236,10 @@ export interface Produced {
   readonly readFrom: 'copies' | 'files' | undefined
   /** When the user's files were last read, on the monotonic clock, if that was well before the run ended. */
   readonly readUntil?: number | undefined
+  /** Replaces the action's identity, if only the run has shown all inputs. */
+  readonly identity?: ActionIdentity | undefined
+  /** Stored with the result, so that the tool can compute that identity next time. */
+  readonly inputList?: { readonly key: ActionKey; readonly result: CompileResult } | undefined
   /** Whether the guess that made it sees to storing it. */
   readonly isStored?: boolean | undefined
   /** A replica of the key that has stored it already. */

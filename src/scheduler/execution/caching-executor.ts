@@ -53,7 +53,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
         ? onHit(job, identity, found, signal)
         : onMiss(job, identity, found, lease, signal))
       return outcome.kind === 'finished'
-        ? { ...outcome, lookup: { key: identity.key, found: found.kind === 'hit' } }
+        ? { lookup: { key: identity.key, found: found.kind === 'hit' }, ...outcome }
         : outcome
     } finally {
       lease?.release()
@@ -157,7 +157,10 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     const { caching } = job
     if (policy === undefined || caching === undefined || policy.store === 'never') return inner.execute(job, signal)
     let store: ((when: 'now' | 'later') => Promise<void>) | undefined
+    let learned: ActionIdentity | undefined
     const onResult = async (produced: Produced) => {
+      learned = produced.identity
+      if (learned?.step) components.previousActions.remember(learned.step, learned.description)
       const ended = momentOf(components.clock)
       const save = produced.readFrom && !produced.isStored ? saverOf(components, job, identity, produced) : undefined
       if (save === undefined) return produced.result
@@ -175,7 +178,11 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     // Without peers, or if they only have alternatives, most likely nobody else asks for it soon.
     const isAlone = outcome.place.at === 'local' && outcome.place.reason === 'no-peers'
     const isUnshared = policy.isUnshared && job.action.alternatives !== undefined
-    return { ...outcome, stored: store?.(isAlone || isUnshared ? 'later' : policy.store) }
+    return {
+      ...outcome,
+      ...(learned && { lookup: { key: learned.key, found: false } }),
+      stored: store?.(isAlone || isUnshared ? 'later' : policy.store),
+    }
   }
 
   return { execute }
@@ -193,7 +200,7 @@ function saverOf(
   produced: Produced,
 ): Save | undefined {
   const { exitCode, format, replica, alternative } = produced
-  const storedAs = alternative ? identityOf(alternative, identity) : identity
+  const storedAs = alternative ? identityOf(alternative, identity) : (produced.identity ?? identity)
   if (storedAs === undefined) return undefined
   const { key, site, step } = storedAs
   const { costMs = 0 } = produced.result
@@ -213,6 +220,15 @@ function saverOf(
     // No peer was asked, so one may have a different result, which must not take this one's place.
     if (result.isPrivate && step !== undefined) cacheRules.overrule(key, result, 'here')
     const { sharing } = job.policy.cache ?? {}
+    const { inputList } = produced
+    if (inputList)
+      await cache.store(
+        inputList.key,
+        { ...inputList.result, isPrivate: result.isPrivate === true },
+        0,
+        undefined,
+        sharing,
+      )
     return when === 'later'
       ? cache.storeLater(key, result, costMs, sharing)
       : cache.store(key, result, costMs, replica, sharing)

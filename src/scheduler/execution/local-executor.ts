@@ -6,7 +6,7 @@ import { PLAIN_FORMAT } from '../../compiler/diagnostics/format.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
-import type { Executor, Finished, Job, PreparedRun, PrepareLocalRun } from './action.ts'
+import type { CapturedEnd, Executor, Finished, Job, PreparedRun, PrepareLocalRun } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 import { outputsByArgs, type Writing, watchOutputs } from './pending-outputs.ts'
 
@@ -21,8 +21,12 @@ export function localExecutor(components: ExecutorComponents): Executor {
       // At a terminal, a compiler whose diagnostics format is unknown needs the real stderr.
       const canCapture = reader.format !== undefined || !call.hello.stderrIsTerminal
       const captures = job.onResult !== undefined && !policy.cache?.remoteOnly && canCapture
-      const run = (writing: Writing, command: Command) => runCaptured(components, job, launcher, writing, command)
-      const capture = captures ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
+      const run = async (writing: Writing, command: Command) =>
+        job.capture?.({ launcher, writing, onResult: job.onResult }) ?? {
+          exitCode: await runCaptured(components, job, launcher, writing, command),
+        }
+      const capture =
+        captures || job.capture ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
       return runLocally(components, { ...call, launcher }, { reason, light, capture, prepareLocalRun, hintFor }, signal)
     },
   }
@@ -36,9 +40,9 @@ export interface LocalRun {
   readonly light: boolean
   readonly prepareLocalRun?: PrepareLocalRun | undefined
   readonly hintFor?: Job['hintFor']
-  /** Runs the compiler as a child and resolves to its exit code. Without it, the launcher becomes the compiler. */
+  /** Runs the compiler as a child. Without it, the launcher becomes the compiler. */
   readonly capture?:
-    | { readonly outputs: readonly string[]; run(writing: Writing, command: Command): Promise<number | undefined> }
+    | { readonly outputs: readonly string[]; run(writing: Writing, command: Command): Promise<CapturedEnd> }
     | undefined
 }
 
@@ -78,7 +82,7 @@ async function runInSlot(
     if (options.announces) launcher.print('stderr', announcedReason(reason, cause))
     const hint = options.announces ? hintFor?.(reason) : undefined
     if (hint !== undefined) launcher.print('stderr', `  hint: ${hint}\n`)
-    if (capture !== undefined) return { ...finished, exitCode: await capture.run(writing, command) }
+    if (capture !== undefined) return { ...finished, ...(await capture.run(writing, command)) }
     await launcher.become(command([compiler, ...args]))
     return finished
   } finally {
@@ -108,6 +112,9 @@ const ALWAYS_LOCAL: ReadonlySet<LocalReason> = new Set([
   'preprocess-only',
   'no-source',
   'configure-test',
+  'incremental',
+  'links',
+  'loads-macro',
   'preprocess-failed',
   'remote-failed',
   'remote-printed',

@@ -21,7 +21,7 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       if (action === undefined || inputs === undefined) return lost(peer, 'tree-refused')
 
       const command = { ...action.command, ...PRIORITY_FIELDS[policy.priority] }
-      const send = (until: AbortSignal) => compileOn(peer, command, inputs, until, action.outputs)
+      const send = (until: AbortSignal) => compileOn(peer, command, inputs, until, action.outputs, remote.onEarlyOutput)
       const since = clock.now()
       let answer: RemoteResult
       try {

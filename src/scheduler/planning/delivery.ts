@@ -40,10 +40,11 @@ export async function leaveToCompiler(
   { log }: Pick<ToolComponents, 'log'>,
   launcher: LauncherConnection,
   error: unknown,
+  argv: readonly string[] = [launcher.hello.compiler, ...launcher.hello.args],
 ): Promise<void> {
-  const { compiler, args } = launcher.hello
+  const { args } = launcher.hello
   log.warn('a call was left to the local compiler after an error', { why: messageOf(error), args })
-  await launcher.become([compiler, ...args]).catch(() => undefined) // It notices the closed socket by itself.
+  await launcher.become(argv).catch(() => undefined) // It notices the closed socket by itself.
 }
 
 /** For a tool whose messages do not depend on who reads them. */

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { COMPILE_WALL_MAX_MS } from '../../base/limits.ts'
 import type { ExpectedOutput } from '../../compiler/expected-outputs.ts'
+import type { OnEarlyOutput } from '../../compiler/runner.ts'
 import { COMPILE_PROTOCOL } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
@@ -17,6 +18,7 @@ export type RemoteCompile = (
   shipment: Shipment,
   signal: AbortSignal,
   expected?: readonly ExpectedOutput[],
+  onEarlyOutput?: OnEarlyOutput,
 ) => Promise<RemoteResult>
 
 export interface RemoteCompileComponents {
@@ -35,7 +37,7 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
     encoders.set(identity, known)
     return known
   }
-  return async (peer, request, shipment, signal, expected = []) => {
+  return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined) => {
     const reply = await withDeadline(clock, REMOTE_MAX_MS, signal, (deadline) =>
       sessions.use(
         peer,
@@ -46,7 +48,7 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
               ? await sendText(session, request, shipment, deadline)
               : shipment.kind === 'project'
                 ? await sendProject(session, request, shipment, deadline)
-                : await sendTree(session, encoderFor(identity), request, shipment, deadline)
+                : await sendTree(session, encoderFor(identity), request, shipment, deadline, onEarlyOutput)
           return end.status === 'refused' ? end : await receiveResult(session, request.outputs, end, deadline)
         },
         deadline,

@@ -1,13 +1,14 @@
 import { sha256 } from '../../base/digest.ts'
 import { INPUT_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES, TREE_ROUNDS_MAX } from '../../base/limits.ts'
+import type { OnEarlyOutput } from '../../compiler/runner.ts'
 import type { InputTree } from '../../compiler/trees/input-tree.ts'
 import type { CompileEnd, CompileRequest, TreeInput } from '../../protocols/compile.ts'
 import { encodeCompileRequest, encodeContentsHeader } from '../../protocols/compile-codec.ts'
-import { compress } from '../../protocols/compression.ts'
+import { compress, decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import type { ProgramRequest } from '../../protocols/program.ts'
 import { encodeProgramRequest } from '../../protocols/program-codec.ts'
-import { sendBytes } from '../../protocols/transfer.ts'
+import { receiveBytes, sendBytes } from '../../protocols/transfer.ts'
 import type { TreeEncoder } from '../../protocols/tree-dictionary.ts'
 import { malformed, nextReply, RemoteError } from './remote-result.ts'
 
@@ -89,6 +90,7 @@ export async function sendTree(
   request: RemoteRequest,
   shipment: TreeShipment,
   signal: AbortSignal,
+  onEarlyOutput?: OnEarlyOutput,
 ): Promise<CompileEnd> {
   const { compiler, driver, tree } = shipment
   const named = encoder.name(tree)
@@ -110,7 +112,7 @@ export async function sendTree(
     const path = tree.files[index]?.path ?? ''
     throw new RemoteError({ code: 'REMOTE_INPUT_CHANGED', path }, `${path} changed meanwhile`)
   }
-  return finalReply(session, contentOf, signal)
+  return finalReply(session, contentOf, signal, request.earlyOutput === undefined ? undefined : onEarlyOutput)
 }
 
 /** Sends a project's files: all at once if they are small, which saves a round trip, and otherwise those that the worker lacks. */
@@ -151,9 +153,15 @@ async function finalReply(
   session: MeshSession,
   contentOf: (number: number) => Uint8Array | undefined,
   signal: AbortSignal,
+  onEarlyOutput?: OnEarlyOutput,
 ): Promise<CompileEnd> {
   for (let round = 0; ; round += 1) {
     const reply = await nextReply(session, signal)
+    if (reply.status === 'early') {
+      if (onEarlyOutput === undefined) throw malformed('the peer sent a file that nobody asked for')
+      await onEarlyOutput(await decompress(await receiveBytes(session, reply.sentBytes, signal), reply.bytes))
+      return finalReply(session, () => undefined, signal)
+    }
     if (reply.status !== 'lacking') return reply
     if (round === TREE_ROUNDS_MAX) throw malformed('the peer asks for contents without end')
     let total = 0

@@ -2,7 +2,7 @@ import type { ByteBudget } from '../../base/byte-budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { toolOf } from '../../base/tool-names.ts'
 import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { CompilerRunner } from '../../compiler/runner.ts'
+import type { CompilerRunner, RunRequest } from '../../compiler/runner.ts'
 import { OwnFiles } from '../../compiler/trees/own-files.ts'
 import {
   COMPILE_PROTOCOL,
@@ -11,11 +11,11 @@ import {
   type TreeInput,
   type WorkerRefusal,
 } from '../../protocols/compile.ts'
-import { decodeCompileRequest } from '../../protocols/compile-codec.ts'
-import { decompress } from '../../protocols/compression.ts'
+import { decodeCompileRequest, encodeCompileReply } from '../../protocols/compile-codec.ts'
+import { compress, decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import { requestedTool } from '../../protocols/older-peers.ts'
-import { receiveBytes } from '../../protocols/transfer.ts'
+import { receiveBytes, sendBytes } from '../../protocols/transfer.ts'
 import { TreeDecoder, TreeEntryBudget } from '../../protocols/tree-dictionary.ts'
 import { findRunnable, type RunnableToolchainComponents } from './runnable-toolchain.ts'
 import { type Contents, TreeIntake } from './tree-intake.ts'
@@ -92,7 +92,11 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
           // To accept a gcc installation that this machine lacks, clang needs only one file of it to exist.
           const marks = tree.folders.flatMap(runnable.markersOf).map((path) => ({ path, bytes: new Uint8Array() }))
           const placed = { compiler, tree: { ...tree, view }, files: [...files, ...marks] }
-          return { run: (signal) => rules.run(request, runnable, placed, signal), release }
+          return {
+            run: (signal) =>
+              rules.run(request, runnable, { ...placed, ...earlyOutput(session, request, signal) }, signal),
+            release,
+          }
         }
       },
     }
@@ -110,6 +114,19 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
       return { read, close: () => decoder.forget() }
     },
   }
+}
+
+function earlyOutput(
+  session: MeshSession,
+  { earlyOutput: path }: CompileRequest,
+  signal: AbortSignal,
+): Pick<RunRequest, 'early'> {
+  const send = async (bytes: Uint8Array) => {
+    const packed = await compress(bytes)
+    await session.write(encodeCompileReply({ status: 'early', bytes: bytes.length, sentBytes: packed.length }), signal)
+    await sendBytes(session, packed, signal)
+  }
+  return path === undefined ? {} : { early: { path, send } }
 }
 
 const NO_TREE: RequestedTree = { files: [], folders: [] }

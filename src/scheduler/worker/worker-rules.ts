@@ -18,7 +18,7 @@ export interface WorkerRules {
   run(
     request: CompileRequest,
     runnable: RunnableToolchain,
-    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree'>,
+    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early'>,
     signal: AbortSignal,
   ): Promise<RunResult>
   /** Whether a shipped toolchain has all that a request needs. By default, it does. */

@@ -42,7 +42,16 @@ export const IS_SHIPPED = process.env['HG_ORACLE'] === 'shipped'
 export type Way = 'trees' | 'text' | 'alone'
 
 /** Starts both nodes and waits until the client knows which compilers there are. */
-export async function startOracleMesh(way: Way, ...clientOptions: readonly string[]): Promise<OracleMesh> {
+export function startOracleMesh(way: Way, ...clientOptions: readonly string[]): Promise<OracleMesh> {
+  return startMesh(way, IS_SHIPPED, clientOptions)
+}
+
+/** With a mesh key, the worker fetches the toolchains that it does not find. */
+export function startKeyedMesh(): Promise<OracleMesh> {
+  return startMesh('trees', true, [])
+}
+
+async function startMesh(way: Way, hasKey: boolean, clientOptions: readonly string[]): Promise<OracleMesh> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-oracle-mesh-')))
   const nodes: Running[] = []
   const homes: string[] = []
@@ -52,7 +61,7 @@ export async function startOracleMesh(way: Way, ...clientOptions: readonly strin
     mkdirSync(home)
     bringKnownCompilers(home)
     homes.push(home)
-    if (IS_SHIPPED) writeFileSync(join(home, 'mesh.key'), key, { mode: 0o600 })
+    if (hasKey) writeFileSync(join(home, 'mesh.key'), key, { mode: 0o600 })
     nodes.push(
       startCommand(
         [

@@ -1,0 +1,73 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { AgingMap } from '../../base/aging-map.ts'
+import { sha256 } from '../../base/digest.ts'
+import type { CompileCache } from '../../cache/compile-cache.ts'
+import { sha256OfFile } from '../../compiler/toolchain/toolchain-files.ts'
+import type { ToolchainRegistry } from '../../compiler/toolchain/toolchain-registry.ts'
+import type { TreeFile } from '../../compiler/trees/input-tree.ts'
+import type { ExecutorComponents } from '../../scheduler/execution/components.ts'
+import type { ToolComponents } from '../../scheduler/planning/tool.ts'
+import type { DepInfo } from './dep-info.ts'
+import { parseDepInfo } from './dep-info.ts'
+import { FileFacts } from './file-facts.ts'
+import { unobservableImports } from './macro-imports.ts'
+
+/** What the tool for Rust uses of a node. */
+export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComponents, 'costs'> {
+  readonly cache: Pick<CompileCache, 'look' | 'has'>
+  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf'>
+  /** The native launcher. The observer is beside it. */
+  readonly launcherPath?: string | undefined
+}
+
+export interface RustcComponents extends RustcClientComponents {
+  /** The directory of the observer. Undefined where there is none. */
+  readonly observerFolder: string | undefined
+  readonly contents: FileFacts<TreeFile>
+  readonly depInfos: FileFacts<DepInfo>
+  /** What could be the suffixes of other crates' files, in a crate's metadata. */
+  readonly suffixes: FileFacts<readonly string[]>
+  readonly unobservable: FileFacts<readonly string[]>
+  /** Whether a source or a crate's metadata may have inline assembly that includes files, which rustc does not list. */
+  readonly includesFiles: FileFacts<boolean>
+  /** For the dependency file of a crate whose macro read one of the user's variables, the name of that variable. */
+  readonly secrets: AgingMap<string, string>
+}
+
+/** Smaller files are read faster without the thread pool. */
+const SYNC_MAX_BYTES = 256 * 1024
+const SECRETS_MAX = 4_096
+
+export function rustcComponents(node: RustcClientComponents): RustcComponents {
+  const folder = dirname(node.launcherPath ?? '/')
+  // LD_PRELOAD splits at spaces and colons, and expands `$`.
+  const canObserve =
+    process.platform === 'linux' &&
+    !/[\s:$]/.test(folder) &&
+    ['observe', 'observe.so'].every((name) => existsSync(join(folder, name)))
+  return {
+    ...node,
+    observerFolder: canObserve ? folder : undefined,
+    contents: new FileFacts(node, async (path, { size: bytes }) => {
+      const digest = bytes <= SYNC_MAX_BYTES ? sha256(readFileSync(path)) : await sha256OfFile(path)
+      return { path, digest, bytes, mtimeSeconds: 0 }
+    }),
+    depInfos: new FileFacts(node, async (path) => parseDepInfo(readFileSync(path))),
+    suffixes: new FileFacts(node, async (path) => suffixesIn(await readFile(path))),
+    unobservable: new FileFacts(node, async (path) => unobservableImports(await readFile(path))),
+    includesFiles: new FileFacts(node, async (path) =>
+      /\.(?:incbin|include)\s*\\?["{]/i.test(await readFile(path, 'latin1')),
+    ),
+    secrets: new AgingMap(SECRETS_MAX),
+  }
+}
+
+/** The matches are copied, because a substring would keep the whole text in memory. */
+function suffixesIn(metadata: Buffer): readonly string[] {
+  const found = metadata.toString('latin1').matchAll(/-[\da-f]{16}/g)
+  return [
+    ...new Set(Array.from(found, ({ index, 0: match }) => metadata.toString('latin1', index, index + match.length))),
+  ]
+}

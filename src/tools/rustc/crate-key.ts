@@ -1,0 +1,161 @@
+import { existsSync, opendirSync } from 'node:fs'
+import { posix } from 'node:path'
+import { asBuffer } from '../../base/bytes.ts'
+import { sha256 } from '../../base/digest.ts'
+import { ifThere } from '../../base/if-there.ts'
+import { parseJson } from '../../base/json.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { cleanText, list } from '../../base/shape.ts'
+import { actionKey } from '../../cache/action-key.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
+import type { ActionIdentity, Produced } from '../../scheduler/execution/action.ts'
+import type { RustcComponents } from './components.ts'
+import type { Crate } from './crate.ts'
+import { withoutTarget, withTarget } from './crate.ts'
+import { FORMAT_OPTIONS } from './rustc-command.ts'
+import { keyedVariables } from './variables.ts'
+
+// A crate's inputs are known only after it has been compiled. So the cache holds their list, under the key of what was known
+// before, and the result under a key that also covers the listed inputs. If a later compile needs inputs that the list
+// lacks, its own list is stored under the key at which its lookup ended. No entry ever has to be replaced.
+
+/**
+ * `file`: what is at a path, if anything. `times`: its metadata. `names`: the entries of a directory. `program`: where PATH
+ * has a name. `target`: the path of the target directory.
+ */
+export type CrateInput = `${'file' | 'times' | 'names' | 'variable' | 'program' | 'target'}:${string}`
+
+/** A key, and the listed inputs that it covers. */
+export interface CrateKey extends ActionIdentity {
+  readonly inputs: readonly CrateInput[]
+}
+
+/** The largest known crates have some thousand sources. */
+export const CRATE_INPUTS_MAX = 32_768
+const LISTS_MAX = 4
+const LIST_NAME = 'inputs'
+/** Raise this when the rules for inputs change. It also keeps workers from computing keys of their own. */
+const REVISION = 1
+/** The values of these are not part of a crate's hash. */
+const LOCATIONS: readonly string[] = ['--out-dir', '--extern', '-L']
+
+/** The key of a crate, with these inputs as they are now. */
+export async function keyOf(
+  components: RustcComponents,
+  crate: Crate,
+  inputs: readonly CrateInput[],
+): Promise<CrateKey> {
+  const { call, command, toolchain } = crate
+  const { cwd } = call.hello
+  const portable = (paths: string) => withoutTarget(crate, paths)
+  const env = keyedVariables(call.env, command.links).map((each) =>
+    each.startsWith('LD_LIBRARY_PATH=') ? portable(each) : each,
+  )
+  const files = [...crate.files]
+  const states: string[] = []
+  for (const input of inputs) {
+    const [kind, name] = splitInput(crate, input)
+    const file = kind === 'file' ? await components.contents.of(name) : undefined
+    if (file !== undefined) files.push(file)
+    const state = `${input}\0${JSON.stringify(stateOf(components, crate, kind, name))}`
+    if (kind === 'variable') env.push(sha256(state))
+    else states.push(state)
+  }
+  const args = command.options.flatMap(({ name, args }) =>
+    FORMAT_OPTIONS.includes(name) ? [] : LOCATIONS.includes(name) ? args.map(portable) : args,
+  )
+  const named = files.map((file) => {
+    const path = portable(file.path)
+    return path === file.path ? file : { ...file, path: `(target)${path.slice(1)}` }
+  })
+  const tree = { files: named, links: [], folders: [sha256(states.join('\0'))] }
+  const description = {
+    toolchain: toolchain.id,
+    compiler: toolchain.driver,
+    cwd,
+    args,
+    env,
+    tree,
+    date: undefined,
+    usesTimestamp: false,
+    isLink: true,
+    revision: REVISION,
+  }
+  const step = { cwd, source: command.source, output: command.outputs[0] }
+  return { key: actionKey(description), description, site: undefined, step, inputs }
+}
+
+export function splitInput(crate: Crate, input: CrateInput): readonly [kind: string, name: string] {
+  const colon = input.indexOf(':')
+  return [input.slice(0, colon), withTarget(crate, input.slice(colon + 1))]
+}
+
+/** All that counts of an input, besides the contents of a file. */
+function stateOf({ treeFiles }: RustcComponents, { call, targetFolder }: Crate, kind: string, name: string): unknown {
+  if (kind === 'variable') return call.env.get(name)
+  if (kind === 'target') return targetFolder
+  if (kind === 'names') return namesInOrder(name)
+  if (kind === 'program')
+    return pathFolders(call.env.get('PATH'), call.hello.cwd).filter((folder) => existsSync(`${folder}/${name}`))
+  const stat = treeFiles.stat(name)
+  return kind === 'times' || typeof stat !== 'object' ? stat : [stat.kind, stat.link]
+}
+
+/** A macro gets the entries in the file system's order, and with their types. */
+function namesInOrder(path: string): readonly string[] {
+  const names: string[] = []
+  const folder = ifThere(() => opendirSync(path))
+  try {
+    for (let entry = folder?.readSync(); entry; entry = folder?.readSync())
+      names.push(`${entry.name}/${entry.isFile()}/${entry.isDirectory()}`)
+  } finally {
+    folder?.closeSync()
+  }
+  return names
+}
+
+/** Follows the stored lists of inputs to the key under which this compile's result would be. */
+export async function findKey(components: RustcComponents, crate: Crate, signal: AbortSignal): Promise<CrateKey> {
+  const { cache, privacy } = components
+  const { call, origins } = crate
+  const allowed = privacy.destinationsOf({ call, action: { command: call.hello, inputs: undefined, origins } })
+  const [where, sharing] = typeof allowed === 'string' ? (['here'] as const) : (['mesh', allowed] as const)
+  let found = await keyOf(components, crate, [])
+  for (let lists = 0; lists < LISTS_MAX && !cache.has(found.key); lists += 1) {
+    const hit = await cache.look(listKey(found), [LIST_NAME], where, signal, sharing)
+    hit?.result.stored?.release()
+    const inputs = decodeInputs(hit?.result.outputs.get(LIST_NAME))
+    if (inputs === undefined) break
+    found = await keyOf(components, crate, inputs)
+  }
+  return found
+}
+
+/** The entry that leads a lookup from `from` on to `to`. */
+export function inputList(from: CrateKey, to: CrateKey): NonNullable<Produced['inputList']> {
+  const outputs = new Map([[LIST_NAME, Buffer.from(JSON.stringify(to.inputs))]])
+  return { key: listKey(from), result: { outputs, stdout: new Uint8Array(), stderr: new Uint8Array() } }
+}
+
+function listKey({ key }: CrateKey): ActionKey {
+  return sha256(`${key} ${LIST_NAME}`) as ActionKey
+}
+
+/** A list may come from a peer. Reading a file of the kernel could block, or never end. */
+export function decodeInputs(bytes: Uint8Array | undefined): readonly CrateInput[] | undefined {
+  const inputs = bytes && bytes.length <= PRINTED_MAX_BYTES ? parseJson(asBuffer(bytes).toString()) : undefined
+  return isInputList(inputs) ? inputs : undefined
+}
+
+const isInputList = list(
+  (value): value is CrateInput =>
+    cleanText(value) &&
+    /^(?:file|times|names|variable|program|target):/.test(value) &&
+    !isOfKernel(posix.normalize(value.replace(/^\w+:/, ''))),
+  CRATE_INPUTS_MAX,
+)
+
+export function isOfKernel(path: string): boolean {
+  return /^\/(?:proc|sys|dev(?!\/shm))(?:\/|$)/.test(path)
+}

@@ -1,0 +1,142 @@
+import { realpathSync } from 'node:fs'
+import { basename } from 'node:path'
+import { asBuffer } from '../../base/bytes.ts'
+import { ACTION_PRINTED_MAX_BYTES } from '../../base/cache-limits.ts'
+import type { ClockUse } from '../../cache/cacheable.ts'
+import { momentOf, whyNotStored } from '../../cache/cacheable.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
+import { renamed, rewrittenIn } from '../../cache/relocated-result.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { DiagnosticsFormat } from '../../compiler/diagnostics/format.ts'
+import type { Produced } from '../../scheduler/execution/action.ts'
+import type { RustcComponents } from './components.ts'
+import type { Crate } from './crate.ts'
+import { withoutTarget, withTarget } from './crate.ts'
+import type { CrateInput, CrateKey } from './crate-key.ts'
+import { CRATE_INPUTS_MAX, inputList, keyOf, splitInput } from './crate-key.ts'
+import type { DepInfo } from './dep-info.ts'
+import { parseDepInfo } from './dep-info.ts'
+import { withoutNotices } from './notices.ts'
+import type { Obstacle, RustcCommand } from './rustc-command.ts'
+import { FORMAT_OPTIONS } from './rustc-command.ts'
+import { mayBeSecret } from './variables.ts'
+
+/** The options that only change the messages. A result without messages serves them all. */
+export function messageFormat({ options }: RustcCommand): DiagnosticsFormat {
+  return { args: options.flatMap(({ name, args }) => (FORMAT_OPTIONS.includes(name) ? args : [])), env: [] }
+}
+
+/** A result as the cache holds it: by file name, without notices, and without the target directory in the dependency file. */
+export function storedForm(crate: Crate, { outputs, stdout, stderr }: CompileResult): CompileResult {
+  const portable = (bytes: Uint8Array) => Buffer.from(withoutTarget(crate, asBuffer(bytes).toString()))
+  const files = [...outputs].map(
+    ([path, bytes]) => [basename(path), path.endsWith('.d') ? portable(bytes) : bytes] as const,
+  )
+  return {
+    outputs: new Map(files),
+    stdout,
+    stderr: withoutNotices(stderr),
+  }
+}
+
+/** The reverse of `storedForm`. */
+export function deliveredForm(crate: Crate, result: CompileResult): CompileResult {
+  const {
+    outputs: [depFile],
+    outDir,
+  } = crate.command
+  const listed = Buffer.from(withTarget(crate, Buffer.from(result.outputs.get(depFile) ?? []).toString()))
+  return renamed(rewrittenIn(result, new Map([[depFile, listed]])), (name) => `${outDir}/${name}`)
+}
+
+/** The inputs that a dependency file shows. A module may be `NAME.rs` or `NAME/mod.rs`, but having both is an error. */
+export function listedInputs({ call }: Crate, { sources, variables }: DepInfo): readonly CrateInput[] {
+  const rivals = sources
+    .slice(1)
+    .map((path) => path.replace(/\/mod\.rs$|\.rs$/, (end) => (end === '.rs' ? '/mod.rs' : '.rs')))
+  return [
+    ...[...sources, ...rivals].map((path) => `file:${inFolder(call.hello.cwd, path)}` as const),
+    ...[...variables.keys()].map((name) => `variable:${name}` as const),
+  ]
+}
+
+/** The first of the inputs that is a variable of the user's. */
+export function secretAmong(
+  { treeFiles }: RustcComponents,
+  crate: Crate,
+  inputs: readonly CrateInput[],
+): string | undefined {
+  return namesOf(crate, inputs, 'variable').find((name) => mayBeSecret(treeFiles, crate.call.env, name))
+}
+
+function namesOf(crate: Crate, inputs: readonly CrateInput[], ...kinds: readonly string[]): readonly string[] {
+  return inputs.map((input) => splitInput(crate, input)).flatMap(([kind, name]) => (kinds.includes(kind) ? name : []))
+}
+
+/** Where to store the result of a compile that read `inputs` after missing at `looked`, or why it must not be stored. */
+export async function placeInCache(
+  components: RustcComponents,
+  crate: Crate,
+  looked: CrateKey,
+  { result, inputs }: { readonly result: CompileResult; readonly inputs: readonly CrateInput[] },
+): Promise<Pick<Produced, 'identity' | 'inputList'> | Obstacle> {
+  const { privacy } = components
+  const { call, targetFolder } = crate
+  const contents = [...result.outputs.values(), result.stdout, result.stderr].map(asBuffer)
+  const spellings = targetFolder === undefined ? [] : [targetFolder, realpathSync.native(targetFolder)]
+  const sources = asBuffer(result.outputs.get(crate.command.outputs[0]) ?? result.stdout)
+  // A crate's hash covers the paths of its sources, even where no output spells them.
+  const isBound =
+    parseDepInfo(sources).sources.some((path) => withTarget(crate, path) !== path) ||
+    [...new Set(spellings)].some((folder) => contents.some((bytes) => bytes.includes(folder)))
+  const needed = new Set(inputs.map((input) => withoutTarget(crate, input) as CrateInput))
+  if (isBound) needed.add('target:')
+  if (needed.size > CRATE_INPUTS_MAX || result.stdout.length > ACTION_PRINTED_MAX_BYTES)
+    return { reason: 'input-too-large' }
+  const isCovered = new Set([...looked.inputs, ...needed]).size === looked.inputs.length
+  const identity = await keyOf(components, crate, isCovered ? looked.inputs : [...needed].sort())
+  const paths = namesOf(crate, inputs, 'file')
+  if (!(await isUnchanged(components, crate, paths, namesOf(crate, inputs, 'names'))))
+    return { reason: 'inputs-changed' }
+
+  const jobWith = (origins: readonly string[]) => ({
+    call,
+    action: { command: call.hello, inputs: undefined, origins },
+  })
+  const job = jobWith([...crate.origins, ...paths])
+  const list = isCovered ? undefined : inputList(looked, identity)
+  if (privacy.ofJob(jobWith(crate.origins)) === undefined) {
+    const reason = privacy.ofJob(job)
+    if (reason !== undefined) return { reason }
+    privacy.noteResults([identity.key, list?.key ?? []].flat(), job)
+  }
+  return { identity, inputList: list }
+}
+
+/** Whether the inputs, which were hashed after the compile, are older than it. */
+async function isUnchanged(
+  { clock, treeFiles, contents, toolchains }: RustcComponents,
+  { call: { began }, files, toolchain }: Crate,
+  paths: readonly string[],
+  listed: readonly string[],
+): Promise<boolean> {
+  const statsOf = (all: readonly string[]) =>
+    all.map((path) => treeFiles.stat(path)).filter((stat) => typeof stat === 'object')
+  const inputs = [...statsOf(paths).filter(({ kind }) => kind === 'file'), ...statsOf(listed)]
+  const run = {
+    clock: NO_CLOCK,
+    exitCode: 0,
+    stdoutBytes: 0,
+    readFrom: 'files',
+    began,
+    ended: momentOf(clock),
+    inputs,
+  } as const
+  if (whyNotStored(run) !== undefined || (await toolchains.ofProgram(toolchain.driver))?.id !== toolchain.id)
+    return false
+  // cargo makes hard links to dependencies, which changes their times.
+  for (const { path, digest } of files) if ((await contents.of(path))?.digest !== digest) return false
+  return true
+}
+
+const NO_CLOCK: ClockUse = { usesDate: false, usesTime: false, usesTimestamp: false }

@@ -1,0 +1,130 @@
+import { basename } from 'node:path'
+import { isBelow } from '../../base/is-below.ts'
+import { namesIn } from '../../base/names-in.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { TreeFile } from '../../compiler/trees/input-tree.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import type { RustcComponents } from './components.ts'
+import type { DepInfo } from './dep-info.ts'
+import type { Dependencies } from './dependencies.ts'
+import { findDependencies } from './dependencies.ts'
+import type { Obstacle, RustcCommand } from './rustc-command.ts'
+import { behindRustup, standardLibrary } from './rustc-identity.ts'
+import { mayBeSecret, refusedVariable } from './variables.ts'
+
+/** One compile of a crate, with what is known of it before it runs. */
+export interface Crate {
+  readonly call: Call
+  readonly command: RustcCommand
+  readonly toolchain: AnyToolchain
+  readonly dependencies: Dependencies
+  /** cargo's target directory. Keys and results leave it out, so that other checkouts find them. */
+  readonly targetFolder: string | undefined
+  /** Its root source, its dependencies and, for another target than the host, the standard library. */
+  readonly files: readonly TreeFile[]
+  /** The root sources of its dependencies. */
+  readonly origins: readonly string[]
+}
+
+/** Finds a crate's dependencies, and whatever rules out caching it. */
+export async function findCrate(
+  components: RustcComponents,
+  call: Call,
+  command: RustcCommand,
+): Promise<Crate | Obstacle> {
+  const { toolchains, contents, depInfos, observerFolder } = components
+  const { hello, env } = call
+  const variable = refusedVariable(env)
+  if (variable !== undefined) return { reason: 'environment', cause: variable }
+  if (command.links && observerFolder === undefined) return { reason: 'unobserved', cause: 'the linker' }
+  const program = behindRustup(hello.compiler, env)
+  const toolchain = program === undefined ? undefined : await toolchains.ofProgram(program)
+  if (toolchain === undefined) return { reason: 'other-programs', cause: hello.compiler }
+  // `extern crate` also searches these.
+  const withCrates = command.options.find(({ name, value }) => name === '-L' && holdsCrates(hello.cwd, value))
+  if (withCrates !== undefined) return { reason: 'extra-input', cause: withCrates.args.join(' ') }
+
+  const dependencies = await findDependencies(components, command)
+  const obstacle =
+    (await macroObstacle(components, dependencies)) ?? (await inheritedSecret(components, call, dependencies))
+  if (obstacle !== undefined) return obstacle
+  const { target = toolchain.target } = command
+  const foreign = target === toolchain.target ? [] : standardLibrary(toolchain.driver, target)
+  const paths = [inFolder(hello.cwd, command.source), ...dependencies.files, ...foreign]
+  const files = await Promise.all(paths.map((path) => contents.of(path)))
+  if (!files.every((file) => file !== undefined))
+    return { reason: 'extra-input', cause: paths[files.indexOf(undefined)] }
+  const infos = await Promise.all(dependencies.depFiles.map((path) => depInfos.of(path)))
+  const origins = infos.flatMap((info) => info?.sources[0] ?? [])
+  return { call, command, toolchain, dependencies, files, origins, targetFolder: targetFolderOf(hello.cwd, command) }
+}
+
+function holdsCrates(cwd: string, searched: string): boolean {
+  if (/^(?:dependency|native|framework)=/.test(searched)) return false
+  return namesIn(inFolder(cwd, searched.replace(/^(?:all|crate)=/, ''))).some((name) =>
+    /\.(?:rlib|rmeta|dylib)$/.test(name),
+  )
+}
+
+async function macroObstacle(
+  { observerFolder, unobservable }: RustcComponents,
+  { macros }: Dependencies,
+): Promise<Obstacle | undefined> {
+  for (const macro of macros) {
+    const imports = observerFolder === undefined ? undefined : await unobservable.of(macro)
+    if (imports === undefined) return { reason: 'unobserved', cause: basename(macro) }
+    if (imports.length > 0)
+      return { reason: 'unobserved', cause: `${basename(macro)} uses ${imports.slice(0, 3).join(', ')}` }
+  }
+  return undefined
+}
+
+/** A value that was compiled into a dependency may be inlined or linked into this crate. */
+async function inheritedSecret(
+  { depInfos, secrets, treeFiles }: RustcComponents,
+  { env }: Call,
+  { depFiles }: Dependencies,
+): Promise<Obstacle | undefined> {
+  for (const path of depFiles) {
+    const read = [...((await depInfos.of(path))?.variables.keys() ?? [])]
+    const cause = secrets.get(path) ?? read.find((name) => mayBeSecret(treeFiles, env, name))
+    if (cause !== undefined) return { reason: 'private-variable', cause }
+  }
+  return undefined
+}
+
+/** The last directory of dependencies is the host's, `TARGET/PROFILE/deps`. Dependency files escape spaces and backslashes. */
+function targetFolderOf(cwd: string, { dependencyFolders, outDir, recordsOutDir }: RustcCommand): string | undefined {
+  const [, folder] = /^(\/[^\s\\"]+)\/[^/]+\/deps$/.exec(dependencyFolders.at(-1) ?? '') ?? []
+  return folder && isBelow(outDir, folder) && !isBelow(cwd, folder) && !recordsOutDir ? folder : undefined
+}
+
+/** Stands for the target directory. */
+const PLACEHOLDER = '\x01'
+
+/** Replaces the target directory wherever a path begins with it. */
+export function withoutTarget({ targetFolder }: Crate, paths: string): string {
+  if (targetFolder === undefined) return paths
+  const startsPath = (at: number) => at === 0 || /[\s=:]/.test(paths.charAt(at - 1))
+  return paths.replaceAll(`${targetFolder}/`, (whole, at: number) => (startsPath(at) ? `${PLACEHOLDER}/` : whole))
+}
+
+export function withTarget({ targetFolder }: Crate, paths: string): string {
+  return targetFolder === undefined ? paths : paths.replaceAll(`${PLACEHOLDER}/`, () => `${targetFolder}/`)
+}
+
+export function outputPaths({ outDir, outputs }: RustcCommand): readonly string[] {
+  return outputs.map((name) => `${outDir}/${name}`)
+}
+
+/** The first source or dependency that may make the assembler read a file. A dependency can do so through its macros. */
+export async function findAssemblerInput(
+  { includesFiles }: RustcComponents,
+  { call, dependencies }: Crate,
+  { sources }: DepInfo,
+): Promise<string | undefined> {
+  for (const path of [...sources, ...dependencies.files])
+    if ((await includesFiles.of(inFolder(call.hello.cwd, path))) !== false) return path
+  return undefined
+}

@@ -1,0 +1,17 @@
+import type { ToolDefinition } from '../definition.ts'
+import type { RustcClientComponents } from './components.ts'
+import { rustcComponents } from './components.ts'
+import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
+import { RUSTC_RULES } from './rustc-rules.ts'
+import { rustcTool } from './rustc-tool.ts'
+
+export const RUSTC: ToolDefinition<RustcClientComponents> = {
+  // With `RUSTC_WRAPPER=hgbuild`, a call of clippy must not pass for a whole build.
+  programs: { names: ['rustc', 'clippy-driver'], isCompiler: true, startedBy: ['cargo', 'rustup'] },
+  toolchains: RUSTC_TOOLCHAINS,
+  client(components) {
+    const tool = rustcTool(rustcComponents(components))
+    return () => tool
+  },
+  worker: RUSTC_RULES,
+}

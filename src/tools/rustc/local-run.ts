@@ -1,0 +1,156 @@
+import { asBuffer } from '../../base/bytes.ts'
+import { messageOf } from '../../base/errors.ts'
+import { headOf } from '../../base/file-head.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { namesIn } from '../../base/names-in.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import { readArchive } from '../../compiler/formats/archive.ts'
+import type { ChildResult } from '../../scheduler/calls/launcher-connection.ts'
+import type { CapturedEnd, CapturedRun } from '../../scheduler/execution/action.ts'
+import { watchOutputs } from '../../scheduler/execution/pending-outputs.ts'
+import type { CompileSize } from '../../scheduler/placing/job-costs.ts'
+import type { RustcComponents } from './components.ts'
+import type { Crate } from './crate.ts'
+import { findAssemblerInput, outputPaths } from './crate.ts'
+import type { CrateInput, CrateKey } from './crate-key.ts'
+import { listedInputs, messageFormat, placeInCache, secretAmong, storedForm } from './crate-result.ts'
+import type { DepInfo } from './dep-info.ts'
+import { parseDepInfo } from './dep-info.ts'
+import { quietCommand, withoutNotices } from './notices.ts'
+import { macroVariables, observedInputs, parseLog } from './observation.ts'
+import type { Obstacle } from './rustc-command.ts'
+
+/** A link of a large program takes some 100,000 records. */
+const LOG_MAX_BYTES = 64 * 1024 * 1024
+/** A longer line is no notice, and is passed on in parts. */
+const LINE_MAX_BYTES = 64 * 1024
+
+export interface LocalCrateRun extends CapturedRun {
+  readonly looked: CrateKey
+  /** Whether cargo has been told of the metadata already. */
+  readonly isAnnounced: boolean
+  readonly size: CompileSize
+}
+
+/** Runs rustc once, observed where that is possible. Its messages pass on at once, because cargo acts on them. */
+export async function compileCrate(
+  components: RustcComponents,
+  crate: Crate,
+  run: LocalCrateRun,
+): Promise<CapturedEnd> {
+  const { clock, random, treeFiles, temporaryFolder, observerFolder, costs } = components
+  const { command, toolchain, dependencies } = crate
+  const { launcher } = run
+  const argv = [toolchain.driver, ...launcher.hello.args]
+  const quiet = quietCommand(launcher.hello)
+  const runPlainly = () => launcher.become(run.isAnnounced ? quiet : argv).then(() => ({}))
+  if (run.onResult === undefined) return runPlainly()
+
+  const log = `${temporaryFolder}/hg-${random.hex(8)}.log`
+  const library = dependencies.macros.length > 0 ? `${observerFolder}/observe.so` : ''
+  const observer = observerFolder === undefined ? [] : [`${observerFolder}/observe`, log, library]
+  const freshOutputs = watchOutputs(treeFiles, launcher.hello.cwd, outputPaths(command), clock.wallTime())
+  launcher.temporary(log)
+  let unfinishedLine = Buffer.alloc(0)
+  const child = await launcher.run({
+    argv: [...observer, ...argv],
+    stdout: 'send',
+    stderr: 'send',
+    maxBytes: PRINTED_MAX_BYTES,
+    onOutput(stream, bytes) {
+      if (stream === 'stdout') launcher.print(stream, bytes)
+      else {
+        const all = Buffer.concat([unfinishedLine, bytes])
+        const lines = all.subarray(0, all.length > LINE_MAX_BYTES ? all.length : all.lastIndexOf('\n') + 1)
+        unfinishedLine = all.subarray(lines.length)
+        launcher.print(stream, run.isAnnounced ? withoutNotices(lines) : lines)
+      }
+      launcher.flush?.(quiet)
+    },
+  })
+  if (child === undefined) return runPlainly()
+  launcher.print('stderr', unfinishedLine)
+  const { exitCode, cpuMs } = child
+  let obstacle: Obstacle | undefined
+  if (exitCode === 0) {
+    costs.learn(run.size, cpuMs)
+    // rustc has done its work, and must not run again because of an error of ours.
+    obstacle = await store(components, crate, run, { child, freshOutputs, log }).catch((error: unknown) => {
+      components.log.warn('a result could not be stored', { why: messageOf(error) })
+      return { reason: 'internal' }
+    })
+  }
+  await launcher.exit(exitCode ?? 128 + (child.signal ?? 0))
+  return {
+    exitCode,
+    ...(obstacle && {
+      place: { at: 'local', reason: obstacle.reason, ...(obstacle.cause && { cause: obstacle.cause }) },
+    }),
+  }
+}
+
+interface Ended {
+  readonly child: ChildResult
+  readonly freshOutputs: ReturnType<typeof watchOutputs>
+  readonly log: string
+}
+
+async function store(
+  components: RustcComponents,
+  crate: Crate,
+  { looked, writing, onResult }: LocalCrateRun,
+  { child, freshOutputs, log }: Ended,
+): Promise<Obstacle | undefined> {
+  const { command, call } = crate
+  const [depFile = ''] = outputPaths(command)
+  const outputs = writing.shared ? undefined : freshOutputs()
+  const info = parseDepInfo(outputs?.get(depFile) ?? new Uint8Array())
+  if (outputs?.size !== command.outputs.length) return { reason: 'extra-output' }
+  const accesses = parseLog(components.treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd)
+  const listed = listedInputs(crate, info)
+  const secret = secretAmong(components, crate, [...listed, ...macroVariables(crate, accesses ?? [])])
+  components.secrets.delete(depFile)
+  if (secret !== undefined) {
+    components.secrets.set(depFile, secret)
+    return { reason: 'private-variable', cause: secret }
+  }
+  if (child.overflowed) return { reason: 'input-too-large' }
+  const found = accesses
+    ? observedInputs(components, crate, accesses)
+    : await inferredInputs(components, crate, info, outputs)
+  if ('reason' in found) return found
+  const result = { ...storedForm(crate, { ...child, outputs }), costMs: child.cpuMs }
+  const place = await placeInCache(components, crate, looked, { result, inputs: [...listed, ...found] })
+  if ('reason' in place) return place
+  await onResult?.({ ...place, result, exitCode: 0, format: messageFormat(command), readFrom: 'files' })
+  return undefined
+}
+
+/** What a library without macros can have read besides its sources and dependencies, where nothing observes it. */
+async function inferredInputs(
+  components: RustcComponents,
+  crate: Crate,
+  info: DepInfo,
+  outputs: ReadonlyMap<string, Uint8Array>,
+): Promise<readonly CrateInput[] | Obstacle> {
+  const { call, command, dependencies } = crate
+  const { cwd } = call.hello
+  if (command.links || dependencies.macros.length > 0) return { reason: 'unobserved' }
+  const cause = await findAssemblerInput(components, crate, info)
+  if (cause !== undefined) return { reason: 'assembler-input', cause }
+  if (![...outputs].some(([path, bytes]) => path.endsWith('.rlib') && bundlesLibrary(bytes))) return []
+  const folders = command.nativeFolders.map((folder) => inFolder(cwd, folder))
+  const files = folders.flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name}`))
+  const kinds = Map.groupBy(files, (path) => headOf(path, '!<arch>'.length).toString())
+  if (kinds.has('!<thin>') || !kinds.has('!<arch>')) return { reason: 'unobserved', cause: 'a static library' }
+  const libraries = new Set([...(kinds.get('!<arch>') ?? []), ...files.filter((path) => path.endsWith('.a'))])
+  return [
+    ...folders.map((folder) => `names:${folder}` as const),
+    ...[...libraries].map((path) => `file:${path}` as const),
+  ]
+}
+
+/** Whether a Rust library has other members than its own code and metadata. */
+function bundlesLibrary(rlib: Uint8Array): boolean {
+  return readArchive(asBuffer(rlib))?.times.some(({ name = '' }) => !/^lib\.rmeta|\.rcgu\.o$/.test(name)) ?? true
+}

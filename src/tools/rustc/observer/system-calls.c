@@ -1,0 +1,142 @@
+#define _GNU_SOURCE
+#include "system-calls.h"
+
+#if defined(__LP64__) && (defined(__x86_64__) || defined(__aarch64__))
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#ifdef __x86_64__
+#define ARCH AUDIT_ARCH_X86_64
+#else
+#define ARCH AUDIT_ARCH_AARCH64
+#endif
+/* Older headers lack these. */
+enum { CLONE3 = 435, OPENAT2 = 437, FACCESSAT2 = 439, GET_SYSCALL_INFO = 0x420e };
+
+/* clang-format off */
+/* Memory, threads, signal handlers, and files that are open already. */
+static const int HARMLESS[] = {
+  SYS_futex, SYS_read, SYS_write, SYS_mmap, SYS_munmap, SYS_madvise, SYS_mprotect, SYS_mremap, SYS_brk, SYS_close,
+  SYS_lseek, SYS_pread64, SYS_pwrite64, SYS_readv, SYS_writev, SYS_fstat, SYS_fcntl, SYS_getdents64, SYS_getcwd,
+  SYS_ppoll, SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_sigaltstack, SYS_sched_yield,
+  SYS_sched_getaffinity, SYS_clone, CLONE3, SYS_set_robust_list, SYS_rseq, SYS_prctl, SYS_gettid, SYS_exit,
+  SYS_restart_syscall,
+#ifdef SYS_poll
+  SYS_poll,
+#endif
+};
+
+/* The calls that take a path, which is argument number `path`. With `at`, the argument before it is a directory. */
+static const struct { int number; char kind; int path; bool at; } WITH_PATH[] = {
+  {SYS_openat, 'o', 1, true}, {SYS_statx, 's', 1, true}, {SYS_newfstatat, 's', 1, true}, {SYS_readlinkat, 's', 1, true},
+  {SYS_faccessat, 's', 1, true}, {FACCESSAT2, 's', 1, true}, {SYS_execve, 'x', 0, false}, {SYS_execveat, 'x', 1, true},
+  {SYS_unlinkat, 'w', 1, true}, {SYS_mkdirat, 'm', 1, true}, {SYS_mknodat, 'w', 1, true}, {SYS_symlinkat, 'w', 2, true},
+  {SYS_renameat, 'w', 1, true}, {SYS_renameat, 'w', 3, true}, {SYS_renameat2, 'w', 1, true}, {SYS_renameat2, 'w', 3, true},
+  {SYS_linkat, 's', 1, true}, {SYS_linkat, 'w', 3, true}, {SYS_truncate, 'w', 0, false}, {SYS_fchmodat, 'w', 1, true},
+#ifdef SYS_open
+  {SYS_open, 'o', 0, false}, {SYS_stat, 's', 0, false}, {SYS_lstat, 's', 0, false}, {SYS_readlink, 's', 0, false},
+  {SYS_access, 's', 0, false}, {SYS_creat, 'w', 0, false}, {SYS_unlink, 'w', 0, false}, {SYS_mkdir, 'm', 0, false},
+  {SYS_rmdir, 'w', 0, false}, {SYS_rename, 'w', 0, false}, {SYS_rename, 'w', 1, false}, {SYS_link, 's', 0, false},
+  {SYS_link, 'w', 1, false}, {SYS_symlink, 'w', 1, false}, {SYS_chmod, 'w', 0, false},
+#endif
+};
+/* clang-format on */
+
+#define COUNT(table) (sizeof table / sizeof *table)
+
+bool filter_calls(void) {
+  struct sock_filter code[COUNT(HARMLESS) + 5], *next = code;
+  *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch));
+  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 0, COUNT(HARMLESS) + 1);
+  *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
+  for (size_t i = 0; i < COUNT(HARMLESS); i++)
+    *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)HARMLESS[i], (uint8_t)(COUNT(HARMLESS) - i), 0);
+  *next++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
+  *next++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+  struct sock_fprog program = {.len = (unsigned short)(next - code), .filter = code};
+  /* Without the flag, older kernels slow a filtered process down to guard it against speculation. */
+  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program) == 0;
+}
+
+/* The start of `struct ptrace_syscall_info`, which the C libraries name differently. */
+struct call {
+  uint32_t operation, arch;
+  uint64_t instruction, stack, number, args[6];
+};
+
+/* Set when something could not be recorded. The log then gets no end. */
+static bool is_incomplete;
+
+static void record(FILE *log, char kind, char found, const char *text) { fprintf(log, "%c%c%s%c", kind, found, text, '\0'); }
+
+/* The string may end just before an unmapped page, so it is read in two parts. */
+static bool read_string(pid_t thread, uint64_t address, char text[PATH_MAX]) {
+  size_t first = PATH_MAX - address % PATH_MAX;
+  struct iovec local = {text, PATH_MAX}, remote[] = {{(void *)address, first}, {(void *)(address + first), PATH_MAX - first}};
+  ssize_t count = process_vm_readv(thread, &local, 1, remote, 2, 0);
+  return count > 0 && memchr(text, '\0', (size_t)count) != NULL;
+}
+
+static bool record_path(FILE *log, pid_t thread, char kind, int folder, uint64_t address) {
+  char name[PATH_MAX], path[2 * PATH_MAX + 1], link[64];
+  if (address == 0) return true; /* A test whether the call exists. */
+  if (!read_string(thread, address, name)) return false;
+  if (name[0] == '\0') return kind == 's'; /* It asks about an open file. */
+  ssize_t length = 0;
+  if (name[0] != '/' && folder != AT_FDCWD) {
+    snprintf(link, sizeof link, "/proc/%d/fd/%d", (int)thread, folder);
+    if ((length = readlink(link, path, PATH_MAX)) < 0) return false;
+    path[length++] = '/';
+  }
+  strcpy(path + length, name);
+  struct stat file;
+  record(log, kind, stat(path, &file) < 0 ? '-' : S_ISREG(file.st_mode) ? 'f' : S_ISDIR(file.st_mode) ? 'd' : '?', path);
+  return true;
+}
+
+static bool record_paths(FILE *log, pid_t thread, const struct call *call) {
+  bool has_path = false;
+  for (size_t i = 0; i < COUNT(WITH_PATH); i++) {
+    if ((uint64_t)WITH_PATH[i].number != call->number) continue;
+    const uint64_t *path = call->args + WITH_PATH[i].path;
+    char kind = WITH_PATH[i].kind == 'o' && (path[1] & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) != 0 ? 'w' : WITH_PATH[i].kind;
+    if (!record_path(log, thread, kind, WITH_PATH[i].at ? (int)path[-1] : AT_FDCWD, *path)) is_incomplete = true;
+    has_path = true;
+  }
+  return has_path;
+}
+
+void record_call(FILE *log, pid_t program, pid_t thread) {
+  struct call call = {0};
+  char number[24];
+  if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread, sizeof call, &call) < 0 || call.arch != ARCH) is_incomplete = true;
+  if (call.number == SYS_chdir || call.number == SYS_fchdir || call.number == OPENAT2) is_incomplete = true;
+  if (is_incomplete || record_paths(log, thread, &call)) return;
+  if (call.number == SYS_ioctl && (call.args[1] == TCGETS || call.args[1] == TIOCGWINSZ)) return;
+  /* Hash tables and malloc seed themselves with flags that keep them from blocking. */
+  if (call.number == SYS_getrandom && call.args[1] <= 16 && (uint32_t)call.args[2] != 0) return;
+  if (call.number == SYS_exit_group && syscall(SYS_tgkill, program, thread, 0) == 0) {
+    if (!ferror(log)) record(log, 'e', '-', "");
+    fflush(log);
+    return;
+  }
+  snprintf(number, sizeof number, "%d", (int)call.number);
+  record(log, 'c', '-', number);
+}
+#else
+bool filter_calls(void) { return false; }
+void record_call(FILE *log, pid_t program, pid_t thread) { (void)log, (void)program, (void)thread; }
+#endif

@@ -1,0 +1,105 @@
+import { isDeepStrictEqual } from 'node:util'
+import { asBuffer } from '../../base/bytes.ts'
+import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import { readArchive } from '../../compiler/formats/archive.ts'
+import type { Accepted, RemotePlan } from '../../scheduler/execution/action.ts'
+import type { RemoteResult } from '../../scheduler/remote/remote-result.ts'
+import type { RustcComponents } from './components.ts'
+import type { Crate } from './crate.ts'
+import { outputPaths } from './crate.ts'
+import type { CrateKey } from './crate-key.ts'
+import { listedInputs, placeInCache, storedForm } from './crate-result.ts'
+import { parseDepInfo } from './dep-info.ts'
+import { metadataNotice, quietCommand } from './notices.ts'
+import type { PackedCrate } from './pack-crate.ts'
+import { packCrate } from './pack-crate.ts'
+
+/** Compiles a library on a peer. Its metadata is delivered first, so that cargo can start the crates that depend on it. */
+export class RemoteCrate {
+  readonly #components: RustcComponents
+  readonly #crate: Crate
+  readonly #looked: CrateKey
+  #preparing: Promise<LocalReason | undefined> | undefined
+  #packed: PackedCrate | undefined
+  /** The metadata that cargo has been told of. */
+  announced: Uint8Array | undefined
+
+  constructor(components: RustcComponents, crate: Crate, looked: CrateKey) {
+    this.#components = components
+    this.#crate = crate
+    this.#looked = looked
+  }
+
+  readonly plan: RemotePlan = {
+    placement: (job) => {
+      this.#components.toolchainsInUse?.note(this.#crate.toolchain)
+      return job
+    },
+    prepare: () => (this.#preparing ??= this.#pack()),
+    actionFor: (action) => {
+      const { request, shipment } = this.#packed ?? {}
+      const outputs = request?.outputs.map((path) => ({ path, kind: 'optional' }) as const) ?? []
+      return request ? { ...action, command: request, inputs: shipment, outputs } : undefined
+    },
+    onEarlyOutput: (bytes) => this.#announce(bytes),
+    accept: (answer) => this.#accept(answer),
+  }
+
+  async #pack(): Promise<LocalReason | undefined> {
+    const packed = await packCrate(this.#components, this.#crate)
+    if (typeof packed === 'string') return packed
+    this.#packed = packed
+    return undefined
+  }
+
+  async #announce(metadata: Uint8Array): Promise<void> {
+    const {
+      call: { launcher },
+      command,
+    } = this.#crate
+    if (this.announced !== undefined || !isMetadata(metadata)) return
+    this.announced = metadata
+    const path = `${command.outDir}/${command.earlyOutput}`
+    await launcher?.write(path, 0o666, metadata)
+    // The requests of dependent crates are made from this.
+    await launcher?.write(outputPaths(command)[0] ?? '', 0o666, this.#packed?.depFile ?? new Uint8Array())
+    launcher?.commit()
+    launcher?.print('stderr', metadataNotice(path))
+    launcher?.flush?.(quietCommand(launcher.hello))
+  }
+
+  async #accept(answer: RemoteResult): Promise<Accepted> {
+    const crate = this.#crate
+    const { command } = crate
+    const [depFile = ''] = outputPaths(command)
+    if (answer.exitCode !== 0 || this.#packed === undefined) return 'remote-failed'
+    const info = parseDepInfo(this.#packed.depFile)
+    const isComplete = answer.outputs.size === command.outputs.length && [...answer.outputs].every(isWhole)
+    const readTheSame = isDeepStrictEqual(parseDepInfo(answer.outputs.get(depFile) ?? answer.stdout), info)
+    const result = storedForm(crate, answer)
+    const metadata = result.outputs.get(command.earlyOutput ?? '')
+    const keepsMetadata = this.announced === undefined || (metadata && asBuffer(metadata).equals(this.announced))
+    if (!isComplete || !readTheSame || !keepsMetadata) return 'peers-unable'
+    // The worker cannot quote the source of the standard library.
+    if (
+      asBuffer(result.stderr).includes('/library/') &&
+      this.#components.toolchains.partsOf(crate.toolchain).some((path) => path.endsWith('.rs'))
+    )
+      return 'remote-printed'
+    const place = await placeInCache(this.#components, crate, this.#looked, {
+      result,
+      inputs: listedInputs(crate, info),
+    })
+    return 'reason' in place ? { result, readFrom: undefined } : { ...place, result, readFrom: 'copies' }
+  }
+}
+
+function isMetadata(bytes: Uint8Array): boolean {
+  return asBuffer(bytes).toString('latin1', 0, 4) === 'rust'
+}
+
+/** Checking a program leaves its metadata empty. */
+function isWhole([path, bytes]: readonly [string, Uint8Array]): boolean {
+  if (path.endsWith('.rlib')) return readArchive(asBuffer(bytes)) !== undefined
+  return !path.endsWith('.rmeta') || bytes.length === 0 || isMetadata(bytes)
+}

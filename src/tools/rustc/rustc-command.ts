@@ -1,0 +1,154 @@
+import { basename } from 'node:path'
+import { parseCompilerName } from '../../base/compiler-name.ts'
+import { isNormalPath } from '../../base/normal-path.ts'
+import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+
+/** A call in which cargo has one crate compiled. */
+export interface RustcCommand {
+  readonly source: string
+  readonly outDir: string
+  /** The names of the files that it writes there, the dependency file first. */
+  readonly outputs: readonly [string, ...string[]]
+  /** The metadata, if cargo starts dependent crates as soon as that is written. */
+  readonly earlyOutput: string | undefined
+  /** Whether it needs the code of its dependencies, and not only their metadata. */
+  readonly links: boolean
+  readonly target: string | undefined
+  /** The files of its direct dependencies. */
+  readonly externs: readonly string[]
+  readonly dependencyFolders: readonly string[]
+  /** The directories that are searched for native libraries. */
+  readonly nativeFolders: readonly string[]
+  /** Whether its outputs depend on their directory in a way that searching them would not show. */
+  readonly recordsOutDir: boolean
+  readonly options: readonly RustcOption[]
+}
+
+/** The name of a codegen option includes its `-C`. */
+export interface RustcOption {
+  readonly name: string
+  readonly value: string
+  readonly args: readonly string[]
+}
+
+/** Why a call is not cached or not distributed. */
+export interface Obstacle {
+  readonly reason: LocalReason
+  readonly cause?: string | undefined
+}
+
+const names = (words: string) => words.split(/\s+/)
+const WITH_VALUE = new Set(
+  names(`--crate-name --crate-type --edition --emit --out-dir --extern --target --cfg --check-cfg --cap-lints --json
+  --error-format --diagnostic-width --remap-path-prefix --allow --warn --deny --forbid --force-warn -A -W -D -F -L -l -C`),
+)
+const CODEGEN =
+  names(`opt-level debuginfo debug-assertions overflow-checks panic lto linker-plugin-lto embed-bitcode strip
+  codegen-units metadata extra-filename prefer-dynamic rpath target-cpu target-feature relocation-model code-model
+  force-frame-pointers force-unwind-tables symbol-mangling-version dwarf-version split-debuginfo linker link-arg link-args
+  link-dead-code link-self-contained linker-features default-linker-libraries relro-level`)
+const KNOWN = new Set([...WITH_VALUE, '--test', '-g', '-O', ...CODEGEN.map((name) => `-C${name}`)])
+
+/** These change only the messages. `--json` does not belong here: it is part of a crate's hash. */
+export const FORMAT_OPTIONS: readonly string[] = ['--diagnostic-width']
+
+const FILE_OF_TYPE: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    lib: 'lib%.rlib',
+    rlib: 'lib%.rlib',
+    bin: '%',
+    'proc-macro': 'lib%.so',
+    cdylib: 'lib%.so',
+    staticlib: 'lib%.a',
+  }),
+)
+
+/** Splits arguments into options. An input is an option without a name. */
+export function splitOptions(args: readonly string[]): readonly RustcOption[] {
+  const options: RustcOption[] = []
+  for (let at = 0; at < args.length; at += 1) {
+    const arg = args[at] ?? ''
+    const [, flag = '', joined] = /^(--[^=]*)(?:=(.*))?$/s.exec(arg) ?? /^(-.)(.+)?$/s.exec(arg) ?? ['', '', arg]
+    const next = joined === undefined && WITH_VALUE.has(flag) ? args[++at] : undefined
+    const given = joined ?? next ?? ''
+    const [key = '', value = ''] = flag === '-C' ? given.split(/=(.*)/s) : ['', given]
+    options.push({ name: flag + key.replaceAll('_', '-'), value, args: next === undefined ? [arg] : [arg, next] })
+  }
+  return options
+}
+
+/** Parses a command line against the allowlist. The worker does the same. */
+export function parseRustcCommand(args: readonly string[]): RustcCommand | Obstacle {
+  if (args.some((arg) => arg.startsWith('@'))) return { reason: 'unknown-option', cause: '@FILE' }
+  const options = splitOptions(args)
+  const all = (name: string) => options.flatMap((option) => (option.name === name ? option.value : []))
+  const last = (name: string) => all(name).at(-1)
+  const emits = all('--emit').flatMap((kinds) => kinds.split(','))
+  const [name, outDir] = [last('--crate-name'), last('--out-dir')]
+  // Without these it is a query, or a build script's test of the compiler.
+  if (!name || !outDir || last('--error-format') !== 'json') return { reason: 'not-a-compile' }
+  if (last('-Cincremental') !== undefined) return { reason: 'incremental' }
+  const refused = options.find((option) => option.name !== '' && !isAllowed(option))
+  if (refused !== undefined) return { reason: 'unknown-option', cause: refused.args.join(' ') }
+  const [source = '-', another] = all('')
+  if (source === '-' || another !== undefined || !emits.includes('dep-info')) return { reason: 'unknown-option' }
+  const hasCode = emits.includes('link')
+  const hasDebugInfo = last('-g') !== undefined || !['0', 'none', undefined].includes(last('-Cdebuginfo'))
+  if (hasCode && hasDebugInfo && (last('-Csplit-debuginfo') ?? 'off') !== 'off')
+    return { reason: 'extra-output', cause: '-C split-debuginfo' }
+
+  const stem = name + (last('-Cextra-filename') ?? '')
+  const types = last('--test') === undefined ? all('--crate-type') : ['bin']
+  if (types.length === 0) return { reason: 'unknown-option' } // An attribute in the source decides then.
+  const code = hasCode ? [...new Set(types.flatMap((type) => FILE_OF_TYPE.get(type)?.replace('%', stem) ?? []))] : []
+  const metadata = emits.includes('metadata') ? [`lib${stem}.rmeta`] : []
+  const searched = Object.groupBy(all('-L'), (value) => (value.startsWith('dependency=') ? 'crates' : 'native'))
+  const folders = (values: readonly string[] = []) => values.map((value) => value.replace(/^[a-z]+=/, ''))
+  return {
+    source,
+    outDir,
+    outputs: [`${stem}.d`, ...metadata, ...code],
+    earlyOutput: hasCode && all('--json').join().includes('artifacts') ? metadata[0] : undefined,
+    links: code.some((file) => !file.endsWith('.rlib')),
+    target: last('--target'),
+    externs: all('--extern').flatMap((value) => value.split(/=(.*)/s)[1] ?? []),
+    dependencyFolders: folders(searched.crates),
+    nativeFolders: folders(searched.native),
+    recordsOutDir: last('-Crpath') !== undefined || args.some((arg) => /compress-debug|-gz\b/.test(arg)),
+    options,
+  }
+}
+
+function isAllowed({ name, value }: RustcOption): boolean {
+  return KNOWN.has(name) && (VALUES[name]?.(value) ?? true)
+}
+
+const matches = (pattern: RegExp) => (value: string) => pattern.test(value)
+const isPlainName = matches(/^[\w-]*$/)
+const isRepeatable = (value: string) => !/uuid|shuffle|random/.test(value)
+
+/** The options that are known only with some values. */
+const VALUES: Readonly<Record<string, (value: string) => boolean>> = {
+  // Further options may follow these in the same argument.
+  '-g': matches(/^$/),
+  '-O': matches(/^$/),
+  '--crate-name': isPlainName,
+  '--crate-type': (value) => FILE_OF_TYPE.has(value),
+  '--emit': matches(/^(?:(?:dep-info|metadata|link),?)+$/),
+  '--extern': matches(/^(?:proc_macro|\w+=\/.*)$/s),
+  '--json': (value) => !value.includes('timings'),
+  '--out-dir': isNormalPath,
+  '--target': matches(/^[\w.-]+(?<!\.json)$/),
+  '-Cextra-filename': isPlainName,
+  '-Clink-arg': isRepeatable,
+  '-Clink-args': isRepeatable,
+  '-Clinker': isLinkerName,
+  '-Clinker-plugin-lto': matches(/^(?:|yes|no|on|off|true|false)$/),
+  '-Ctarget-cpu': (value) => value !== 'native',
+}
+
+/** Whether a program is a C compiler or a linker. Of other programs it is not known which variables they read. */
+export function isLinkerName(program: string): boolean {
+  const name = basename(program)
+  return parseCompilerName(name) !== undefined || /(?:^|-)(?:ld(?:\.\w+)?|lld|mold|collect2)(?:-[\d.]+)?$/.test(name)
+}

@@ -1,0 +1,93 @@
+import { existsSync, realpathSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { sha256 } from '../../base/digest.ts'
+import { namesIn } from '../../base/names-in.ts'
+import { allHomes } from '../../base/user-home.ts'
+import { loadedLibraries } from '../../compiler/toolchain/loaded-libraries.ts'
+import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
+import { absentPart, hasText, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
+import type {
+  IdentifiedToolchain,
+  ToolchainComponents,
+  ToolchainKind,
+} from '../../compiler/toolchain/toolchain-kind.ts'
+import type { ToolchainProbe } from '../../compiler/toolchain/toolchain-probe.ts'
+import { askToIdentify, broken } from '../../compiler/toolchain/toolchain-question.ts'
+
+const PROBE: ToolchainProbe = {
+  input: 'probe.rs',
+  source: 'pub fn join(words: &[u32]) -> Vec<u32> { words.iter().map(|word| word % 1000003).collect() }\n',
+  args: ['--crate-type=lib', '--emit=obj', '-O', '-Ccodegen-units=1', 'probe.rs'],
+  output: 'probe.o',
+  digest: sha256,
+}
+
+export const RUSTC_TOOLCHAINS: ToolchainKind = { identify, probe: PROBE, shippingProbe: PROBE, findOnDemand }
+
+/** The real rustc is a small program that loads the compiler as a library. */
+const DRIVER_MAX_BYTES = 16 * 1024 * 1024
+
+/** Identifies rustc by its program, its libraries and the standard library for its host. */
+async function identify(
+  components: ToolchainComponents,
+  driver: string,
+): Promise<IdentifiedToolchain<AnyToolchain> | undefined> {
+  const { processes, digests, temporaryFolder: cwd } = components
+  const isSmall = Number(stampFile(driver)?.size) < DRIVER_MAX_BYTES
+  if (!isSmall || !isBinary(driver) || !(await hasText(driver, 'librustc_driver'))) return undefined
+  const ask = async (arg: string) => (await askToIdentify(processes, [driver, arg], { cwd, env: {} })).stdout.trim()
+  const [about, sysroot] = await Promise.all([ask('-vV'), ask('--print=sysroot')])
+  const [, target, release] = /^host: (\S+)\nrelease: (\S+)/m.exec(about) ?? []
+  if (target === undefined) throw broken('it does not report its version', about)
+  if (sysroot !== sysrootOf(driver)) throw broken(`its libraries are not beside it, but in ${sysroot}`)
+  const own = namesIn(`${sysroot}/lib`).map((name) => `${sysroot}/lib/${name}`)
+  const libraries = process.platform === 'linux' ? (await loadedLibraries(components, driver)).libraries : own.sort()
+  const compiler = libraries.filter((path) => /^lib(?:rustc_driver|LLVM|std-)/.test(basename(path)))
+  // With the standard library's source installed, outputs name that instead of `/rustc/…`.
+  const source = `${sysroot}/lib/rustlib/src/rust/library/std/src/lib.rs`
+  const sources = existsSync(source) ? new Set([source, realpathSync(source)]) : []
+  const files = [driver, ...compiler, ...standardLibrary(driver, target), ...sources].flatMap(
+    (path) => stampFile(path) ?? [],
+  )
+  const lines = await Promise.all(files.map(async (file) => `${basename(file.path)} ${await digests.of(file)}`))
+  const identity = [about, ...lines].join('\n')
+  const toolchain = { id: sha256(identity) as ToolchainId, version: `rustc ${release}`, target, driver }
+  return { toolchain, identity, files, absent: [absentPart(source) ?? []].flat(), configFolders: [], fromPath: [] }
+}
+
+function sysrootOf(driver: string): string {
+  return dirname(dirname(driver))
+}
+
+/** The crates that a toolchain brings for a target. */
+export function standardLibrary(driver: string, target: string): readonly string[] {
+  const folder = `${sysrootOf(driver)}/lib/rustlib/${target}/lib`
+  return namesIn(folder)
+    .filter((name) => /\.(?:rlib|rmeta|so|dylib)$/.test(name))
+    .sort()
+    .map((name) => `${folder}/${name}`)
+}
+
+function findOnDemand(pathFolders: readonly string[]): readonly string[] {
+  const homes = [process.env['RUSTUP_HOME'] ?? [], allHomes().map((home) => `${home}/.rustup`)].flat()
+  const ofRustup = homes.flatMap((home) =>
+    namesIn(`${home}/toolchains`).map((name) => `${home}/toolchains/${name}/bin`),
+  )
+  return [...ofRustup, ...pathFolders]
+    .map((folder) => `${folder}/rustc`)
+    .filter((path) => existsSync(path) && !isProxy(path))
+}
+
+/** The rustc that a call runs. Under cargo, rustup has chosen it already. Undefined if rustup has yet to choose. */
+export function behindRustup(compiler: string, env: ReadonlyMap<string, string>): string | undefined {
+  if (!isProxy(compiler)) return compiler
+  const [home, toolchain] = [env.get('RUSTUP_HOME'), env.get('RUSTUP_TOOLCHAIN')]
+  return home && toolchain ? resolve(home, 'toolchains', toolchain, 'bin/rustc') : undefined
+}
+
+/** rustup's proxies are links to it, or copies of it. */
+function isProxy(compiler: string): boolean {
+  const rustup = stampFile(join(dirname(compiler), 'rustup'))
+  return rustup !== undefined && rustup.size === stampFile(compiler)?.size
+}

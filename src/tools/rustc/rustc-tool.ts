@@ -1,0 +1,116 @@
+import { existsSync } from 'node:fs'
+import { basename } from 'node:path'
+import { subjectOf } from '../../base/tool-names.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import { isShown, NOTHING_MORE } from '../../compiler/shown-paths.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import { hasOtherView } from '../../scheduler/calls/call.ts'
+import type { CostSample } from '../../scheduler/placing/job-costs.ts'
+import { leaveToCompiler, VERBATIM_READER, writeFiles } from '../../scheduler/planning/delivery.ts'
+import type { Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
+import type { RustcComponents } from './components.ts'
+import type { Crate } from './crate.ts'
+import { findCrate, outputPaths } from './crate.ts'
+import type { CrateKey } from './crate-key.ts'
+import { findKey } from './crate-key.ts'
+import { deliveredForm, messageFormat } from './crate-result.ts'
+import { compileCrate } from './local-run.ts'
+import { quietCommand } from './notices.ts'
+import { RemoteCrate } from './remote-crate.ts'
+import type { Obstacle } from './rustc-command.ts'
+import { parseRustcCommand } from './rustc-command.ts'
+
+/** The first estimate, for a library of ripgrep with optimization. The size of a crate is not known before it is compiled. */
+const COST: CostSample = { cpuMs: 2_000, bytes: 1, compiles: 1 }
+
+/** rustc as cargo calls it: each crate is one action. */
+export function rustcTool(components: RustcComponents): Tool {
+  return {
+    plan: (call) => plan(components, call),
+    giveUp: (launcher, error) => leaveToCompiler(components, launcher, error, quietCommand(launcher.hello)),
+  }
+}
+
+async function plan(components: RustcComponents, call: Call): Promise<Planned | Untouched> {
+  const { hello, env, launcher } = call
+  const isOfCargo = env.has('CARGO_CRATE_NAME') && basename(hello.compiler).startsWith('rustc')
+  const command = isOfCargo ? parseRustcCommand(hello.args) : ({ reason: 'not-a-compile' } as const)
+  if ('reason' in command) return untouchedCrate(call, command)
+  if (hasOtherView(components, call)) return untouchedCrate(call, { reason: 'other-files' })
+  // Only the native launcher for POSIX systems can print while the compiler runs.
+  if (launcher === undefined || process.platform === 'win32' || !existsSync(components.launcherPath ?? ''))
+    return untouchedCrate(call, { reason: 'unknown-language' })
+  const crate = await findCrate(components, call, command)
+  if ('reason' in crate) return untouchedCrate(call, crate)
+  const looked = await findKey(components, crate, launcher.closed)
+  call.times.treeMs = components.clock.now() - call.began.now
+  return planCrate(components, crate, looked)
+}
+
+function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey): Planned {
+  const { call, command, toolchain, origins } = crate
+  const { args, cwd } = call.hello
+  const size = { source: inFolder(cwd, command.outputs[0]), bytes: 1, prior: COST }
+  const localReason = whyLocal(crate)
+  const remote = new RemoteCrate(components, crate, looked)
+  const format = messageFormat(command)
+  return {
+    kind: 'action',
+    subject: subjectOf(command.source, 'rustc'),
+    isCompile: true,
+    action: {
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs },
+      inputs: undefined,
+      outputs: [],
+      localOutputs: outputPaths(command),
+      origins,
+      size,
+      identity: looked,
+    },
+    // A second attempt beside the first would replace the metadata while other crates read it, so there is no hedging.
+    policy: {
+      where: localReason ? 'local' : 'any',
+      priority: 'build',
+      localReason,
+      retries: true,
+      cache: { lookup: 'exclusive', store: 'now' },
+    },
+    reader: { ...VERBATIM_READER, format, ownFormat: format },
+    remote: remote.plan,
+    caching: { isValid: async ({ identity }) => identity !== undefined },
+    capture: (run) =>
+      compileCrate(components, crate, { ...run, looked, size, isAnnounced: remote.announced !== undefined }),
+    async deliver(launcher, { result, exitCode }, note) {
+      if (result.outputs.size !== command.outputs.length) return false
+      // Written again, the metadata would be newer than the crates that were compiled from it.
+      const outputs = new Map([...result.outputs].filter(([name]) => !remote.announced || name !== command.earlyOutput))
+      const modeOf = (path: string) => (/\.(?:d|rmeta|rlib|a)$/.test(path) ? 0o666 : 0o777)
+      return writeFiles(
+        components,
+        modeOf,
+        launcher,
+        { result: deliveredForm(crate, { ...result, outputs }), exitCode },
+        note,
+      )
+    },
+  }
+}
+
+function whyLocal({ command, dependencies, toolchain }: Crate): LocalReason | undefined {
+  if (command.links) return 'links'
+  if (dependencies.macros.length > 0) return 'loads-macro'
+  if (process.platform !== 'linux') return 'host-specific'
+  // A worker would bundle its own library of that name. A source can name one too, in a directory of the system.
+  const isStatic =
+    command.nativeFolders.some((folder) => isShown(folder, NOTHING_MORE)) ||
+    command.options.some(({ name, value }) => name === '-l' && value.startsWith('static'))
+  return isStatic || (command.target ?? toolchain.target) !== toolchain.target ? 'extra-input' : undefined
+}
+
+function untouchedCrate({ hello }: Call, obstacle: Obstacle): Untouched {
+  const isCompile = obstacle.reason !== 'not-a-compile'
+  const source = hello.args.find((arg) => arg.endsWith('.rs'))
+  const subject = isCompile && source !== undefined ? subjectOf(source, 'rustc') : hello.tool
+  return { kind: 'untouched', subject, isCompile, ...obstacle, light: source === undefined }
+}

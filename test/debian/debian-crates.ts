@@ -1,0 +1,68 @@
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fillFolder } from '../../scripts/fill-folder.ts'
+import { downloading } from '../../scripts/own-network.ts'
+import { debianMirror, optionsFor, run } from '../../scripts/unpacked-packages.ts'
+import { cacheFolder } from '../lan/builds/debian-source.ts'
+
+const SUITE = 'trixie'
+const LISTS = join(cacheFolder(), `apt-${SUITE}`)
+
+/** Runs one of apt's programs on lists of its own, as if nothing were installed. */
+function apt(cwd: string, tool: string, ...args: readonly string[]): string {
+  const own = [
+    ...optionsFor(LISTS, undefined),
+    '-o',
+    'Dir::State::status=/dev/null',
+    '-o',
+    'Dir::Cache::pkgcache=packages.bin',
+  ]
+  if (globSync('lists/*Sources*', { cwd: LISTS }).length === 0) {
+    for (const each of ['lists/partial', 'cache/archives/partial']) mkdirSync(join(LISTS, each), { recursive: true })
+    writeFileSync(
+      join(LISTS, 'sources.list'),
+      ['deb', 'deb-src'].map((type) => `${type} ${debianMirror()} ${SUITE} main\n`).join(''),
+    )
+    run(LISTS, downloading(['apt-get', ...own, '-q', 'update']))
+  }
+  return run(cwd, downloading([tool, ...own, ...args]))
+}
+
+/** The source packages of Debian 13 that are one crate with a program. */
+export function rustPrograms(): readonly string[] {
+  const file = apt('/', 'apt-get', 'indextargets', '--format', '$(FILENAME)', 'Identifier: Sources').trim()
+  const lines = run('/', ['sh', '-c', '/usr/lib/apt/apt-helper cat-file "$0" | grep -A1 "^Package: rust-"', file])
+  const found = [...lines.matchAll(/^Package: (.*)\nBinary: (.*)/gm)]
+  const names = found.flatMap(([, name = '', binaries = '']) => (/(?:^|, )(?!lib)/.test(binaries) ? name : []))
+  return [...new Set(names)].sort()
+}
+
+/** A source package with Debian's patches, set up to build offline from Debian's crates. It is kept; copy it before use. */
+export function debianCrate(name: string): string {
+  const kept = join(cacheFolder(), `${name}-${SUITE}`)
+  if (!existsSync(kept))
+    fillFolder(kept, (fresh) => {
+      mkdirSync(fresh, { recursive: true })
+      apt(fresh, 'apt-get', 'source', '--download-only', name)
+      run(fresh, ['dpkg-source', '--no-check', '-x', ...globSync('*.dsc', { cwd: fresh }), 'tree'])
+      const planned = apt(fresh, 'apt-get', 'build-dep', '--print-uris', '--no-install-recommends', '-qq', name)
+      const crates = planned.match(/(?<= )librust-[^_]+/g) ?? []
+      if (crates.length > 0) apt(fresh, 'apt-get', 'download', ...crates)
+      for (const file of globSync('*.deb', { cwd: fresh })) run(fresh, ['dpkg-deb', '-x', file, '.'])
+      mkdirSync(join(fresh, 'usr/share/cargo/registry'), { recursive: true })
+      useRegistry(join(fresh, 'tree'), join(kept, 'usr/share/cargo/registry'))
+    })
+  return join(kept, 'tree')
+}
+
+/** Debian's build dependencies leave out the crates for tests and for optional features. */
+function useRegistry(tree: string, registry: string): void {
+  const manifest = join(tree, 'Cargo.toml')
+  const tables = readFileSync(manifest, 'utf8').split(/^(?=\[)/m)
+  writeFileSync(manifest, tables.filter((table) => !/^\[.*dev-dependencies/.test(table)).join(''))
+  for (const name of ['Cargo.lock', '.cargo', 'rust-toolchain', 'rust-toolchain.toml'])
+    rmSync(join(tree, name), { recursive: true, force: true })
+  mkdirSync(join(tree, '.cargo'))
+  const config = `[source.crates-io]\nreplace-with = "debian"\n[source.debian]\ndirectory = "${registry}"\n[net]\noffline = true\n`
+  writeFileSync(join(tree, '.cargo/config.toml'), config)
+}

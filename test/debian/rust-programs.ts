@@ -1,0 +1,89 @@
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { installRust } from '../../scripts/rust-toolchain.ts'
+import { sha256 } from '../../src/base/digest.ts'
+import type { JobStatus } from '../../src/status/job-listing.ts'
+import { startKeyedMesh, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
+import { Workspace } from '../integration/rust/workspace.ts'
+import { copyTree } from '../lan/builds/debian-source.ts'
+import { debianCrate, rustPrograms } from './debian-crates.ts'
+
+// Builds Rust programs from Debian plainly, under hgbuild, and again from the cache, and compares what rustc wrote.
+// npm run test:rust -- [--sample N] [--seed S] [--release] [--worker] [SOURCE-PACKAGE...]
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    sample: { type: 'string', default: '15' },
+    seed: { type: 'string', default: '1' },
+    release: { type: 'boolean' },
+    worker: { type: 'boolean' },
+  },
+})
+/** Unlike `build`, `install` needs only the crates of the features in use. */
+const COMMAND = `cargo install -q --path . --root target/installed --target-dir target ${values.release ? '' : '--debug'}`
+const rank = (name: string) => sha256(`${values.seed} ${name}`)
+const names = positionals.length > 0 ? positionals : rustPrograms().toSorted((a, b) => rank(a).localeCompare(rank(b)))
+
+installRust()
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
+const total = { programs: 0, ms: 0, cachedMs: 0 }
+try {
+  for (const name of names) if (total.programs < Number(values.sample)) console.log(`${name}: ${await rebuild(name)}`)
+  console.log(`${total.programs} programs, ${percent(total.cachedMs / total.ms)} of the compile time cached`)
+} finally {
+  rmSync(root, { recursive: true, force: true })
+}
+
+async function rebuild(name: string): Promise<string> {
+  const source = debianCrate(name)
+  if (!existsSync(source)) return 'left out: it cannot be fetched'
+  const mesh = await (values.worker ? startKeyedMesh() : startOracleMesh('alone'))
+  const project = new Workspace(root, mesh)
+  try {
+    await copyTree(source, project.cwd)
+    const plain = await project.fromScratch(COMMAND)
+    if (plain.exitCode !== 0) return `left out: ${/^error.*/m.exec(plain.stderr)}`
+    const differing = new Set<string>()
+    const linesOf = (stderr: string) => stderr.split('\n').sort().join()
+    const helped = async (build: string) => {
+      const { exitCode, stderr, outputs } = await project.fromScratch(`hgbuild ${COMMAND}`, { HG_BUILD: build })
+      if (exitCode !== 0 || linesOf(stderr) !== linesOf(plain.stderr)) differing.add(`messages: ${stderr.slice(-500)}`)
+      for (const file of Object.keys({ ...outputs, ...plain.outputs }))
+        if (outputs[file] !== plain.outputs[file]) differing.add(file)
+      return (await mesh.jobsOf(build)).filter(({ compile }) => compile)
+    }
+    const [first, second] = [await helped('first'), await helped('second')]
+    const rebuilt = (await project.run(COMMAND.replace(' -q', ''))).stderr.match(/(?<=Compiling )\S+/g) ?? []
+    if (differing.size > 0) process.exitCode = 1
+    return `${differing.size > 0 ? `DIFFERENT: ${[...differing].join(', ')}` : 'equal'}; ${rebuilt.length} rebuilt by plain cargo; ${sharesOf(first, second)}`
+  } finally {
+    await mesh.stop()
+    rmSync(project.cwd, { recursive: true, force: true })
+  }
+}
+
+/** Each crate weighs what it took in the first build. */
+function sharesOf(first: readonly JobStatus[], second: readonly JobStatus[]): string {
+  const missed = second.filter(({ cache }) => cache === null)
+  const msOf = (jobs: readonly JobStatus[]) =>
+    jobs.reduce((sum, { phases }) => sum + (phases['localMs'] ?? phases['compileMs'] ?? 0), 0)
+  const cachedMs = msOf(first.filter((job) => !missed.some(({ subject }) => subject === job.subject)))
+  Object.assign(total, {
+    programs: total.programs + 1,
+    ms: total.ms + msOf(first),
+    cachedMs: total.cachedMs + cachedMs,
+  })
+  const places = Map.groupBy(first, ({ peer, reason }) => peer ?? reason ?? 'cache')
+  const counts = [...places].map(([place, jobs]) => `${jobs.length} ${place}`).join(', ')
+  const misses = missed.map(
+    ({ subject, reason, cause, miss }) => `\n  ${subject.split('registry/').at(-1)}: ${reason}, ${cause ?? miss}`,
+  )
+  return `${counts}; then ${percent(cachedMs / msOf(first))} cached${misses.join('')}`
+}
+
+function percent(share: number): string {
+  return `${(100 * share).toFixed(1)} %`
+}

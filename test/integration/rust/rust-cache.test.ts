@@ -1,0 +1,197 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, utimesSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { after, before, suite, test } from 'node:test'
+import { eventually } from '../../lab/eventually.ts'
+import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
+import { skip, Workspace } from './workspace.ts'
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
+let mesh: OracleMesh
+after(async () => {
+  await mesh?.stop()
+  rmSync(root, { recursive: true, force: true })
+})
+
+const workspace = () => new Workspace(root, mesh)
+const PRINTS = 'fn main() { println!("{}", lib::value()); }'
+const LOCAL = 'no-peers'
+
+/** `top` holds the text that a procedural macro makes of `input`. */
+function withMacro(expression: string): Workspace {
+  const body = `let input = input.to_string(); let _ = &input; let text: String = ${expression}; format!("{text:?}").parse().unwrap()`
+  return workspace()
+    .crate('mac', `use proc_macro::TokenStream as T; #[proc_macro] pub fn text(input: T) -> T { ${body} }`)
+    .crate('top', 'pub static TEXT: &str = mac::text!();', 'mac')
+}
+
+suite('the cache for Rust', { skip }, () => {
+  before(async () => {
+    mesh = await startOracleMesh('alone')
+    // A call waits only so long for a toolchain to be identified.
+    const first = workspace().crate('top', '')
+    await eventually('rustc is identified', 60_000, () => first.expect({ top: 'cache' }))
+  })
+
+  test('libraries, programs and build scripts are cached with their warnings, and the scripts still run', async () => {
+    const project = workspace()
+      .crate('lib', 'fn unused() {} include!(concat!(env!("OUT_DIR"), "/value.rs"));')
+      .write(
+        'lib/build.rs',
+        'fn main() { std::fs::copy("value", std::env::var("OUT_DIR").unwrap() + "/value.rs").unwrap(); }',
+      )
+      .write('lib/value', 'pub fn value() -> u32 { 1 }')
+      .crate('top', PRINTS, 'lib')
+    const built = { 'lib/build.rs': 'links', lib: LOCAL, top: 'links' }
+    const { stderr } = await project.expectAlike([built, { 'lib/build.rs': 'cache', lib: 'cache', top: 'cache' }])
+    assert.match(stderr, /never used/)
+    assert.doesNotMatch((await project.run('cargo build')).stderr, /Compiling/)
+    project.write('lib/value', 'pub fn value() -> u32 { 2 }')
+    assert.equal((await project.expect({ ...built, 'lib/build.rs': 'cache' }, 'hgbuild cargo run -q')).stdout, '2\n')
+  })
+
+  test('a new module, an ambiguous one and an indirect dependency are noticed', async () => {
+    const project = workspace().crate('deep', 'pub mod a;').write('deep/src/a.rs', 'pub const N: u32 = 1;')
+    project.crate('lib', 'pub use deep::a;', 'deep').crate('top', 'pub static N: u32 = lib::a::N;', 'lib')
+    const all = (place: string) => ({ deep: place, lib: place, top: place })
+    await project.expect(all(LOCAL))
+    project.write('deep/src/a.rs', 'mod b; pub use b::N;').write('deep/src/a/b.rs', 'pub const N: u32 = 2;')
+    await project.expectAlike([all(LOCAL), all('cache')])
+    await project.write('deep/src/a/b.rs', 'pub const N: u32 = 3;').expectAlike([all(LOCAL)])
+    assert.equal((await project.write('deep/src/a/mod.rs', '').expectAlike([{ deep: LOCAL }])).exitCode, 101)
+  })
+
+  test('a dependency hits in another checkout, also behind a link', async () => {
+    const dependency = mkdtempSync(join(root, 'registry-'))
+    const checkout = () => workspace().crate('top', 'pub use lib::value;', join(dependency, 'lib'))
+    const name = `../${basename(dependency)}/lib`
+    const script = `${dependency}/lib/build.rs`
+    await checkout()
+      .crate(name, 'pub fn value() {}')
+      .write(`${name}/build.rs`, 'fn main() {}')
+      .expect({ [script]: 'links', lib: LOCAL, top: LOCAL })
+    await checkout().expectAlike([{ [script]: 'cache', lib: 'cache', top: LOCAL }])
+    const linked = checkout()
+    symlinkSync('.', join(linked.cwd, 'here'))
+    linked.env['CARGO_TARGET_DIR'] = join(linked.cwd, 'here/target')
+    await linked.expectAlike([LOCAL, 'cache'].map((top) => ({ [script]: 'cache', lib: 'cache', top })))
+  })
+
+  test('native libraries are inputs, whether bundled or linked', async () => {
+    for (const kind of ['static', 'dylib']) {
+      const project = workspace().crate('top', PRINTS, 'lib')
+      project.crate(
+        'lib',
+        `#[link(name = "n", kind = "${kind}")] extern "C" { fn n() -> u32; } pub fn value() -> u32 { unsafe { n() } }`,
+      )
+      project.env['RUSTFLAGS'] = '-L native=.'
+      for (const value of [1, 2]) {
+        await project.write('n.c', `int n(void) { return ${value}; }`).run('cc -c n.c && ar rc libn.a n.o')
+        const lib = kind === 'dylib' && value === 2 ? 'cache' : LOCAL
+        assert.equal((await project.expect({ lib, top: 'links' }, 'hgbuild cargo run -q')).stdout, `${value}\n`)
+      }
+      await project.expect({ lib: 'cache', top: 'cache' })
+    }
+  })
+
+  test('a file that only the assembler reads is an input', async () => {
+    const project = workspace().crate('top', 'std::arch::global_asm!(".incbin \\"blob\\"");')
+    for (const blob of ['one.', 'two.'])
+      await project.write('blob', blob).expectAlike([{ top: LOCAL }, { top: 'cache' }])
+  })
+
+  test("a macro's files, directories, file times and variables are inputs", async () => {
+    const project = withMacro(`format!("{:?}", (std::fs::read("absent").ok(), std::env::var("CHOICE"),
+      std::fs::read_dir("data").unwrap().count(), std::fs::metadata("data/a").unwrap().modified()))`).write(
+      'data/a',
+      '',
+    )
+    await project.expectAlike([
+      { mac: 'links', top: 'loads-macro' },
+      { mac: 'cache', top: 'cache' },
+    ])
+    const changes = [
+      () => project.write('absent', 'one'),
+      () => project.write('absent', 'two'),
+      () => project.write('data/b', ''),
+      () => utimesSync(join(project.cwd, 'data/a'), 1, 1),
+      () => Object.assign(project.env, { CHOICE: '' }),
+    ]
+    for (const change of changes) {
+      change()
+      await project.expect({ mac: 'cache', top: 'loads-macro' })
+    }
+    project.env['UNREAD'] = 'anything'
+    await project.expectAlike([{ mac: 'cache', top: 'cache' }])
+    project.env['CHOICE'] = 'a secret'
+    await project.expect({ mac: 'cache', top: 'private-variable' })
+  })
+
+  test('a macro with an effect runs once in every build', async () => {
+    const project = withMacro(`{ let path = match &*input { "kernel" => "/proc/uptime", _ => "runs" };
+      let text = std::fs::read_to_string(path).unwrap(); if input == "" { std::fs::write(path, text + "x").unwrap(); } input }`).write(
+      'runs',
+      '',
+    )
+    for (const mac of ['links', 'cache']) await project.expect({ mac, top: 'side-effect' })
+    assert.equal(readFileSync(join(project.cwd, 'runs'), 'utf8'), 'xx')
+    assert.match((await project.run('hg why top/src/lib.rs')).stdout, /did more than read files: .*runs/)
+    await project
+      .crate('top', 'pub static TEXT: &str = mac::text!(kernel);', 'mac')
+      .expect({ mac: 'cache', top: 'side-effect' })
+  })
+
+  test('a macro that can read the clock or the whole environment runs untouched, also through a library', async () => {
+    for (const source of ['std::time::SystemTime::now()', 'std::env::vars().count()']) {
+      const project = withMacro(`format!("{:?}", ${source})`).crate('lib', 'pub use mac::text;', 'mac')
+      await project
+        .crate('top', 'pub static TEXT: &str = lib::text!();', 'lib')
+        .expect({ mac: 'links', lib: 'unobserved', top: 'unobserved' })
+    }
+  })
+
+  test('a variable of the user is stored nowhere, not even in the crates that depend on it', async () => {
+    const project = workspace()
+      .crate('lib', 'pub fn value() -> &\'static str { env!("TOKEN") }')
+      .crate('top', PRINTS, 'lib')
+    project.env['TOKEN'] = 'very-secret-value'
+    const places = { lib: 'private-variable', top: 'private-variable' }
+    await project.expectAlike([places, places])
+    assert.equal((await project.run('grep -r -l -D skip "$TOKEN" "$HG_HOME"')).stdout, '')
+  })
+
+  test('check, test, make and the wrappers', async () => {
+    const project = workspace()
+      .crate('top', 'fn main() {} #[test] fn passes() {}')
+      .write('Makefile', 'all:\n\t+@cargo check -q\n')
+    await project.expectAlike([{ top: LOCAL }], 'cargo check -q')
+    await project.expectAlike([{ top: 'cache' }], 'make -j2')
+    // At a terminal, cargo passes its width on.
+    await project.expectAlike([{ top: 'cache' }], "script -qec 'stty cols 77; cargo check -q' /dev/null")
+    await project.expectAlike([{ top: 'cache' }], 'cargo check -q', 'RUSTC_WRAPPER=hgbuild')
+    await project.expectAlike([{ top: 'links' }, { top: 'cache' }], 'cargo test -q -- --list')
+    await project.expectAlike([{}], 'cargo clippy -q', 'RUSTC_WRAPPER=hgbuild')
+    await project.write('wrap', '#!/bin/sh\nexec "$@" --cfg test\n').run('chmod +x wrap')
+    project.write('.cargo/config.toml', '[build]\nrustc-wrapper = "./wrap"\n')
+    await project.expectAlike([{ top: LOCAL }], 'cargo check -q')
+  })
+
+  test('incremental compiles, unknown options and links with extra outputs are not cached', async () => {
+    const project = workspace().crate('top', 'fn main() {}')
+    await project.expect({ top: 'incremental' }, 'CARGO_INCREMENTAL=1 hgbuild cargo check -q')
+    await project.expect({ top: 'unknown-option' }, 'RUSTFLAGS=-Csave-temps hgbuild cargo check -q')
+    await project.expect({ top: 'side-effect' }, 'RUSTFLAGS=-Clink-arg=-Wl,-Map=top.map hgbuild cargo build -q')
+  })
+
+  test('under another tracer, where nothing can be observed, only libraries without macros are cached', async () => {
+    const project = workspace().crate('lib', 'mod a; pub use a::value;').crate('top', PRINTS, 'lib')
+    const traced = 'strace -f -qq -e trace=none -o /dev/null hgbuild'
+    await project.write('lib/src/a.rs', 'pub fn value() -> u32 { 1 }').expectAlike(
+      [LOCAL, 'cache'].map((lib) => ({ lib, top: 'unobserved' })),
+      undefined,
+      traced,
+    )
+    await project.write('lib/src/a.rs', 'pub fn value() -> u32 { 2 }').expect({ lib: LOCAL, top: 'links' })
+  })
+})

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
+import { agentOf } from '../../../src/cli/agent-client.ts'
+import { isJobList } from '../../../src/status/job-listing.ts'
+import { eventually } from '../../lab/eventually.ts'
+import { macCodePath } from '../../lab/simulated-mac.ts'
+import { RUST_PATH, skip, Workspace } from './workspace.ts'
+
+test('on the simulated Mac, libraries are cached, and macros and links run untouched', { skip }, async (t) => {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
+  const home = join(root, 'state')
+  const jobsOf = async (build: string) =>
+    ((await agentOf(home, systemClock)('jobs', isJobList, { last: 100 })) ?? []).filter((job) => job.build === build)
+  const project = new Workspace(root, { jobsOf, env: { HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0' } })
+  project.env['PATH'] = `${macCodePath(root, []).program}/bin:${RUST_PATH}`
+  t.after(async () => {
+    await project.run('hg node stop')
+    rmSync(root, { recursive: true, force: true })
+  })
+  await project.crate('top', '').run('hg node start --detach')
+  await eventually('rustc is identified', 30_000, () => project.expect({ top: 'cache' }))
+
+  project
+    .crate('lib', '#[link(name = "n", kind = "static")] extern "C" { pub fn n() -> u32; }')
+    .crate('mac', 'use proc_macro::TokenStream as T; #[proc_macro] pub fn same(input: T) -> T { input }')
+    .crate('top', 'mac::same! { pub use lib::n; }', 'lib', 'mac')
+  project.env['RUSTFLAGS'] = '-L native=native'
+  const places = (lib: string) => ({ lib, mac: 'unobserved', top: 'unobserved' })
+  for (const value of [1, 2]) {
+    await project
+      .write('native/n.c', `int n(void) { return ${value}; }`)
+      .run('cd native && cc -c n.c && ar rc libn.a n.o')
+    await project.expectAlike([places('host-specific'), places('cache')])
+  }
+  assert.doesNotMatch((await project.run('cargo build')).stderr, /Compiling/)
+})

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict'
+import { globSync, mkdtempSync, realpathSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, suite, test } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
+import { agentOf } from '../../../src/cli/agent-client.ts'
+import { isNodeStatus } from '../../../src/status/snapshot.ts'
+import { eventually } from '../../lab/eventually.ts'
+import { type OracleMesh, startKeyedMesh } from '../oracle/oracle-mesh.ts'
+import { skip, Workspace } from './workspace.ts'
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
+let mesh: OracleMesh
+after(async () => {
+  await mesh?.stop()
+  rmSync(root, { recursive: true, force: true })
+})
+
+const workspace = () => new Workspace(root, mesh)
+/** An idle local core may not take the job. */
+const ON_PEER = 'hgbuild --no-fallback'
+/** Its metadata is quick, and its code takes the assembler seconds. */
+const SLOW = 'std::arch::global_asm!(".rept 2000", ".rept 2000", ".if 0", ".endif", ".endr", ".endr");'
+
+suite('Rust on a worker that does not know the toolchain', { skip }, () => {
+  before(async () => {
+    mesh = await startKeyedMesh()
+    const first = workspace().crate('top', '')
+    await eventually('the worker has rustc', 60_000, async () => {
+      const { exitCode } = await first.fromScratch(`${ON_PEER} cargo check -q || ! sleep 2`)
+      assert.equal(
+        exitCode,
+        0,
+        exitCode ? (await first.run('hg toolchains', { HG_HOME: mesh.homes[1] ?? '' })).stdout : '',
+      )
+      return true
+    })
+  })
+
+  test('libraries equal the local ones, with warnings and the columns of inlined panics', async () => {
+    const project = workspace()
+      .crate('deep', '\t\t#[inline] pub fn first<T: Copy>(all: &[T]) -> T {\t/* 宽 */ all[0] }')
+      .crate(
+        'lib',
+        'fn unused() {} pub fn value(all: &[u8]) -> u8 { deep::first(all) + include_bytes!("../../data")[env!("CARGO_PKG_NAME").len()] }',
+        'deep',
+      )
+      .write('data', 'some bytes')
+      .crate('top', 'fn main() { lib::value(b"a"); }', 'lib')
+    const rounds = [
+      { deep: 'worker', lib: 'worker', top: 'links' },
+      { deep: 'cache', lib: 'cache', top: 'cache' },
+    ]
+    assert.match((await project.expectAlike(rounds, 'cargo build -q --release', ON_PEER)).stderr, /never used/)
+    await project
+      .write('data', 'other bytes')
+      .expectAlike([{ deep: 'cache', lib: 'worker', top: 'links' }], 'cargo build -q --release', ON_PEER)
+  })
+
+  test('the local rustc reports errors, also those after the metadata', async () => {
+    const check = async (source: string, lib: string) => {
+      const project = workspace().crate('lib', source).crate('top', '', 'lib')
+      assert.equal((await project.expectAlike([{ lib }], 'cargo build -q -j1', ON_PEER)).exitCode, 101)
+    }
+    await check('mod absent;', 'preprocess-failed')
+    await check('pub const N: u32 = "";', 'remote-failed')
+    await check(SLOW.replace('2000', '200').replace('");', '", "nonsense");'), 'remote-failed')
+  })
+
+  test('secrets and local-only sources are not sent', async () => {
+    const project = workspace().crate('top', 'pub const TEXT: &str = env!("TOKEN");')
+    assert.match((await project.fromScratch(`TOKEN=secret ${ON_PEER} cargo check`)).stderr, /private-variable/)
+    const marked = workspace().write('text', '').write('.git/HEAD', '')
+    assert.equal((await marked.run('hg local-only on .')).exitCode, 0)
+    project.crate('top', `pub const TEXT: &str = include_str!("${marked.cwd}/text");`)
+    assert.match((await project.fromScratch(`${ON_PEER} cargo check`)).stderr, /\(local-only\)/)
+  })
+
+  test('the metadata comes first, and plain cargo has nothing to do afterwards', async () => {
+    const project = workspace().crate('lib', SLOW).crate('top', 'pub use lib;', 'lib')
+    await project.expect({ lib: 'worker', top: 'worker' }, `${ON_PEER} cargo build -q -j2`)
+    // At the end, the dependency file is written first.
+    const [metadata = 0, depFile = 0] = ['liblib-*.rmeta', 'lib-*.d'].map(
+      (name) => statSync(globSync(`${project.cwd}/target/debug/deps/${name}`)[0] ?? '').mtimeMs,
+    )
+    assert.ok(metadata < depFile)
+    assert.doesNotMatch((await project.run('cargo build')).stderr, /Compiling/)
+  })
+
+  test('the build survives the loss of the node after cargo has heard of the metadata', async () => {
+    const project = workspace().crate('lib', SLOW).crate('top', 'pub use lib;', 'lib')
+    const status = await agentOf(mesh.homes[0] ?? '', systemClock)('status', isNodeStatus)
+    const killer = `until ls target/debug/deps/liblib*.rmeta >/dev/null 2>&1; do sleep 0.05; done; sleep 0.1; kill -9 ${status?.pid}`
+    const { exitCode, stderr, outputs } = await project.fromScratch(`(${killer}) & hgbuild cargo build -q -j1`)
+    assert.equal(exitCode, 0, stderr)
+    assert.deepEqual(outputs, (await project.fromScratch('cargo build -q')).outputs)
+  })
+})

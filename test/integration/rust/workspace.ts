@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict'
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { RUST_BIN } from '../../../scripts/rust-toolchain.ts'
+import { sha256 } from '../../../src/base/digest.ts'
+import { parseSubject } from '../../../src/base/tool-names.ts'
+import { runCommand } from '../../lab/command.ts'
+import { eventually } from '../../lab/eventually.ts'
+import { writeFile } from '../clang-tidy/project.ts'
+import { machineEnvironment, type OracleMesh } from '../oracle/oracle-mesh.ts'
+
+const BIN = join(import.meta.dirname, '../../../bin')
+/** `HG_RUST_BIN` names the directory of another toolchain, or of rustup's proxies. */
+const CARGO_BIN = process.env['HG_RUST_BIN'] ?? RUST_BIN
+export const skip = !existsSync(CARGO_BIN) && 'needs Rust'
+export const RUST_PATH = `${BIN}:${CARGO_BIN}:${process.env['PATH']}`
+let builds = 0
+
+/** The digests and modes of all that rustc wrote into a target directory. */
+export function outputsIn(target: string): Record<string, string> {
+  const names = globSync('*/{deps/*,build/*/build_script*}', { cwd: target }).filter((name) =>
+    statSync(join(target, name)).isFile(),
+  )
+  return Object.fromEntries(
+    names.map((name) => [name, `${statSync(join(target, name)).mode} ${sha256(readFileSync(join(target, name)))}`]),
+  )
+}
+
+/** A cargo workspace whose crates are in directories of their names. */
+export class Workspace {
+  readonly cwd: string
+  readonly env: Record<string, string>
+  readonly #mesh: Pick<OracleMesh, 'jobsOf' | 'env'>
+
+  constructor(root: string, mesh: Pick<OracleMesh, 'jobsOf' | 'env'>) {
+    this.#mesh = mesh
+    this.cwd = mkdtempSync(join(root, 'workspace-'))
+    this.env = {
+      ...machineEnvironment(),
+      ...mesh.env,
+      PATH: RUST_PATH,
+      CARGO_NET_OFFLINE: 'true',
+      CARGO_INCREMENTAL: '0',
+    }
+    this.write('Cargo.toml', '[workspace]\nmembers = ["top"]\ndefault-members = ["top"]\nresolver = "2"\n')
+  }
+
+  write(name: string, text: string): this {
+    writeFile(this.cwd, name, text)
+    return this
+  }
+
+  crate(name: string, source: string, ...uses: readonly string[]): this {
+    const dependencies = uses.map((path) => `${basename(path)} = { path = "${resolve(this.cwd, path)}" }\n`).join('')
+    const kind = source.includes('#[proc_macro]') ? '[lib]\nproc-macro = true\n' : ''
+    this.write(
+      `${name}/Cargo.toml`,
+      `[package]\nname = "${basename(name)}"\nversion = "0.1.0"\nedition = "2021"\n${kind}[dependencies]\n${dependencies}`,
+    )
+    return this.write(`${name}/src/${source.includes('fn main') ? 'main' : 'lib'}.rs`, source)
+  }
+
+  run(command: string, env: Record<string, string> = {}) {
+    return runCommand(['sh', '-c', command], { cwd: this.cwd, env: { ...this.env, ...env }, timeoutMs: 900_000 })
+  }
+
+  /** What a command prints and writes, starting without a target directory. */
+  async fromScratch(command: string, env: Record<string, string> = {}) {
+    rmSync(join(this.cwd, 'target'), { recursive: true, force: true })
+    const { exitCode, stdout, stderr } = await this.run(command, env)
+    return { exitCode, stdout, stderr, outputs: outputsIn(join(this.cwd, 'target')) }
+  }
+
+  /** Builds from scratch under hgbuild, and checks where each crate came from. A build script is `NAME/build.rs`. */
+  async expect(places: Record<string, string>, command = 'hgbuild cargo build -q') {
+    builds += 1
+    const build = `rust-${builds}`
+    const outcome = await this.fromScratch(command, { HG_BUILD: build })
+    const jobs = await eventually(`the jobs are logged: ${outcome.stderr}`, 5_000, async () => {
+      const logged = (await this.#mesh.jobsOf(build)).filter(({ compile }) => compile)
+      return logged.length >= Object.keys(places).length && logged
+    })
+    const found = jobs.map(({ subject, peer, cache, reason }) => [
+      /(\w+)\/src\//.exec(subject)?.[1] ?? parseSubject(subject).source,
+      peer ?? (cache === null ? reason : 'cache'),
+    ])
+    assert.deepEqual(
+      Object.fromEntries(found),
+      places,
+      JSON.stringify(jobs.map(({ phases: _, ...job }) => Object.values(job).filter(Boolean))),
+    )
+    return outcome
+  }
+
+  /** Like `expect`, once for each of `rounds`. Files, messages and exit code must be those of plain cargo. */
+  async expectAlike(rounds: readonly Record<string, string>[], command = 'cargo build -q', prefix = 'hgbuild') {
+    const plain = await this.fromScratch(command)
+    for (const places of rounds) assert.deepEqual(await this.expect(places, `${prefix} ${command}`), plain)
+    return plain
+  }
+}

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { decodeInputs } from '../../../../src/tools/rustc/crate-key.ts'
+import { parseDepInfo } from '../../../../src/tools/rustc/dep-info.ts'
+import { unobservableImports } from '../../../../src/tools/rustc/macro-imports.ts'
+import { parseLog } from '../../../../src/tools/rustc/observation.ts'
+import { parseRustcCommand, splitOptions } from '../../../../src/tools/rustc/rustc-command.ts'
+import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
+import { mayBeSecret } from '../../../../src/tools/rustc/variables.ts'
+import { seededBuffer, seededBytes } from '../../launcher/seeded-bytes.ts'
+
+const CALL = '--crate-name a src/lib.rs --error-format=json --json=artifacts --out-dir /t -C extra-filename=-1'
+const LIBRARY = '--crate-type lib --emit=dep-info,metadata,link'
+const argsOf = (more: string) => `${CALL} ${more}`.split(' ')
+
+test('the outputs follow from the crate type and from what is emitted', () => {
+  const rows = {
+    [LIBRARY]: [['a-1.d', 'liba-1.rmeta', 'liba-1.rlib'], false, 'liba-1.rmeta'],
+    '--crate-type bin --emit=dep-info,metadata': [['a-1.d', 'liba-1.rmeta'], false, undefined],
+    '--test --emit=dep-info,link': [['a-1.d', 'a-1'], true, undefined],
+    '--crate-type cdylib --crate-type rlib --emit=dep-info,link': [
+      ['a-1.d', 'liba-1.so', 'liba-1.rlib'],
+      true,
+      undefined,
+    ],
+  }
+  for (const [more, expected] of Object.entries(rows)) {
+    const command = parseRustcCommand(argsOf(more))
+    assert.deepEqual('reason' in command || [command.outputs, command.links, command.earlyOutput], expected)
+  }
+})
+
+test('what reads, writes or runs more is refused in every spelling', () => {
+  const options = `-Zthreads=2;-Z threads=2;-Cprofile-use=x;-C profile_use=x;--codegen save-temps;-Ctarget_cpu=native;-o x
+    --sysroot=/x;--target x.json;--emit=asm;--emit=link=/x;@more;other.rs;--extern b;-Clinker=./script;--print cfg
+    -Cextra-filename=/../x;-Clink-arg=-Wl,--build-id=uuid;-g -Csplit-debuginfo=packed;-Cincremental=x;-Cllvm-args=-x;-gZx`
+  for (const option of options.split(/;|\n +/))
+    assert.ok('reason' in parseRustcCommand(argsOf(`${LIBRARY} ${option}`)), option)
+})
+
+test('a worker takes only libraries without macros, with their own outputs and harmless variables', () => {
+  const request = {
+    args: argsOf(LIBRARY),
+    env: ['OUT_DIR=/t'],
+    input: { kind: 'tree' },
+    outputs: ['/t/a-1.d', '/t/liba-1.rmeta', '/t/liba-1.rlib'],
+  }
+  const refusal = (changes: object) => Reflect.apply(RUSTC_RULES.refusal, undefined, [{ ...request, ...changes }])
+  assert.equal(refusal({}), undefined)
+  const refused = [
+    { args: argsOf(`${LIBRARY} --extern m=/t/libm.so`) },
+    { args: argsOf('--test --emit=dep-info,link'), outputs: ['/t/a-1.d', '/t/a-1'] },
+    { outputs: [...request.outputs, '/usr/bin/cc'] },
+    { input: { kind: 'text' } },
+    ...['LD_PRELOAD=/t/x', 'LD_LIBRARY_PATH=/t', 'RUSTC_LOG=debug', '=x'].map((variable) => ({ env: [variable] })),
+  ]
+  for (const changes of refused) assert.equal(refusal(changes), 'arguments-refused', JSON.stringify(changes))
+})
+
+test("a build script's variables are no secrets, unless it copied one", () => {
+  const env = new Map(
+    Object.entries({
+      OUT_DIR: '/t/out',
+      TOKEN: 'very-secret',
+      COPY: 'very-secret',
+      HASH: '0123456789',
+      CARGO_REGISTRY_TOKEN: 'x',
+    }),
+  )
+  const files = { read: () => Buffer.from('cargo:rustc-env=COPY=very-secret\ncargo::rustc-env=HASH=0123456789\n') }
+  assert.deepEqual(
+    [...env.keys(), 'UNSET'].filter((name) => mayBeSecret(files, env, name)),
+    ['TOKEN', 'COPY', 'CARGO_REGISTRY_TOKEN'],
+  )
+})
+
+test('a log without its end, and a list with files of the kernel, are refused', () => {
+  assert.deepEqual(parseLog(Buffer.from('ofa.rs\0e-\0'), '/w'), [{ kind: 'o', found: 'f', path: '/w/a.rs' }])
+  assert.equal(parseLog(Buffer.from('ofa.rs\0'), '/w'), undefined)
+  assert.deepEqual(decodeInputs(Buffer.from('["file:/a"]')), ['file:/a'])
+  for (const input of ['file:/a/../proc/kmsg', 'run:/a', 1])
+    assert.equal(decodeInputs(Buffer.from(JSON.stringify([input]))), undefined)
+})
+
+test('random input: options lose no argument, dependency files read back, and noise is refused', () => {
+  for (let seed = 1; seed <= 300; seed += 1) {
+    const next = seededBytes(seed)
+    const draw = (parts: readonly string[]) =>
+      Array.from({ length: 1 + (next() % 6) }, () => parts[next() % parts.length] ?? '')
+    const args = draw(['-C', '-Cx=y', '--cfg', '--cfg=', '-', '--', '', 'a\n', '-L', '--test'])
+    assert.deepEqual(
+      splitOptions(args).flatMap((option) => option.args),
+      args,
+    )
+    const [source, value] = [draw([...'a /:é$#']).join(''), draw([...'n\\\n\r=: '])].map((each) =>
+      [...each].join(''),
+    ) as [string, string]
+    const file = `${source.replaceAll(' ', '\\ ')}:\n\n# env-dep:A=${JSON.stringify(value).slice(1, -1)}\n# env-dep:B\n`
+    assert.deepEqual(parseDepInfo(Buffer.from(file)), {
+      sources: [source],
+      variables: new Map([
+        ['A', value],
+        ['B', undefined],
+      ]),
+    })
+    const noise = seededBuffer(seed, seed)
+    assert.deepEqual([parseLog(noise, '/'), decodeInputs(noise)], [undefined, undefined])
+    assert.throws(() => unobservableImports(Buffer.concat([Buffer.from('\x7fELF\x02\x01'), noise])))
+  }
+})
