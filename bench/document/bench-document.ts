@@ -33,7 +33,7 @@ Tools take turns. Times are medians. **The bold figure is hybridgrid's time divi
 
 A distributed build counts only if the workers did at least half of their share of the compiles, and none fell back to the client (in the main suites, at most 5 %). A serial build under \`hgbuild\` counts wherever it compiled. Each suite's name links to its raw data: every run, CPU times, the numbers of remote and local compiles, and each tool's settings.`
 
-const SETUP = `In the main suites, the slow single-machine builds run once, three at a time, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
+const SETUP = `In the main suites, the slow single-machine builds run once (on the desk, in every round) and side by side, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
 
 const DESK = `### The simulated desk
 
@@ -51,9 +51,11 @@ On the Mac, the node and the launcher run their code for macOS, so they send pre
 
 The PC's node runs compilers without namespaces or input trees, as it does on Windows.
 
+The stored runs come from a shared host, where the CPU time of one build varied by up to 30 %. Other work ran at idle priority, and redis' one-core links overlapped with other builds. distcc's timeouts are not slowed, so it takes a long compile back from the Pi sooner than it would on a real desk.
+
 The simulation leaves out Apple's compiler, headers and linker, the Mac's efficiency cores, the cost of starting processes on macOS and Windows, and lost packets. The Pi's cores are slowed by a quota, so the client learns their speed only from compiles; a real Pi announces it.
 
-Two further builds with \`--compatible\` run if \`--only\` names them: hybridgrid-no-pi leaves the Pi out, and hybridgrid-j16 has distcc's \`-j16\`.`
+Further builds run if \`--only\` names them: hybridgrid-exact is \`hgbuild\` without an option, hybridgrid-no-pi leaves the Pi out, and hybridgrid-j16 has distcc's \`-j16\`.`
 
 /** Writes the whole document from the suites' results. */
 export function benchDocument(

@@ -3,10 +3,10 @@ import { countedValues, type SuiteResult } from '../results.ts'
 import { median } from '../statistics.ts'
 import { ratio } from './figures.ts'
 import { withTable } from './headline.ts'
-import { OURS, OURS_EXACT } from './suite-table.ts'
+import { OURS } from './suite-table.ts'
 
-const HEADER = '|Simulated desk|`hgbuild`|`hgbuild --compatible`|distcc with `-j16`|\n|---|--:|--:|--:|\n'
-const COLUMNS = [OURS_EXACT, OURS, 'distcc']
+const HEADER = '|Simulated desk|`hgbuild --compatible`|distcc with `-j16`|\n|---|--:|--:|\n'
+const COLUMNS = [OURS, 'distcc']
 
 /** The third run does the same work as the second, which therefore counts twice. */
 const LINES: readonly (readonly [work: string, suite: string, steps: readonly Step[]])[] = [

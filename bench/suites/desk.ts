@@ -36,14 +36,14 @@ function deskSuite(
   return {
     name,
     title: `The simulated desk: ${title}`,
-    question: `${title} with its default flags on the [simulated desk](#the-simulated-desk): \`make -j${JOBS}\`, or \`-j${DISTCC_JOBS}\` for distcc. The first column is \`hgbuild --compatible\`, and ${OURS_EXACT} is \`hgbuild\` without an option.`,
+    question: `${title} with its default flags on the [simulated desk](#the-simulated-desk): \`make -j${JOBS}\`, or \`-j${DISTCC_JOBS}\` for distcc. The first column is \`hgbuild --compatible\`.`,
     quick: { title: 'A tiny project on the simulated desk', question: 'Thirteen small files, linked with LTO.' },
     rounds: { full: 3 },
     project,
     setting: deskMachines,
     entries: [
       { ...common, contender: plain, machines: 1 },
-      { ...common, contender: { ...hybridgrid, name: OURS_EXACT }, staysLocal: true, runs: 'once' },
+      { ...common, contender: { ...hybridgrid, name: OURS_EXACT }, staysLocal: true, runs: 'on request' },
       { ...common, contender: hybridgridCompatible },
       {
         ...common,

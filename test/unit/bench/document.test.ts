@@ -152,20 +152,20 @@ test("the README's table shows the faster rival, and only work that was measured
 })
 
 test("the README's desk table adds up three runs, and has a dash for what was not measured", () => {
-  const header = '|Simulated desk|`hgbuild`|`hgbuild --compatible`|distcc with `-j16`|\n|---|--:|--:|--:|\n'
+  const header = '|Simulated desk|`hgbuild --compatible`|distcc with `-j16`|\n|---|--:|--:|\n'
   const tables = [
     {
       ...TABLE,
       title: 'from scratch',
-      rows: [row('plain', [100]), row('hybridgrid-exact', [100]), row('distcc', [80])],
+      rows: [row('plain', [100]), row('hybridgrid', [100]), row('distcc', [80])],
     },
-    { ...TABLE, title: 'after `make clean`', rows: [row('plain', [70]), row('hybridgrid-exact', [10])] },
+    { ...TABLE, title: 'after `make clean`', rows: [row('plain', [70]), row('hybridgrid', [10])] },
   ]
   assert.deepEqual(
     withDeskTable(header, [{ ...RESULT, suite: 'desk-redis', tables }])
       .split('\n')
       .slice(2),
-    ['|redis 8, three runs with `make clean` between them|2.00 ×|-|-|', '|redis 8, first run|1.00 ×|-|1.25 ×|', ''],
+    ['|redis 8, three runs with `make clean` between them|2.00 ×|-|', '|redis 8, first run|1.00 ×|1.25 ×|', ''],
   )
 })
 
