@@ -18,7 +18,7 @@ static int is_loaded;
 
 struct caller {
   ElfW(Addr) address;
-  const char *library;
+  const char *path;
 };
 
 /* `dladdr` would also search the symbols, of which rustc and LLVM have tens of thousands. */
@@ -26,18 +26,18 @@ static int find_library(struct dl_phdr_info *library, size_t size, void *data) {
   struct caller *caller = data;
   (void)size;
   for (const ElfW(Phdr) *segment = library->dlpi_phdr; segment < library->dlpi_phdr + library->dlpi_phnum; segment++) {
-    if (caller->address - library->dlpi_addr - segment->p_vaddr < segment->p_memsz) caller->library = library->dlpi_name;
+    if (caller->address - library->dlpi_addr - segment->p_vaddr < segment->p_memsz) caller->path = library->dlpi_name;
   }
-  return caller->library != NULL;
+  return caller->path != NULL;
 }
 
 static void report(const char *what, void *address, const char *name) {
   char path[PATH_MAX];
   struct caller caller = {(ElfW(Addr))address, NULL};
   int error = errno;
-  if (is_loaded && dl_iterate_phdr(find_library, &caller) && strstr(caller.library, "/librustc_driver") == NULL) {
-    const char *slash = strrchr(caller.library, '/');
-    snprintf(path, sizeof path, "/dev/null/%s/%s/%s", what, slash == NULL ? caller.library : slash + 1, name);
+  if (is_loaded && dl_iterate_phdr(find_library, &caller) && strstr(caller.path, "/librustc_driver") == NULL) {
+    const char *slash = strrchr(caller.path, '/');
+    snprintf(path, sizeof path, "/dev/null/%s/%s/%s", what, slash == NULL ? caller.path : slash + 1, name);
     (void)!access(path, F_OK);
   }
   errno = error;
