@@ -27,6 +27,7 @@ import type { Attention } from '../scheduler/peers/attention.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import { JobCosts, JobMemory } from '../scheduler/placing/job-costs.ts'
+import type { Processor } from '../scheduler/placing/relative-speeds.ts'
 import { RelativeSpeeds, speedRatio } from '../scheduler/placing/relative-speeds.ts'
 import { createRunInNode, type RunInNode } from '../scheduler/planning/run-in-node.ts'
 import type { Privacy } from '../scheduler/privacy/privacy.ts'
@@ -92,7 +93,7 @@ export interface AgentParts {
   readonly localSlots: Slots
   readonly lightSlots: Slots
   readonly cores: number
-  readonly coreSpeed: number
+  readonly processor: Processor
   /** The number of idle cores. */
   readonly freeCores: () => number
   /** This node's own worker, for ahead-of-time compiles. */
@@ -228,7 +229,7 @@ function clientComponents(
   const { mesh, sessions, peers, elsewhere, compilers, files, shared, jobs, localSlots, lightSlots, freeCores } = parts
   const { processes, toolchains } = compilers
   const costs = new JobCosts()
-  const speedOf = (peer: PeerId) => speedRatio(peers.get(peer)?.announcement.coreSpeed, parts.coreSpeed)
+  const speedOf = (peer: PeerId) => speedRatio(peers.get(peer)?.announcement, parts.processor)
   const relativeSpeeds = new RelativeSpeeds({ clock, speedOf })
   peers.subscribe({ left: (peer) => relativeSpeeds.forget(peer) })
   const latencyMs = (peer: PeerId) => mesh.latencyMs(peer)

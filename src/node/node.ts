@@ -27,7 +27,7 @@ import { answers } from './answers.ts'
 import { gatheringOf } from './gathering.ts'
 import { joinMesh, portOf, startTrust } from './join-mesh.ts'
 import { recordJoinTimes } from './join-times.ts'
-import { coreSpeed } from './machine/core-speed.ts'
+import { coreSpeed, cpuModel } from './machine/core-speed.ts'
 import { machineCpu } from './machine/machine-cpu.ts'
 import { MachineLoad } from './machine/machine-load.ts'
 import { machineMemory, memoryBytes } from './machine/machine-memory.ts'
@@ -86,7 +86,7 @@ async function startParts(
   const { clock, random, log, settings, stateDirectory, version, stops } = basics
   const startedAt = clock.wallTime()
   const cpu = machineCpu(clock)
-  const speed = coreSpeed(() => clock.now())
+  const processor = { coreSpeed: coreSpeed(() => clock.now()), cpuModel: cpuModel() }
   const slots = new Slots(settings.slots)
   const localSlots = new Slots(cpu.cores + LOCAL_SLOTS_EXTRA)
   const lightSlots = new Slots(cpu.cores + LIGHT_SLOTS_EXTRA)
@@ -155,7 +155,7 @@ async function startParts(
     ahead: lentSlots.lent,
     loadByOthers: machine.loadByOthers,
     freeMemoryBytes: machine.freeMemoryBytes,
-    coreSpeed: speed,
+    ...processor,
     ...offering.offered(),
     ...shipping.announced(),
     sandboxed: runner.sandbox.kind !== 'none',
@@ -258,7 +258,7 @@ async function startParts(
     localSlots,
     lightSlots,
     cores: cpu.cores,
-    coreSpeed: speed,
+    processor,
     // Compiles for peers are not subtracted: local builds take priority.
     freeCores: () => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used,
     builds,

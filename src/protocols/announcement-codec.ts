@@ -106,6 +106,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
     loadByOthers: read('loadByOthers', isLoad),
     freeMemoryBytes: read('freeMemoryBytes', count),
     coreSpeed: read('coreSpeed', added(count)),
+    cpuModel: read('cpuModel', added(count)),
     toolchains:
       before === undefined || fields.has('toolchains')
         ? field(fields, 'toolchains', isToolchainList).map(decodeToolchain)

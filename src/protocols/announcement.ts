@@ -61,6 +61,8 @@ export interface NodeDescription {
   readonly freeMemoryBytes: number
   /** Benchmark steps that one core completes per millisecond. Earlier versions do not send it. */
   readonly coreSpeed: number | undefined
+  /** A checksum of the processor's model name. Versions before 0.5 do not send it. */
+  readonly cpuModel: number | undefined
   readonly toolchains: readonly AnnouncedToolchain[]
   /** The tools that it knows besides the default, each with the toolchains that it runs for peers. */
   readonly tools?: ToolOffers | undefined

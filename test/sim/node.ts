@@ -111,7 +111,7 @@ export class SimNode {
       describe,
     })
     const own = coreSpeedOf(init)
-    const speedOf = (peer: PeerId) => speedRatio(this.peers.get(peer)?.announcement.coreSpeed, own)
+    const speedOf = (peer: PeerId) => speedRatio(this.peers.get(peer)?.announcement, { coreSpeed: own })
     this.#dispatcher = new Dispatcher({
       clock: this.#clock,
       random: random.fork(`${name} ${clock.now()}`),
@@ -263,6 +263,7 @@ export class SimNode {
       failing: false,
       makesPrograms: false,
       coreSpeed: coreSpeedOf(this.#init),
+      cpuModel: undefined,
       takesProgramDigests: false,
       shipsToolchains: [],
       fetchesToolchains: false,

@@ -1,3 +1,6 @@
+import { cpus } from 'node:os'
+import { crc32 } from 'node:zlib'
+
 /** Rounds of fixed work. The first ones run before V8 has optimized the loop. */
 const ROUNDS = 31
 const STEPS = 50_000
@@ -32,4 +35,10 @@ export function walk(table: Int32Array): number {
     at = value ^ sum
   }
   return sum
+}
+
+/** A checksum of the processor's model name; undefined if the system reports none. */
+export function cpuModel(): number | undefined {
+  const model = cpus()[0]?.model
+  return model && model !== 'unknown' ? crc32(model) : undefined
 }

@@ -88,8 +88,9 @@ export function placementOf(
   const limited = call.localLimit === undefined ? estimate : { ...estimate, localRoom: call.localLimit.room }
   const job: DispatchJob = policy.where === 'remote' ? { ...limited, remoteOnly: true } : limited
   const placed = remote?.placement?.(job, tried) ?? job
-  // A job that may not run locally has nothing to lose by asking again.
-  const refusedBy = placed.remoteOnly || !call.options.fallback ? undefined : refusals?.of(action)
+  // A job that may not run locally never prefers a local core, and has nothing to lose by asking a peer again.
+  if (!call.options.fallback) return { ...placed, localRoom: () => 0 }
+  const refusedBy = placed.remoteOnly ? undefined : refusals?.of(action)
   return refusedBy === undefined ? placed : { ...placed, refusedBy }
 }
 

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
+import type { NodeDescription } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
 /** A shorter compile is mostly process start-up. */
@@ -108,9 +109,15 @@ const RATIO_MAX = 16
 /** Speeds are measured in a few milliseconds, so only a ratio above this counts as a difference. */
 const ALIKE = 1.6
 
-/** How much faster a peer's core is than this machine's. 1 if they are alike, or if either speed is unknown. */
-export function speedRatio(theirs: number | undefined, own: number | undefined): number {
-  if (!theirs || !own) return 1
-  const ratio = theirs / own
+export type Processor = Partial<Pick<NodeDescription, 'coreSpeed' | 'cpuModel'>>
+
+/**
+ * How much faster a peer's core is than this machine's. 1 if they are alike, or if either speed is unknown. Processors
+ * of one model are always alike, since load during the measurement can make one of them look much slower.
+ */
+export function speedRatio(theirs: Processor | undefined, own: Processor): number {
+  if (!theirs?.coreSpeed || !own.coreSpeed) return 1
+  if (own.cpuModel !== undefined && own.cpuModel === theirs.cpuModel) return 1
+  const ratio = theirs.coreSpeed / own.coreSpeed
   return ratio < ALIKE && ratio > 1 / ALIKE ? 1 : Math.min(RATIO_MAX, Math.max(1 / RATIO_MAX, ratio))
 }

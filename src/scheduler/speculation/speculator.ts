@@ -130,14 +130,13 @@ export class Speculator implements Executor {
   }
 }
 
-/** Places a job that competes with its build's guesses. They must not force one with `--no-fallback` onto this machine. */
-function besideGuesses({ remote, call }: Job, build: BuildSpeculation): Job['remote'] {
+/** Places a job that competes with its build's guesses. */
+function besideGuesses({ remote }: Job, build: BuildSpeculation): Job['remote'] {
   return (
     remote && {
       ...remote,
       placement(given, tried) {
         const job = remote.placement?.(given, tried) ?? given
-        if (!call.options.fallback) return { ...job, localRoom: () => 0 }
         const localRoom = (idle: number) =>
           Math.min(job.localRoom?.(idle) ?? idle, build.localCores.room - (job.compatible ? 1 : 0)) // One core preprocesses.
         return { ...job, localRoom, prefersLocal: build.leavesPeersToGuesses(job) }

@@ -5,7 +5,7 @@ import os from 'node:os'
 
 const { cores, share, usageFile, clockRate } = JSON.parse(process.env.SIMULATED_CORES)
 const { readFileSync } = fs
-const [core] = os.cpus()
+const core = { ...os.cpus()[0], model: `${share / cores} of a core` }
 const TICK_MS = 10
 const TIMER_MAX_MS = 2 ** 31 - 1
 

@@ -98,7 +98,10 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   const [localSlots, lightSlots] = [new Slots(client.cores + 1), new Slots(client.cores + 1)]
   const load = await loadOf(clock, cpu, client, localSlots)
   const peers = () => [...workers.values()].map(({ known }) => known())
-  const relativeSpeeds = new RelativeSpeeds({ clock, speedOf: (peer) => speedRatio(workers.get(peer)?.speed, 1) })
+  const relativeSpeeds = new RelativeSpeeds({
+    clock,
+    speedOf: (peer) => speedRatio({ coreSpeed: workers.get(peer)?.speed }, { coreSpeed: 1 }),
+  })
   const dispatcher = new Dispatcher({
     ...{ clock, relativeSpeeds, random, costs: components.costs },
     peers: { alive: peers, schedulable: peers, subscribe: () => () => undefined },

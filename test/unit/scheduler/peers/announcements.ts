@@ -20,6 +20,7 @@ export function announcementOf(facts: Partial<Announcement> = {}): Announcement 
     failing: false,
     makesPrograms: false,
     coreSpeed: undefined,
+    cpuModel: undefined,
     takesProgramDigests: false,
     shipsToolchains: [],
     fetchesToolchains: false,

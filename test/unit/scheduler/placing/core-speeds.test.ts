@@ -11,5 +11,11 @@ const rows: readonly (readonly [string, number | undefined, number | undefined, 
   ['nor is one that says it does nothing', 0, 300_000, 1],
 ]
 for (const [story, theirs, own, expected] of rows) {
-  test(story, () => assert.equal(speedRatio(theirs, own), expected))
+  test(story, () => assert.equal(speedRatio({ coreSpeed: theirs }, { coreSpeed: own }), expected))
 }
+
+test('processors of one model are alike, whatever was measured', () => {
+  const own = { coreSpeed: 300_000, cpuModel: 1 }
+  assert.equal(speedRatio({ coreSpeed: 150_000, cpuModel: 1 }, own), 1)
+  assert.equal(speedRatio({ coreSpeed: 150_000, cpuModel: 2 }, own), 0.5)
+})
