@@ -9,13 +9,14 @@ const PORT = '4226'
 export async function startSccache(
   host: Host,
   folder: string,
+  program = 'sccache',
 ): Promise<{ env: Record<string, string>; server: Running }> {
   const env = { SCCACHE_DIR: folder, SCCACHE_SERVER_PORT: PORT, SCCACHE_IDLE_TIMEOUT: '0' }
-  const server = host.spawn(['sccache'], {
+  const server = host.spawn([program], {
     env: { ...env, SCCACHE_START_SERVER: '1', SCCACHE_NO_DAEMON: '1' },
     timeoutMs: DAEMON_MAX_MS,
   })
-  const stats = ['sccache', '--show-stats']
+  const stats = [program, '--show-stats']
   // Asking starts a server too, so whether ours runs is looked at as well.
   await eventually('the sccache server listens', 20_000, async () => {
     const ports = await host.run(['ss', '-ltn'])

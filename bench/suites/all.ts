@@ -10,6 +10,7 @@ import { lastRelease } from './last-release.ts'
 import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from './main-suites.ts'
 import { noPeers } from './no-peers.ts'
 import { oneAddress } from './one-address.ts'
+import { RUST_SUITES } from './rust.ts'
 import { scaling } from './scaling.ts'
 import { sending } from './sending.ts'
 import { shippedCompiler } from './shipped-compiler.ts'
@@ -45,6 +46,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   worktree,
   storage,
   clangTidy,
+  ...RUST_SUITES,
 ]
 
 /** All suites, in the order of the document. */

@@ -10,7 +10,7 @@ import { counted, type Expected, faultOf } from '../fault.ts'
 import type { Run } from '../results.ts'
 
 /** Longest build of a benchmark, on a machine that others use too. What takes longer hangs, and must not keep the others waiting. */
-const BUILD_MAX_MS = 400_000
+const BUILD_MAX_MS = 1_200_000
 
 /** A source tree that is built again and again, always in the same place and from the same state. */
 export interface BuildWork {

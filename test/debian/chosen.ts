@@ -40,8 +40,12 @@ export const CHOSEN: readonly Trial[] = (
       bareWorker: true,
       part: {
         needs: ['bc', 'bison', 'flex', 'libelf-dev'],
-        command: 'export KBUILD_BUILD_TIMESTAMP=@0; make tinyconfig; make -j$JOBS bzImage',
-        products: 'vmlinux arch/x86/boot/bzImage',
+        setup: 'mkdir /opt/sdk; ln -s /usr/bin/x86_64-linux-gnu-* /opt/sdk',
+        command: [
+          'export KBUILD_BUILD_TIMESTAMP=@0 CROSS_COMPILE=/opt/sdk/x86_64-linux-gnu-',
+          'make O=out tinyconfig; make O=out -j$JOBS bzImage',
+        ].join('; '),
+        products: 'out/vmlinux out/arch/x86/boot/bzImage',
       },
     },
     // C++
@@ -93,6 +97,48 @@ export const CHOSEN: readonly Trial[] = (
         needs: ['gcc-or1k-elf', 'bison', 'flex'],
         command: 'export CROSS_COMPILE=or1k-elf-; make pinephone_defconfig; make scp',
         products: 'build/scp/scp.bin',
+      },
+    },
+    // Builds that bring their own SDK or build tool
+    {
+      name: 'mbedtls',
+      suite: 'bookworm',
+      part: {
+        needs: ['gcc-arm-none-eabi', 'libnewlib-dev', 'python3'],
+        setup: [
+          'mkdir -p /opt/sdk/bin; mv /usr/bin/arm-none-eabi-g[c+][c+]* /opt/sdk/bin; ln -s /usr/lib /usr/include /opt/sdk',
+          "printf 'set(CMAKE_%s %s)\\n' SYSTEM_NAME Generic C_COMPILER /opt/sdk/bin/arm-none-eabi-gcc C_FLAGS_INIT -mcpu=cortex-m4 TRY_COMPILE_TARGET_TYPE STATIC_LIBRARY >arm.cmake",
+          'python3 scripts/config.py baremetal',
+        ].join('; '),
+        command: [
+          'cmake -B out --toolchain $PWD/arm.cmake -DCMAKE_BUILD_TYPE=MinSizeRel -DENABLE_TESTING=OFF -DENABLE_PROGRAMS=OFF -DMBEDTLS_FATAL_WARNINGS=OFF',
+          'cmake --build out -j$JOBS',
+        ].join('; '),
+        products: 'out/library/*.a',
+      },
+    },
+    {
+      name: 'yaml-cpp',
+      suite: 'bookworm',
+      compiler: 'clang',
+      part: {
+        needs: ['emscripten'],
+        command: [
+          'emcmake cmake -B out -DCMAKE_BUILD_TYPE=Release -DYAML_CPP_BUILD_TESTS=OFF -DYAML_CPP_BUILD_TOOLS=OFF',
+          'cmake --build out -j$JOBS',
+        ].join('; '),
+        products: 'out/*.a',
+      },
+    },
+    {
+      name: 'perfetto',
+      part: {
+        needs: ['generate-ninja', 'ninja-build', 'python3', 'pkgconf', 'libprotobuf-dev'],
+        command: [
+          "gn gen out --args='is_clang=false is_system_compiler=true skip_buildtools_check=true use_custom_libcxx=false perfetto_use_system_protobuf=true enable_perfetto_stderr_crash_dump=false'",
+          'ninja -C out -j$JOBS src/base:base',
+        ].join('; '),
+        products: 'out/obj/src/base/*.o',
       },
     },
     // Extensions of other languages

@@ -6,6 +6,8 @@ import { debianMirror, optionsFor, run } from '../../scripts/unpacked-packages.t
 import { cacheFolder } from '../lan/builds/debian-source.ts'
 
 const SUITE = 'trixie'
+/** Larger programs take many minutes. Debian lists the crates of optional features too: ripgrep has 131, and compiles 39. */
+const CRATES_MAX = 210
 const LISTS = join(cacheFolder(), `apt-${SUITE}`)
 
 /** Runs one of apt's programs on lists of its own, as if nothing were installed. */
@@ -43,10 +45,11 @@ export function debianCrate(name: string): string {
   if (!existsSync(kept))
     fillFolder(kept, (fresh) => {
       mkdirSync(fresh, { recursive: true })
-      apt(fresh, 'apt-get', 'source', '--download-only', name)
-      run(fresh, ['dpkg-source', '--no-check', '-x', ...globSync('*.dsc', { cwd: fresh }), 'tree'])
       const planned = apt(fresh, 'apt-get', 'build-dep', '--print-uris', '--no-install-recommends', '-qq', name)
       const crates = planned.match(/(?<= )librust-[^_]+/g) ?? []
+      if (crates.length > CRATES_MAX) throw new Error(`${name} needs ${crates.length} crates`)
+      apt(fresh, 'apt-get', 'source', '--download-only', name)
+      run(fresh, ['dpkg-source', '--no-check', '-x', ...globSync('*.dsc', { cwd: fresh }), 'tree'])
       if (crates.length > 0) apt(fresh, 'apt-get', 'download', ...crates)
       for (const file of globSync('*.deb', { cwd: fresh })) run(fresh, ['dpkg-deb', '-x', file, '.'])
       mkdirSync(join(fresh, 'usr/share/cargo/registry'), { recursive: true })

@@ -38,6 +38,7 @@ export async function prepare({ name, suite, part, cpuMaxSeconds }: Trial, folde
       if (bytes > DEPENDENCIES_MAX_BYTES) throw new PassedOver('its build dependencies are too large')
     }
     await step('its build dependencies cannot be installed', `apt-get -qq ${install}`)
+    if (part?.setup) await machine.mustRun(part.setup, { ...STEP, cwd: SOURCE })
     await machine.mustRun('rm /run/booted')
   } finally {
     await machine.stop()

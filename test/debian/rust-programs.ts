@@ -39,7 +39,7 @@ try {
 
 async function rebuild(name: string): Promise<string> {
   const source = debianCrate(name)
-  if (!existsSync(source)) return 'left out: it cannot be fetched'
+  if (!existsSync(source)) return 'left out: it is too large, or the mirror lacks it'
   const mesh = await (values.worker ? startKeyedMesh() : startOracleMesh('alone'))
   const project = new Workspace(root, mesh)
   try {

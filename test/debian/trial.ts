@@ -28,6 +28,8 @@ export interface PartialBuild {
   readonly needs: readonly string[]
   /** The members of the upstream archive to unpack, as patterns for tar, instead of the whole source package. */
   readonly unpack?: readonly string[]
+  /** A shell command that root runs once, in the unpacked source. */
+  readonly setup?: string
   /** A shell command. `$JOBS` is the number of jobs. */
   readonly command: string
   /** The files that are compared in place of binary packages, as shell patterns. */

@@ -35,7 +35,7 @@ interface ActionSources {
   readonly origins?: readonly string[] | undefined
 }
 
-interface JobSources {
+export interface JobSources {
   readonly call: Call
   readonly action?: ActionSources | undefined
 }

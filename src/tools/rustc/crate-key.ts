@@ -12,7 +12,7 @@ import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
 import type { ActionIdentity, Produced } from '../../scheduler/execution/action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { withoutTarget, withTarget } from './crate.ts'
+import { jobSources, withoutTarget, withTarget } from './crate.ts'
 import { FORMAT_OPTIONS } from './rustc-command.ts'
 import { keyedVariables } from './variables.ts'
 
@@ -118,8 +118,7 @@ function namesInOrder(path: string): readonly string[] {
 /** Follows the stored lists of inputs to the key under which this compile's result would be. */
 export async function findKey(components: RustcComponents, crate: Crate, signal: AbortSignal): Promise<CrateKey> {
   const { cache, privacy } = components
-  const { call, origins } = crate
-  const allowed = privacy.destinationsOf({ call, action: { command: call.hello, inputs: undefined, origins } })
+  const allowed = privacy.destinationsOf(jobSources(crate, crate.origins))
   const [where, sharing] = typeof allowed === 'string' ? (['here'] as const) : (['mesh', allowed] as const)
   let found = await keyOf(components, crate, [])
   for (let lists = 0; lists < LISTS_MAX && !cache.has(found.key); lists += 1) {

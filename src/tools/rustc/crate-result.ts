@@ -11,7 +11,7 @@ import type { DiagnosticsFormat } from '../../compiler/diagnostics/format.ts'
 import type { Produced } from '../../scheduler/execution/action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { withoutTarget, withTarget } from './crate.ts'
+import { jobSources, withoutTarget, withTarget } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
 import { CRATE_INPUTS_MAX, inputList, keyOf, splitInput } from './crate-key.ts'
 import type { DepInfo } from './dep-info.ts'
@@ -69,8 +69,8 @@ export function secretAmong(
   return namesOf(crate, inputs, 'variable').find((name) => mayBeSecret(treeFiles, crate.call.env, name))
 }
 
-function namesOf(crate: Crate, inputs: readonly CrateInput[], ...kinds: readonly string[]): readonly string[] {
-  return inputs.map((input) => splitInput(crate, input)).flatMap(([kind, name]) => (kinds.includes(kind) ? name : []))
+function namesOf(crate: Crate, inputs: readonly CrateInput[], wanted: string): readonly string[] {
+  return inputs.map((input) => splitInput(crate, input)).flatMap(([kind, name]) => (kind === wanted ? name : []))
 }
 
 /** Where to store the result of a compile that read `inputs` after missing at `looked`, or why it must not be stored. */
@@ -81,7 +81,7 @@ export async function placeInCache(
   { result, inputs }: { readonly result: CompileResult; readonly inputs: readonly CrateInput[] },
 ): Promise<Pick<Produced, 'identity' | 'inputList'> | Obstacle> {
   const { privacy } = components
-  const { call, targetFolder } = crate
+  const { targetFolder } = crate
   const contents = [...result.outputs.values(), result.stdout, result.stderr].map(asBuffer)
   const spellings = targetFolder === undefined ? [] : [targetFolder, realpathSync.native(targetFolder)]
   const sources = asBuffer(result.outputs.get(crate.command.outputs[0]) ?? result.stdout)
@@ -99,13 +99,9 @@ export async function placeInCache(
   if (!(await isUnchanged(components, crate, paths, namesOf(crate, inputs, 'names'))))
     return { reason: 'inputs-changed' }
 
-  const jobWith = (origins: readonly string[]) => ({
-    call,
-    action: { command: call.hello, inputs: undefined, origins },
-  })
-  const job = jobWith([...crate.origins, ...paths])
+  const job = jobSources(crate, [...crate.origins, ...paths])
   const list = isCovered ? undefined : inputList(looked, identity)
-  if (privacy.ofJob(jobWith(crate.origins)) === undefined) {
+  if (privacy.ofJob(jobSources(crate, crate.origins)) === undefined) {
     const reason = privacy.ofJob(job)
     if (reason !== undefined) return { reason }
     privacy.noteResults([identity.key, list?.key ?? []].flat(), job)

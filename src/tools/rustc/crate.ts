@@ -5,6 +5,7 @@ import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { TreeFile } from '../../compiler/trees/input-tree.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
+import type { JobSources } from '../../scheduler/privacy/privacy.ts'
 import type { RustcComponents } from './components.ts'
 import type { DepInfo } from './dep-info.ts'
 import type { Dependencies } from './dependencies.ts'
@@ -127,4 +128,9 @@ export async function findAssemblerInput(
   for (const path of [...sources, ...dependencies.files])
     if ((await includesFiles.of(inFolder(call.hello.cwd, path))) !== false) return path
   return undefined
+}
+
+/** What decides where a compile's data may go, if it is made from the files in `origins`. */
+export function jobSources({ call }: Crate, origins: readonly string[]): JobSources {
+  return { call, action: { command: call.hello, inputs: undefined, origins } }
 }

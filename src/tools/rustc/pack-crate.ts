@@ -9,7 +9,7 @@ import { slotFor } from '../../scheduler/calls/suspension.ts'
 import type { Packed } from '../../scheduler/remote/shipment.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { findAssemblerInput, outputPaths } from './crate.ts'
+import { findAssemblerInput, jobSources, outputPaths } from './crate.ts'
 import { listedInputs, secretAmong } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
@@ -39,10 +39,8 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const originals = await inputFiles(components, crate, info)
   if (originals === undefined) return 'extra-input'
   if (originals.length > COMPILE_FILES_MAX / 2 || totalBytes(originals) > INPUT_MAX_BYTES) return 'input-too-large'
-  const isPrivate = privacy.ofJob({
-    call,
-    action: { command: call.hello, inputs: undefined, origins: originals.map(({ path }) => path) },
-  })
+  const paths = originals.map(({ path }) => path)
+  const isPrivate = privacy.ofJob(jobSources(crate, paths))
   if (isPrivate !== undefined) return isPrivate
 
   // rustc does not resolve the paths of sources, so each goes where its path leads without symbolic links.

@@ -21,7 +21,7 @@ import { RemoteCrate } from './remote-crate.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { parseRustcCommand } from './rustc-command.ts'
 
-/** The first estimate, for a library of ripgrep with optimization. The size of a crate is not known before it is compiled. */
+/** A rough first estimate. The size of a crate is not known before it is compiled. */
 const COST: CostSample = { cpuMs: 2_000, bytes: 1, compiles: 1 }
 
 /** rustc as cargo calls it: each crate is one action. */

@@ -3,7 +3,7 @@ import type { TracedFile } from './traced-files.ts'
 /** What compilers may touch without it being an input, and why. Each pattern is matched against `USE PATH`. */
 const HARMLESS: readonly RegExp[] = [
   // The system's own libraries, and the loader's search for them. Those that hold clang's code are in its identity.
-  /\/(?!libclang|libLLVM)[^/]+\.so[.\d]*$|^missed .*\.so[.\d]*$| \/etc\/ld\.so\.| \/(?:proc|sys|dev)\//,
+  /\/(?!libclang|libLLVM)[^/]+\.so[.\d]*$|^missed .*\.so(?:\.\d[^/]*)?$| \/etc\/ld\.so\.| \/(?:proc|sys|dev)\//,
   // Locales and charsets only change diagnostics, which are replayed only in the format that they were made for.
   /\/locale(?:\/|\.alias$)|\/LC_\w+|\/gconv\//,
   // The time zone: a compile that may use the date has the date in its key, and one that may use the time is not cached.

@@ -1,6 +1,9 @@
-import { execFile } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
+
+export const NO_STRACE =
+  spawnSync('strace', ['-qq', '-o', '/dev/null', 'true']).status !== 0 && 'strace does not work here'
 
 /** A path that a program, or one of its children, has opened or looked for. */
 export interface TracedFile {

@@ -15,6 +15,7 @@ import { machineEnvironment } from './oracle-mesh.ts'
 import { type OracleRow, oracleTable } from './oracle-table.ts'
 import { ORACLE_LINKS, ORACLE_PROJECT } from './project.ts'
 import { MODULE_ROWS } from './rows-of-modules.ts'
+import { NO_STRACE } from './traced-files.ts'
 import { InputAudit } from './unaccounted-files.ts'
 
 /** Command lines for targets and sanitizers that the oracle's worker cannot be expected to have. */
@@ -68,8 +69,6 @@ const SAME_KIND = /^(-[DUIOo]|-W(?![alp],)|-std=|-f\w+-prefix-map=).*/s
 const MAY_READ = /^(?!-W$|-f(?:no-|diag|color|message|show)|-g(?!split|embed|$)|TERM|COL)/
 /** What is tried again with further versions and targets of a compiler. */
 const MAY_READ_MORE = /^(?:\.|-[mi]|-g$|--?(?:target|s|cov)|-no|-f(?:san|prof|lto|xray|openmp|exec|input))/
-
-const NO_STRACE = spawnSync('strace', ['-qq', '-o', '/dev/null', 'true']).status !== 0 && 'strace does not work here'
 
 suite('a compiler touches no file that its action does not account for', { skip: NO_STRACE, concurrency: 2 }, () => {
   const audit = new InputAudit(root)

@@ -95,6 +95,25 @@ suite('the cache for Rust', { skip }, () => {
     }
   })
 
+  test('a build script that compiles C sees the same variables, so switching to plain cargo rebuilds nothing', async () => {
+    const script = `fn main() {
+      for name in ["CC", "CFLAGS", "AR", "RUSTC_WRAPPER"] { println!("cargo:rerun-if-env-changed={name}"); }
+      let build = "cc -c src/n.c -o $OUT_DIR/n.o && ar rcD $OUT_DIR/libn.a $OUT_DIR/n.o";
+      assert!(std::process::Command::new("sh").args(["-c", build]).status().unwrap().success());
+      println!("cargo:rustc-link-lib=static=n\\ncargo:rustc-link-search=native={}", std::env::var("OUT_DIR").unwrap()); }`
+    const project = workspace()
+      .crate('top', 'extern "C" { pub fn n(); }')
+      .write('top/build.rs', script)
+      .write('top/src/n.c', 'void n(void) {}')
+    await project.expectAlike([
+      { 'top/build.rs': 'links', 'src/n.c': LOCAL, top: 'extra-input' },
+      { 'top/build.rs': 'cache', 'src/n.c': 'cache', top: 'cache' },
+    ])
+    assert.match((await project.run('cargo build -v')).stderr, /Fresh top/)
+    await project.fromScratch('cargo build')
+    assert.match((await project.run('hgbuild cargo build -v')).stderr, /Fresh top/)
+  })
+
   test('a file that only the assembler reads is an input', async () => {
     const project = workspace().crate('top', 'std::arch::global_asm!(".incbin \\"blob\\"");')
     for (const blob of ['one.', 'two.'])
@@ -161,12 +180,15 @@ suite('the cache for Rust', { skip }, () => {
     assert.equal((await project.run('grep -r -l -D skip "$TOKEN" "$HG_HOME"')).stdout, '')
   })
 
-  test('check, test, make and the wrappers', async () => {
+  test('check, test, make, CMake and the wrappers', async () => {
     const project = workspace()
       .crate('top', 'fn main() {} #[test] fn passes() {}')
       .write('Makefile', 'all:\n\t+@cargo check -q\n')
     await project.expectAlike([{ top: LOCAL }], 'cargo check -q')
     await project.expectAlike([{ top: 'cache' }], 'make -j2')
+    const target = `find_program(CARGO cargo)\nadd_custom_target(rust ALL \${CARGO} check -q)`
+    await project.write('CMakeLists.txt', `project(top NONE)\n${target}\n`).run('cmake -B build')
+    await project.expectAlike([{ top: 'cache' }], 'cmake --build build')
     // At a terminal, cargo passes its width on.
     await project.expectAlike([{ top: 'cache' }], "script -qec 'stty cols 77; cargo check -q' /dev/null")
     await project.expectAlike([{ top: 'cache' }], 'cargo check -q', 'RUSTC_WRAPPER=hgbuild')

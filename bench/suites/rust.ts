@@ -1,0 +1,135 @@
+import { appendFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { installRust } from '../../scripts/rust-toolchain.ts'
+import { installStorageTools } from '../../scripts/storage-tools.ts'
+import { debianCrate } from '../../test/debian/debian-crates.ts'
+import type { Host } from '../../test/lab/host.ts'
+import { copyTree } from '../../test/lan/builds/debian-source.ts'
+import { hybridgridCargo, plainCargo, sccacheCargo } from '../contenders/cargo.ts'
+import type { Contender, Deployed, Field } from '../contenders/contender.ts'
+import type { Expected } from '../fault.ts'
+import { onField } from '../field.ts'
+import { MACHINE_SHARE, MACHINES } from '../main-suites/main-suite.ts'
+import type { Run, Table } from '../results.ts'
+import type { Suite } from '../suite.ts'
+import { type BuildWork, buildUntimed, timeBuild } from '../timing/timed-build.ts'
+
+interface Program {
+  readonly name: string
+  readonly sourcePackage: string
+  /** The source that is edited. */
+  readonly main: string
+}
+
+export const RUST_STEPS = {
+  alone: 'first build, without peers',
+  mesh: 'first build, on three machines',
+  clean: 'after `cargo clean`',
+  checkout: 'in a second checkout',
+  edit: 'debug build after editing one source',
+} as const
+type Step = keyof typeof RUST_STEPS
+
+const RELEASE = ['cargo', 'build', '--release', '-j6']
+const DEBUG = ['cargo', 'build', '-j6']
+const EDITS_PER_ROUND = 5
+/** Both programs have more than twice as many libraries. */
+const CRATES_MIN = 10
+
+/** A contender on one machine. */
+interface Builder {
+  readonly name: string
+  readonly host: Host
+  readonly deployed: Deployed
+}
+
+interface Measured {
+  readonly step: Step
+  readonly contender: string
+  readonly run: Run
+}
+
+export const RUST_SUITES: readonly Suite[] = [
+  { name: 'ripgrep', sourcePackage: 'rust-ripgrep', main: 'crates/core/main.rs' },
+  { name: 'fd', sourcePackage: 'rust-fd-find', main: 'src/main.rs' },
+].map((program) => ({
+  name: `rust-${program.name}`,
+  title: `Rust: ${program.name}`,
+  question: `\`${RELEASE.join(' ')}\` of Debian 13's ${program.name}, on machines of ${MACHINE_SHARE} core. The tools' single-machine release builds run at the same time, each on its own machine. Each round has ${EDITS_PER_ROUND} alternating edits.`,
+  rounds: { full: 3, quick: 1 },
+  contenders: [plainCargo, sccacheCargo, hybridgridCargo],
+  packages: { 'dpkg-source': 'dpkg-dev' },
+  run: ({ rounds, say }) =>
+    onField({ hosts: MACHINES, quota: MACHINE_SHARE, jobs: 2 }, async function* (_, field) {
+      if (!installRust() || !installStorageTools()) throw new Error('Rust or sccache cannot be installed')
+      const measured: Measured[] = []
+      for (let round = 0; round < rounds; round++) {
+        for await (const each of measureRound(field, program)) {
+          say(`${each.contender}, ${RUST_STEPS[each.step]}: ${each.run.value} s`)
+          measured.push(each)
+        }
+      }
+      yield* tablesOf(measured)
+    }),
+}))
+
+async function* measureRound(field: Field, { sourcePackage, main }: Program): AsyncIterable<Measured> {
+  const source = debianCrate(sourcePackage)
+  const checkout = (name: string): BuildWork => {
+    const tree = join(field.shared, name)
+    return { tree, command: RELEASE, reset: () => copyTree(source, tree) }
+  }
+  const alone = (contender: Contender, client = field.client) => start(contender, { ...field, client, workers: [] })
+  const plain = await alone(plainCargo, field.workers[0])
+  const sccache = await alone(sccacheCargo, field.workers[1])
+  const ours = await alone(hybridgridCargo)
+  const caches = [sccache, ours]
+  const hits = { hits: CRATES_MIN }
+
+  const first = await Promise.all([plain, ...caches].map((each) => time('alone', each, checkout(each.name))))
+  yield* first
+  const debug = checkout('debug')
+  const [second] = await Promise.all([
+    Promise.all(caches.map((each) => time('checkout', each, checkout(`${each.name}-2`), hits))),
+    buildUntimed(plain.host, plain.deployed.inside(DEBUG), debug),
+  ])
+  yield* second
+  yield* await Promise.all(caches.map((each) => time('clean', each, checkout(each.name), hits)))
+  const edited = { ...debug, command: DEBUG, reset: () => appendFile(join(debug.tree, main), '// An edit\n') }
+  for (let edit = 0; edit < EDITS_PER_ROUND; edit++)
+    for (const each of [{ ...plain, host: ours.host }, ours]) yield await time('edit', each, edited)
+  for (const { deployed } of caches) await deployed.stop()
+
+  const mesh = await start(hybridgridCargo, field)
+  yield await time('mesh', mesh, checkout('mesh'), { remote: CRATES_MIN })
+  yield* first.filter(({ contender }) => contender === plain.name).map((each) => ({ ...each, step: 'mesh' as const }))
+  await mesh.deployed.stop()
+}
+
+async function start(contender: Contender, field: Field): Promise<Builder> {
+  const deployed = await contender.start(field)
+  if (typeof deployed === 'string') throw new Error(deployed)
+  return { name: contender.name, host: field.client, deployed }
+}
+
+async function time(
+  step: Step,
+  { name, host, deployed }: Builder,
+  work: BuildWork,
+  expected: Expected = {},
+): Promise<Measured> {
+  const { seconds, clientCpu } = await timeBuild(deployed, work, { host, hosts: [host], options: [], expected })
+  return { step, contender: name, run: { ...seconds, cpu: [clientCpu.value] } }
+}
+
+function tablesOf(measured: readonly Measured[]): readonly Table[] {
+  return Object.entries(RUST_STEPS).map(([wanted, title]) => {
+    const ofStep = measured.filter(({ step }) => step === wanted)
+    const rows = [...Map.groupBy(ofStep, ({ contender }) => contender)].map(([contender, own]) => ({
+      contender,
+      runs: own.map(({ run }) => run),
+      missing: null,
+    }))
+    return { title, unit: 's', rows, notes: [], at: null }
+  })
+}
