@@ -33,6 +33,8 @@ case $copies in
     [ -r /etc/machine-id ] && read -r machine </etc/machine-id
     if ! [ -x "$package/dist/launcher" ] && ! find_copy; then
       find_node
+      # Only on a terminal, because a configure script takes any message for a failed test.
+      [ -t 2 ] && echo 'hybridgrid: compiling the launcher for this machine; this is done once and takes a few seconds' >&2
       "$node" "$package/bin/build-copy.js" "$package" "$copies" "$machine" </dev/null >/dev/null 2>&1
       find_copy
     fi

@@ -21,7 +21,7 @@ export function writeManPages(folder: string): void {
 
 function hybridgridPage(): string {
   return page('hybridgrid', {
-    NAME: ['hybridgrid, hg \\- compile C and C++ on all machines of a local network'],
+    NAME: ['hybridgrid, hg \\- compile C, C++ and Rust on all machines of a local network'],
     SYNOPSIS: [roff('`hybridgrid` COMMAND [OPTIONS]'), '.br', roff('`hg` COMMAND [OPTIONS]')],
     DESCRIPTION: paragraphs(
       'Each machine runs a node, a background process that compiles for the other machines. The nodes find each other and form a mesh. This command starts, configures and inspects the node; `hgbuild`(1) runs a build on the mesh.',
@@ -40,13 +40,13 @@ function hgbuildPage(): string {
     NAME: ['hgbuild \\- run a build with all machines of a hybridgrid mesh'],
     SYNOPSIS: [roff('`hgbuild` [OPTIONS] COMMAND [ARGUMENTS]')],
     DESCRIPTION: paragraphs(
-      'Runs COMMAND, such as make, ninja or a compiler, and sends its C and C++ compiles to other machines or takes their results from the cache. What no other machine can compile is compiled locally. After a build, a summary says where the compiles ran.',
+      'Runs COMMAND, such as make, ninja, cargo or a compiler, and sends its compiles to other machines or takes their results from the cache. What no other machine can compile is compiled locally. After a build, a summary says where the compiles ran.',
       'If no node is running on this machine, `hgbuild` starts one, which stops after 15 idle minutes.',
     ),
     OPTIONS: [
       ...buildEntries().flatMap(entryItem),
-      ...item('--help, -h', 'Prints a list of the options.'),
-      ...item('--version', 'Prints the version.'),
+      ...item('--help, -h', 'Print a list of the options.'),
+      ...item('--version', 'Print the version.'),
     ],
     ENVIRONMENT: variableEntries().flatMap(entryItem),
     'EXIT STATUS': paragraphs('That of COMMAND.'),

@@ -35,6 +35,9 @@ export interface Command {
   run(call: Call, context: Context): Promise<ExitCode>
 }
 
+/** Commands by the heading under which the help lists them. */
+export type CommandSections = Readonly<Record<string, readonly Command[]>>
+
 /** The parsed arguments of a command. Flags that were not given are undefined. */
 export interface Call {
   readonly flags: Readonly<Record<string, unknown>>

@@ -1,4 +1,4 @@
-import type { Command } from './command.ts'
+import type { Command, CommandSections } from './command.ts'
 import { cacheClear, cacheStats, cacheVerify } from './commands/cache.ts'
 import { cacheExport, cacheImport } from './commands/cache-archive.ts'
 import { cacheFlush } from './commands/cache-flush.ts'
@@ -27,47 +27,26 @@ import { uninstall } from './commands/uninstall.ts'
 import { watch } from './commands/watch.ts'
 import { why } from './commands/why.ts'
 
+export const SECTIONS: CommandSections = {
+  'Run a node': [nodeStart, nodeStop, nodeStatusCommand, nodeLogs, serviceInstall, serviceRemove, serviceStatus],
+  'See what happens': [peers, top, watch, statsCommand, jobs, toolchains],
+  'Find a problem': [why, doctor, selftest],
+  'Manage the cache': [cacheStats, cacheVerify, cacheClear, cacheFlush, cacheExport, cacheImport],
+  'Choose who takes part': [
+    meshInvite,
+    meshJoin,
+    meshKeyNew,
+    meshKeyShow,
+    meshKeyRotate,
+    peerBlock,
+    peerUnblock,
+    networkList,
+    networkTrust,
+    networkForget,
+  ],
+  'Keep a project private': [localOnlyOn, localOnlyOff, localOnlyStatus],
+  'Set up this machine': [configSet, configGet, configUnset, configList, completionOf(() => COMMANDS), uninstall],
+}
+
 /** All `hg` commands, in the order in which the help lists them. */
-export const COMMANDS: readonly Command[] = [
-  nodeStart,
-  nodeStop,
-  nodeStatusCommand,
-  nodeLogs,
-  configSet,
-  configGet,
-  configUnset,
-  configList,
-  serviceInstall,
-  serviceRemove,
-  serviceStatus,
-  peers,
-  peerBlock,
-  peerUnblock,
-  top,
-  watch,
-  statsCommand,
-  jobs,
-  why,
-  cacheStats,
-  cacheVerify,
-  cacheClear,
-  cacheFlush,
-  cacheExport,
-  cacheImport,
-  toolchains,
-  meshInvite,
-  meshJoin,
-  localOnlyOn,
-  localOnlyOff,
-  localOnlyStatus,
-  meshKeyNew,
-  meshKeyShow,
-  meshKeyRotate,
-  networkList,
-  networkTrust,
-  networkForget,
-  doctor,
-  selftest,
-  uninstall,
-  completionOf(() => COMMANDS),
-]
+export const COMMANDS: readonly Command[] = Object.values(SECTIONS).flat()

@@ -2,9 +2,9 @@ import { isNodeStatus } from '../status/snapshot.ts'
 import type { Context } from './command.ts'
 import { printError } from './command-error.ts'
 import { type CommandName, namingTerminal } from './command-name.ts'
-import { COMMANDS } from './commands.ts'
+import { COMMANDS, SECTIONS } from './commands.ts'
 import { EXIT, type ExitCode } from './exit-codes.ts'
-import { commandHelp, groupHelp } from './help.ts'
+import { commandHelp, groupHelp, mainHelp } from './help.ts'
 import { olderNodeNotice } from './nodes/older-node.ts'
 import { packageVersion } from './package-folder.ts'
 import { findCommand, parseCall } from './parse-command.ts'
@@ -26,8 +26,8 @@ export async function runHg(
     const found = findCommand(COMMANDS, asksForHelp ? argv.slice(1) : argv)
     if ('group' in found) {
       const asked = asksForHelp || argv.slice(found.group.length).some((word) => word === '--help' || word === '-h')
-      if (asked) terminal.out(named(groupHelp(COMMANDS, found.group)))
-      else terminal.err(named(groupHelp(COMMANDS, found.group)))
+      const help = found.group.length === 0 ? mainHelp(SECTIONS, name()) : groupHelp(COMMANDS, found.group)
+      terminal[asked ? 'out' : 'err'](named(help))
       return asked ? EXIT.ok : EXIT.usage
     }
     const call = parseCall(found.command, found.rest)

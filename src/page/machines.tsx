@@ -2,7 +2,7 @@ import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
 import { busySlots, jobsOn } from '../status/machine-jobs.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
-import { dayAndTime, span } from './labels.ts'
+import { counted, dayAndTime, span } from './labels.ts'
 import type { Mesh } from './store.ts'
 
 /** The number of file names shown per machine. */
@@ -12,7 +12,7 @@ const FILES_SHOWN = 3
 export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: Mesh }) {
   return (
     <section class="card" aria-labelledby="details-title">
-      <h2 id="details-title">Machines in detail</h2>
+      <h2 id="details-title">Machines</h2>
       <table>
         <thead>
           <tr>
@@ -75,15 +75,17 @@ function Compilers({ toolchains }: Pick<WorkerStatus, 'toolchains'>) {
   const targets = [...new Set(toolchains.map(({ target }) => target))]
   const versionsFor = (target: string) =>
     new Set(toolchains.filter((each) => each.target === target).map(({ version }) => version))
+  const count = targets.reduce((sum, target) => sum + versionsFor(target).size, 0)
   return (
-    <>
+    <details>
+      <summary>{counted(count, 'compiler')}</summary>
       {targets.map((target) => (
         <Fragment key={target}>
           {[...versionsFor(target)].join(', ')}
           <small>for {target}</small>
         </Fragment>
       ))}
-    </>
+    </details>
   )
 }
 

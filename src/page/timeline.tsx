@@ -95,7 +95,7 @@ export function Timeline({ mesh }: { readonly mesh: Mesh }) {
   return (
     <section class="card" aria-labelledby="machines-title">
       <header class="row">
-        <h2 id="machines-title">Machines</h2>
+        <h2 id="machines-title">Timeline</h2>
         <Legend />
         <fieldset class="buttons" aria-label="Time shown">
           <button type="button" onClick={() => move(-0.5)} aria-label="Earlier">
@@ -188,7 +188,7 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
   const renderItem: CustomSeriesRenderItem = (params, api) => {
     const bar = bars[params.dataIndex]
     if (bar === undefined) return null
-    const [x = 0, y = 0] = api.coord([bar.from, api.value(2)])
+    const [x = 0, y = 0] = api.coord([Math.max(from, bar.from), api.value(2)])
     const [end = 0] = api.coord([bar.to, api.value(2)])
     const wide = Math.max(2, end - x - 1)
     const label = wide > 40 && row >= 14 ? (bar.label.split('/').at(-1) ?? '') : ''
@@ -241,7 +241,8 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
       axisTick: { show: false },
       axisLine: { show: false },
       axisLabel: { show: false },
-      splitLine: { show: false },
+      // A line above the first row of each machine.
+      splitLine: { show: true, interval: (index: number) => lanes[index]?.row === 0, lineStyle: { color: muted } },
     },
     series: [
       {

@@ -16,7 +16,7 @@ interface ReasonText {
 
 const NO_ACTION = 'No action needed.'
 const HARMLESS = 'No action needed: this is quick, or can only run locally.'
-const NOT_YET = 'No action needed: such compiles always run locally.'
+const NOT_YET = 'No action needed: docs/compiler-support.md says which of these compiles peers can take.'
 
 const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   'not-a-compile': { brief: 'links and queries', one: 'link or query', remedy: HARMLESS },
@@ -27,7 +27,7 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy: 'Compile each source in a separate call, as make does by default.',
   },
   'no-database-entry': {
-    brief: 'not once in the compilation database',
+    brief: 'missing or repeated in the compilation database',
     remedy: 'Give each source exactly one entry in compile_commands.json, or pass its flags after `--`.',
   },
   'tidy-config': {
@@ -307,7 +307,7 @@ export const REMOTE_EXPLANATION = 'of all machines with this compiler, it was ex
 /** Why a link was not looked up in the cache. */
 const UNCACHED_LINK = {
   why: 'it is quick, its inputs are not all known, or caching is off',
-  remedy: 'Only slow links and those with -flto are cached, on Linux; see docs/cache.md.',
+  remedy: 'Only slow links and those with -flto are cached, on Linux and macOS; see docs/cache.md.',
 }
 
 /** A short label for a local reason. An unknown code, from a newer version, is shown with spaces for its dashes. */

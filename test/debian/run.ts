@@ -23,6 +23,7 @@ const { values, positionals: names } = parseArgs({
     sample: { type: 'string' },
     seed: { type: 'string', default: String(DEFAULT_SAMPLE.seed) },
     minutes: { type: 'string', default: 'Infinity' },
+    'cpu-seconds': { type: 'string', default: '60' },
     'at-once': { type: 'string', default: String(availableParallelism()) },
     alone: { type: 'boolean', default: false },
     chosen: { type: 'boolean', default: false },
@@ -38,7 +39,7 @@ async function main(): Promise<number> {
     console.error(`error: cannot rebuild packages: ${missing}`)
     return 2
   }
-  const drawn = await drawTrials(Number(values.seed))
+  const drawn = await drawTrials(Number(values.seed), Number(values['cpu-seconds']))
   await bareSystem()
   const named = names.map((name) => [...CHOSEN, ...drawn].find((trial) => trial.name === name) ?? unknown(name))
   const chosen = names.length > 0 ? named : values.sample === undefined ? CHOSEN : []

@@ -36,13 +36,11 @@ export interface PartialBuild {
   readonly products: string
 }
 
-const DRAWN_CPU_MAX_SECONDS = 60
-
 /** All small packages in the order of a seed. A package's place and conditions do not depend on the rest of the archive. */
-export async function drawTrials(seed: number): Promise<readonly Trial[]> {
+export async function drawTrials(seed: number, cpuMaxSeconds: number): Promise<readonly Trial[]> {
   const trials: Trial[] = []
   for (const suite of SUITES) {
-    const all = (await smallPackages(suite)).map((name) => drawTrial(seed, name))
+    const all = (await smallPackages(suite)).map((name) => ({ ...drawTrial(seed, name), cpuMaxSeconds }))
     trials.push(...all.filter((trial) => trial.suite === suite))
   }
   const places = new Map(trials.map((trial) => [trial, sha256(Buffer.from(`${seed} ${trial.name}`))]))
@@ -62,7 +60,6 @@ export function drawTrial(seed: number, name: string): Trial {
     jobs: random.pick([1, 4]),
     asUser: random.float() < 0.5,
     bareWorker: random.float() < 0.45,
-    cpuMaxSeconds: DRAWN_CPU_MAX_SECONDS,
   }
 }
 

@@ -138,7 +138,11 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     const facts = { os: 'linux', arch: 'x64', running: 0, load: 0, upMs: 1, toolchains }
     const machines = Object.entries(slots).map(([name, slots]) => ({ id: name, name, slots, ...facts }))
     const page = await openWith(1280, '', { '/events': { now: Date.now(), nodes: machines, activity: [] } })
-    await says(page, 'for aarch64-linux-gnu')
+    const target = page.getByText('for aarch64-linux-gnu').first()
+    await says(page, '22 compilers')
+    assert.equal(await target.isVisible(), false)
+    await page.getByText('22 compilers').first().click()
+    assert.equal(await target.isVisible(), true)
     for (const width of [1280, 780, 390]) {
       await page.setViewportSize({ width, height: 800 })
       const overflows = `[...document.querySelectorAll('table')].some((each) => each.offsetWidth > each.parentNode.clientWidth)`

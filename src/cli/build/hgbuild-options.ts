@@ -1,10 +1,11 @@
 import { nearest } from '../../base/nearest.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { readTarget, TARGET_NAMES, type Target } from '../../compiler/targets.ts'
+import { HELP_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EQUIVALENTS } from '../equivalents.ts'
 import { EXIT } from '../exit-codes.ts'
-import { textTable } from '../terminal/text-table.ts'
+import { firstSentence, helpTable } from '../help.ts'
 import { TARGET_OPTION } from './target-option.ts'
 
 /** One option of `hgbuild`. */
@@ -15,64 +16,103 @@ interface BuildOption {
   /** The variable's value, for an option that takes no argument. */
   readonly value?: string
   readonly argument?: { readonly name: string; readonly parse: (value: string, cwd: string) => string | undefined }
+  /** Markdown, for the manual and the man page. `--help` shows its first sentence. */
   readonly help: string
 }
 
 /** The options of `hgbuild`, apart from `--target`, which has no variable. */
 export const OPTIONS: readonly BuildOption[] = [
-  { names: ['--no-remote'], variable: 'HG_REMOTE', value: 'off', help: 'send nothing to other machines' },
-  { names: ['--no-cache'], variable: 'HG_CACHE', value: 'off', help: 'ignore cached results' },
+  {
+    names: ['--no-remote'],
+    variable: 'HG_REMOTE',
+    value: 'off',
+    help: 'Compile on this machine only, and [send nothing](usage.md#local-only-projects) to other machines. The local cache still works.',
+  },
+  {
+    names: ['--no-cache'],
+    variable: 'HG_CACHE',
+    value: 'off',
+    help: 'Compile every file, even if the cache has its result.',
+  },
   {
     names: ['--recache'],
     variable: 'HG_CACHE',
     value: 'replace',
-    help: 'compile again and replace the cached results in the whole mesh',
+    help: 'Compile every file, and [replace its cached result](cache.md#removing-a-wrong-result) in the whole mesh. Use it if you suspect that a cached result is wrong.',
   },
   {
     names: ['--verify'],
     variable: 'HG_VERIFY',
     value: 'on',
-    help: 'compare every remote or cached result with a local compile, and report differences',
+    help: 'Also compile each file locally, and [report any difference](cache.md#checking-results) from the result of the other machine or the cache.',
   },
   {
     names: ['--compatible'],
     variable: 'HG_COMPATIBLE',
     value: 'on',
-    help: 'also use other builds of your clang’s LLVM version; their objects are valid but not byte-equal',
+    help: 'Also use machines that have [another build of the same major version of clang](compatible.md), whose objects are valid but not the same as local ones. This is how Linux machines help a Mac.',
   },
-  { names: ['--no-compatible'], variable: 'HG_COMPATIBLE', value: 'off', help: 'use identical compilers only' },
+  {
+    names: ['--no-compatible'],
+    variable: 'HG_COMPATIBLE',
+    value: 'off',
+    help: 'Use only compilers that are identical to yours, even if the node has the setting `compatible`.',
+  },
   {
     names: ['--no-fallback'],
     variable: 'HG_FALLBACK',
     value: 'off',
-    help: 'fail if no other machine can compile, instead of compiling locally (for tests)',
+    help: 'Fail with exit code 111 if no other machine can compile a file, instead of compiling it locally. This is meant for tests.',
   },
   {
     names: ['--strict-jobs'],
     variable: 'HG_LEND_JOBS',
     value: 'off',
-    help: 'do not give ninja a -j that fits the mesh when it has none',
+    help: 'Leave the number of jobs to ninja. Normally, ninja without `-j` [is given one](usage.md#jobs) that fits the mesh.',
   },
   {
     names: ['--trace'],
     variable: 'HG_TRACE',
     argument: { name: 'FILE', parse: (value, cwd) => (value === '' ? undefined : resolveUserPath(cwd, value)) },
-    help: 'write a timeline of the build for ui.perfetto.dev or chrome://tracing',
+    help: 'Write a timeline of the build to FILE, which shows what each machine compiled when. Open it in Perfetto or `chrome://tracing`.',
   },
   {
     names: ['--compile-commands'],
     variable: 'HG_COMPILE_COMMANDS',
     argument: { name: 'FILE', parse: (value, cwd) => (value === '' ? undefined : resolveUserPath(cwd, value)) },
-    help: 'write a compile_commands.json for clangd and other tools',
+    help: "Record the build's compiles in FILE, a `compile_commands.json` for clangd and other tools. Entries from earlier builds stay as long as their source exists.",
   },
   {
     names: ['--no-progress'],
     variable: 'HG_PROGRESS',
     value: 'off',
-    help: 'do not show a progress line on the terminal',
+    help: 'Hide the progress line that `hgbuild` shows on a terminal.',
   },
-  { names: ['--quiet', '-q'], variable: 'HG_QUIET', value: '1', help: 'suppress messages from hgbuild itself' },
-  { names: ['-v', '--verbose'], variable: 'HG_VERBOSE', value: '1', help: 'print more messages' },
+  {
+    names: ['--quiet', '-q'],
+    variable: 'HG_QUIET',
+    value: '1',
+    help: "Hide the messages of `hgbuild` itself, including the summary. The build's own output stays.",
+  },
+  {
+    names: ['-v', '--verbose'],
+    variable: 'HG_VERBOSE',
+    value: '1',
+    help: 'Print more about the node and about where a single compile ran.',
+  },
+]
+
+/** The options as the help and the manual show them. */
+export const BUILD_FLAGS: readonly { readonly usage: string; readonly variable?: string; readonly help: string }[] = [
+  ...OPTIONS.map(({ names, variable, value, argument, help }) => ({
+    usage: [names.join(', '), ...(argument ? [argument.name] : [])].join(' '),
+    variable: `${variable}=${value ?? argument?.name}`,
+    help,
+  })),
+  {
+    usage: `${TARGET_OPTION}=PLATFORM`,
+    help: 'Build [for another platform](usage.md#programs-for-other-machines), such as `arm64` or `windows`, with a local cross compiler or on a machine of that platform.',
+  },
 ]
 
 export const BUILD_OPTION_NAMES: readonly string[] = [
@@ -133,19 +173,16 @@ export function parseHgbuild(argv: readonly string[], cwd: string): HgbuildCall 
 }
 
 export function hgbuildHelp(): string {
-  const rows = OPTIONS.map(({ names, argument, help }) => [
-    `  ${names.join(', ')}${argument === undefined ? '' : ` ${argument.name}`}`,
-    help,
-  ])
+  const rows = BUILD_FLAGS.map(({ usage, help }) => [usage, firstSentence(help)] as const)
   return `hgbuild: run a build with all machines of the mesh
 
-Usage: hgbuild [OPTIONS] COMMAND ARGS...     hgbuild make, hgbuild ninja, hgbuild ./build.sh
+Usage: hgbuild [OPTIONS] COMMAND ARGS...     hgbuild make, hgbuild ninja, hgbuild cargo build
        hgbuild [OPTIONS] COMPILER ARGS...    hgbuild cc -c hello.c; also as CC="hgbuild gcc"
 
-${textTable([...rows, [`  ${TARGET_OPTION}=${TARGET_NAMES}`, 'build for another platform'], ['  --help, -h', 'print this help'], ['  --version', 'print the version']])}
-The build has the same results and exit code as without hgbuild. If no local node is running, one is started in the
-background; it stops after 15 idle minutes. The command runs once, as typed. Only ninja without -j gets one, if
-the mesh has more slots than ninja would use.
+${helpTable([...rows, [HELP_FLAG.usage, HELP_FLAG.help], ['--version', 'print the version']])}
+The command runs once, as typed, with the same results and exit code as without hgbuild. Only ninja
+without -j gets one, if the mesh has more slots than ninja would use. If no local node is running,
+one is started in the background; it stops after 15 idle minutes.
 `
 }
 

@@ -16,7 +16,7 @@ export const localOnlyOn: Command = {
   words: ['local-only', 'on'],
   summary: 'keep a project on this machine in every build',
   notes: `Creates ${MARKER_NAME} in DIR; by default at the root of the current repository or source tree.`,
-  argument: 'DIR',
+  argument: '[DIR]',
   flags: [],
   run: async (call, context) => {
     const folder = folderOf(call, context)
@@ -31,7 +31,7 @@ export const localOnlyOn: Command = {
 export const localOnlyOff: Command = {
   words: ['local-only', 'off'],
   summary: 'let other machines compile a project again',
-  argument: 'DIR',
+  argument: '[DIR]',
   flags: [],
   run: async (call, context) => {
     const folder = folderOf(call, context)
@@ -52,7 +52,7 @@ export const localOnlyOff: Command = {
 export const localOnlyStatus: Command = {
   words: ['local-only', 'status'],
   summary: 'show whether a directory is marked local-only',
-  argument: 'DIR',
+  argument: '[DIR]',
   flags: [JSON_FLAG],
   run: async (call, context) => {
     const [marker = null] = markersOver(files, folderOf(call, context))

@@ -13,7 +13,7 @@ export const meshKeyRotate: Command = {
   words: ['mesh', 'key', 'rotate'],
   summary: 'replace the key on all machines that are online, to shut out a lost one',
   notes:
-    'Lists the machines that would get the new key, and asks before it sends it. Whoever has the old key can join\n' +
+    'Lists the machines that would get the new key, and asks before it sends it. Whoever has the old key can join ' +
     'under any name, so exclude every machine that you do not recognize. Blocked machines are always excluded.',
   flags: [
     {
@@ -46,8 +46,8 @@ export const meshKeyRotate: Command = {
     terminal.out(reportText(plan, report.deliveries))
     await untilRestarted({ ...context, ask }, status)
     terminal.err(
-      'to invite a machine, run `hg mesh invite` here and `hg mesh join CODE --replace` there\n' +
-        'machines that keep the old key still work with the excluded ones\n' +
+      'to invite a machine, run `hg mesh invite` here and `hg mesh join CODE --replace` there ' +
+        'machines that keep the old key still work with the excluded ones ' +
         'also update any copy of the key, such as a CI secret, from `hg mesh key show`\n',
     )
     return EXIT.ok

@@ -18,8 +18,8 @@ import { makeStateDirectory } from '../nodes/state-directory.ts'
 import { textTable } from '../terminal/text-table.ts'
 
 const NOTES =
-  'NETWORK is an id, interface or subnet from `hg network list`; the default is every network that this machine\n' +
-  'is on. Without a mesh key, any machine on a trusted network can join the mesh. Elsewhere the node deals only\n' +
+  'NETWORK is an id, interface or subnet from `hg network list`; the default is every network that this machine ' +
+  'is on. Without a mesh key, any machine on a trusted network can join the mesh. Elsewhere the node deals only ' +
   'with peers that it has met on a trusted network, and with those named by --peer.'
 
 export const networkTrust: Command = {

@@ -14,7 +14,7 @@ export const nodeStart: Command = {
   words: ['node', 'start'],
   summary: 'join the mesh and offer this machine’s cores',
   notes:
-    'Every option can also be set in config.toml in the state directory (`hg config set slots 4`) or in the\n' +
+    'Every option can also be set in config.toml in the state directory (`hg config set slots 4`) or in the ' +
     'environment (HG_SLOTS=4, HG_MDNS=off). The command line overrides the environment, which overrides the file.\n' +
     'HG_HOME sets the state directory. To run several nodes on one machine, give each its own.',
   flags: [

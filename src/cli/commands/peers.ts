@@ -13,6 +13,7 @@ import { askLost, lostNotice } from '../lost-notices.ts'
 import { askNetworks, untrustedNotice } from '../network-notices.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { type Cell, textTable } from '../terminal/text-table.ts'
+import { wrap } from '../terminal/wording.ts'
 
 /** Nodes announce themselves once a second, so refreshing faster shows nothing new. */
 const WATCH_MS = 1_000
@@ -109,7 +110,7 @@ export function peersTable(
     return textTable([head, ...rows.map((row, index) => [...row, compilers[index] ?? ''])])
   }
   return lines
-    .flatMap((line, index) => [line, ...wrapped(compilers[index - 1] ?? '', columns)])
+    .flatMap((line, index) => [line, ...wrap(compilers[index - 1] ?? '', columns - 4).map((each) => `    ${each}`)])
     .map((line) => `${line}\n`)
     .join('')
 }
@@ -131,17 +132,6 @@ function rowOf(worker: WorkerStatus, paint: Paint): readonly Cell[] {
     latencyMs === null ? '-' : `${latencyMs.toFixed(1)} ms`,
     role,
   ]
-}
-
-/** Wraps and indents text to `columns`. A longer word is not broken. */
-function wrapped(text: string, columns: number): readonly string[] {
-  const lines: string[] = []
-  for (const word of text.split(' ').filter((each) => each !== '')) {
-    const last = lines.at(-1)
-    if (last !== undefined && last.length + 1 + word.length <= columns) lines[lines.length - 1] = `${last} ${word}`
-    else lines.push(`    ${word}`)
-  }
-  return lines
 }
 
 type Toolchains = WorkerStatus['toolchains']

@@ -46,9 +46,7 @@ export const selftest: Command = {
     },
   ],
   trailing: 'COMMAND',
-  notes: `Prints one column per peer, and for each failed check the reason and what to do. Exits with 1 if a check fails or
-there is no peer. If no node runs on this machine, one is started for the test. A peer that has only another clang
-is tested as with \`hgbuild --compatible\`, so programs that it compiled run on this machine.
+  notes: `Prints one column per peer, and for each failed check the reason and what to do. Exits with 1 if a check fails or there is no peer. If no node runs on this machine, one is started for the test. A peer that has only another clang is tested as with \`hgbuild --compatible\`, so programs that it compiled run on this machine.
 
 Example: hg selftest --project ~/src/lua -- make -j4`,
   run: async (call, context) => {

@@ -24,7 +24,7 @@ export const serviceInstall: Command = {
   words: ['service', 'install'],
   summary: 'install a service that starts the node automatically',
   notes:
-    'Uses systemd, launchd or the Windows Task Scheduler. Takes the options of `hg node start`, and the\n' +
+    'Uses systemd, launchd or the Windows Task Scheduler. Takes the options of `hg node start`, and the ' +
     'settings in the current environment. Run it again to change them.',
   flags: [SYSTEM_FLAG, ...SETTING_FLAGS],
   run: async ({ flags, words }, context) => {

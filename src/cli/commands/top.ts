@@ -1,3 +1,4 @@
+import { ACTIVITY_SPAN_MS } from '../../base/limits.ts'
 import { pause } from '../../base/repeat.ts'
 import { isMeshActivity } from '../../status/activity.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
@@ -5,7 +6,8 @@ import type { Command } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { paintFor } from '../terminal/paint.ts'
-import { topScreen } from '../terminal/top-screen.ts'
+import type { TopView } from '../terminal/top-screen.ts'
+import { lastBuild, topScreen } from '../terminal/top-screen.ts'
 
 const EVERY_MS = 1_000
 /** Switches to the alternate screen and hides the cursor. */
@@ -23,12 +25,12 @@ export const top: Command = {
     if (terminal.columns === undefined) {
       throw new CommandError(EXIT.usage, '`hg top` needs a terminal', 'use `hg peers --json` in scripts')
     }
-    const look = async () => {
+    const look = async (before?: TopView): Promise<TopView> => {
+      const now = clock.wallTime()
       const nodes = await ask('peers', isWorkerList)
-      // Only running jobs are shown, so do not fetch finished ones.
-      const activity = await ask('activity', isMeshActivity, { since: clock.wallTime() })
+      const activity = await ask('activity', isMeshActivity, { since: before?.now ?? now - ACTIVITY_SPAN_MS })
       if (nodes === undefined || activity === undefined) throw noNode()
-      return { now: clock.wallTime(), nodes, activity }
+      return { now, nodes, activity, last: lastBuild(activity, before?.last) }
     }
     const first = await look() // Before switching screens, so that an error stays visible.
     const leaving = new AbortController()
@@ -38,7 +40,7 @@ export const top: Command = {
     })
     terminal.raw?.(ENTER)
     try {
-      for (let view = first; !over.aborted; view = await look()) {
+      for (let view = first; !over.aborted; view = await look(view)) {
         const { columns = 80, rows = 24 } = terminal
         const lines = topScreen(view, { columns, rows }, paintFor(columns, env)).replaceAll('\n', `${REST_OF_LINE}\n`)
         terminal.raw?.(`${HOME}${lines}${REST_OF_LINE}${REST_OF_SCREEN}`)

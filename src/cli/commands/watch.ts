@@ -16,8 +16,7 @@ export const watch: Command = {
   summary: 'show compiler errors and warnings as you save files',
   argument: '[DIR]',
   flags: [],
-  notes: `Saved files are compiled on other machines, with the commands of the last \`hgbuild\` run. Diagnostics go to
-stdout in the compiler's own format, with file names relative to the current directory.`,
+  notes: `Saved files are compiled on other machines, with the commands of the last \`hgbuild\` run. Diagnostics go to stdout in the compiler's own format, with file names relative to the current directory.`,
   run: async ({ argument = '.' }, { ask, cwd, interrupted, terminal }) => {
     const folder = resolveUserPath(cwd, argument)
     const view = new View(folder, cwd)

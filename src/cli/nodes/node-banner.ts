@@ -34,7 +34,7 @@ function notices(
   return [
     ...(unsafe ? [`nothing is sent to other machines because ${unsafe}`] : []),
     ...(meshOpen ? [networkLine(networks)] : []),
-    ...(mdns ? [] : ['mDNS is off: only nodes named with --peer are found']),
+    ...(mdns ? [] : ['mDNS is off: name one node with --peer to find the mesh']),
     ...(sandboxMissing === null
       ? []
       : [`compiles for other machines are not sandboxed (${sandboxMissing}): see \`hg doctor\``]),

@@ -7,9 +7,10 @@ import { machineCpu } from '../../node/machine/machine-cpu.ts'
 import { brokenLink, isPresent, misnamedFile, refuseMisnamed } from '../../node/settings/misnamed-file.ts'
 import { resolveSettings, type SettingsSources } from '../../node/settings/settings.ts'
 import { SettingsError } from '../../node/settings/settings-error.ts'
-import { SETTINGS, type Setting, type Settings } from '../../node/settings/settings-table.ts'
+import { defaultOf, SETTINGS, type Setting, type Settings } from '../../node/settings/settings-table.ts'
 import { decodeTextFile } from '../../node/settings/text-file.ts'
 import type { Call, Context, Flag } from '../command.ts'
+import { firstSentence } from '../help.ts'
 import { counted } from '../terminal/wording.ts'
 import { configFile, meshKeyFile } from './settings-files.ts'
 import { isInTmp } from './state-directory.ts'
@@ -19,7 +20,9 @@ export const SETTING_FLAGS: readonly Flag[] = Object.values(SETTINGS).map((setti
   name: setting.flag,
   shape: setting.shape,
   usage: setting.usage,
-  help: setting.help,
+  help:
+    firstSentence(setting.help) +
+    (setting.shape === 'switch' ? '' : ` (default: ${defaultOf(setting).replaceAll('`', '')})`),
   ...(setting.hidden ? { hidden: setting.hidden } : {}),
 }))
 

@@ -2,7 +2,7 @@ import { printable } from '../../base/printable.ts'
 import { briefReason } from '../../status/reasons.ts'
 import type { Paint } from '../terminal/paint.ts'
 import { type PaintedCell, textTable } from '../terminal/text-table.ts'
-import { counted, elapsed } from '../terminal/wording.ts'
+import { counted, elapsed, wrap } from '../terminal/wording.ts'
 import {
   type Cell,
   countCells,
@@ -188,17 +188,6 @@ function fitted(
 
 function widthOf(column: readonly PaintedCell[]): number {
   return Math.max(...column.map(({ text }) => text.length))
-}
-
-/** Breaks between words, but not inside a command in backticks, which people copy. */
-function wrap(text: string, width: number): readonly string[] {
-  const lines: string[] = []
-  for (const word of printable(text).match(/(?:`[^`]*`|\S)+/g) ?? []) {
-    const last = lines.at(-1)
-    if (last !== undefined && last.length + 1 + word.length <= width) lines[lines.length - 1] = `${last} ${word}`
-    else lines.push(word)
-  }
-  return lines
 }
 
 function escaped(text: string): string {

@@ -1,5 +1,6 @@
 import { printable } from '../../base/printable.ts'
 import type { NodeActivity } from '../../status/activity.ts'
+import type { BuildStatus } from '../../status/history/builds.ts'
 import { buildProgress } from '../../status/history/builds.ts'
 import { busySlots, jobsOn } from '../../status/machine-jobs.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
@@ -11,6 +12,17 @@ export interface TopView {
   readonly now: number
   readonly nodes: readonly WorkerStatus[]
   readonly activity: readonly NodeActivity[]
+  readonly last: MachineBuild | undefined
+}
+
+export interface MachineBuild extends BuildStatus {
+  readonly machine: string
+}
+
+/** The build that ended last, of those in `activity` and the one that was known before. */
+export function lastBuild(activity: readonly NodeActivity[], before?: MachineBuild): MachineBuild | undefined {
+  const endOf = (build?: MachineBuild) => build?.endedAt ?? 0
+  return buildsOf(activity).reduce((last, build) => (endOf(build) > endOf(last) ? build : last), before)
 }
 
 export interface TopSize {
@@ -18,8 +30,12 @@ export interface TopSize {
   readonly rows: number
 }
 
-/** Renders the screen of `hg top`: each machine with its running jobs, then the builds. */
-export function topScreen({ now, nodes, activity }: TopView, { columns, rows }: TopSize, paint: Paint = PLAIN): string {
+/** Renders the screen of `hg top`: the builds, then each machine with its running jobs. */
+export function topScreen(
+  { now, nodes, activity, last }: TopView,
+  { columns, rows }: TopSize,
+  paint: Paint = PLAIN,
+): string {
   const slots = nodes.reduce((sum, node) => sum + node.slots, 0)
   const running = nodes.reduce((sum, node) => sum + busySlots(node, activity), 0)
   const head = `${counted(nodes.length, 'machine')}, ${running} of ${slots} slots busy`
@@ -34,19 +50,30 @@ export function topScreen({ now, nodes, activity }: TopView, { columns, rows }: 
       ...files.map((file) => cut(`  ${file}`, columns)),
     ]
   })
-  const builds = activity.flatMap(({ name, builds: all }) =>
-    all
-      .filter(({ endedAt, startedAt }) => endedAt === null && now - startedAt < 6 * 3_600_000)
-      .map((build) => {
-        const progress = buildProgress(build, now)
-        const left = progress === undefined ? '' : `, about ${elapsed(progress.leftMs)} left`
-        const all = build.expected === null ? '' : ` of ${build.expected.compiles}`
-        return cut(`${name}: ${build.command}: ${build.compiles}${all} compiles${left}`, columns)
-      }),
+  const current = buildsOf(activity).filter(
+    ({ endedAt, startedAt }) => endedAt === null && now - startedAt < 6 * 3_600_000,
   )
-  const lines = [cut(`hybridgrid  ${head}`, columns), '', ...machines]
-  if (builds.length > 0) lines.push('', ...builds)
-  return lines.slice(0, rows - 1).join('\n')
+  const builds = [...current.map((build) => runningLine(build, now)), ...(last ? [endedLine(last)] : [])]
+  const lines = [cut(`hybridgrid  ${head}  (press q to quit)`, columns), '']
+  if (builds.length > 0) lines.push(...builds.map((line) => cut(line, columns)), '')
+  return [...lines, ...machines].slice(0, rows - 1).join('\n')
+}
+
+function buildsOf(activity: readonly NodeActivity[]): readonly MachineBuild[] {
+  return activity.flatMap(({ name, builds }) => builds.map((build) => ({ ...build, machine: name })))
+}
+
+function runningLine(build: MachineBuild, now: number): string {
+  const progress = buildProgress(build, now)
+  const left = progress === undefined ? '' : `, about ${elapsed(progress.leftMs)} left`
+  const all = build.expected === null ? '' : ` of ${build.expected.compiles}`
+  return `${build.machine}: ${build.command}: ${build.compiles}${all} compiles, ${build.cached} cached${left}`
+}
+
+function endedLine({ machine, command, compiles, cached, startedAt, endedAt, exitCode }: MachineBuild): string {
+  const ending = exitCode === 0 ? 'took' : exitCode === null ? 'was interrupted after' : 'failed after'
+  const time = elapsed((endedAt ?? startedAt) - startedAt)
+  return `Last build ${ending} ${time}: ${counted(compiles, 'compile')}, ${cached} cached (${machine}: ${command})`
 }
 
 function filesOn(machine: string, activity: readonly NodeActivity[], now: number): readonly string[] {

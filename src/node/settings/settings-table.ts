@@ -34,7 +34,10 @@ export interface Setting<T> {
   readonly key: string
   readonly kind: SettingKind<T>
   readonly fallback: (machine: Machine) => T
+  /** Markdown, for the manual and the man page. `--help` shows its first sentence. */
   readonly help: string
+  /** Describes a default that is not one fixed value. */
+  readonly defaultText?: string
   /** For internal use; left out of the help. */
   readonly hidden?: true
 }
@@ -44,7 +47,7 @@ const PORT_MAX = 65_535
 /** One day; a longer idle timeout is as good as none. */
 const IDLE_EXIT_MAX_MS = 86_400_000
 
-/** Every option of `hg node start`. The only place where a name or a default is written. */
+/** Every option of `hg node start`. After a change, run `node scripts/write-settings.ts`. */
 export const SETTINGS = {
   name: setting({
     flag: 'name',
@@ -54,7 +57,8 @@ export const SETTINGS = {
     key: 'name',
     kind: nodeName,
     fallback: ({ hostname }) => nameFrom(hostname),
-    help: 'node name shown to peers (default: the host name)',
+    help: 'The name under which this machine appears in `hg peers` and in build summaries.',
+    defaultText: 'the host name',
   }),
   slots: setting({
     flag: 'slots',
@@ -64,7 +68,8 @@ export const SETTINGS = {
     key: 'slots',
     kind: wholeNumber(0, SLOTS_MAX),
     fallback: ({ cores }) => Math.min(cores, SLOTS_MAX),
-    help: 'compiles to run at once (default: one per core, or what the CPU quota allows)',
+    help: 'How many compiles this machine runs at once for other machines. It offers fewer while memory is short, and none with 0. Your own builds are limited by their `-j`, not by this setting.',
+    defaultText: "the number of cores, or the container's CPU quota",
   }),
   port: setting({
     flag: 'port',
@@ -74,7 +79,7 @@ export const SETTINGS = {
     key: 'port',
     kind: wholeNumber(0, PORT_MAX),
     fallback: () => 9000,
-    help: 'TCP port for peers; 0 picks a free one (default: 9000)',
+    help: 'The TCP port on which other nodes connect to this one. With 0, or if the default port is taken, the node picks a free one.',
   }),
   httpPort: setting({
     flag: 'http-port',
@@ -84,7 +89,7 @@ export const SETTINGS = {
     key: 'http-port',
     kind: wholeNumber(0, PORT_MAX),
     fallback: () => 8080,
-    help: 'port of the web page; 0 picks a free one (default: 8080)',
+    help: 'The port of the [status page and the metrics](watching.md). With 0, or if the default port is taken, the node picks a free one.',
   }),
   httpHost: setting({
     flag: 'http-host',
@@ -94,7 +99,7 @@ export const SETTINGS = {
     key: 'http-host',
     kind: hostName,
     fallback: () => '127.0.0.1',
-    help: 'address of the web page (default: 127.0.0.1, this machine only)',
+    help: 'The address on which the status page listens. The default admits only this machine; with `0.0.0.0`, other machines can open the page too.',
   }),
   peers: setting({
     flag: 'peer',
@@ -104,7 +109,8 @@ export const SETTINGS = {
     key: 'peers',
     kind: peerAddresses,
     fallback: () => [],
-    help: 'connect to this peer, given as HOST:PORT or a multiaddr; may be repeated',
+    help: 'The address of another node, as `HOST:PORT` or a multiaddr, for networks [without multicast](usage.md#without-multicast). One is enough to find the whole mesh. To give several, repeat the flag, separate them with commas in the variable, or write a list in the file.',
+    defaultText: 'none',
   }),
   mdns: setting({
     flag: 'mdns',
@@ -114,7 +120,7 @@ export const SETTINGS = {
     key: 'mdns',
     kind: onOff,
     fallback: () => true,
-    help: 'do not discover peers on the local network',
+    help: 'Do not look for other nodes on the local network by multicast DNS. Name another node with `--peer` instead.',
   }),
   meshKey: setting({
     flag: 'mesh-key',
@@ -124,7 +130,8 @@ export const SETTINGS = {
     key: 'mesh-key',
     kind: file,
     fallback: () => undefined,
-    help: 'admit only nodes that have the key in FILE (default: mesh.key in the state directory, if it exists)',
+    help: 'The file that holds the [mesh key](usage.md#who-may-compile-here). A node with a key works only with nodes that have the same key.',
+    defaultText: '`mesh.key` in the state directory, if it exists',
   }),
   cacheSize: setting({
     flag: 'cache-size',
@@ -134,7 +141,7 @@ export const SETTINGS = {
     key: 'cache-size',
     kind: size,
     fallback: ({ stateInTmp }) => (stateInTmp ? GIB / 4 : 5 * GIB),
-    help: 'disk space for cached results (default: 5G)',
+    help: 'How much disk space the [cache](cache.md) of compile results may use. Write a size such as `500M` or `20G`; a plain number means bytes, and less than `1M` gets a warning.',
   }),
   cacheRemote: setting({
     flag: 'cache-remote',
@@ -144,7 +151,8 @@ export const SETTINGS = {
     key: 'cache-remote',
     kind: bucketUrl,
     fallback: () => undefined,
-    help: 'also keep results in S3-compatible storage, given as s3://BUCKET/PREFIX',
+    help: 'A bucket in [S3-compatible storage](storage.md), as `s3://BUCKET` or `s3://BUCKET/PREFIX`, where the node also keeps results. They then outlive the machines, which is useful in CI.',
+    defaultText: 'none',
   }),
   cacheRemoteMode: setting({
     flag: 'cache-remote-mode',
@@ -154,7 +162,7 @@ export const SETTINGS = {
     key: 'cache-remote-mode',
     kind: oneOf('read-write', 'read-only'),
     fallback: () => 'read-write' as const,
-    help: 'how to use that storage: read-write or read-only (default: read-write)',
+    help: 'Whether the node also uploads its results to that bucket (`read-write`) or only downloads from it (`read-only`).',
   }),
   toolchainSize: setting({
     flag: 'toolchain-size',
@@ -164,7 +172,7 @@ export const SETTINGS = {
     key: 'toolchain-size',
     kind: size,
     fallback: ({ stateInTmp }) => (stateInTmp ? GIB / 2 : 2 * GIB),
-    help: 'disk space for compilers fetched from peers in a mesh with a key; 0 fetches none (default: 2G)',
+    help: 'How much disk space this machine may use for [compilers that it fetches](usage.md#peers-without-your-compiler) from other machines. With 0 it fetches none.',
   }),
   shipToolchains: setting({
     flag: 'ship-toolchains',
@@ -174,7 +182,7 @@ export const SETTINGS = {
     key: 'ship-toolchains',
     kind: onOff,
     fallback: () => true,
-    help: "do not let peers fetch this machine's compilers",
+    help: 'Do not let machines with your mesh key fetch a copy of your compiler. Its licence may forbid that.',
   }),
   sharedDebugInfo: setting({
     flag: 'shared-debug-info',
@@ -184,7 +192,7 @@ export const SETTINGS = {
     key: 'shared-debug-info',
     kind: onOff,
     fallback: () => false,
-    help: 'reuse objects compiled in another directory even if their debug information contains its path',
+    help: 'Reuse an object with debug information in [another directory](cache.md#other-directories-and-machines) than the one where it was compiled. You get more cache hits, but a debugger looks for the sources in the original directory.',
   }),
   compatible: setting({
     flag: 'compatible',
@@ -195,7 +203,7 @@ export const SETTINGS = {
     key: 'compatible',
     kind: onOff,
     fallback: () => false,
-    help: 'run every build as with `hgbuild --compatible`',
+    help: 'Run every build on this machine as if you had typed `hgbuild --compatible`. Such builds also use [other builds of your clang](compatible.md), so their objects may differ from local ones.',
   }),
   cacheHttp: setting({
     flag: 'cache-http',
@@ -205,7 +213,7 @@ export const SETTINGS = {
     key: 'cache-http',
     kind: oneOf('loopback', 'any', 'off'),
     fallback: () => 'loopback' as const,
-    help: 'who may use the HTTP cache for ccache, sccache and Bazel: loopback (this machine only), any or off (default: loopback)',
+    help: "Who may use the mesh as a [remote cache for ccache, sccache or Bazel](gateway.md): `loopback` means programs on this machine, `any` means everyone who can reach the status page's port, and `off` means nobody.",
   }),
   ahead: setting({
     flag: 'ahead',
@@ -215,7 +223,7 @@ export const SETTINGS = {
     key: 'ahead',
     kind: oneOf('peers', 'all', 'off'),
     fallback: () => 'peers' as const,
-    help: 'where to compile what a build will ask for: peers, all (saved files also locally) or off (default: peers)',
+    help: "Where files are [compiled before a build asks for them](ahead.md): `peers` uses only other machines, `all` also compiles saved files on this machine's idle cores, and `off` compiles nothing in advance.",
   }),
   sampling: setting({
     flag: 'sampling',
@@ -225,7 +233,7 @@ export const SETTINGS = {
     key: 'sampling',
     kind: onOff,
     fallback: () => true,
-    help: "do not repeat a sample of the peers' compiles to check them",
+    help: "Do not [repeat a few of the other machines' compiles](cache.md#checking-results) between builds. By default the node does so, to find a machine that returns wrong objects.",
   }),
   coordinatorRole: setting({
     flag: 'coordinator-role',
@@ -235,7 +243,7 @@ export const SETTINGS = {
     key: 'coordinator-role',
     kind: onOff,
     fallback: () => false,
-    help: 'prefer this node as the coordinator',
+    help: 'Prefer this node as the coordinator, the node that serves the status of the whole mesh. No compile depends on the coordinator.',
   }),
   logLevel: setting({
     flag: 'log-level',
@@ -245,7 +253,7 @@ export const SETTINGS = {
     key: 'log-level',
     kind: oneOf('debug', 'info', 'warn'),
     fallback: () => 'info' as const,
-    help: 'minimum level to log: debug, info or warn (default: info)',
+    help: 'How much goes into the log that `hg node logs` shows: `debug`, `info` or `warn`.',
   }),
   trees: setting({
     flag: 'trees',
@@ -316,4 +324,10 @@ function nameFrom(hostname: string): string {
   const [label = ''] = hostname.split('.')
   const clean = label.replace(/[^\p{L}\p{N}_-]/gu, '-').replace(/^[-_]+/, '')
   return clean.slice(0, NAME_MAX_LENGTH) || 'node'
+}
+
+/** A setting's default, in Markdown. */
+export function defaultOf({ fallback, kind, defaultText }: Setting<unknown>): string {
+  const value = fallback({ hostname: '', cores: 1 })
+  return defaultText ?? `\`${kind === size ? `${Number(value) / GIB}G` : value}\``
 }

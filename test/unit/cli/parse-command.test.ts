@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { COMMANDS } from '../../../src/cli/commands.ts'
-import { commandHelp, groupHelp } from '../../../src/cli/help.ts'
+import { hgbuildHelp } from '../../../src/cli/build/hgbuild-options.ts'
+import { COMMANDS, SECTIONS } from '../../../src/cli/commands.ts'
+import { commandHelp, groupHelp, mainHelp } from '../../../src/cli/help.ts'
 import { findCommand, parseCall } from '../../../src/cli/parse-command.ts'
 
 function parse(...argv: readonly string[]) {
@@ -46,8 +47,8 @@ suite('the arguments of hg', () => {
   test('a group alone asks for its help', () => {
     assert.deepEqual(findCommand(COMMANDS, []), { group: [] })
     assert.deepEqual(findCommand(COMMANDS, ['node', '--help']), { group: ['node'] })
-    assert.match(groupHelp(COMMANDS, ['node']), /hg node start/)
-    assert.doesNotMatch(groupHelp(COMMANDS, ['node']), /hg peers/)
+    assert.match(groupHelp(COMMANDS, ['node']), /^ {2}node start/m)
+    assert.doesNotMatch(groupHelp(COMMANDS, ['node']), /^ {2}peers/m)
   })
 
   const refused: readonly [readonly string[], RegExp][] = [
@@ -65,6 +66,15 @@ suite('the arguments of hg', () => {
       assert.throws(() => parse(...argv), { message: expected, reason: { code: 'COMMAND_FAILED', exit: 2 } })
     })
   }
+
+  test('all help fits 100 columns under the longer name, and has no Markdown links', () => {
+    const all = [mainHelp(SECTIONS, 'hybridgrid'), hgbuildHelp(), ...COMMANDS.map(commandHelp)].join('')
+    const lines = all.replace(/\bhg\b/g, 'hybridgrid').split('\n')
+    assert.deepEqual(
+      lines.filter((line) => line.length > 100 || line.includes('](')),
+      [],
+    )
+  })
 
   test('every command has help that names its flags, and none that is hidden', () => {
     for (const command of COMMANDS) {

@@ -31,7 +31,7 @@ const OUTPUTS: Readonly<Record<string, () => string>> = {
   'hg why': () => whyText(JOB, 0) + whyText({ ...JOB, cache: HOSTILE }, 0),
   'hg top': () => {
     const activity = [{ id: 'p', name: HOSTILE, now: 0, running: [], jobs: [], builds: [BUILD] }]
-    return topScreen({ now: 0, nodes: [], activity }, { columns: 300, rows: 20 })
+    return topScreen({ now: 0, nodes: [], last: undefined, activity }, { columns: 300, rows: 20 })
   },
   'hg node logs': () => shownLine(JSON.stringify({ time: 0, level: 30, msg: HOSTILE, file: HOSTILE })),
   'hg node logs, for a line that is not JSON': () => shownLine(HOSTILE),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { topScreen } from '../../../../src/cli/terminal/top-screen.ts'
+import { lastBuild, topScreen } from '../../../../src/cli/terminal/top-screen.ts'
 import { workerList } from '../../../../src/status/snapshot.ts'
 import { announcementOf } from '../../scheduler/peers/announcements.ts'
 
@@ -39,26 +39,41 @@ const ACTIVITY = [
   },
 ]
 
-test('each machine stands with what runs on it, and for whom; builds with what is left', () => {
+test('the screen shows the progress of builds, and what each machine compiles for whom', () => {
   assert.equal(
-    topScreen({ now: 10_000, nodes: NODES, activity: ACTIVITY }, { columns: 80, rows: 24 }),
-    `hybridgrid  2 machines, 1 of 4 slots busy
+    topScreen({ now: 10_000, nodes: NODES, activity: ACTIVITY, last: undefined }, { columns: 80, rows: 24 }),
+    `hybridgrid  2 machines, 1 of 4 slots busy  (press q to quit)
+
+desk: make -j4: 50 of 100 compiles, 0 cached, about 5.0 s left
 
 desk      0/2  [..]
 pi        1/2  [#.]
-     2.0 s  src/server.c  for desk
-
-desk: make -j4: 50 of 100 compiles, about 5.0 s left`,
+     2.0 s  src/server.c  for desk`,
   )
 })
 
 test('nothing is wider or higher than the terminal', () => {
-  const lines = topScreen({ now: 10_000, nodes: NODES, activity: ACTIVITY }, { columns: 24, rows: 5 }).split('\n')
+  const lines = topScreen(
+    { now: 10_000, nodes: NODES, activity: ACTIVITY, last: undefined },
+    { columns: 24, rows: 5 },
+  ).split('\n')
   assert.ok(lines.length < 5 && lines.every((line) => line.length <= 32))
 })
 
 test('a machine is busy with the files shown, even before it announces them', () => {
   const nodes = workerList({ self: seen('desk', 0), peers: [seen('pi', 0)], coordinator: undefined })
-  const screen = topScreen({ now: 10_000, nodes, activity: ACTIVITY }, { columns: 80, rows: 24 })
+  const screen = topScreen({ now: 10_000, nodes, activity: ACTIVITY, last: undefined }, { columns: 80, rows: 24 })
   assert.match(screen, /1 of 4 slots busy.*\npi +1\/2 /s)
+})
+
+test('the last build stays on the screen until another has ended', () => {
+  const ended = (endedAt: number, exitCode: number) =>
+    ACTIVITY.map((node) => ({
+      ...node,
+      builds: node.builds.map((each) => ({ ...each, cached: 7, endedAt, exitCode })),
+    }))
+  const last = lastBuild(ACTIVITY, lastBuild(ended(8_000, 2)))
+  const screen = topScreen({ now: 10_000, nodes: NODES, activity: [], last }, { columns: 80, rows: 24 })
+  assert.match(screen, /^Last build failed after 3.0 s: 50 compiles, 7 cached \(desk: make -j4\)$/m)
+  assert.equal(lastBuild(ended(9_000, 0), last)?.exitCode, 0)
 })
