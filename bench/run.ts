@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import { installObstacle, installPackages, missingPrograms } from '../scripts/install-packages.ts'
 import { messageOf } from '../src/base/errors.ts'
 import { quotaMissing } from '../test/lab/support.ts'
+import { installObstacle, installPackages, missingPrograms } from '../test/setup/install-packages.ts'
 import { type BenchOptions, benchOptions } from './bench-options.ts'
 import { type DocumentLocation, keepResult, writeDocument } from './document/write-results.ts'
 import { machineWords, noteOf, revisionOf } from './machine.ts'

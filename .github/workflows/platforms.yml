@@ -39,9 +39,12 @@ jobs:
           cache: npm
       - name: Install as the README says
         id: install
-        run: node scripts/check-platform.ts install
+        run: node test/runner/check-platform.ts install
       - name: Test as the README says
-        run: node scripts/check-platform.ts test
+        run: node test/runner/check-platform.ts test
+      - name: System tests
+        if: ${{ runner.os == 'Linux' && !matrix.container }}
+        run: node test/runner/check-platform.ts system
       - name: Two nodes on loopback, and hg selftest
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
-        run: node scripts/check-platform.ts mesh
+        run: node test/runner/check-platform.ts mesh

@@ -1,12 +1,12 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { installDebianMachines } from '../../scripts/debian-machines.ts'
 import { LAUNCHER_SILENCE_MS } from '../../src/base/limits.ts'
 import type { HostSystem } from '../../test/lab/host.ts'
 import { macCodePath } from '../../test/lab/simulated-mac.ts'
 import { pcWithLinuxCompilers, withDebian13 } from '../../test/lab/simulated-pc.ts'
 import { slowCoresMissing } from '../../test/lab/slow-cores.ts'
 import { WIFI_PACKAGES } from '../../test/lab/wifi.ts'
+import { installDebianMachines } from '../../test/setup/debian-machines.ts'
 import { openField } from '../field.ts'
 import type { Setting } from './main-suite.ts'
 

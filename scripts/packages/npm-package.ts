@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { downloading } from '../own-network.ts'
+import { downloading } from './downloading.ts'
 import { keepFolder } from './keep-folder.ts'
 import { run } from './run.ts'
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { downloading } from '../own-network.ts'
+import { downloading } from './downloading.ts'
 import { keepFolder } from './keep-folder.ts'
 import { PACKAGES_CACHE } from './npm-package.ts'
 import { run } from './run.ts'

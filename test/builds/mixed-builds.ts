@@ -1,6 +1,5 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { debianMachinesMissing } from '../../scripts/debian-machines.ts'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
 import { DebianHost } from '../lab/debian-host.ts'
@@ -8,6 +7,7 @@ import { createLab } from '../lab/lab.ts'
 import { launchNode } from '../lab/mesh.ts'
 import { programsMissing } from '../lab/support.ts'
 import { copyTree, debianSource } from '../lan/builds/debian-source.ts'
+import { debianMachinesMissing } from '../setup/debian-machines.ts'
 import type { FullBuild } from './full-builds.ts'
 
 /** A project that two builds of one clang version compile together. Its objects equal no plain build's, so its own tests judge them. */

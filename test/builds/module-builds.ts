@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { amongNewestCompilers, installNewestCompilers } from '../../scripts/newest-compilers.ts'
+import { amongNewestCompilers, installNewestCompilers } from '../setup/newest-compilers.ts'
 
 /** The C++ compiler of each build of `module-project.ts`. */
 export const MODULE_BUILDS: Readonly<Record<string, string>> = { 'modules-gcc': 'g++', 'modules-clang': 'clang++' }

@@ -8,7 +8,7 @@ import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { mustRun, runCommand } from '../lab/command.ts'
 
-// This needs clang and lld 22, so it runs in the Debian of scripts/newest-compilers.ts.
+// This needs clang and lld 22, so it runs in the Debian of test/setup/newest-compilers.ts.
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const WAIT_MS = 120_000

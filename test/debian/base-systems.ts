@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { debianMirror } from '../../scripts/unpacked-packages.ts'
 import { mustRun } from '../lab/command.ts'
 import { cacheFolder } from '../lan/builds/debian-source.ts'
+import { debianMirror } from '../setup/unpacked-packages.ts'
 
 /** Debian 12 and 13. */
 export const SUITES = ['bookworm', 'trixie'] as const

@@ -1,9 +1,9 @@
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fillFolder } from '../../scripts/fill-folder.ts'
-import { downloading } from '../../scripts/own-network.ts'
-import { debianMirror, optionsFor, run } from '../../scripts/unpacked-packages.ts'
+import { downloading } from '../../scripts/packages/downloading.ts'
 import { cacheFolder } from '../lan/builds/debian-source.ts'
+import { fillFolder } from '../setup/fill-folder.ts'
+import { debianMirror, optionsFor, run } from '../setup/unpacked-packages.ts'
 
 const SUITE = 'trixie'
 /** Larger programs take many minutes. Debian lists the crates of optional features too: ripgrep has 131, and compiles 39. */

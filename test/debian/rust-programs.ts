@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { installRust } from '../../scripts/rust-toolchain.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import type { JobStatus } from '../../src/status/job-listing.ts'
 import { startKeyedMesh, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { Workspace } from '../integration/rust/workspace.ts'
 import { copyTree } from '../lan/builds/debian-source.ts'
+import { installRust } from '../setup/rust-toolchain.ts'
 import { debianCrate, rustPrograms } from './debian-crates.ts'
 
 // Builds Rust programs from Debian plainly, under hgbuild, and again from the cache, and compares what rustc wrote.

@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, suite, test } from 'node:test'
-import { MAC_TOOLS, macToolsMissing } from '../../scripts/mac-tools.ts'
 import { systemClock as clock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { localFiles } from '../../src/compiler/calls/local-files.ts'
@@ -17,6 +16,7 @@ import { DriverQueries } from '../../src/tools/cc/compatible/driver-queries.ts'
 import type { CompileNeeds } from '../../src/tools/cc/compatible/options.ts'
 import { probeRunner } from '../../src/tools/cc/compatible/run-probe.ts'
 import { programsMissing } from '../lab/support.ts'
+import { MAC_TOOLS, macToolsMissing } from '../setup/mac-tools.ts'
 
 interface Case extends Partial<CompileNeeds> {
   readonly client?: string

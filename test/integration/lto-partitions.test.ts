@@ -75,18 +75,10 @@ describe("gcc's LTO partitions", () => {
     return { cwd, compile, link }
   }
 
-  /** On a busy machine, the worker may seem silent or slow for a while. */
-  const orWorker = (place: string | null) => (/^(?:peers-|no-peers|overdue)/.test(place ?? '') ? 'worker' : place)
-
   test('run on the worker and then come from the cache, whatever the form of -flto', async () => {
     const { link } = await project('forms')
-    const tries: (string | null)[][] = []
-    while (tries.length < 10 && !tries.flat().includes('worker')) {
-      const { exitCode, places } = await link(['-flto=auto'], { own: ['--recache'] })
-      assert.deepEqual([exitCode, places.map(orWorker)], [0, ['worker', 'worker', 'worker']])
-      tries.push(places)
-    }
-    assert.ok(tries.flat().includes('worker'))
+    const first = await link(['-flto=auto'], { own: ['--no-fallback'] })
+    assert.deepEqual([first.exitCode, first.places], [0, ['worker', 'worker', 'worker']])
     for (const form of [['-flto'], ['-flto=2'], []]) {
       // Results are stored after they were delivered.
       let { places } = await link(form)

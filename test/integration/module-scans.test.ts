@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { amongNewestCompilers } from '../../scripts/newest-compilers.ts'
 import { describeResult, runCommand } from '../lab/command.ts'
+import { amongNewestCompilers } from '../setup/newest-compilers.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
 const inNewest = amongNewestCompilers([])
-const skip = inNewest === undefined && 'the newest compilers are not installed; `npm test` installs them'
+const skip = inNewest === undefined && 'the newest compilers are not installed; `npm run test:system` installs them'
 
 /** The commands of CMake's rules. Each writes `ddi` and `d`. */
 const SCANS = {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { inOwnNetwork, ownNetworkMissing } from '../../scripts/own-network.ts'
 import { mustRun } from '../lab/command.ts'
+import { inOwnNetwork, ownNetworkMissing } from '../runner/own-network.ts'
 
 const skip = ownNetworkMissing()
 const outputOf = async (command: readonly string[]) => (await mustRun(inOwnNetwork(command))).trim()
@@ -20,7 +20,7 @@ test('a download runs in the network of the test runner', { skip }, async () => 
   const script = `const { downloading } = require(process.argv[1])
     const [program, ...args] = downloading(process.argv.slice(2))
     child_process.execFileSync(program, args, { stdio: 'inherit' })`
-  const module = join(import.meta.dirname, '../../scripts/own-network.ts')
+  const module = join(import.meta.dirname, '../runner/own-network.ts')
   const network = await outputOf([process.execPath, '-e', script, module, ...SHOW_NETWORK])
   assert.equal(network, readlinkSync('/proc/self/ns/net'))
 })

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type DebianMachine, debianRoot, onDebian } from '../../scripts/debian-machines.ts'
+import { type DebianMachine, debianRoot, onDebian } from '../setup/debian-machines.ts'
 import { type CommandOptions, type CommandResult, mustRun, type Running } from './command.ts'
 import { eventually } from './eventually.ts'
 import type { Host } from './host.ts'

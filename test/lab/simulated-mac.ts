@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAC_TOOLS, macToolsMissing } from '../../scripts/mac-tools.ts'
+import { MAC_TOOLS, macToolsMissing } from '../setup/mac-tools.ts'
 import type { HostSystem } from './host.ts'
 import { copyPackage } from './package-copy.ts'
 import { labMissing } from './support.ts'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { debianMachinesMissing, debianRoot } from '../../scripts/debian-machines.ts'
+import { debianMachinesMissing, debianRoot } from '../setup/debian-machines.ts'
 import { withoutConfinement } from './container.ts'
 import type { HostSystem } from './host.ts'
 import { copyPackage } from './package-copy.ts'

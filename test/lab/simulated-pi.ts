@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { debianRoot } from '../../scripts/debian-machines.ts'
+import { debianRoot } from '../setup/debian-machines.ts'
 import type { HostSystem } from './host.ts'
 import { withDebian13 } from './simulated-pc.ts'
 

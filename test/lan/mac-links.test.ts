@@ -3,8 +3,6 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { appleTool } from '../../scripts/apple-linker.ts'
-import { MAC_TOOLS } from '../../scripts/mac-tools.ts'
 import type { JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
@@ -12,6 +10,8 @@ import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf } from '../lab/mesh.ts'
 import { macMissing } from '../lab/simulated-mac.ts'
+import { appleTool } from '../setup/apple-linker.ts'
+import { MAC_TOOLS } from '../setup/mac-tools.ts'
 import { copyTree, debianSource, debianSourceMissing } from './builds/debian-source.ts'
 
 /** On a busy machine. */
@@ -26,7 +26,7 @@ const LINKERS = [
     name: "Apple's ld64",
     options: `-fuse-ld=ld --ld-path=${APPLE_LD} -mlinker-version=956`,
     ar: appleTool('ar'),
-    skip: APPLE_LD === undefined && "needs Apple's ld64, which `npm test` installs with micromamba",
+    skip: APPLE_LD === undefined && "needs Apple's ld64, which `npm run test:system` installs with micromamba",
   },
 ] as const
 

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { missingPrograms } from '../../scripts/install-packages.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
@@ -10,6 +9,7 @@ import { bringKnownCompilers, keepKnownCompilers } from '../lab/known-compilers.
 import { createLab, type Lab } from '../lab/lab.ts'
 import { compilersKnown, peersOf } from '../lab/mesh.ts'
 import { labMissing } from '../lab/support.ts'
+import { missingPrograms } from '../setup/install-packages.ts'
 
 // Runs the commands of docs/tutorial.md and docs/recipes.md. The installation has its own test, installed.test.ts.
 

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix'
-import { BUILD_TOOLS_FOLDER } from '../../scripts/build-tools.ts'
+import { BUILD_TOOLS_FOLDER } from '../setup/build-tools.ts'
 import type { Scenario } from './scenario.ts'
 
 /** A scenario as a script, to be run in an empty folder: plainly, and with `GRID='hgbuild --quiet'`. */

@@ -1,13 +1,13 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BUILD_TOOLS_FOLDER } from '../../scripts/build-tools.ts'
 import { systemClock } from '../../src/base/clock.ts'
 import { added, counts, fields, number } from '../../src/base/shape.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { ExplanationCheck } from '../builds/explanation-check.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh, type Way } from '../integration/oracle/oracle-mesh.ts'
 import { mustRun } from '../lab/command.ts'
+import { BUILD_TOOLS_FOLDER } from '../setup/build-tools.ts'
 import type { Bench } from './judge.ts'
 
 export interface OpenWorkbench extends Bench {

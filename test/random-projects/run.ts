@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { installBuildTools } from '../../scripts/build-tools.ts'
 import type { Way } from '../integration/oracle/oracle-mesh.ts'
+import { installBuildTools } from '../setup/build-tools.ts'
 import { asScript } from './as-script.ts'
 import type { Difference } from './compare-outcomes.ts'
 import { drawScenario } from './draw-scenario.ts'

@@ -23,7 +23,7 @@ const PROJECT = {
 }
 const OBJECTS = ['answer.o', 'six.o', 'seven.o']
 
-test('make compiles on a second node, with the objects and messages of a plain build', async (t) => {
+test('make compiles on a second node, then hits the cache, and always ends as a plain build does', async (t) => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-smoke-')))
   undo(t, () => rmSync(cwd, { recursive: true, force: true }))
   for (const [name, text] of Object.entries(PROJECT)) writeFileSync(join(cwd, name), text)
@@ -52,4 +52,16 @@ test('make compiles on a second node, with the objects and messages of a plain b
   )
   assert.deepEqual({ ...ours, stderr: messages }, plain)
   assert.equal((await run('./answer')).stdout, '42')
+
+  const again = await build(HGBUILD)
+  assert.match(again.stderr, /^hybridgrid: 3 compiles: 3 cached/m)
+  assert.deepEqual({ ...again, stderr: again.stderr.split(/^hybridgrid: /m)[0] }, plain)
+
+  writeFileSync(join(cwd, 'numbers.h'), 'int broken = ;\n')
+  const failure = async (...prefix: readonly string[]) => {
+    const env = { ...machineEnvironment(), ...mesh.env }
+    const { exitCode, stdout, stderr } = await runCommand([...prefix, 'make', '-B'], { cwd, env })
+    return { exitCode, stdout, stderr }
+  }
+  assert.deepEqual(await failure(HGBUILD, '--quiet'), { ...(await failure()), exitCode: 2 })
 })

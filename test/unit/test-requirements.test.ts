@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { requirementsOf } from '../../scripts/install-test-packages.ts'
-import { CHECK_LEVELS, LEVELS } from '../../scripts/test-levels.ts'
-import { describeUnmet, failsRun, installRequirements, type Requirement } from '../../scripts/test-requirements.ts'
+import { LEVELS, QUICK_LEVELS } from '../runner/test-levels.ts'
+import { requirementsOf } from '../setup/install-test-packages.ts'
+import {
+  describeInstallation,
+  describeUnmet,
+  failsRun,
+  installRequirements,
+  type Requirement,
+} from '../setup/test-requirements.ts'
 
 /** Its attempts to install end as `attempts` says, and it takes them from that list. */
 function requirement(name: string, attempts: boolean[], obstacle?: string): Requirement {
@@ -27,10 +33,11 @@ test('what cannot be installed on this system is reported, and fails no run', ()
   assert.equal(failsRun(unmet, { CI: '1' }), false)
 })
 
-test('each level installs only what it needs, and `npm run check` installs nothing', () => {
-  assert.deepEqual(requirementsOf(CHECK_LEVELS), [])
+test('each level installs only what it needs, and `npm test` installs nothing', () => {
+  assert.deepEqual(requirementsOf(QUICK_LEVELS), [])
   const names = (level: string) => requirementsOf([level]).map(({ name }) => name)
   assert.deepEqual(names('compilers'), ['ip', 'bwrap', 'the newest gcc and clang'])
+  assert.match(describeInstallation(requirementsOf(['compilers'])), /\n {2}iproute2 bubblewrap\n.*\n {2}the newest gcc/)
   assert.deepEqual([names('integration').includes('chromium'), names('lan').includes('chromium')], [true, false])
 })
 

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
-import { debianMachinesMissing, onDebian } from '../../../scripts/debian-machines.ts'
 import { fillPackage } from '../../../scripts/packages/fill-package.ts'
 import { PACKAGE_TARGETS } from '../../../scripts/packages/package-targets.ts'
-import { packagesMissing } from '../../../scripts/packages/prepared-packages.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
+import { debianMachinesMissing, onDebian } from '../../setup/debian-machines.ts'
+import { packagesMissing } from '../../setup/prepared-packages.ts'
 import { undo } from '../undo.ts'
 import { readMachO } from './mach-o.ts'
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { RUST_BIN } from '../../../scripts/rust-toolchain.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { parseSubject } from '../../../src/base/tool-names.ts'
 import { runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { RUST_BIN } from '../../setup/rust-toolchain.ts'
 import { writeFile } from '../clang-tidy/project.ts'
 import { machineEnvironment, type OracleMesh } from '../oracle/oracle-mesh.ts'
 

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { MINIO } from '../../../scripts/storage-tools.ts'
+import { MINIO } from '../../setup/storage-tools.ts'
 
 export const BUCKET = 'results'
 const USER = 'storage-test-user'

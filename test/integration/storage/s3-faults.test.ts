@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, beforeEach, describe, type TestContext, test } from 'node:test'
-import { storageToolsMissing } from '../../../scripts/storage-tools.ts'
 import { openS3Bucket } from '../../../src/cache/remote/s3-bucket.ts'
+import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { keyOf, NEVER, objectOf, Runner } from '../../unit/cache/remote/runner.ts'
 import { type FaultyStorage, startFaultyStorage } from './faulty-storage.ts'

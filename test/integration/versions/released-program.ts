@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { downloading } from '../../../scripts/own-network.ts'
+import { downloading } from '../../../scripts/packages/downloading.ts'
 import { mustRun } from '../../lab/command.ts'
 
 /** The commits of the versions that people have: what they said, wrote and kept goes on to be understood. */

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fillPackage } from '../../../scripts/packages/fill-package.ts'
 import { PACKAGE_TARGETS } from '../../../scripts/packages/package-targets.ts'
-import { packagesMissing, WINE } from '../../../scripts/packages/prepared-packages.ts'
-import { windowsCompiler } from '../../../scripts/packages/windows-compiler.ts'
-import { windowsMake } from '../../../scripts/packages/windows-make.ts'
 import { type CommandOptions, describeResult, type Running, startCommand } from '../../lab/command.ts'
+import { packagesMissing, WINE } from '../../setup/prepared-packages.ts'
+import { windowsCompiler } from '../../setup/windows-compiler.ts'
+import { windowsMake } from '../../setup/windows-make.ts'
 
 const SOURCE = join(import.meta.dirname, '../../..')
 const WINE_SERVER = '/usr/lib/wine/wineserver'

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { homedir, tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { downloading } from '../../../scripts/own-network.ts'
-import { debianMirror } from '../../../scripts/unpacked-packages.ts'
+import { downloading } from '../../../scripts/packages/downloading.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
+import { debianMirror } from '../../setup/unpacked-packages.ts'
 
 const SYSTEM_SOURCES = '/etc/apt'
 /** Fetching a few megabytes; a mirror that takes longer is down. */

@@ -14,7 +14,7 @@ export interface NativeObjects {
 export const COMPILERS = ['gcc', 'clang'] as const
 export type Compiler = (typeof COMPILERS)[number]
 
-/** Written by `node scripts/write-arm64-objects.ts`: emulated, their own compilers take many minutes. */
+/** Written by `node test/setup/write-arm64-objects.ts`: emulated, their own compilers take many minutes. */
 export const RECORD = join(import.meta.dirname, 'arm64-objects.json')
 
 export function recordedObjects(): Readonly<Record<Compiler, NativeObjects>> {

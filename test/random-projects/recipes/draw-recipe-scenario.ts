@@ -1,5 +1,5 @@
-import { BUILD_TOOL_VERSIONS } from '../../../scripts/build-tools.ts'
 import type { Way } from '../../integration/oracle/oracle-mesh.ts'
+import { BUILD_TOOL_VERSIONS } from '../../setup/build-tools.ts'
 import { SimRandom } from '../../sim/random.ts'
 import type { Scenario } from '../scenario.ts'
 import * as failures from './failures.ts'

@@ -1,7 +1,7 @@
 import { existsSync, globSync } from 'node:fs'
 import { join } from 'node:path'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
 import { installFromCondaForge } from './build-tools.ts'
-import { PACKAGES_CACHE } from './packages/npm-package.ts'
 
 const VERSION = '956'
 const FOLDER = join(PACKAGES_CACHE, `ld64-${VERSION}`)

@@ -1,8 +1,10 @@
-/** Something that tests need and that `npm test` installs. */
+/** Something that tests need and that the test runner installs. */
 export interface Requirement {
   readonly name: string
-  /** The levels of `npm test` that need it. */
+  /** The levels that need it. */
   readonly levels: readonly string[]
+  /** Set if it is installed from these Debian packages. */
+  readonly packages?: string
   /** Installs it unless it is there. Returns whether it is there now. */
   readonly install: () => boolean
   /** Why it cannot be installed on this system; undefined if it can. Asked only after `install` has returned false. */
@@ -13,6 +15,18 @@ export interface Requirement {
 export interface Unmet {
   readonly name: string
   readonly obstacle: string | undefined
+}
+
+/** What a run says before it changes the machine. */
+export function describeInstallation(requirements: readonly Requirement[]): string {
+  const tools = requirements.flatMap(({ name, packages }) => (packages === undefined ? `  ${name}` : []))
+  return [
+    'These tests install what this machine lacks of the following, which can take several GB.',
+    'From Debian with apt-get, which needs root and may upgrade system libraries:',
+    `  ${requirements.flatMap(({ packages }) => packages ?? []).join(' ')}`,
+    'From Debian, conda-forge and npm, mostly into ~/.cache/hybridgrid-tests and ~/.cache/hybridgrid-packages:',
+    ...tools,
+  ].join('\n')
 }
 
 /** Installs the requirements in order. A failed installation is tried once more, since most failures are downloads. */

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { downloading } from './own-network.ts'
+import { downloading } from '../../scripts/packages/downloading.ts'
 
 export interface WantedPackages {
   /** A release of Debian: `sid`. */

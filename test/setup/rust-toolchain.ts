@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { machine } from 'node:os'
 import { join } from 'node:path'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
 import { installFromCondaForge } from './build-tools.ts'
-import { PACKAGES_CACHE } from './packages/npm-package.ts'
 
 /** That of Debian 13, whose crates the tests build. It links with GNU ld, while newer versions bring their own lld. */
 const VERSION = '1.85'

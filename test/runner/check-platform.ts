@@ -4,20 +4,21 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 
-// `node scripts/check-platform.ts [install] [test] [mesh]`: what CI runs on each platform; all steps if none is named.
+// `node test/runner/check-platform.ts [install] [test] [system] [mesh]`: what CI runs on each platform.
 // It runs in a fresh checkout, so it imports nothing but Node's own modules. Nodes use loopback only, without mDNS.
 
-const ROOT = join(import.meta.dirname, '..')
+const ROOT = join(import.meta.dirname, '../..')
 const JOIN_MAX_MS = 60_000
 
 const STEPS: Readonly<Record<string, () => unknown>> = {
   install: () => run('npm ci'),
   // The runner of `npm test` needs a POSIX shell.
   test: () => run(process.platform === 'win32' ? 'npm run test:unit' : 'npm test'),
+  system: () => run('npm run test:system'),
   mesh: checkMesh,
 }
 
-for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(STEPS)) {
+for (const name of process.argv.length > 2 ? process.argv.slice(2) : ['install', 'test', 'mesh']) {
   const step = STEPS[name]
   if (step === undefined) throw new Error(`there is no step ${name}; the steps are ${Object.keys(STEPS).join(', ')}`)
   await step()

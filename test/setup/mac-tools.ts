@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { debianSource, debianSourceMissing } from '../test/lan/builds/debian-source.ts'
+import { zigFile, zigObstacle } from '../../scripts/packages/zig.ts'
+import { debianSource, debianSourceMissing } from '../lan/builds/debian-source.ts'
 import { fillFolder } from './fill-folder.ts'
 import { installObstacle, installPackages, packagesObstacle } from './install-packages.ts'
 import { buildAppleMake, MAKE_SOURCE_VERSION } from './mac-make.ts'
-import { zigFile, zigObstacle } from './packages/zig.ts'
 
 const LLVM = '/usr/lib/llvm-19'
 /** Programs of LLVM that are needed, and the Debian packages that have them. */
@@ -21,7 +21,7 @@ export const MAC_TOOLS = join(
 /** Why there can be no simulated Mac, for a test's `skip`; false where there can. */
 export function macToolsMissing(): string | false {
   const isThere = existsSync(MAC_TOOLS) && missingPackages().length === 0
-  return !isThere && "needs the simulated Mac's tools: node scripts/mac-tools.ts"
+  return !isThere && "needs the simulated Mac's tools: node test/setup/mac-tools.ts"
 }
 
 /** Builds the tools unless they exist. Returns whether they are there now; otherwise it says why on stderr. */

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
+import { run } from '../../scripts/packages/run.ts'
 import { fillFolder } from './fill-folder.ts'
-import { PACKAGES_CACHE } from './packages/npm-package.ts'
-import { run } from './packages/run.ts'
 
 /** Versions that treat jobservers differently: make 4.4 has named pipes, and ninja 1.13 is a client. */
 export const BUILD_TOOL_VERSIONS = { make: ['4.3', '4.4'], ninja: ['1.11', '1.13'] } as const

@@ -3,14 +3,14 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { asInDocker } from '../test/lab/container.ts'
-import { macCodePath } from '../test/lab/simulated-mac.ts'
-import { labMissing, programsMissing } from '../test/lab/support.ts'
+import { asInDocker } from '../lab/container.ts'
+import { macCodePath } from '../lab/simulated-mac.ts'
+import { labMissing, programsMissing } from '../lab/support.ts'
 import { inOwnNetwork } from './own-network.ts'
 
 // `npm run test:as -- mac|docker [LEVEL...]`: runs `npm test` on Linux under an imitation of another system. Needs root.
 
-const ROOT = join(import.meta.dirname, '..')
+const ROOT = join(import.meta.dirname, '../..')
 
 /** Each returns a command prefix, and may put files into `folder`. */
 const IMITATIONS: Readonly<Record<string, (folder: string) => readonly string[]>> = {
@@ -47,7 +47,12 @@ function main([name = '', ...levels]: readonly string[]): number {
   }
   const folder = mkdtempSync(join(tmpdir(), 'hg-as-'))
   try {
-    const [program = '', ...args] = inOwnNetwork([...imitate(folder), process.execPath, 'scripts/test.ts', ...levels])
+    const [program = '', ...args] = inOwnNetwork([
+      ...imitate(folder),
+      process.execPath,
+      'test/runner/run.ts',
+      ...levels,
+    ])
     return spawnSync(program, args, { cwd: ROOT, stdio: 'inherit' }).status ?? 1
   } finally {
     rmSync(folder, { recursive: true, force: true })

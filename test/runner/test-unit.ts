@@ -5,7 +5,7 @@ import { EXCLUSIONS } from './unit-test-exclusions.ts'
 
 // `npm run test:unit [OPTION...] [unit|sim|contract]...`: unit tests, simulations and contract tests, on any platform. Options go to `node --test`.
 
-const ROOT = join(import.meta.dirname, '..')
+const ROOT = join(import.meta.dirname, '../..')
 const FOLDERS = ['unit', 'sim', 'contract']
 const { folders = FOLDERS, options = [] } = Object.groupBy(process.argv.slice(2), (arg) =>
   FOLDERS.includes(arg) ? 'folders' : 'options',

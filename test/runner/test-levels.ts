@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs'
-import { RUNS_SLOW_TESTS } from '../test/lab/slow-tests.ts'
-import { namespacesMissing } from '../test/lab/support.ts'
-import { amongNewestCompilers } from './newest-compilers.ts'
+import { RUNS_SLOW_TESTS } from '../lab/slow-tests.ts'
+import { namespacesMissing } from '../lab/support.ts'
+import { amongNewestCompilers } from '../setup/newest-compilers.ts'
 
 /** One part of the tests. */
 export interface Level {
@@ -33,8 +33,8 @@ const VERSION_MATTERS = [
 
 const ORACLE = 'test/integration/oracle/oracle.test.ts'
 
-/** The levels of `npm run check`. They need no root and install nothing. */
-export const CHECK_LEVELS: readonly string[] = ['check', 'unit', 'smoke']
+/** The levels of `npm test`. They need no root and install nothing. */
+export const QUICK_LEVELS: readonly string[] = ['check', 'unit', 'smoke']
 
 /** The quickest to fail first. */
 export const LEVELS: readonly Level[] = [
@@ -44,7 +44,7 @@ export const LEVELS: readonly Level[] = [
     commands: [program('tsc', '-p', '.'), program('tsc', '-p', 'src/page'), program('biome', 'check', '.')],
   },
   { name: 'unit', what: 'one part at a time', commands: [inOneProcess('sim', 'contract'), inOneProcess('unit')] },
-  { name: 'smoke', what: 'one real build on two nodes', commands: filesOf('smoke') },
+  { name: 'smoke', what: 'real builds on two nodes', commands: filesOf('smoke') },
   {
     name: 'integration',
     what: 'whole programs on this machine',
@@ -94,7 +94,7 @@ function program(...argv: readonly string[]): Command {
 /** Files that start nothing and share nothing: a process for each would take longer than the tests. */
 function inOneProcess(...folders: readonly string[]): Command {
   const title = folders.map((folder) => `test/${folder}`).join(' ')
-  return { title, argv: () => ['node', 'scripts/test-unit.ts', ...TEST_OPTIONS, ...folders] }
+  return { title, argv: () => ['node', 'test/runner/test-unit.ts', ...TEST_OPTIONS, ...folders] }
 }
 
 function filesOf(...folders: readonly string[]): readonly Command[] {

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { installObstacle, installPackages, packagesObstacle } from '../install-packages.ts'
-import { PACKAGES_CACHE } from './npm-package.ts'
-import { PACKAGE_TARGETS } from './package-targets.ts'
-import { ZIG_PACKAGE, zigObstacle } from './zig.ts'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
+import { PACKAGE_TARGETS } from '../../scripts/packages/package-targets.ts'
+import { ZIG_PACKAGE, zigObstacle } from '../../scripts/packages/zig.ts'
+import { installObstacle, installPackages, packagesObstacle } from './install-packages.ts'
 
 /** Kinds of machines whose packages are tried. */
 export const TESTED_TARGETS = ['linux-x64', 'linux-arm64', 'darwin-arm64', 'win-x64'] as const
@@ -26,7 +26,7 @@ export const WINE = '/usr/lib/wine/wine64'
 
 /** Why packages for other machines cannot be tried here; false where they can. */
 export function packagesMissing(): string | false {
-  return !existsSync(PREPARED) && 'needs compilers for other machines: node scripts/packages/prepare-tests.ts'
+  return !existsSync(PREPARED) && 'needs compilers for other machines: node test/setup/prepare-tests.ts'
 }
 
 const IS_LINUX_X64 = process.platform === 'linux' && process.arch === 'x64'

@@ -1,11 +1,11 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { debianSource } from '../../test/lan/builds/debian-source.ts'
-import { keepFolder } from './keep-folder.ts'
-import { PACKAGES_CACHE } from './npm-package.ts'
-import { ZIG_FOR_WINDOWS } from './package-targets.ts'
-import { run } from './run.ts'
-import { zig } from './zig.ts'
+import { keepFolder } from '../../scripts/packages/keep-folder.ts'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
+import { ZIG_FOR_WINDOWS } from '../../scripts/packages/package-targets.ts'
+import { run } from '../../scripts/packages/run.ts'
+import { zig } from '../../scripts/packages/zig.ts'
+import { debianSource } from '../lan/builds/debian-source.ts'
 
 const VERSION = '4.3'
 

@@ -14,7 +14,7 @@ const PROGRAMS = ['base-files', 'binutils', 'bsdutils', 'coreutils', 'dash', 'fi
 
 /** Outside of the project: 160 MB that a fresh clone need not bring again. */
 const CACHE = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache')
-const PROJECT = join(import.meta.dirname, '..')
+const PROJECT = join(import.meta.dirname, '../..')
 
 /**
  * Prepares a small Debian that has the newest gcc and clang. Nothing on the machine changes. Returns whether it is there now;

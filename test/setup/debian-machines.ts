@@ -60,7 +60,7 @@ export function debianMachinesMissing(): string | false {
     })
     return spawnSync(program, args).status === 0
   })
-  return !works && 'needs machines of two kinds: see scripts/debian-machines.ts'
+  return !works && 'needs machines of two kinds: see test/setup/debian-machines.ts'
 }
 
 /** Asked before anything is downloaded. */

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run } from './packages/run.ts'
+import { run } from '../../scripts/packages/run.ts'
 
 /** Neither Debian's current releases nor conda-forge have 3.81, the version that macOS ships. */
 export const MAKE_SOURCE_VERSION = '4.3'

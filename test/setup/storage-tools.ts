@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
 import { installFromCondaForge } from './build-tools.ts'
-import { PACKAGES_CACHE } from './packages/npm-package.ts'
 
 const FOLDER = join(PACKAGES_CACHE, 'storage-tools')
 
@@ -12,7 +12,7 @@ export const SCCACHE_WITH_S3 = join(FOLDER, 'bin/sccache')
 
 /** Why there is no storage server, for a test's `skip`; false where there is one. */
 export function storageToolsMissing(): string | false {
-  return !existsSync(FOLDER) && "needs conda-forge's minio-server, which `npm test` installs with micromamba"
+  return !existsSync(FOLDER) && "needs conda-forge's minio-server, which `npm run test:system` installs with micromamba"
 }
 
 /** Installs both from conda-forge unless they are there. Returns whether they are there now. */

@@ -1,7 +1,5 @@
 import { spawnSync } from 'node:child_process'
-
-/** Names the network namespace that the test runner itself is in. */
-const OUTSIDE = 'HG_TEST_OUTER_NETWORK'
+import { OUTSIDE } from '../../scripts/packages/downloading.ts'
 
 /** A LAN with a router that never answers. Nothing else is connected to it. */
 const SETUP = [
@@ -28,10 +26,4 @@ export function inOwnNetwork(command: readonly string[]): readonly string[] {
 export function ownNetworkMissing(): string | false {
   const [program = '', ...args] = inOwnNetwork(['true'])
   return spawnSync(program, args).status !== 0 && 'a network namespace needs Linux, root and iproute2'
-}
-
-/** The same command on the machine's real network. Only for package managers, which download what a test needs. */
-export function downloading(command: readonly string[]): readonly string[] {
-  const outside = process.env[OUTSIDE]
-  return outside === undefined ? command : ['nsenter', `--net=${outside}`, ...command]
 }

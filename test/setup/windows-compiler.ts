@@ -1,8 +1,8 @@
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { keepFolder } from './keep-folder.ts'
-import { downloadedPackage, PACKAGES_CACHE } from './npm-package.ts'
-import { run } from './run.ts'
+import { keepFolder } from '../../scripts/packages/keep-folder.ts'
+import { downloadedPackage, PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
+import { run } from '../../scripts/packages/run.ts'
 
 /** A Cygwin in which there is a gcc that runs on Windows, and compiles for it. */
 const CYGWIN = {

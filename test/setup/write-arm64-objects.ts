@@ -11,7 +11,7 @@ import {
   type NativeObjects,
   objectsMade,
   RECORD,
-} from '../test/lan/builds/lua-on-arm64.ts'
+} from '../lan/builds/lua-on-arm64.ts'
 import { installDebianMachines, onDebian } from './debian-machines.ts'
 
 // Builds lua on an emulated arm64 machine by its own compilers, and records what they make: tests hold against it what a mesh makes.

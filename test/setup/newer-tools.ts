@@ -8,7 +8,7 @@ import { unpackPackages } from './unpacked-packages.ts'
 const SUITE = 'sid'
 
 /** Ours alone: nothing on the machine changes. Not kept in the repository. */
-const FOLDER = join(import.meta.dirname, `../.hg-tools/${SUITE}`)
+const FOLDER = join(import.meta.dirname, `../../.hg-tools/${SUITE}`)
 
 /** Programs of which the tests want a newer one than the machine has, each of a package of its name. */
 const TOOLS = ['ccache', 'sccache'] as const

@@ -2,11 +2,17 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { requirementsOf } from './install-test-packages.ts'
+import { requirementsOf } from '../setup/install-test-packages.ts'
+import {
+  describeInstallation,
+  describeUnmet,
+  failsRun,
+  installRequirements,
+  type Unmet,
+} from '../setup/test-requirements.ts'
 import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
-import { CHECK_LEVELS, type Command, heaviestFirst, LEVELS, type Level } from './test-levels.ts'
-import { describeUnmet, failsRun, installRequirements, type Unmet } from './test-requirements.ts'
+import { type Command, heaviestFirst, LEVELS, type Level, QUICK_LEVELS } from './test-levels.ts'
 
 /** Commands that run at once. One more than there are cores: tests of whole programs wait for a good part of their time. */
 const AT_ONCE = availableParallelism() + 1
@@ -46,27 +52,33 @@ interface Result {
   readonly said: string
 }
 
-/** Runs the levels named on the command line, or all. Ends with node's own closing lines, over all levels. */
+/** Runs the levels named on the command line, or the quick ones. Ends with the totals, and the levels that did not run. */
 async function main(): Promise<number> {
-  const asked = process.argv.slice(2)
+  const asked = process.argv.length > 2 ? process.argv.slice(2) : QUICK_LEVELS
   const unknown = asked.filter((name) => !LEVELS.some((level) => level.name === name))
   if (unknown.length > 0) {
     const names = LEVELS.map(({ name }) => name).join(', ')
     console.error(`error: no level of tests is called ${unknown.join(', ')}\n  hint: there are ${names}`)
     return 2
   }
-  const wanted = LEVELS.filter(({ name }) => asked.length === 0 || asked.includes(name))
+  const wanted = LEVELS.filter(({ name }) => asked.includes(name))
   const checked = wanted.map((level) => ({ level, obstacle: level.obstacle?.() }))
   const levels = checked.flatMap(({ level, obstacle }) => (obstacle ? [] : level))
+  const requirements = requirementsOf(levels.map(({ name }) => name))
+  if (requirements.length > 0) console.log(describeInstallation(requirements))
   const unmet = [
     ...checked.flatMap(({ level, obstacle }) => (obstacle ? { name: `the level ${level.name}`, obstacle } : [])),
-    ...installRequirements(requirementsOf(levels.map(({ name }) => name))),
+    ...installRequirements(requirements),
   ]
   const missing = ownNetworkMissing()
   if (missing) console.error(`warning: tests share this machine's network, with mDNS off: ${missing}`)
   const begun = performance.now()
   const results = await runLevels(missing ? levels : levels.map(isolated))
   conclude(levels, results, unmet, secondsSince(begun))
+  const others = LEVELS.filter((level) => !wanted.includes(level))
+  if (others.length > 0) console.log('\nNot run:')
+  for (const { name, what } of others)
+    console.log(`  ${name} (${what}): ${QUICK_LEVELS.includes(name) ? 'npm test' : 'npm run test:system, as root'}`)
   return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
 }
 
@@ -84,7 +96,7 @@ function isolated(level: Level): Level {
 /** Runs all commands of some levels, several at once: one runner has what takes all cores, and the others have what mostly waits. */
 async function runLevels(levels: readonly Level[]): Promise<readonly Result[]> {
   const commands = levels.flatMap((level) => level.commands.map((command) => ({ ...command, level })))
-  const isQuick = ({ level }: { level: Level }) => CHECK_LEVELS.includes(level.name)
+  const isQuick = ({ level }: { level: Level }) => QUICK_LEVELS.includes(level.name)
   const left = [...commands.filter(isQuick), ...heaviestFirst(commands.filter((command) => !isQuick(command)))]
   const results: Result[] = []
   const runner = async (index: number) => {

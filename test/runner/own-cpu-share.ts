@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cpuGroups } from '../test/lab/cpu-group.ts'
-import { LAB_PREFIX, removeGroup } from '../test/lab/sweep.ts'
+import { cpuGroups } from '../lab/cpu-group.ts'
+import { LAB_PREFIX, removeGroup } from '../lab/sweep.ts'
 
 /** Twice the default in each version of cgroups, because each host of a LAN test has a group, too. */
 const WEIGHT = { 1: ['cpu.shares', '2048'], 2: ['cpu.weight', '200'] } as const

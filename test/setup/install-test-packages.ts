@@ -5,7 +5,7 @@ import { installObstacle, installPackages, missingPrograms, packagesObstacle } f
 import { installMacTools, macToolsObstacle } from './mac-tools.ts'
 import { installNewerTools } from './newer-tools.ts'
 import { installNewestCompilers, newestCompilersObstacle } from './newest-compilers.ts'
-import { preparePackages, preparingObstacle } from './packages/prepared-packages.ts'
+import { preparePackages, preparingObstacle } from './prepared-packages.ts'
 import { installRust } from './rust-toolchain.ts'
 import { installStorageTools } from './storage-tools.ts'
 import type { Requirement } from './test-requirements.ts'
@@ -85,7 +85,7 @@ const TOOLS: readonly Requirement[] = [
   },
 ]
 
-/** What these levels of `npm test` need, in the order of installation. */
+/** What these levels need, in the order of installation. */
 export function requirementsOf(wanted: readonly string[]): readonly Requirement[] {
   const isWanted = ({ levels }: Pick<Requirement, 'levels'>) => levels.some((level) => wanted.includes(level))
   const programs = Object.entries(PROGRAMS).map(([name, [packages, levels]]) => fromDebian(name, packages, levels))
@@ -96,5 +96,5 @@ export function requirementsOf(wanted: readonly string[]): readonly Requirement[
 function fromDebian(name: string, packages: string, levels: readonly string[]): Requirement {
   const isThere = () => missingPrograms({ [name]: packages }).length === 0
   const install = () => isThere() || (!installObstacle() && installPackages(packages.split(' ')) && isThere())
-  return { name, levels, install, obstacle: () => packagesObstacle(packages.split(' ')) }
+  return { name, levels, packages, install, obstacle: () => packagesObstacle(packages.split(' ')) }
 }
