@@ -1,16 +1,10 @@
 import { JobLog } from '../src/scheduler/calls/job-log.ts'
 import { metrics } from '../src/status/metrics.ts'
 
-const HEAD = `# Metrics
+const HEAD = '|Metric|Type|Meaning|\n|---|---|---|\n'
 
-Every node serves Prometheus metrics at \`/metrics\` on its HTTP port. To scrape from another machine, start the node with \`--http-host\`. \`examples/monitoring/\` has a scrape configuration and a Grafana dashboard.
-
-|Metric|Type|Meaning|
-|---|---|---|
-`
-
-/** docs/metrics.md, from the registry that nodes use. */
-export async function metricsDocument(): Promise<string> {
+/** Rewrites the table of metrics at the end of `page`, from the registry that nodes use. */
+export async function metricsDocument(page: string): Promise<string> {
   const unasked = () => {
     throw new Error('only names are wanted')
   }
@@ -26,7 +20,7 @@ export async function metricsDocument(): Promise<string> {
     const labels = labelNames.length === 0 ? '' : `{${labelNames.join(', ')}}`
     return `|\`${name}${labels}\`|${type ?? typeOf(metric)}|${help}|\n`
   })
-  return HEAD + rows.join('')
+  return page.split(HEAD)[0] + HEAD + rows.join('')
 }
 
 interface MetricFacts {

@@ -1,5 +1,6 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { metricsDocument } from './metrics-document.ts'
 
-writeFileSync(join(import.meta.dirname, '../docs/metrics.md'), await metricsDocument())
+const file = join(import.meta.dirname, '../docs/watching.md')
+writeFileSync(file, await metricsDocument(readFileSync(file, 'utf8')))

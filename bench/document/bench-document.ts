@@ -1,3 +1,4 @@
+import { counted } from '../../src/cli/terminal/wording.ts'
 import { DESK_SCALE } from '../main-suites/desk-machines.ts'
 import type { SuiteResult } from '../results.ts'
 import type { Suite } from '../suite.ts'
@@ -18,7 +19,7 @@ export interface DataFiles {
 
 const HEAD = `# Benchmarks
 
-\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`, \`serial-cpython\`, \`serial-tmux\`, \`serial-cmake\`, \`desk-redis\`, \`desk-curl\`, \`desk-cpython\`) for about three hours, and writes this page. [Where the time goes](performance.md) explains the results.
+\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`, \`serial-cpython\`, \`serial-tmux\`, \`serial-cmake\`, \`desk-redis\`, \`desk-curl\`, \`desk-cpython\`) for about three hours, and writes this page up to its last section. [Where the time goes](#where-the-time-goes) explains the results.
 
 |After \`npm run bench --\`|Effect|
 |---|---|
@@ -70,24 +71,16 @@ export function benchDocument(
   })
   const missing = suites.filter((suite) => resultOf(suite) === undefined).map(({ name }) => `\`${name}\``)
   const scope = missing.length > 0 ? [`Not measured: ${missing.join(', ')}.`] : []
-  return `${[HEAD, ...runLines(results), ...scope, ...sections, ...setupSection(results)].join('\n\n')}\n`
+  return `${[HEAD, ...scope, ...sections, ...setupSection(results)].join('\n\n')}\n`
 }
 
-const MINUTE_SECONDS = 60
+/** The part of an existing document that is not generated. */
+export function explanationsIn(document: string): string {
+  return /\n## Where the time goes\n.*/s.exec(document)?.[0] ?? ''
+}
 
-/** When, at which revision and on which machine the suites ran: one line for all that share these. */
-function runLines(results: readonly SuiteResult[]): readonly string[] {
-  const runs = Map.groupBy(
-    results,
-    ({ takenAt, revision, machine }) => `${takenAt.slice(0, 10)} at revision \`${revision}\` on ${machine}`,
-  )
-  return [...runs].map(([where, group]) => {
-    const names = runs.size === 1 ? '' : ` ${group.map(({ suite }) => `\`${suite}\``).join(', ')}`
-    const minutes = Math.round(group.reduce((sum, { seconds }) => sum + seconds, 0) / MINUTE_SECONDS)
-    const [least, most] = [Math.min(...group.map(roundsOf)), Math.max(...group.map(roundsOf))]
-    const rounds = `${least === most ? '' : `${least} to `}${most} ${most === 1 ? 'round' : 'rounds'}`
-    return `Measured${names} ${where}: ${rounds}, ${minutes} min.`
-  })
+function runLine(result: SuiteResult): string {
+  return `Measured ${result.takenAt.slice(0, 10)} at revision \`${result.revision}\`, in ${counted(roundsOf(result), 'round')}.`
 }
 
 /** Slow baselines run once, so each table's longest row counts. */
@@ -100,7 +93,12 @@ function suiteSection(suite: SuiteDescription, result: SuiteResult, { data, plot
   const { title, question } = (result.quick ? suite.quick : undefined) ?? suite
   return [
     `## ${title}`,
-    [`[\`${name}\`](${data}/${name}.json):`, result.question ?? question, ...caveats(suite, result)].join(' '),
+    [
+      `[\`${name}\`](${data}/${name}.json):`,
+      result.question ?? question,
+      runLine(result),
+      ...caveats(suite, result),
+    ].join(' '),
     ...(plotted.includes(name) ? [`![${title}](${data}/${name}.svg)`] : []),
     suiteTable(result.tables),
   ].join('\n\n')
@@ -123,5 +121,13 @@ function setupSection(results: readonly SuiteResult[]): readonly string[] {
   const versions = new Map(
     notes.map(({ name, version }) => [name, /^\d/.test(version) ? `hybridgrid ${version}` : version]),
   )
-  return ['## Setup', SETUP, `Versions: ${[...new Set(versions.values())].join('; ')}.`, DESK]
+  const machines = [...new Set(results.map(({ machine }) => `- ${machine}`))].join('\n')
+  return [
+    '## Setup',
+    'The suites ran on these machines:',
+    machines,
+    SETUP,
+    `Versions: ${[...new Set(versions.values())].join('; ')}.`,
+    DESK,
+  ]
 }

@@ -16,14 +16,14 @@ const LINES: readonly (readonly [work: string, suite: string, steps: readonly St
   ['CPython, first run', 'desk-cpython', ['cold']],
 ]
 
-/** The README with its table of how many times as fast as plain make each tool is on the simulated desk. */
+/** The README with its table of each tool's time on the simulated desk, relative to plain make's. */
 export function withDeskTable(readme: string, results: readonly SuiteResult[]): string {
   const lines = LINES.flatMap(([work, suite, steps]) => {
     const result = results.find((each) => each.suite === suite)
     const plain = totalSeconds(result, 'plain', steps)
     if (plain === undefined) return []
     const times = COLUMNS.map((contender) => totalSeconds(result, contender, steps))
-    return `|${[work, ...times.map((seconds) => (seconds ? `${ratio(plain / seconds)} ×` : '-'))].join('|')}|\n`
+    return `|${[work, ...times.map((seconds) => (seconds ? ratio(seconds / plain) : '-'))].join('|')}|\n`
   })
   return withTable(readme, HEADER, lines)
 }

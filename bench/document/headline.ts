@@ -1,6 +1,7 @@
 import { STEP_TITLES } from '../main-suites/main-suite.ts'
 import { countedValues, type SuiteResult } from '../results.ts'
 import { median } from '../statistics.ts'
+import { RUST_STEPS } from '../suites/rust.ts'
 import { figure, ratio } from './figures.ts'
 import { OURS, OURS_PARALLEL, ratiosOf } from './suite-table.ts'
 
@@ -52,6 +53,22 @@ const HEADLINES: readonly Headline[] = [
     table: 'a new runner, after another has built',
     rivals: ['sccache'],
   },
+  {
+    work: 'ripgrep from scratch',
+    suite: 'rust-ripgrep',
+    table: RUST_STEPS.mesh,
+    rivals: ['plain'],
+    rivalName: 'plain cargo',
+  },
+  { work: `ripgrep ${RUST_STEPS.clean}`, suite: 'rust-ripgrep', table: RUST_STEPS.clean, rivals: ['sccache'] },
+  { work: "redis' first build without peers", suite: 'no-peers', table: 'first make -j2 of redis', rivals: ['plain'] },
+  {
+    work: "curl's first `./configure`",
+    suite: 'no-peers',
+    table: 'first ./configure of curl',
+    rivals: ['plain'],
+    rivalName: 'a plain run',
+  },
 ]
 
 const NAMES: Readonly<Record<string, string>> = {
@@ -59,7 +76,7 @@ const NAMES: Readonly<Record<string, string>> = {
   icecc: 'icecream',
   [OURS_PARALLEL]: '`hgbuild make -j4`',
 }
-const HEADER = '|Work|hybridgrid|Compared with|Relative time|\n|---|--:|---|--:|\n'
+const HEADER = '|Work|hybridgrid|Compared with|Relative time|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
 
 /** The README with its headline table rewritten from the results. Work that has not been measured is left out. */
 export function withHeadline(readme: string, results: readonly SuiteResult[]): string {
@@ -79,8 +96,9 @@ export function withTable(readme: string, header: string, lines: readonly string
 }
 
 function line({ work, suite, table, rivals, rivalName }: Headline, results: readonly SuiteResult[]): readonly string[] {
-  const found = results.find((result) => result.suite === suite)?.tables.find(({ title }) => title === table)
-  if (found === undefined) return []
+  const result = results.find((each) => each.suite === suite)
+  const found = result?.tables.find(({ title }) => title === table)
+  if (result === undefined || found === undefined) return []
   const ours = found.rows.find(({ contender }) => contender === OURS)
   const [best] = found.rows
     .filter((row) => rivals.includes(row.contender) && ratiosOf(ours, row).length > 0)
@@ -88,5 +106,8 @@ function line({ work, suite, table, rivals, rivalName }: Headline, results: read
   if (best === undefined) return []
   const [own, other] = [ours, best].map((row) => `${figure(median(countedValues(row)))} ${found.unit}`)
   const name = rivalName ?? NAMES[best.contender] ?? best.contender
-  return [`|${work}|${own}|${name}, ${other}|${ratio(median(ratiosOf(ours, best)))}|\n`]
+  const ratios = ratiosOf(ours, best)
+  return [
+    `|${work}|${own}|${name}, ${other}|${ratio(median(ratios))}|${ratios.length}|${result.takenAt.slice(0, 10)}|\n`,
+  ]
 }

@@ -39,7 +39,8 @@ function cell({ rows, unit }: Table, name: string): string {
   const ratios = row === ours ? [] : ratiosOf(ours, row)
   if (ratios.length === 0) return `${middle} ${unit.replace(/^(?:client )?CPU /, '')}`
   const { least, most } = extremes(ratios)
-  return `${middle}: **${ratio(median(ratios))}** (${ratio(least)}–${ratio(most)})`
+  const range = ratios.length > 1 ? ` (${ratio(least)}–${ratio(most)})` : ''
+  return `${middle}: **${ratio(median(ratios))}**${range}`
 }
 
 /** Ratios within rounds; if the two rows have different numbers of runs, each of ours to the other's median. */

@@ -1,7 +1,8 @@
+import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isSuiteResult, type SuiteResult } from '../results.ts'
-import { benchDocument, type SuiteDescription } from './bench-document.ts'
+import { benchDocument, explanationsIn, type SuiteDescription } from './bench-document.ts'
 import { withDeskTable } from './desk-table.ts'
 import { withHeadline } from './headline.ts'
 import { scalingPlot } from './line-plot.ts'
@@ -40,7 +41,8 @@ export async function writeDocument(place: DocumentLocation, suites: readonly Su
     plotted.push(result.suite)
   }
   const path = join(folder, file)
-  await writeFile(path, benchDocument(suites, results, { data, plotted }))
+  const explanations = existsSync(path) ? explanationsIn(await readFile(path, 'utf8')) : ''
+  await writeFile(path, benchDocument(suites, results, { data, plotted }) + explanations)
   if (readme !== undefined)
     await writeFile(readme, withDeskTable(withHeadline(await readFile(readme, 'utf8'), results), results))
   return path

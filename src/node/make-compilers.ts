@@ -31,14 +31,14 @@ export function makeCompilers(
   const processes = toolchainProcessesUntil(probing.signal)
   const moreFolders = () => [...versionedLlvmFolders(), ...condaFolders(allHomes())]
   const init = { cacheFile: join(stateDirectory, 'toolchains.json'), moreFolders }
-  const leisure = async (stopping: AbortSignal | undefined) => {
+  const untilIdle = async (stopping: AbortSignal | undefined) => {
     if (!isBusy() && !isGathering()) return
     changed() // Announce the compilers identified so far.
     while (isGathering() && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
     const latest = clock.now() + TOOLCHAIN_LEISURE_MAX_MS
     while (isBusy() && clock.now() < latest && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
   }
-  const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, leisure }, init)
+  const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, untilIdle }, init)
   const watch = new ToolchainWatch({ clock, log, toolchains, changed })
   stops.add(() => toolchains.stop())
   /** Cancels all running probes. */

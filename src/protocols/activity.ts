@@ -1,6 +1,6 @@
 import { asBuffer } from '../base/bytes.ts'
 
-/** Spec: docs/protocols/activity.md. One request at a time per session; sessions are reused. */
+/** Spec: docs/protocols/README.md. One request at a time per session; sessions are reused. */
 export const ACTIVITY_PROTOCOL = '/hybridgrid/activity/1.0.0'
 
 /** A query to a peer about its builds. */

@@ -2,7 +2,7 @@ import { asBuffer } from '../base/bytes.ts'
 import { HybridgridError } from '../base/errors.ts'
 import { STATUS_REPLY_MAX_BYTES } from '../base/limits.ts'
 
-/** Spec: docs/protocols/status.md. One request at a time per session; sessions are reused. */
+/** Spec: docs/protocols/README.md. One request at a time per session; sessions are reused. */
 export const STATUS_PROTOCOL = '/hybridgrid/status/1.0.0'
 
 /** The pages that a peer may request: the mesh-wide pages of the HTTP service. */

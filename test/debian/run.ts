@@ -13,7 +13,7 @@ import { describeResult, describeTotals, meetsGoals } from './report.ts'
 import { type Result, resultFolder, storedResult, storeResult } from './results.ts'
 import { drawTrials, type Trial } from './trial.ts'
 
-// Rebuilds Debian packages with and without hgbuild; docs/full-builds.md has the method and the options.
+// Rebuilds Debian packages with and without hgbuild; docs/development/full-builds.md has the method and the options.
 
 const DEFAULT_SAMPLE = { size: 80, seed: 2026 }
 

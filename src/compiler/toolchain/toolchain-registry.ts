@@ -39,7 +39,7 @@ export interface ToolchainRegistryComponents {
   readonly kindOf: KindOf
   readonly processes?: ToolchainProcesses
   /** Resolves when the machine has time for background work. */
-  readonly leisure?: (stopping: AbortSignal | undefined) => Promise<void>
+  readonly untilIdle?: (stopping: AbortSignal | undefined) => Promise<void>
 }
 
 export interface ToolchainRegistryInit {
@@ -59,7 +59,7 @@ export class ToolchainRegistry {
   readonly #log: Logger
   readonly #kindOf: KindOf
   readonly #processes: ToolchainProcesses
-  readonly #leisure: NonNullable<ToolchainRegistryComponents['leisure']>
+  readonly #untilIdle: NonNullable<ToolchainRegistryComponents['untilIdle']>
   /** The digests of toolchain files, each computed once. */
   readonly digests: FileDigests
   readonly #configFolders: ConfigFolderWatch
@@ -86,7 +86,7 @@ export class ToolchainRegistry {
       log,
       kindOf,
       processes = toolchainProcesses,
-      leisure = async () => undefined,
+      untilIdle = async () => undefined,
     }: ToolchainRegistryComponents,
     init: ToolchainRegistryInit,
   ) {
@@ -94,7 +94,7 @@ export class ToolchainRegistry {
     this.#log = log
     this.#kindOf = kindOf
     this.#processes = processes
-    this.#leisure = leisure
+    this.#untilIdle = untilIdle
     this.digests = new FileDigests({ clock })
     this.#configFolders = new ConfigFolderWatch({ clock })
     this.#assemblers = new StoreAssemblers(init.stores ?? STORES)
@@ -200,7 +200,7 @@ export class ToolchainRegistry {
       isNew || this.#searched.isNew ? discoverDrivers(folders, (path) => !this.#kindOf(path).findOnDemand) : []
     for (const path of this.#discovered) {
       // Each identification takes 0.1 s of CPU, which would compete with the node's first build.
-      if (!this.#entries.has(path)) await this.#leisure(stopping)
+      if (!this.#entries.has(path)) await this.#untilIdle(stopping)
       if (stopping?.aborted) return
       await this.ofProgram(path)
     }

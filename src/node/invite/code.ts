@@ -1,7 +1,7 @@
 import { scrypt } from 'node:crypto'
 import type { Random } from '../../base/random.ts'
 
-/** An invitation code. Spec: docs/protocols/invite.md */
+/** An invitation code. Spec: docs/protocols/README.md */
 export interface InviteCode {
   /** Selects one of the inviter's invitations. It is sent in the clear, and is independent of the secret. */
   readonly id: string

@@ -45,7 +45,7 @@ const REPLY_MAX_BYTES = 1_024
 /** The inviter's first byte is this, or the number of seconds that the joiner has to wait. */
 const PROCEED = 0
 
-/** The inviter's side of the exchange. Spec: docs/protocols/invite.md */
+/** The inviter's side of the exchange. Spec: docs/protocols/README.md */
 export function joinerHandler(components: InviterComponents, { name, meshKey }: InviterInit): ServeJoiner {
   const { clock, log, invitations, attempts } = components
   return (connection, host) =>

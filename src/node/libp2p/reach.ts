@@ -6,7 +6,7 @@ import { acceptsConnections } from '../../base/ports.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import { hostOf } from './discovery-addresses.ts'
 
-/** Asks a peer whether it can connect back to this node. Spec: docs/protocols/reach.md */
+/** Asks a peer whether it can connect back to this node. Spec: docs/protocols/README.md */
 export const REACH_PROTOCOL = '/hybridgrid/reach/1.0.0'
 
 const PORT_BYTES = 2

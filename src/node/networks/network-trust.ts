@@ -40,7 +40,7 @@ export class NetworkTrust {
   readonly #list: TrustList
   readonly #listeners = new Set<() => void>()
   readonly #stopping = new AbortController()
-  /** Chosen networks that cannot be identified, by `placeOf`. They are trusted until the interface changes. */
+  /** Chosen networks that cannot be identified, by `locationOf`. They are trusted until the interface changes. */
   readonly #provisional = new Map<string, 'unprobed' | 'probed'>()
   /** Gateways that did not answer their last probe, by `gatewayOf`. */
   readonly #silent = new Set<string>()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { benchDocument } from '../../../bench/document/bench-document.ts'
+import { benchDocument, explanationsIn } from '../../../bench/document/bench-document.ts'
 import { withDeskTable } from '../../../bench/document/desk-table.ts'
 import { figure, ratio } from '../../../bench/document/figures.ts'
 import { withHeadline } from '../../../bench/document/headline.ts'
@@ -88,7 +88,11 @@ describe('the document', () => {
     const read = (name: string) => readFileSync(join(folder, name), 'utf8')
     const results = await keptResults({ folder, file: 'BENCHMARKS.md', data: 'benchmarks' }, SUITES)
     const expected = benchDocument(SUITES, results, { ...files, plotted: ['scaling'] })
-    assert.equal(read('BENCHMARKS.md'), expected, 'run: npm run bench -- --write-only')
+    assert.equal(
+      read('BENCHMARKS.md'),
+      expected + explanationsIn(read('BENCHMARKS.md')),
+      'run: npm run bench -- --write-only',
+    )
     assert.equal(
       read('../README.md'),
       withDeskTable(withHeadline(read('../README.md'), results), results),
@@ -98,8 +102,9 @@ describe('the document', () => {
 
   test('says where, when and at which revision the suites ran, and links data and plots', () => {
     const text = benchDocument([suite], [RESULT], { ...files, plotted: ['single-file'] })
-    assert.match(text, /^## One file\n\n\[`single-file`\]\(benchmarks\/single-file\.json\): How long\?$/m)
-    assert.match(text, /^Measured 2026-01-02 at revision `abc` on a machine: 2 rounds, 2 min\.$/m)
+    assert.match(text, /^## One file\n\n\[`single-file`\]\(benchmarks\/single-file\.json\): How long\? /m)
+    assert.match(text, / Measured 2026-01-02 at revision `abc`, in 2 rounds\.$/m)
+    assert.match(text, /^- a machine$/m)
     assert.match(text, /!\[One file\]\(benchmarks\/single-file\.svg\)/)
     assert.doesNotMatch(text, /quick look|Only \d|broke off|Not measured/)
   })
@@ -107,9 +112,9 @@ describe('the document', () => {
   test('tells runs at different revisions apart, and has the newest version of each tool', () => {
     const contenders = [{ name: 'distcc', version: 'distcc 3.3', settings: [] }]
     const older = { ...RESULT, suite: 'micro', takenAt: '2026-01-01T10:00:00.000Z', revision: 'old', contenders }
-    const text = benchDocument([suite], [RESULT, older], files)
-    assert.match(text, /^Measured `single-file` 2026-01-02 at revision `abc`/m)
-    assert.match(text, /^Measured `micro` 2026-01-01 at revision `old`/m)
+    const text = benchDocument([suite, { ...suite, name: 'micro' }], [RESULT, older], files)
+    assert.match(text, /^\[`single-file`.* Measured 2026-01-02 at revision `abc`/m)
+    assert.match(text, /^\[`micro`.* Measured 2026-01-01 at revision `old`/m)
     assert.match(text, /^Versions: distcc 3\.4\.$/m)
   })
 
@@ -142,12 +147,12 @@ describe('the document', () => {
 })
 
 test("the README's table shows the faster rival, and only work that was measured", () => {
-  const header = '|Work|hybridgrid|Compared with|Relative time|\n|---|--:|---|--:|\n'
+  const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
   const rows = [row('distcc', [50, 50]), row('icecc', [40]), row('hybridgrid', [30, 30])]
   const redis = { ...RESULT, suite: 'redis', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
   assert.equal(
     withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [redis]),
-    `Before\n\n${header}|redis 8 from scratch|30.0 s|icecream, 40.0 s|0.75|\n\nAfter\n`,
+    `Before\n\n${header}|redis 8 from scratch|30.0 s|icecream, 40.0 s|0.75|2|2026-01-02|\n\nAfter\n`,
   )
 })
 
@@ -165,7 +170,7 @@ test("the README's desk table adds up three runs, and has a dash for what was no
     withDeskTable(header, [{ ...RESULT, suite: 'desk-redis', tables }])
       .split('\n')
       .slice(2),
-    ['|redis 8, three runs with `make clean` between them|2.00 ×|-|', '|redis 8, first run|1.00 ×|1.25 ×|', ''],
+    ['|redis 8, three runs with `make clean` between them|0.50|-|', '|redis 8, first run|1.00|0.80|', ''],
   )
 })
 

@@ -10,7 +10,11 @@ import type { ToolchainDescription } from './equivalence.ts'
 /** Spec: docs/protocols/compiler.md. One request and one reply per session. */
 export const COMPILER_PROTOCOL = '/hybridgrid/compiler/1.0.0'
 
-const CODES = { tooLong: 'ACCOUNT_MALFORMED', notCbor: 'ACCOUNT_MALFORMED', badField: 'ACCOUNT_MALFORMED' } as const
+const CODES = {
+  tooLong: 'DESCRIPTION_MALFORMED',
+  notCbor: 'DESCRIPTION_MALFORMED',
+  badField: 'DESCRIPTION_MALFORMED',
+} as const
 
 /** A malformed frame of the compiler protocol. */
 class DescriptionError extends HybridgridError<CodecFailure<typeof CODES>> {}

@@ -39,10 +39,10 @@ function machineWithGcc(context: TestContext) {
   const clock = new SimClock()
   const gcc = machine.program('bin/gcc', GCC)
   const cacheFile = machine.path('state/toolchains.json')
-  const start = (leisure?: () => Promise<void>) => {
+  const start = (untilIdle?: () => Promise<void>) => {
     const { processes } = machine
     return new ToolchainRegistry(
-      { kindOf, clock, log: silentLog, processes, ...(leisure && { leisure }) },
+      { kindOf, clock, log: silentLog, processes, ...(untilIdle && { untilIdle }) },
       { cacheFile, pathFolders: [machine.path('bin')] },
     )
   }
@@ -158,16 +158,16 @@ describe('a scan of the machine', () => {
   test('waits for idle time before identifying compilers that no call has used', async (context) => {
     const { machine, gcc, start } = machineWithGcc(context)
     machine.program('bin/g++', { about: GCC_ABOUT, object: 'another object' })
-    const [asked, leisure] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const [asked, untilIdle] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const registry = start(() => {
       asked.resolve()
-      return leisure.promise
+      return untilIdle.promise
     })
     await registry.byDriver(gcc)
     const looking = registry.look()
     await Promise.race([asked.promise, looking])
     assert.equal(registry.all().length, 1)
-    leisure.resolve()
+    untilIdle.resolve()
     await looking
     assert.equal(registry.all().length, 2)
     await registry.saved()
@@ -176,10 +176,10 @@ describe('a scan of the machine', () => {
   test('identifies the copy of a driver that a peer asks for, if the scan has not reached it', async (context) => {
     const { machine, gcc, start } = machineWithGcc(context)
     const copy = machine.program('bin/gcc-12', GCC, '\x7fELF bin/gcc')
-    const [asked, leisure] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const [asked, untilIdle] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const registry = start(() => {
       asked.resolve()
-      return leisure.promise
+      return untilIdle.promise
     })
     const first = await registry.byDriver(gcc)
     assert.ok(first !== undefined)
@@ -188,7 +188,7 @@ describe('a scan of the machine', () => {
     assert.equal((await registry.byId(first.id, copy))?.driver, copy)
     const outside = machine.program('other/gcc', GCC, '\x7fELF bin/gcc')
     assert.equal((await registry.byId(first.id, outside))?.driver, gcc)
-    leisure.resolve()
+    untilIdle.resolve()
     await looking
     await registry.saved()
   })
