@@ -3,5 +3,5 @@
 export const TOOL_PROGRAMS = {
   "cc": {"names":["cc","gcc","c++","g++","clang","clang++"],"isCompiler":true,"startedBy":[]},
   "clang-tidy": {"names":["clang-tidy"],"isCompiler":false,"startedBy":[]},
-  "rustc": {"names":["rustc","clippy-driver"],"isCompiler":true,"startedBy":["cargo","rustup"]},
+  "rustc": {"names":["rustc","clippy-driver"],"isCompiler":true,"startedBy":["cargo","rustup","build-script-build","build-script-main"]},
 }

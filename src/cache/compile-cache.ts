@@ -1,4 +1,5 @@
 import type { Clock } from '../base/clock.ts'
+import type { Sha256Hex } from '../base/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../base/limits.ts'
 import type { Logger } from '../base/log.ts'
@@ -11,7 +12,7 @@ import type { Origin } from './action-result.ts'
 import { digestOf, isDamagedEntry, matchesOutputs, outputsOf, resultOf } from './compile-entry.ts'
 import type { CompileResult, StoredOutputs } from './compile-result.ts'
 import { DeferredStores } from './deferred-stores.ts'
-import { type ActionKey, type BlobDigest, blobDigest } from './digest.ts'
+import { type ActionKey, asBlobDigest, type BlobDigest, blobDigest } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'
 import { type CacheEntry, type LocalStore, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import type { MeshCache } from './mesh/mesh-cache.ts'
@@ -185,6 +186,11 @@ export class CompileCache {
   /** Whether this node holds a result for the key. */
   has(key: ActionKey): boolean {
     return (this.#deferred.find(key) ?? this.#components.localStore.results.find(key)) !== undefined
+  }
+
+  /** Whether the local store holds a file with these contents. */
+  hasOutput(digest: Sha256Hex): boolean {
+    return this.#components.localStore.blobs.has(asBlobDigest(digest))
   }
 
   /** Whether this node might refuse a result for the key, so that no worker should answer from its cache. */

@@ -12,7 +12,7 @@ export interface BuildStep {
   readonly source: string
   readonly output: string
   /** Called only if the step's result is bound to its directory. */
-  readonly cure?: (() => SharingCure | undefined) | undefined
+  readonly cure?: ((earlierCwd?: string) => SharingCure | undefined) | undefined
 }
 
 /** The last action of each build step, used to explain cache misses. It is held in memory and lost on restart. */
@@ -35,7 +35,7 @@ export class PreviousActions {
     const wasFound = this.#foundElsewhere.get(nameOf(step))
     if (action.root !== undefined && !wasFound) return reason
     const isMoved = wasFound || (similar !== undefined && isCopyOf(similar, action))
-    const cure = step.cure?.()
+    const cure = step.cure?.(isMoved && similar?.cwd !== action.cwd ? similar?.cwd : undefined)
     return { code: isMoved ? 'other-directory' : 'first-time', ...(cure && { cure }) }
   }
 

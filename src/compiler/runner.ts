@@ -112,6 +112,8 @@ export interface CompilerRunner {
    * changes nothing and returns false.
    */
   cede(paths: readonly string[]): boolean
+  /** Gives all later runs an empty directory among the host's libraries. No client may place files in it. */
+  addEmptyFolder(folder: string): boolean
   /** Whether `path` is a ceded directory or an ancestor of one. Every run sees those, even if the host lacks them. */
   hasCeded(path: string): boolean
   /** Rejects with `RunnerError` when the run cannot be made; kills the whole run when `signal` is aborted. */

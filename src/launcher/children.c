@@ -45,6 +45,9 @@ struct child {
 static struct child children[LAUNCHER_CHILDREN_MAX];
 static int last_step = NO_STEP;
 static int last_step_status;
+static int last_signal;
+
+int last_child_signal(void) { return last_signal; }
 
 static struct child *free_entry(void) {
   for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
@@ -188,6 +191,7 @@ static bool reap(struct child *child, int options, int *status, struct rusage *u
   if (pid == 0 || (pid < 0 && errno == EINTR)) return false;
   if (pid < 0) *status = 127 << 8; /* Already reaped: should not happen, but must not hang. */
   if (child->was_killed && child->has_group) kill_group(child->pid);
+  if (!child->was_killed) last_signal = WIFSIGNALED(*status) ? WTERMSIG(*status) : 0;
   if (child->is_last_step) {
     last_step = ENDED;
     last_step_status = *status;

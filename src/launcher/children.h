@@ -49,6 +49,9 @@ bool serve_children(void);
  */
 bool await_last_step(int *wait_status);
 
+/* The signal that ended the last child, not counting those that we killed; 0 if it exited. POSIX only. */
+int last_child_signal(void);
+
 /*
  * Whether orphaned descendants are reparented to us instead of to PID 1, which may never reap them in a container.
  * Enabled when the first child starts, and disabled before exec.

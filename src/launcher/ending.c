@@ -68,9 +68,8 @@ int exec_program(const char *program, char *const *argv, bool keeps_agent) {
 
 void exit_with_code(int code) {
   clean_up();
-  /* The agent reports the signal that ended a link or a wrapper as a shell would, but the build can tell the difference. */
-  int status;
-  if (await_last_step(&status) && WIFSIGNALED(status) && code == 128 + WTERMSIG(status)) die_by_signal(WTERMSIG(status));
+  /* The agent reports the signal that ended a child as a shell would, but the build can tell the difference. */
+  if (code > 128 && code == 128 + last_child_signal()) die_by_signal(code - 128);
   _exit(code);
 }
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { TOOLCHAIN_LEISURE_MAX_MS } from '../base/limits.ts'
+import { TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits.ts'
 import { pause } from '../base/repeat.ts'
 import { allHomes } from '../base/user-home.ts'
 import { toolchainProcessesUntil } from '../compiler/toolchain/toolchain-process.ts'
@@ -35,7 +35,7 @@ export function makeCompilers(
     if (!isBusy() && !isGathering()) return
     changed() // Announce the compilers identified so far.
     while (isGathering() && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
-    const latest = clock.now() + TOOLCHAIN_LEISURE_MAX_MS
+    const latest = clock.now() + TOOLCHAIN_IDLE_WAIT_MAX_MS
     while (isBusy() && clock.now() < latest && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
   }
   const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, untilIdle }, init)

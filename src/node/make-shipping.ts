@@ -1,6 +1,8 @@
 import { realpathSync } from 'node:fs'
 import { arch, platform } from 'node:os'
 import { join } from 'node:path'
+import { toolOf } from '../base/tool-names.ts'
+import { TOOL_PROGRAMS } from '../base/tool-programs.ts'
 import type { CompilerRunner } from '../compiler/runner.ts'
 import type { ToolchainReference } from '../compiler/shipping/manifest.ts'
 import { ToolchainStore } from '../compiler/shipping/toolchain-store.ts'
@@ -73,14 +75,14 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
   const gaps = () => {
     const installed = toolchains.all()
     const used = inUse.recent().flatMap(({ id, driver }) => {
-      const known = installed.find((each) => each.id === id)
-      return known === undefined ? [] : { ...known, driver }
+      const known = toolchains.ofAllTools().find((each) => each.id === id)
+      return known === undefined || !TOOL_PROGRAMS[toolOf(driver)].isCompiler ? [] : { ...known, driver }
     })
     const workers = peers.schedulable().map(({ announcement }) => announcement)
     const mayShip = settings.shipToolchains
     return toolchainGaps(workers, { machine, installed, used, hasKey: isClosed, mayShip, isUnshippable })
   }
-  const installed = () => toolchains.all()
+  const installed = () => toolchains.ofAllTools().filter(({ driver }) => TOOL_PROGRAMS[toolOf(driver)].isCompiler)
   const answers = toolchainAnswers({ stateDirectory, maxBytes: settings.toolchainSize, installed, own, shipped, gaps })
   return { inUse, shipped, answers, announced }
 }

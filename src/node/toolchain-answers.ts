@@ -1,5 +1,5 @@
 import { fields, text } from '../base/shape.ts'
-import type { Toolchain } from '../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain } from '../compiler/toolchain/toolchain.ts'
 import type { OwnManifests } from '../scheduler/shipping/own-manifests.ts'
 import type { ShippedToolchain } from '../scheduler/shipping/shipped-toolchain.ts'
 import type { ShippedToolchains } from '../scheduler/shipping/shipped-toolchains.ts'
@@ -18,7 +18,7 @@ import { listStored, removeStored } from './stored-toolchains.ts'
 export interface ToolchainAnswersComponents {
   readonly stateDirectory: string
   readonly maxBytes: number
-  readonly installed: () => readonly Toolchain[]
+  readonly installed: () => readonly AnyToolchain[]
   readonly own: Pick<OwnManifests, 'failures'> | undefined
   readonly shipped: ShippedToolchains | undefined
   readonly gaps: () => readonly Gap[]

@@ -128,6 +128,7 @@ class SandboxRunner implements CompilerRunner {
   readonly takesTrees: boolean
   readonly #sandboxes: Sandboxes
   readonly #init: RunnerInit
+  readonly #emptyFolders = new Set<string>()
   readonly #shown: ShownFolders & { readonly toolchains: Set<string>; readonly ceded: Set<string> }
   readonly #privateFolders: readonly string[]
   /** Caches the last compiler's installation directory, because a tree queries thousands of paths in a row. */
@@ -167,8 +168,14 @@ class SandboxRunner implements CompilerRunner {
     return true
   }
 
+  addEmptyFolder(folder: string): boolean {
+    if (!this.#sandboxes.cede(folder)) return false
+    this.#emptyFolders.add(folder)
+    return true
+  }
+
   hasCeded(path: string): boolean {
-    return leadsToAny(path, this.#shown.ceded)
+    return leadsToAny(path, this.#shown.ceded) || leadsToAny(path, this.#emptyFolders)
   }
 
   async run(request: RunRequest, signal: AbortSignal): Promise<RunResult> {

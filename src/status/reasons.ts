@@ -16,7 +16,7 @@ interface ReasonText {
 
 const NO_ACTION = 'No action needed.'
 const HARMLESS = 'No action needed: this is quick, or can only run locally.'
-const NOT_YET = 'No action needed: docs/compiler-support.md says which of these compiles peers can take.'
+const NOT_YET = 'No action needed: docs/compiler-support.md and docs/rust.md say which compiles peers can take.'
 
 const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   'not-a-compile': { brief: 'links and queries', one: 'link or query', remedy: HARMLESS },
@@ -37,11 +37,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   },
   'no-report': { brief: 'clang-tidy ran again', remedy: 'See what it printed.' },
   incremental: { brief: 'incremental', remedy: 'No action needed while you edit. In CI, set CARGO_INCREMENTAL=0.' },
-  links: { brief: 'linked', remedy: 'No action needed: the result is cached.' },
+  links: { brief: 'linked', remedy: 'No action needed: such results can be cached.' },
   'loads-macro': {
     brief: 'procedural macros',
     counted: 'with procedural macros',
-    remedy: 'No action needed: the result is cached.',
+    remedy: 'No action needed: such results can be cached.',
   },
   unobserved: {
     brief: 'unknown inputs',
@@ -275,8 +275,8 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText & { readonly w
       'If a script regenerates that file in every build, keep its content the same, for example without a timestamp.',
   },
   'input-changed': {
-    brief: 'linker input changed',
-    why: 'a file that it links has changed',
+    brief: 'input changed',
+    why: 'a file that it reads has changed',
     remedy: NO_ACTION,
   },
   'date-changed': {

@@ -131,14 +131,16 @@ export const CHOSEN: readonly Trial[] = (
       },
     },
     {
-      name: 'perfetto',
+      name: 'generate-ninja', // gn's example project, with a part of gn's own sources added
       part: {
-        needs: ['generate-ninja', 'ninja-build', 'python3', 'pkgconf', 'libprotobuf-dev'],
-        command: [
-          "gn gen out --args='is_clang=false is_system_compiler=true skip_buildtools_check=true use_custom_libcxx=false perfetto_use_system_protobuf=true enable_perfetto_stderr_crash_dump=false'",
-          'ninja -C out -j$JOBS src/base:base',
+        needs: ['generate-ninja', 'ninja-build'],
+        setup: [
+          'cp -r src examples/simple_build; cd examples/simple_build',
+          `sources=$(printf '"%s",' src/base/strings/*.cc src/base/json/*.cc)`,
+          `printf 'static_library("base") { sources = [%s] include_dirs = ["src"] cflags = ["-std=c++20"] }' $sources >>BUILD.gn`,
         ].join('; '),
-        products: 'out/obj/src/base/*.o',
+        command: 'cd examples/simple_build; gn gen out; ninja -C out -j$JOBS',
+        products: 'examples/simple_build/out/hello examples/simple_build/out/obj/*.a',
       },
     },
     // Extensions of other languages

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { systemClock } from '../../src/base/clock.ts'
 import { CEDED_MAX } from '../../src/base/limits.ts'
+import { systemSyncFiles } from '../../src/compiler/includes/system-sync-files.ts'
 import { RunnerError } from '../../src/compiler/runner.ts'
+import type { InputTree } from '../../src/compiler/trees/input-tree.ts'
+import { OwnFiles } from '../../src/compiler/trees/own-files.ts'
 import { eventually } from '../lab/eventually.ts'
 import { descendants } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench } from './sandbox-rig.ts'
@@ -137,4 +142,18 @@ test('a tree that was checked against an older view is not run', async (t) => {
     bench.shell('true', { tree }),
     (error) => error instanceof RunnerError && error.reason.code === 'RUNNER_VIEW_CHANGED',
   )
+})
+
+test('a directory among the libraries that a compile only searches is empty, and takes no files', async (t) => {
+  const bench = await confinedBench(t)
+  if (bench === undefined) return
+  const own = new OwnFiles({ files: systemSyncFiles(), clock: systemClock, runner: bench.runner })
+  const folder = '/usr/lib/hybridgrid-test/mkspecs/linux-g++'
+  const nothing = { files: [], links: [], folders: [] }
+  const place = (tree: Partial<InputTree>) => own.partToPlace({ ...nothing, absent: [], ...tree }, '/usr/bin/gcc')
+  assert.deepEqual(place({ folders: [dirname(folder), folder] }), nothing)
+  assert.equal(Buffer.from((await bench.shell(`find ${folder}`)).stdout).toString(), `${folder}\n`)
+  await assert.rejects(bench.shell('true', { tree: bench.treeOf({ [`${folder}/a.so`]: '' }) }), /protected path/)
+  assert.equal(place({ folders: [`${folder}/include`] }), undefined)
+  assert.equal(place({ absent: [folder] }), undefined)
 })

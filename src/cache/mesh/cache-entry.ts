@@ -17,7 +17,7 @@ export interface CacheEntry {
 /** This node's result and blob stores. */
 export interface LocalStore {
   readonly results: ActionResults
-  readonly blobs: Pick<BlobStore, 'read' | 'write' | 'hold' | 'checkable' | 'recheck'>
+  readonly blobs: Pick<BlobStore, 'read' | 'write' | 'hold' | 'has' | 'checkable' | 'recheck'>
 }
 
 /** Received outputs do not match their result. */

@@ -1,3 +1,5 @@
+import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
+import { isJobList, JOBS_LISTED_MAX } from '../../status/job-listing.ts'
 import { type BuildSummary, isWorkerList } from '../../status/snapshot.ts'
 import { OPT_IN } from '../../tools/cc/compatible/opt-in.ts'
 import type { AskAgent } from '../agent-client.ts'
@@ -12,6 +14,10 @@ export async function compatibleLines(
   shippingLines: readonly string[],
 ): Promise<readonly string[]> {
   if ((localReasons['no-toolchain'] ?? 0) === 0) return []
+  const jobs = (await ask('jobs', isJobList, { last: JOBS_LISTED_MAX }).catch(() => undefined)) ?? []
+  const lacking = jobs.filter((job) => job.build === build && job.reason === 'no-toolchain')
+  // Only C and C++ have compatible compilers.
+  if (lacking.length > 0 && lacking.every(({ subject }) => parseSubject(subject).tool !== DEFAULT_TOOL)) return []
   const workers = (await ask('peers', isWorkerList).catch(() => undefined)) ?? []
   const self = workers.find((worker) => worker.self)
   if (self === undefined) return []

@@ -24,7 +24,6 @@ const isBuildCall = fields({
   env: text,
   fileView: text,
 })
-export type BuildCall = Shaped<typeof isBuildCall>
 
 /** A record of how a build was started and what that depended on, so that the node can start it again. */
 export const isKnownBuild = fields({

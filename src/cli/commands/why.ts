@@ -98,10 +98,14 @@ function verbOf({ link, subject, reason }: LastCall): string {
 function cureLines({ cure }: LastCall, paint: Paint): readonly string[] {
   if (cure === undefined) return []
   const cause = cure.cause === 'debug-info' ? 'debug information (`-g`)' : '`assert` or `__FILE__`'
+  const otherwise =
+    cure.cause === 'debug-info'
+      ? 'Build without debug information (`-g0`).'
+      : 'Name sources and include directories by relative paths.'
   return [
     `${paint.strong('Why not shared between directories:')} ${cause} can put the directory’s path into the object.`,
     cure.options.length === 0
-      ? '  A prefix map is not enough for this compiler. Name sources and include directories by relative paths.'
+      ? `  A prefix map is not enough here. ${otherwise}`
       : `  Add \`${printable(cure.options.join(' '))}\`, and likewise in each other directory.`,
   ]
 }

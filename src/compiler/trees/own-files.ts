@@ -1,15 +1,17 @@
 import type { Clock } from '../../base/clock.ts'
+import { isBelow } from '../../base/is-below.ts'
 import { TOOLCHAIN_FRESH_MS } from '../../base/limits.ts'
 import { KnownFiles } from '../includes/known-files.ts'
 import type { SyncFiles } from '../includes/sync-files.ts'
 import type { CompilerRunner } from '../runner.ts'
+import { headerFolder } from '../shown-paths.ts'
 import { crossInstallation } from '../toolchain/gcc-installation.ts'
 import type { InputTree, TreeFile } from './input-tree.ts'
 
 export interface OwnFilesComponents {
   readonly files: SyncFiles
   readonly clock: Clock
-  readonly runner: Pick<CompilerRunner, 'shows' | 'cede' | 'hasCeded'>
+  readonly runner: Pick<CompilerRunner, 'shows' | 'cede' | 'addEmptyFolder' | 'hasCeded'>
 }
 
 /** The part of a tree that the worker has to create in the sandbox. */
@@ -21,6 +23,8 @@ export type PlacedPart = Pick<InputTree, 'files' | 'links' | 'folders'>
 export class OwnFiles {
   readonly #components: OwnFilesComponents
   readonly #view: KnownFiles
+  /** Directories that this machine lacked. Sandboxes show them as empty, whatever is installed there later. */
+  readonly #emptyFolders: string[] = []
 
   constructor(components: OwnFilesComponents) {
     this.#components = components
@@ -35,7 +39,8 @@ export class OwnFiles {
     const { runner } = this.#components
     const shows = (path: string) => runner.shows(path, compiler)
     const differing = this.#differing(tree, shows)
-    if (differing.length > 0 && !runner.cede(differing)) return undefined
+    if (this.#emptyFolders.some((folder) => hasEntriesIn(tree, folder))) return undefined
+    if (differing.length > 0 && !runner.cede(differing) && !this.#addEmptyFolders(tree, differing)) return undefined
     if (tree.absent.some((path) => runner.hasCeded(path))) return undefined
     const { files, links, folders } = tree
     return {
@@ -43,6 +48,27 @@ export class OwnFiles {
       links: links.filter(({ path }) => !shows(path)),
       folders: folders.filter((path) => !shows(path)),
     }
+  }
+
+  /** Makes up for include directories from which a compile takes nothing, such as the `mkspecs` that qmake always names. */
+  #addEmptyFolders(tree: InputTree, differing: readonly string[]): boolean {
+    const { runner, files } = this.#components
+    const unused = differing.filter(
+      (path) =>
+        path.startsWith('/usr/lib') &&
+        headerFolder(path) === undefined &&
+        !/\/gcc(?:-cross)?(?:\/|$)/.test(path) &&
+        tree.folders.includes(path) &&
+        !hasEntriesIn(tree, path) &&
+        typeof files.stat(path) !== 'object',
+    )
+    const rest = differing.filter((path) => !unused.some((folder) => isBelow(folder, path)))
+    if (unused.length === 0 || (rest.length > 0 && !runner.cede(rest))) return false
+    for (const folder of unused) {
+      if (!runner.addEmptyFolder(folder)) return false
+      this.#emptyFolders.push(folder)
+    }
+    return true
   }
 
   /** The paths at which what the sandbox exposes differs from the tree. */
@@ -78,4 +104,9 @@ export class OwnFiles {
     const { state } = this.#view.refreshFolder(this.#view.folder(path), epoch)
     return typeof state === 'string' ? undefined : state.link
   }
+}
+
+function hasEntriesIn({ files, links, folders }: InputTree, folder: string): boolean {
+  const isInside = (path: string) => path !== folder && isBelow(path, folder)
+  return [files, links].some((entries) => entries.some(({ path }) => isBelow(path, folder))) || folders.some(isInside)
 }

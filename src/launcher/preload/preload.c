@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../compiler-name.h"
 #include "build-variables.h"
 #include "hidden.h"
 #include "programs.h"
@@ -108,7 +109,10 @@ static int start_routed(const struct start *start, const char *file, char *const
   const char *path = start->is_searched ? find_program(buffer, file, getenv("PATH")) : file;
   struct route route = route_of(path);
   errno = error;
-  if (route.is_tool) return start_tool(start, file, env);
+  /* As a compiler's launcher, hgbuild passes on exactly the environment that it was started with. */
+  bool is_launcher = is_hgbuild(file) && start->argv != NULL && start->argv[0] != NULL && start->argv[1] != NULL &&
+                     is_other_compiler(start->argv[1]);
+  if (route.is_tool && !is_launcher) return start_tool(start, file, env);
   /* Without the build's variables, a nested hgbuild would forget --no-remote. */
   if (is_hgbuild(file) && add_build_variables(env, FOR_WRAPPER, NULL) > 0) return start_in_build(start, file, env, FOR_WRAPPER);
   if (route.wrapper != NULL && start_in_build(start, route.wrapper, env, FOR_WRAPPER) == 0) return 0;

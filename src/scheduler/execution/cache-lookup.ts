@@ -1,3 +1,4 @@
+import { asBuffer } from '../../base/bytes.ts'
 import { actionKey } from '../../cache/action-key.ts'
 import type { CacheHit, CacheLookup, LookupOptions } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
@@ -168,7 +169,7 @@ export function rememberLayout({ layouts }: ExecutorComponents, identity: Action
 
 /** The result of this machine's last compile that differed only in its directories. */
 async function findInOtherLayout(
-  { cache, cacheRules, layouts }: ExecutorComponents,
+  { cache, cacheRules, layouts, previousActions }: ExecutorComponents,
   { reader }: Job,
   identity: ActionIdentity,
   signal: AbortSignal,
@@ -181,6 +182,9 @@ async function findInOtherLayout(
   const result = there && inLayout(there, earlier, layout)
   const stderr = result && diagnosticsIn(result, formatName(reader.format))
   if (result && stderr) return { kind: 'hit', result: { ...result, stderr }, exitCode: 0, from: undefined }
+  const object = there?.outputs.get(earlier.outputs[0] ?? '')
+  if (identity.step && object && earlier.directories.some((directory) => asBuffer(object).includes(directory)))
+    previousActions.noteFoundElsewhere(identity.step)
   found?.result.stored?.release()
   return undefined
 }

@@ -1,4 +1,4 @@
-import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { Announcement } from '../../protocols/announcement.ts'
 
 /** Why a peer does not have a compiler of this machine yet. */
@@ -16,19 +16,19 @@ export type GapState =
 
 export interface Gap {
   readonly peer: Announcement
-  readonly compiler: Toolchain
+  readonly compiler: AnyToolchain
   readonly state: GapState
 }
 
 export interface OwnCompilers {
   readonly machine: Pick<Announcement, 'arch' | 'os'>
-  readonly installed: readonly Toolchain[]
+  readonly installed: readonly AnyToolchain[]
   /** Those that recent builds used. */
-  readonly used: readonly Toolchain[]
+  readonly used: readonly AnyToolchain[]
   readonly hasKey: boolean
   /** The setting `ship-toolchains`. */
   readonly mayShip: boolean
-  readonly isUnshippable: (compiler: Toolchain) => boolean
+  readonly isUnshippable: (compiler: AnyToolchain) => boolean
 }
 
 /**
@@ -40,7 +40,8 @@ export function toolchainGaps(peers: readonly Announcement[], own: OwnCompilers)
   if (machine.os !== 'linux') return []
   return peers.flatMap((peer) => {
     if (peer.os !== machine.os || peer.arch !== machine.arch || peer.slots === 0) return []
-    const lacks = ({ id }: Toolchain) => !peer.toolchains.some((each) => each.id === id)
+    const offered = [...peer.toolchains.map(({ id }) => id), ...Object.values(peer.tools ?? {}).flat()]
+    const lacks = ({ id }: AnyToolchain) => !offered.includes(id)
     const compiler = used.length > 0 || !installed.every(lacks) ? used.find(lacks) : installed[0]
     const state = compiler && stateOf(peer, compiler, own)
     // With a key, nothing is missing but a build.
@@ -48,7 +49,11 @@ export function toolchainGaps(peers: readonly Announcement[], own: OwnCompilers)
   })
 }
 
-function stateOf(peer: Announcement, compiler: Toolchain, { hasKey, mayShip, isUnshippable }: OwnCompilers): GapState {
+function stateOf(
+  peer: Announcement,
+  compiler: AnyToolchain,
+  { hasKey, mayShip, isUnshippable }: OwnCompilers,
+): GapState {
   if (!mayShip) return 'not-offered'
   if (!peer.fetchesToolchains) return peer.sandboxed ? 'does-not-fetch' : 'no-sandbox'
   if (!hasKey) return 'needs-key'

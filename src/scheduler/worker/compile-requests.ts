@@ -25,7 +25,10 @@ import { refused, type WorkerTool, type WorkRequest } from './worker-tool.ts'
 
 export interface CompileRequestsComponents extends Omit<RunnableToolchainComponents, 'own'> {
   readonly clock: Clock
-  readonly runner: Pick<CompilerRunner, 'run' | 'shows' | 'view' | 'cede' | 'hasCeded' | 'takesTrees'>
+  readonly runner: Pick<
+    CompilerRunner,
+    'run' | 'shows' | 'view' | 'cede' | 'addEmptyFolder' | 'hasCeded' | 'takesTrees'
+  >
   readonly contents: Contents
   readonly files: SyncFiles
   readonly cache: Pick<WorkerCache, 'job'>

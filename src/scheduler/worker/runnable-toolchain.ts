@@ -1,6 +1,9 @@
+import { realpathSync } from 'node:fs'
+import { ifThere } from '../../base/if-there.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import type { CompilerRunner } from '../../compiler/runner.ts'
 import { ltoCompilerIn } from '../../compiler/shipping/optional-programs.ts'
+import { toolchainFolder } from '../../compiler/shown-paths.ts'
 import { anyGccMarkerFiles, gccMarkerFile } from '../../compiler/toolchain/gcc-installation.ts'
 import type { AnyToolchain, Toolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { hasFamily } from '../../compiler/toolchain/toolchain.ts'
@@ -90,7 +93,8 @@ function installed(
       run: async (request, signal) =>
         runner.run({ ...request, libraryFolders: await toolchains.libraryFoldersOf(toolchain) }, signal),
     },
-    answersTo: (compiler) => isNameOf(compiler, toolchain.driver),
+    // The sandbox exposes the directory around the name. For a link outside the installation, that could be a project.
+    answersTo: (compiler) => isNameOf(compiler, toolchain.driver) && isInInstallation(compiler, toolchain.driver),
     partToPlace: (tree, compiler) => own.partToPlace(tree, compiler),
     markersOf: (folder) => [gccMarkerFile(folder) ?? anyGccMarkerFiles(folder)].flat(),
     ltoCompiler: async () => {
@@ -106,4 +110,9 @@ function installed(
       return true
     },
   }
+}
+
+function isInInstallation(compiler: string, driver: string): boolean {
+  const folder = compiler === driver ? undefined : toolchainFolder(compiler)
+  return folder === undefined || ifThere(() => realpathSync.native(folder)) === toolchainFolder(driver)
 }

@@ -16,7 +16,7 @@ import { unobservableImports } from './macro-imports.ts'
 
 /** What the tool for Rust uses of a node. */
 export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComponents, 'costs'> {
-  readonly cache: Pick<CompileCache, 'look' | 'has'>
+  readonly cache: Pick<CompileCache, 'look' | 'has' | 'hasOutput'>
   readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf'>
   /** The native launcher. The observer is beside it. */
   readonly launcherPath?: string | undefined
@@ -34,11 +34,15 @@ export interface RustcComponents extends RustcClientComponents {
   readonly includesFiles: FileFacts<boolean>
   /** For the dependency file of a crate whose macro read one of the user's variables, the name of that variable. */
   readonly secrets: AgingMap<string, string>
+  /** The digests of outputs that hold no secret. The cache may not have them yet. */
+  readonly cleared: AgingMap<string, true>
+  /** For the metadata of each running compile, a function that tells whether it holds no secret. */
+  readonly compiling: Map<string, () => boolean>
 }
 
 /** Smaller files are read faster without the thread pool. */
 const SYNC_MAX_BYTES = 256 * 1024
-const SECRETS_MAX = 4_096
+const CRATES_MAX = 4_096
 
 export function rustcComponents(node: RustcClientComponents): RustcComponents {
   const folder = dirname(node.launcherPath ?? '/')
@@ -60,7 +64,9 @@ export function rustcComponents(node: RustcClientComponents): RustcComponents {
     includesFiles: new FileFacts(node, async (path) =>
       /\.(?:incbin|include)\s*\\?["{]/i.test(await readFile(path, 'latin1')),
     ),
-    secrets: new AgingMap(SECRETS_MAX),
+    secrets: new AgingMap(CRATES_MAX),
+    cleared: new AgingMap(CRATES_MAX),
+    compiling: new Map(),
   }
 }
 

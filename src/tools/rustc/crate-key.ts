@@ -1,4 +1,4 @@
-import { existsSync, opendirSync } from 'node:fs'
+import { existsSync, lstatSync, opendirSync, readlinkSync } from 'node:fs'
 import { posix } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
@@ -36,7 +36,7 @@ export const CRATE_INPUTS_MAX = 32_768
 const LISTS_MAX = 4
 const LIST_NAME = 'inputs'
 /** Raise this when the rules for inputs change. It also keeps workers from computing keys of their own. */
-const REVISION = 1
+const REVISION = 2
 /** The values of these are not part of a crate's hash. */
 const LOCATIONS: readonly string[] = ['--out-dir', '--extern', '-L']
 
@@ -99,7 +99,11 @@ function stateOf({ treeFiles }: RustcComponents, { call, targetFolder }: Crate, 
   if (kind === 'program')
     return pathFolders(call.env.get('PATH'), call.hello.cwd).filter((folder) => existsSync(`${folder}/${name}`))
   const stat = treeFiles.stat(name)
-  return kind === 'times' || typeof stat !== 'object' ? stat : [stat.kind, stat.link]
+  // A link has times of its own, and a target even if that does not exist.
+  const own = () => ifThere(() => lstatSync(name, { throwIfNoEntry: false }))
+  if (kind === 'times') return [stat, own()?.ctimeMs]
+  if (typeof stat === 'object') return [stat.kind, stat.link]
+  return own()?.isSymbolicLink() ? ifThere(() => readlinkSync(name)) : stat
 }
 
 /** A macro gets the entries in the file system's order, and with their types. */
@@ -157,4 +161,9 @@ const isInputList = list(
 
 export function isOfKernel(path: string): boolean {
   return /^\/(?:proc|sys|dev(?!\/shm))(?:\/|$)/.test(path)
+}
+
+/** The paths or names of the inputs of one kind. */
+export function namesOf(crate: Crate, inputs: readonly CrateInput[], wanted: string): readonly string[] {
+  return inputs.map((input) => splitInput(crate, input)).flatMap(([kind, name]) => (kind === wanted ? name : []))
 }

@@ -13,13 +13,12 @@ import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { jobSources, withoutTarget, withTarget } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
-import { CRATE_INPUTS_MAX, inputList, keyOf, splitInput } from './crate-key.ts'
+import { CRATE_INPUTS_MAX, inputList, keyOf, namesOf } from './crate-key.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { withoutNotices } from './notices.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { FORMAT_OPTIONS } from './rustc-command.ts'
-import { mayBeSecret } from './variables.ts'
 
 /** The options that only change the messages. A result without messages serves them all. */
 export function messageFormat({ options }: RustcCommand): DiagnosticsFormat {
@@ -60,19 +59,6 @@ export function listedInputs({ call }: Crate, { sources, variables }: DepInfo): 
   ]
 }
 
-/** The first of the inputs that is a variable of the user's. */
-export function secretAmong(
-  { treeFiles }: RustcComponents,
-  crate: Crate,
-  inputs: readonly CrateInput[],
-): string | undefined {
-  return namesOf(crate, inputs, 'variable').find((name) => mayBeSecret(treeFiles, crate.call.env, name))
-}
-
-function namesOf(crate: Crate, inputs: readonly CrateInput[], wanted: string): readonly string[] {
-  return inputs.map((input) => splitInput(crate, input)).flatMap(([kind, name]) => (kind === wanted ? name : []))
-}
-
 /** Where to store the result of a compile that read `inputs` after missing at `looked`, or why it must not be stored. */
 export async function placeInCache(
   components: RustcComponents,
@@ -96,7 +82,14 @@ export async function placeInCache(
   const isCovered = new Set([...looked.inputs, ...needed]).size === looked.inputs.length
   const identity = await keyOf(components, crate, isCovered ? looked.inputs : [...needed].sort())
   const paths = namesOf(crate, inputs, 'file')
-  if (!(await isUnchanged(components, crate, paths, namesOf(crate, inputs, 'names'))))
+  if (
+    !(await isUnchanged(
+      components,
+      crate,
+      paths,
+      ['names', 'times'].flatMap((kind) => namesOf(crate, inputs, kind)),
+    ))
+  )
     return { reason: 'inputs-changed' }
 
   const job = jobSources(crate, [...crate.origins, ...paths])

@@ -12,7 +12,7 @@ import type { Dependencies } from './dependencies.ts'
 import { findDependencies } from './dependencies.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { behindRustup, standardLibrary } from './rustc-identity.ts'
-import { mayBeSecret, refusedVariable } from './variables.ts'
+import { refusedVariable } from './variables.ts'
 
 /** One compile of a crate, with what is known of it before it runs. */
 export interface Crate {
@@ -47,8 +47,7 @@ export async function findCrate(
   if (withCrates !== undefined) return { reason: 'extra-input', cause: withCrates.args.join(' ') }
 
   const dependencies = await findDependencies(components, command)
-  const obstacle =
-    (await macroObstacle(components, dependencies)) ?? (await inheritedSecret(components, call, dependencies))
+  const obstacle = await macroObstacle(components, dependencies)
   if (obstacle !== undefined) return obstacle
   const { target = toolchain.target } = command
   const foreign = target === toolchain.target ? [] : standardLibrary(toolchain.driver, target)
@@ -77,20 +76,6 @@ async function macroObstacle(
     if (imports === undefined) return { reason: 'unobserved', cause: basename(macro) }
     if (imports.length > 0)
       return { reason: 'unobserved', cause: `${basename(macro)} uses ${imports.slice(0, 3).join(', ')}` }
-  }
-  return undefined
-}
-
-/** A value that was compiled into a dependency may be inlined or linked into this crate. */
-async function inheritedSecret(
-  { depInfos, secrets, treeFiles }: RustcComponents,
-  { env }: Call,
-  { depFiles }: Dependencies,
-): Promise<Obstacle | undefined> {
-  for (const path of depFiles) {
-    const read = [...((await depInfos.of(path))?.variables.keys() ?? [])]
-    const cause = secrets.get(path) ?? read.find((name) => mayBeSecret(treeFiles, env, name))
-    if (cause !== undefined) return { reason: 'private-variable', cause }
   }
   return undefined
 }

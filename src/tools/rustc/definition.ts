@@ -7,7 +7,11 @@ import { rustcTool } from './rustc-tool.ts'
 
 export const RUSTC: ToolDefinition<RustcClientComponents> = {
   // With `RUSTC_WRAPPER=hgbuild`, a call of clippy must not pass for a whole build.
-  programs: { names: ['rustc', 'clippy-driver'], isCompiler: true, startedBy: ['cargo', 'rustup'] },
+  programs: {
+    names: ['rustc', 'clippy-driver'],
+    isCompiler: true,
+    startedBy: ['cargo', 'rustup', 'build-script-build', 'build-script-main'],
+  },
   toolchains: RUSTC_TOOLCHAINS,
   client(components) {
     const tool = rustcTool(rustcComponents(components))

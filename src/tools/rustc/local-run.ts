@@ -13,12 +13,13 @@ import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findAssemblerInput, outputPaths } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
-import { listedInputs, messageFormat, placeInCache, secretAmong, storedForm } from './crate-result.ts'
+import { listedInputs, messageFormat, placeInCache, storedForm } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { quietCommand, withoutNotices } from './notices.ts'
-import { macroVariables, observedInputs, parseLog } from './observation.ts'
+import { macroVariables, observedInputs, parseLog, recordsIn } from './observation.ts'
 import type { Obstacle } from './rustc-command.ts'
+import { clearOutputs, secretAmong, unobservedDependency } from './secrets.ts'
 
 /** A link of a large program takes some 100,000 records. */
 const LOG_MAX_BYTES = 64 * 1024 * 1024
@@ -38,7 +39,29 @@ export async function compileCrate(
   crate: Crate,
   run: LocalCrateRun,
 ): Promise<CapturedEnd> {
-  const { clock, random, treeFiles, temporaryFolder, observerFolder, costs } = components
+  const { random, temporaryFolder, treeFiles, compiling } = components
+  const log = `${temporaryFolder}/hg-${random.hex(8)}.log`
+  // A dependent crate may end first. All macros have been expanded by the time that it starts.
+  const metadata = `${crate.command.outDir}/${crate.command.earlyOutput}`
+  compiling.set(metadata, () => {
+    const accesses = recordsIn(treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), crate.call.hello.cwd)
+    const isExpanded = accesses.some(({ kind, path }) => kind === 'w' && path === outputPaths(crate.command)[0])
+    return isExpanded && secretAmong(components, crate, macroVariables(crate, accesses)) === undefined
+  })
+  try {
+    return await runObserved(components, crate, run, log)
+  } finally {
+    compiling.delete(metadata)
+  }
+}
+
+async function runObserved(
+  components: RustcComponents,
+  crate: Crate,
+  run: LocalCrateRun,
+  log: string,
+): Promise<CapturedEnd> {
+  const { clock, treeFiles, observerFolder, costs } = components
   const { command, toolchain, dependencies } = crate
   const { launcher } = run
   const argv = [toolchain.driver, ...launcher.hello.args]
@@ -46,7 +69,6 @@ export async function compileCrate(
   const runPlainly = () => launcher.become(run.isAnnounced ? quiet : argv).then(() => ({}))
   if (run.onResult === undefined) return runPlainly()
 
-  const log = `${temporaryFolder}/hg-${random.hex(8)}.log`
   const library = dependencies.macros.length > 0 ? `${observerFolder}/observe.so` : ''
   const observer = observerFolder === undefined ? [] : [`${observerFolder}/observe`, log, library]
   const freshOutputs = watchOutputs(treeFiles, launcher.hello.cwd, outputPaths(command), clock.wallTime())
@@ -114,6 +136,9 @@ async function store(
     components.secrets.set(depFile, secret)
     return { reason: 'private-variable', cause: secret }
   }
+  const unobserved = await unobservedDependency(components, crate)
+  if (unobserved !== undefined) return unobserved
+  if (accesses && (command.links || crate.dependencies.macros.length > 0)) await clearOutputs(components, crate)
   if (child.overflowed) return { reason: 'input-too-large' }
   const found = accesses
     ? observedInputs(components, crate, accesses)

@@ -31,9 +31,15 @@ export interface Access {
 export function parseLog(log: Uint8Array, cwd: string): readonly Access[] | undefined {
   const records = asBuffer(log).toString()
   if (!records.endsWith('\0e-\0') || records.includes('\ufffd')) return undefined
-  return records
+  return recordsIn(log, cwd).slice(0, -1)
+}
+
+/** The whole records of a log that may still be growing. */
+export function recordsIn(log: Uint8Array, cwd: string): readonly Access[] {
+  return asBuffer(log)
+    .toString()
     .split('\0')
-    .slice(0, -2)
+    .slice(0, -1)
     .map((record) => {
       const [kind, found, rest] = [record.charAt(0), record.charAt(1), record.slice(2)]
       return { kind, found, path: kind === 'c' ? rest : inFolder(cwd, rest) }
@@ -75,10 +81,10 @@ export function observedInputs(
 
   const inputs = fileInputs(components, crate, accesses.slice(begun), { isKnown, ofMacros: new Set(ofMacros) })
   if ('reason' in inputs) return inputs
-  const timed =
-    reportsOf(crate, log, 'times').length > 0
-      ? ofMacros.filter(({ found, path }) => found === 'f' && !isKnown(path))
-      : []
+  // rustc itself looks directories up, so those count only if the macro opened them, or just after its report.
+  const asked = new Set(log.filter((_, at) => at > 0 && reportsOf(crate, log.slice(at - 1, at), 'times').length > 0))
+  const isTimed = (access: Access) => access.found === 'f' || access.kind === 'o' || asked.has(access)
+  const timed = asked.size > 0 ? ofMacros.filter((access) => isTimed(access) && !isKnown(access.path)) : []
   return [...inputs, ...macroVariables(crate, log), ...timed.map(({ path }) => `times:${path}` as const)]
 }
 

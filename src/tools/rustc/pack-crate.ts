@@ -1,5 +1,6 @@
-import { posix, resolve } from 'node:path'
+import { posix } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
+import { foldersBeforeParents } from '../../base/is-below.ts'
 import { COMPILE_FILES_MAX, ENVIRONMENT_MAX, INPUT_MAX_BYTES, PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
@@ -10,9 +11,10 @@ import type { Packed } from '../../scheduler/remote/shipment.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findAssemblerInput, jobSources, outputPaths } from './crate.ts'
-import { listedInputs, secretAmong } from './crate-result.ts'
+import { listedInputs } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
+import { secretAmong } from './secrets.ts'
 import { keyedVariables, mayGoToWorker } from './variables.ts'
 
 export interface PackedCrate extends Packed {
@@ -49,9 +51,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const files = placed.flatMap(([path, [file]]) =>
     file === undefined ? [] : file.path === path ? file : { ...file, path },
   )
-  const passed = originals.flatMap(({ path }) =>
-    [...path.matchAll(/\/\.\.(?=\/)/g)].map(({ index }) => resolve(path.slice(0, index))),
-  )
+  const passed = originals.flatMap(({ path }) => foldersBeforeParents(path))
   const tree = { files, links: [], folders: [...new Set([cwd, command.outDir, ...passed])], absent: [] }
   const contents = (index: number) => {
     const [file] = placed[index]?.[1] ?? []

@@ -20,6 +20,7 @@ import { quietCommand } from './notices.ts'
 import { RemoteCrate } from './remote-crate.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { parseRustcCommand } from './rustc-command.ts'
+import { inheritedSecret } from './secrets.ts'
 
 /** A rough first estimate. The size of a crate is not known before it is compiled. */
 const COST: CostSample = { cpuMs: 2_000, bytes: 1, compiles: 1 }
@@ -43,6 +44,8 @@ async function plan(components: RustcComponents, call: Call): Promise<Planned | 
     return untouchedCrate(call, { reason: 'unknown-language' })
   const crate = await findCrate(components, call, command)
   if ('reason' in crate) return untouchedCrate(call, crate)
+  const secret = await inheritedSecret(components, crate)
+  if (secret !== undefined) return untouchedCrate(call, secret)
   const looked = await findKey(components, crate, launcher.closed)
   call.times.treeMs = components.clock.now() - call.began.now
   return planCrate(components, crate, looked)
@@ -63,7 +66,8 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
       command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs },
       inputs: undefined,
       outputs: [],
-      localOutputs: outputPaths(command),
+      // The first one shows that a compile succeeded, and rustc writes the dependency file even if it fails.
+      localOutputs: outputPaths(command).toReversed(),
       origins,
       size,
       identity: looked,

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { eventually } from '../../lab/eventually.ts'
 import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
-import { skip, Workspace } from './workspace.ts'
+import { SLOW, skip, Workspace } from './workspace.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
 let mesh: OracleMesh
@@ -122,10 +122,8 @@ suite('the cache for Rust', { skip }, () => {
 
   test("a macro's files, directories, file times and variables are inputs", async () => {
     const project = withMacro(`format!("{:?}", (std::fs::read("absent").ok(), std::env::var("CHOICE"),
-      std::fs::read_dir("data").unwrap().count(), std::fs::metadata("data/a").unwrap().modified()))`).write(
-      'data/a',
-      '',
-    )
+      std::fs::read_dir("data").unwrap().count(), std::fs::read_link("link").ok(),
+      ["data/a", "top"].map(|path| std::fs::metadata(path).unwrap().modified())))`).write('data/a', '')
     await project.expectAlike([
       { mac: 'links', top: 'loads-macro' },
       { mac: 'cache', top: 'cache' },
@@ -135,6 +133,8 @@ suite('the cache for Rust', { skip }, () => {
       () => project.write('absent', 'two'),
       () => project.write('data/b', ''),
       () => utimesSync(join(project.cwd, 'data/a'), 1, 1),
+      () => utimesSync(join(project.cwd, 'top'), 1, 1),
+      () => symlinkSync('nowhere', join(project.cwd, 'link')),
       () => Object.assign(project.env, { CHOICE: '' }),
     ]
     for (const change of changes) {
@@ -180,6 +180,31 @@ suite('the cache for Rust', { skip }, () => {
     assert.equal((await project.run('grep -r -l -D skip "$TOKEN" "$HG_HOME"')).stdout, '')
   })
 
+  test('a build script sees the usual PATH, and a secret that it passes on is not stored', async () => {
+    const script = `fn main() { std::fs::write("../path", std::env::var("PATH").unwrap()).unwrap();
+      println!("cargo:rustc-env=TOKEN={}\\ncargo:rustc-env=OWN=not-a-secret", std::env::var("TOKEN").unwrap()); }`
+    const project = workspace().write('top/build.rs', script)
+    project.env['TOKEN'] = 'very-secret-value'
+    await project.crate('top', 'pub const T: &str = env!("OWN");').expect({ 'top/build.rs': 'links', top: LOCAL })
+    assert.equal(readFileSync(join(project.cwd, 'path'), 'utf8'), project.env['PATH'])
+    project.crate('top', 'pub const T: &str = env!("TOKEN");')
+    await project.expect({ 'top/build.rs': 'cache', top: 'private-variable' })
+  })
+
+  test('a crate is stored only if the macros of its dependencies were observed', async () => {
+    const project = withMacro('std::env::var("TOKEN").unwrap_or_default()')
+      .crate('lib', `pub const TEXT: &str = mac::text!(); ${SLOW}`, 'mac')
+      .crate('top', 'pub static TEXT: &str = lib::TEXT;', 'lib')
+    await project.expect({ mac: 'links', lib: 'loads-macro', top: 'loads-macro' }, 'hgbuild cargo build -q -j2')
+    project.env['TOKEN'] = 'very-secret-value'
+    await project.expect({ top: 'unobserved' }, 'cargo check -q -p lib && hgbuild cargo check -q')
+  })
+
+  test('a rustc that is killed is reported as killed', async () => {
+    const { stderr } = await withMacro('std::process::abort()').expect({ mac: 'links', top: 'loads-macro' })
+    assert.match(stderr, /signal: 6, SIGABRT/)
+  })
+
   test('check, test, make, CMake and the wrappers', async () => {
     const project = workspace()
       .crate('top', 'fn main() {} #[test] fn passes() {}')
@@ -192,6 +217,8 @@ suite('the cache for Rust', { skip }, () => {
     // At a terminal, cargo passes its width on.
     await project.expectAlike([{ top: 'cache' }], "script -qec 'stty cols 77; cargo check -q' /dev/null")
     await project.expectAlike([{ top: 'cache' }], 'cargo check -q', 'RUSTC_WRAPPER=hgbuild')
+    await project.expectAlike([{ top: 'cache' }], 'cargo check -q', 'RUSTC_WRAPPER=hgbuild hgbuild')
+    assert.match((await project.run('hg toolchains')).stdout, /rustc 1\./)
     await project.expectAlike([{ top: 'links' }, { top: 'cache' }], 'cargo test -q -- --list')
     await project.expectAlike([{}], 'cargo clippy -q', 'RUSTC_WRAPPER=hgbuild')
     await project.write('wrap', '#!/bin/sh\nexec "$@" --cfg test\n').run('chmod +x wrap')

@@ -8,7 +8,7 @@ import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { type OracleMesh, startKeyedMesh } from '../oracle/oracle-mesh.ts'
-import { skip, Workspace } from './workspace.ts'
+import { SLOW, skip, Workspace } from './workspace.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
 let mesh: OracleMesh
@@ -20,8 +20,6 @@ after(async () => {
 const workspace = () => new Workspace(root, mesh)
 /** An idle local core may not take the job. */
 const ON_PEER = 'hgbuild --no-fallback'
-/** Its metadata is quick, and its code takes the assembler seconds. */
-const SLOW = 'std::arch::global_asm!(".rept 2000", ".rept 2000", ".if 0", ".endif", ".endr", ".endr");'
 
 suite('Rust on a worker that does not know the toolchain', { skip }, () => {
   before(async () => {

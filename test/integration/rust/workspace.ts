@@ -14,6 +14,9 @@ const BIN = join(import.meta.dirname, '../../../bin')
 const CARGO_BIN = process.env['HG_RUST_BIN'] ?? RUST_BIN
 export const skip = !existsSync(CARGO_BIN) && 'needs Rust'
 export const RUST_PATH = `${BIN}:${CARGO_BIN}:${process.env['PATH']}`
+/** Its metadata is quick, and its code takes the assembler seconds. */
+export const SLOW = 'std::arch::global_asm!(".rept 2000", ".rept 2000", ".if 0", ".endif", ".endr", ".endr");'
+
 let builds = 0
 
 /** The digests and modes of all that rustc wrote into a target directory. */

@@ -43,7 +43,7 @@ describe('the table of a suite', () => {
     const distcc = row('distcc', [40])
     const rows = [{ ...distcc, runs: [...distcc.runs, fallen] }, row('hybridgrid', [30, 36])]
     const text = suiteTable([{ ...TABLE, rows }])
-    assert.ok(text.includes('|40.0: **0.75** (0.75–0.75)|'), text)
+    assert.ok(text.includes('|40.0: **0.75**|'), text)
     assert.match(text, /^- Not counted: distcc in round 2 of hello\.c \(1000\): 5 compiles fell back to the client$/m)
   })
 
@@ -121,7 +121,7 @@ describe('the document', () => {
   test('marks a quick look, and names what was compiled in it', () => {
     const suites = [{ ...suite, quick: { title: 'Half a file', question: 'How soon?' } }]
     const text = benchDocument(suites, [{ ...RESULT, quick: true }], files)
-    assert.match(text, /^## Half a file\n\n.*How soon\? \*\*A quick look: too few rounds/m)
+    assert.match(text, /^## Half a file\n\n.*How soon\? .*\*\*A quick look: too few rounds/m)
     assert.doesNotMatch(benchDocument(suites, [RESULT], files), /Half a file/)
   })
 

@@ -56,7 +56,7 @@ export interface PackedTree extends Packed {
   readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
   readonly randomNames?: RandomNames | undefined
   readonly revision?: ActionDescription['revision']
-  readonly cure?: () => SharingCure | undefined
+  readonly cure?: (earlierCwd?: string) => SharingCure | undefined
 }
 
 /** The name that input trees use for a driver, and when that was checked. */
@@ -165,7 +165,7 @@ export class TreePacker {
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
-      cure: () => sharingCure(question),
+      cure: (earlierCwd) => sharingCure(question, earlierCwd),
       changes: built.changes,
       pathStates: built.pathStates,
       distributable: timeVariables !== undefined && !clocks.usesTimestamp,

@@ -21,7 +21,7 @@ import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../thin-lto/backen
 import { hasCompilerFor } from '../toolchain/needed-programs.ts'
 import { checkedTreeOutputs } from '../trees/tree-arguments.ts'
 import { equivalentToolchainRefusal } from './equivalence-refusal.ts'
-import { relocatedClang } from './relocated-clang.ts'
+import { linkedCompiler, relocatedClang } from './relocated-compiler.ts'
 
 /** How a worker runs gcc and clang for a peer. */
 export const CC_RULES: WorkerRules = {
@@ -35,7 +35,10 @@ export const CC_RULES: WorkerRules = {
   // An SDK is a directory of this machine, which a shipped toolchain cannot see.
   suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
   ignoresLocation: ({ args }) => isBackendCall(args),
-  relocated: (own, input, { args }) => ({ ...own, ...relocatedClang(own, { ...input, args }) }),
+  relocated: (own, input, { args }) => ({
+    ...own,
+    ...(linkedCompiler(own, { ...input, args }) ?? relocatedClang(own, { ...input, args })),
+  }),
 }
 
 /** Checks a request against the same option allowlist that the client used. Undefined if it may run. */

@@ -104,6 +104,7 @@ static bool record_path(FILE *log, pid_t thread, char kind, int folder, uint64_t
   strcpy(path + length, name);
   struct stat file;
   record(log, kind, stat(path, &file) < 0 ? '-' : S_ISREG(file.st_mode) ? 'f' : S_ISDIR(file.st_mode) ? 'd' : '?', path);
+  if (kind == 'w') fflush(log); /* Once there is an output, the node may ask what went into it. */
   return true;
 }
 

@@ -133,6 +133,7 @@ export function workerBench({
       get view() {
         return ceded ? 1 : 0
       },
+      addEmptyFolder: () => false,
       cede: (paths) => {
         const can = paths.every((path) => path.startsWith(CEDABLE))
         ceded ||= can

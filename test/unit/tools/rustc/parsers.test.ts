@@ -57,21 +57,16 @@ test('a worker takes only libraries without macros, with their own outputs and h
   for (const changes of refused) assert.equal(refusal(changes), 'arguments-refused', JSON.stringify(changes))
 })
 
-test("a build script's variables are no secrets, unless it copied one", () => {
-  const env = new Map(
-    Object.entries({
-      OUT_DIR: '/t/out',
-      TOKEN: 'very-secret',
-      COPY: 'very-secret',
-      HASH: '0123456789',
-      CARGO_REGISTRY_TOKEN: 'x',
-    }),
-  )
-  const files = { read: () => Buffer.from('cargo:rustc-env=COPY=very-secret\ncargo::rustc-env=HASH=0123456789\n') }
-  assert.deepEqual(
-    [...env.keys(), 'UNSET'].filter((name) => mayBeSecret(files, env, name)),
-    ['TOKEN', 'COPY', 'CARGO_REGISTRY_TOKEN'],
-  )
+test("a build script's variables are no secrets, unless they contain one of the user's", () => {
+  const ofUser = { TOKEN: 'very-secret', KEY: 'also-secret', CARGO_REGISTRY_TOKEN: 'x', DIR: import.meta.dirname }
+  const ofScript = { KEY: ofUser.KEY, AUTH: 'Bearer very-secret', HASH: '0123456789', FILE: `${ofUser.DIR}/a.rs` }
+  const env = new Map(Object.entries({ OUT_DIR: '/t/out', ...ofUser, ...ofScript }))
+  const printed = Object.entries(ofScript).map(([name, value]) => `cargo:rustc-env=${name}=${value}\n`)
+  const files = { read: () => Buffer.from(printed.join('')) }
+  const harmless = (ofCargo?: Map<string, string>) =>
+    [...env.keys(), 'UNSET'].filter((name) => !mayBeSecret(files, env, name, () => ofCargo))
+  assert.deepEqual(harmless(new Map(Object.entries(ofUser))), ['OUT_DIR', 'HASH', 'FILE', 'UNSET'])
+  assert.deepEqual(harmless(), ['OUT_DIR', 'UNSET'])
 })
 
 test('a log without its end, and a list with files of the kernel, are refused', () => {

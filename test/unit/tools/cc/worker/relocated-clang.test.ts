@@ -7,7 +7,7 @@ import {
   type ClientCompiler,
   type PlacedToolchain,
   relocatedClang,
-} from '../../../../../src/tools/cc/worker/relocated-clang.ts'
+} from '../../../../../src/tools/cc/worker/relocated-compiler.ts'
 
 const DRIVER = '/usr/lib/llvm/bin/clang'
 const COMPILER = '/home/me/llvm/bin/clang'

@@ -1,5 +1,6 @@
 import { posix } from 'node:path'
-import { isBelow } from '../../../base/is-below.ts'
+import { parseCompilerName } from '../../../base/compiler-name.ts'
+import { foldersBeforeParents, isBelow } from '../../../base/is-below.ts'
 import { recordsCommandLine } from '../../../compiler/calls/recorded-options.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
 import type { CompilerRunner } from '../../../compiler/runner.ts'
@@ -35,19 +36,45 @@ export function relocatedClang(
   installed: PlacedToolchain,
   { compiler, driver = compiler, args }: ClientCompiler,
 ): PlacedToolchain | undefined {
-  const { toolchain, runner } = installed
+  const { toolchain } = installed
   const folder = posix.dirname(compiler)
   if (!hasFamily(toolchain)) return undefined
   if (!FAMILIES[toolchain.family].identity.isSelfContained || toolchain.equivalenceArgs !== undefined) return undefined
   if (posix.resolve(compiler) !== compiler || posix.dirname(driver) !== folder) return undefined
   if (recordsCommandLine(args) || args.includes('-canonical-prefixes')) return undefined
-  const link = { path: compiler, target: toolchain.driver }
+  const linked = throughLink(installed, compiler, [BY_CALLED_PATH])
+  return {
+    ...linked,
+    partToPlace: (tree) => (isInstalledIn(tree, folder) ? linked.partToPlace(tree, compiler) : undefined),
+  }
+}
+
+/** Lets an installed compiler serve a client that has it at the same path, but calls it by a link, as in an SDK or a project. */
+export function linkedCompiler(
+  installed: PlacedToolchain,
+  { compiler, driver, args }: ClientCompiler,
+): PlacedToolchain | undefined {
+  const { toolchain } = installed
+  if (driver !== toolchain.driver || toolchain.equivalenceArgs !== undefined) return undefined
+  // Under other names clang parses other options, and with that option both compilers read files beside the link.
+  const name = posix.basename(compiler)
+  if (parseCompilerName(name) === undefined || args.includes(BY_CALLED_PATH)) return undefined
+  return posix.isAbsolute(compiler) ? throughLink(installed, compiler, []) : undefined
+}
+
+/** Starts the compiler by a link that is placed with the tree, and with `args` before the client's. */
+function throughLink(installed: PlacedToolchain, compiler: string, args: readonly string[]): PlacedToolchain {
+  const { toolchain, runner } = installed
+  const link = { path: posix.normalize(compiler), target: toolchain.driver }
+  const passed = foldersBeforeParents(compiler)
   return {
     toolchain,
     answersTo: (name) => name === compiler,
     partToPlace(tree) {
-      if (!isInstalledIn(tree, folder)) return undefined
-      const part = installed.partToPlace({ ...tree, links: [...tree.links, link] }, toolchain.driver)
+      const part = installed.partToPlace(
+        { ...tree, links: [...tree.links, link], folders: [...tree.folders, ...passed] },
+        toolchain.driver,
+      )
       return part?.links.includes(link) ? part : undefined
     },
     runner: {
@@ -56,7 +83,7 @@ export function relocatedClang(
       },
       run: (request, signal) =>
         runner.run(
-          { ...request, compiler: toolchain.driver, calledAs: compiler, args: [BY_CALLED_PATH, ...request.args] },
+          { ...request, compiler: toolchain.driver, calledAs: compiler, args: [...args, ...request.args] },
           signal,
         ),
     },
