@@ -14,6 +14,7 @@
 #include "process-state.h"
 #include "text.h"
 #include "user-path.h"
+#include "wrapper-record.h"
 
 extern char **environ;
 
@@ -49,6 +50,8 @@ static struct call compile_with(char **args, bool by_hgbuild) {
   if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, is_path ? "no compiler %s" : "no compiler %s in PATH", args[0]);
   const char *name = base_name(args[0]);
   char *called_path = depends_on_name(compiler, name) ? in_folder_of(compiler, name) : NULL;
+  char *typed = is_path && args[0][0] != '/' && may_stay_relative(args) ? absolute(args[0]) : NULL;
+  if (typed != NULL && strcmp(typed, compiler) == 0) called_path = args[0];
   return (struct call){args[0], compiler, called_path, args + 1, by_hgbuild, by_hgbuild && announces_place(args[0]), false};
 }
 

@@ -45,3 +45,10 @@ bool has_target_triple(const char *arg) {
   const char *name = base_name(arg), *driver = find_driver(name);
   return driver != NULL && driver > name && strchr(name, '-') + 1 < driver;
 }
+
+bool may_stay_relative(char *const *argv) {
+  for (; *argv != NULL; argv++) {
+    if (**argv == '@' || strstr(*argv, "-no-canonical-prefixes") != NULL) return true;
+  }
+  return false;
+}

@@ -13,4 +13,7 @@ bool is_other_compiler(const char *arg);
 /* Whether a compiler's name has a prefix of several words: arm-linux-gcc, but not gen-cc. */
 bool has_target_triple(const char *arg);
 
+/* Whether a driver's relative path may show in its outputs: with -no-canonical-prefixes, which a response file may hold. */
+bool may_stay_relative(char *const *argv);
+
 #endif

@@ -70,6 +70,7 @@ test('a compiler outside PATH is caught when it starts', { skip: missing() }, as
   assert.doesNotMatch(missed, /no compiles/)
   const relative = await project.hgbuild('sh', '-c', 'sdk/gcc -no-canonical-prefixes -v')
   assert.match(relative, /^COLLECT_GCC=sdk\/gcc$/m, 'a relative path that may reach the outputs stays as it is')
+  assert.match(await project.hgbuild('sdk/gcc', '-no-canonical-prefixes', '-v'), /^COLLECT_GCC=sdk\/gcc$/m)
 })
 
 test('a program that is only named like a compiler runs once per call, as typed', { skip: missing() }, async (t) => {

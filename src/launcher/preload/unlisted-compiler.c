@@ -22,14 +22,6 @@ static bool finds_itself(const char *path, const char *called_as, char *const *e
   return found != NULL && strcmp(found, path) == 0;
 }
 
-/* With this option, which a response file may hold, a driver's relative path shows in its outputs. */
-static bool may_stay_relative(char *const *argv) {
-  for (; *argv != NULL; argv++) {
-    if (**argv == '@' || strstr(*argv, "-no-canonical-prefixes") != NULL) return true;
-  }
-  return false;
-}
-
 /* Whether the driver makes a relative path absolute as the launcher does. clang prefers PWD, which may contain links. */
 static bool has_same_cwd(enum driver driver, char *const *env) {
   char cwd[PATH_MAX];

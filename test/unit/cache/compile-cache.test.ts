@@ -84,6 +84,7 @@ function cacheOverMemory() {
       },
     },
     blobs: {
+      has: (digest) => blobs.has(digest),
       checkable: (digest) => {
         const bytes = blobs.get(digest)
         return bytes && { path: `/blobs/${digest}`, crc32: crc32(bytes) }

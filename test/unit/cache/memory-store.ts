@@ -30,6 +30,7 @@ export class MemoryStore implements LocalStore {
   }
 
   readonly blobs: LocalStore['blobs'] = {
+    has: (digest) => this.stored.has(digest),
     read: async (digest) => this.stored.get(digest),
     write: async (digest, bytes) => {
       if (!this.full) this.stored.set(digest, bytes)
