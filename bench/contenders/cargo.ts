@@ -2,6 +2,7 @@ import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describeResult } from '../../test/lab/command.ts'
 import { eventually } from '../../test/lab/eventually.ts'
+import { bringKnownCompilers } from '../../test/lab/known-compilers.ts'
 import { RUST_BIN } from '../../test/setup/rust-toolchain.ts'
 import { SCCACHE_WITH_S3 } from '../../test/setup/storage-tools.ts'
 import { sccacheHits } from './cache-log.ts'
@@ -49,7 +50,10 @@ export const hybridgridCargo: Contender = {
     const command = [...WITH_RUST, 'hg', 'node', 'start', ...(field.workers.length === 0 ? ['--no-mdns'] : [])]
     const deployed = withRust(
       await startNodes(field, {
-        launch: (host) => host.spawn(command, { log: join(host.folder, 'node.log'), timeoutMs: DAEMON_MAX_MS }),
+        launch: (host) => {
+          bringKnownCompilers(host.home)
+          return host.spawn(command, { log: join(host.folder, 'node.log'), timeoutMs: DAEMON_MAX_MS })
+        },
       }),
     )
     await compileFirstCrate(field, deployed)

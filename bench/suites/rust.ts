@@ -36,10 +36,11 @@ const EDITS_PER_ROUND = 5
 /** Both programs have more than twice as many libraries. */
 const CRATES_MIN = 10
 
-/** A contender on one machine. */
+/** A contender, and the machine on which it builds. */
 interface Builder {
   readonly name: string
   readonly host: Host
+  readonly workers: readonly Host[]
   readonly deployed: Deployed
 }
 
@@ -109,17 +110,20 @@ async function* measureRound(field: Field, { sourcePackage, main }: Program): As
 async function start(contender: Contender, field: Field): Promise<Builder> {
   const deployed = await contender.start(field)
   if (typeof deployed === 'string') throw new Error(deployed)
-  return { name: contender.name, host: field.client, deployed }
+  return { name: contender.name, host: field.client, workers: field.workers, deployed }
 }
 
 async function time(
   step: Step,
-  { name, host, deployed }: Builder,
+  { name, host, workers, deployed }: Builder,
   work: BuildWork,
   expected: Expected = {},
 ): Promise<Measured> {
-  const { seconds, clientCpu } = await timeBuild(deployed, work, { host, hosts: [host], options: [], expected })
-  return { step, contender: name, run: { ...seconds, cpu: [clientCpu.value] } }
+  const hosts = [host, ...workers]
+  const before = hosts.map((each) => each.cpuSeconds() ?? 0)
+  const { seconds } = await timeBuild(deployed, work, { host, hosts, options: [], expected })
+  const cpu = hosts.map((each, at) => (each.cpuSeconds() ?? 0) - (before[at] ?? 0))
+  return { step, contender: name, run: { ...seconds, cpu } }
 }
 
 function tablesOf(measured: readonly Measured[]): readonly Table[] {

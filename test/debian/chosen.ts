@@ -132,12 +132,14 @@ export const CHOSEN: readonly Trial[] = (
     },
     {
       name: 'generate-ninja', // gn's example project, with a part of gn's own sources added
+      suite: 'bookworm',
       part: {
         needs: ['generate-ninja', 'ninja-build'],
+        unpack: ['*'],
         setup: [
           'cp -r src examples/simple_build; cd examples/simple_build',
           `sources=$(printf '"%s",' src/base/strings/*.cc src/base/json/*.cc)`,
-          `printf 'static_library("base") { sources = [%s] include_dirs = ["src"] cflags = ["-std=c++20"] }' $sources >>BUILD.gn`,
+          `printf 'static_library("base") { sources = [%s] include_dirs = ["src"] cflags = ["-std=c++17"] }' $sources >>BUILD.gn`,
         ].join('; '),
         command: 'cd examples/simple_build; gn gen out; ninja -C out -j$JOBS',
         products: 'examples/simple_build/out/hello examples/simple_build/out/obj/*.a',
