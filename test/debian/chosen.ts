@@ -138,7 +138,7 @@ export const CHOSEN: readonly Trial[] = (
         unpack: ['*'],
         setup: [
           'cp -r src examples/simple_build; cd examples/simple_build',
-          `sources=$(printf '"%s",' src/base/strings/*.cc src/base/json/*.cc)`,
+          `sources=$(printf '"%s",' src/base/strings/*.cc)`,
           `printf 'static_library("base") { sources = [%s] include_dirs = ["src"] cflags = ["-std=c++17"] }' $sources >>BUILD.gn`,
         ].join('; '),
         command: 'cd examples/simple_build; gn gen out; ninja -C out -j$JOBS',
