@@ -119,7 +119,9 @@ function setupSection(results: readonly SuiteResult[]): readonly string[] {
   // The newest result has the current version of each tool.
   const notes = results.toSorted((a, b) => a.takenAt.localeCompare(b.takenAt)).flatMap(({ contenders }) => contenders)
   const versions = new Map(
-    notes.map(({ name, version }) => [name, /^\d/.test(version) ? `hybridgrid ${version}` : version]),
+    notes
+      .map(({ version }) => (/^\d/.test(version) ? `hybridgrid ${version}` : version))
+      .map((version) => [version.split(' ')[0], version]),
   )
   const machines = [...new Set(results.map(({ machine }) => `- ${machine}`))].join('\n')
   return [
