@@ -20,7 +20,7 @@ test('a download runs in the network of the test runner', { skip }, async () => 
   const script = `const { downloading } = require(process.argv[1])
     const [program, ...args] = downloading(process.argv.slice(2))
     child_process.execFileSync(program, args, { stdio: 'inherit' })`
-  const module = join(import.meta.dirname, '../runner/own-network.ts')
+  const module = join(import.meta.dirname, '../../scripts/packages/downloading.ts')
   const network = await outputOf([process.execPath, '-e', script, module, ...SHOW_NETWORK])
   assert.equal(network, readlinkSync('/proc/self/ns/net'))
 })
