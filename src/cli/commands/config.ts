@@ -18,7 +18,7 @@ import { byteSize } from '../terminal/wording.ts'
 export const configSet: Command = {
   words: ['config', 'set'],
   summary: 'save a setting in config.toml',
-  notes: '`hg config list` shows the names, and `hg node start --help` explains them. Separate peers with commas.',
+  notes: '`hg config list` shows the names, and `hg node start --help` explains them.\nSeparate peers with commas.',
   argument: 'NAME VALUE',
   joinsWords: true,
   flags: [],
