@@ -83,7 +83,9 @@ suite('the manual', { skip: labMissing() }, () => {
       }
       const strict = command.startsWith('hgbuild ') ? { HG_FALLBACK: 'off' } : {}
       const printed = await run(machine, command.replace(INVITATION, code), folders[machine], strict)
-      assert.match(shapeOf(printed), patternOf(shown), `${command} printed:\n${printed}`)
+      // Whether this line appears depends only on how long the node takes to start.
+      const lasting = printed.replace(/^waiting for the node \(process \d+\) to become ready.*\n/m, '')
+      assert.match(shapeOf(lasting), patternOf(shown), `${command} printed:\n${printed}`)
       code = printed.match(INVITATION)?.[0] ?? code
       if (command.startsWith('hg mesh join')) await meshIsReady()
     }
