@@ -72,18 +72,25 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
   const isBlocked = (peer: string) => distrusted.isBlocked(peer)
   if (isClosed) new ToolchainServer({ clock, mesh, isBlocked, own, shipped: (request) => shipped?.file(request) })
   const announced = () => ({ shipsToolchains: offered(), fetchesToolchains, fetchedPercent: shipped?.fetchedPercent })
+  const allCompilers = () => toolchains.ofAllTools().filter(({ driver }) => TOOL_PROGRAMS[toolOf(driver)].isCompiler)
   const gaps = () => {
     const installed = toolchains.all()
     const used = inUse.recent().flatMap(({ id, driver }) => {
-      const known = toolchains.ofAllTools().find((each) => each.id === id)
-      return known === undefined || !TOOL_PROGRAMS[toolOf(driver)].isCompiler ? [] : { ...known, driver }
+      const known = allCompilers().find((each) => each.id === id)
+      return known === undefined ? [] : { ...known, driver }
     })
     const workers = peers.schedulable().map(({ announcement }) => announcement)
     const mayShip = settings.shipToolchains
     return toolchainGaps(workers, { machine, installed, used, hasKey: isClosed, mayShip, isUnshippable })
   }
-  const installed = () => toolchains.ofAllTools().filter(({ driver }) => TOOL_PROGRAMS[toolOf(driver)].isCompiler)
-  const answers = toolchainAnswers({ stateDirectory, maxBytes: settings.toolchainSize, installed, own, shipped, gaps })
+  const answers = toolchainAnswers({
+    stateDirectory,
+    maxBytes: settings.toolchainSize,
+    installed: allCompilers,
+    own,
+    shipped,
+    gaps,
+  })
   return { inUse, shipped, answers, announced }
 }
 

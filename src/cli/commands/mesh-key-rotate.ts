@@ -46,8 +46,8 @@ export const meshKeyRotate: Command = {
     terminal.out(reportText(plan, report.deliveries))
     await untilRestarted({ ...context, ask }, status)
     terminal.err(
-      'to invite a machine, run `hg mesh invite` here and `hg mesh join CODE --replace` there ' +
-        'machines that keep the old key still work with the excluded ones ' +
+      'to invite a machine, run `hg mesh invite` here and `hg mesh join CODE --replace` there\n' +
+        'machines that keep the old key still work with the excluded ones\n' +
         'also update any copy of the key, such as a CI secret, from `hg mesh key show`\n',
     )
     return EXIT.ok

@@ -82,15 +82,8 @@ export async function placeInCache(
   const isCovered = new Set([...looked.inputs, ...needed]).size === looked.inputs.length
   const identity = await keyOf(components, crate, isCovered ? looked.inputs : [...needed].sort())
   const paths = namesOf(crate, inputs, 'file')
-  if (
-    !(await isUnchanged(
-      components,
-      crate,
-      paths,
-      ['names', 'times'].flatMap((kind) => namesOf(crate, inputs, kind)),
-    ))
-  )
-    return { reason: 'inputs-changed' }
+  const examined = ['names', 'times'].flatMap((kind) => namesOf(crate, inputs, kind))
+  if (!(await isUnchanged(components, crate, paths, examined))) return { reason: 'inputs-changed' }
 
   const job = jobSources(crate, [...crate.origins, ...paths])
   const list = isCovered ? undefined : inputList(looked, identity)
