@@ -19,19 +19,21 @@ export const BLOB_READ_NOW_MAX_BYTES = 1 * MIB
 /** Files up to this size are written synchronously, which costs less CPU than three trips to the thread pool. */
 export const CACHE_WRITE_NOW_MAX_BYTES = 64 * KIB
 /**
- * Memory for recently used outputs and headers. One blob may take an eighth of it, because a blob that is not in memory
+ * Memory for recently used outputs and headers. One blob may take a quarter of it, because a blob that is not in memory
  * is read and hashed on every hit.
  */
-export const BLOBS_RECENT_MAX_BYTES = 64 * MIB
+export const BLOBS_RECENT_MAX_BYTES = 32 * MIB
 export const BLOB_RECENT_MAX_BYTES = 8 * MIB
+/** Small blobs take more memory than their size, and are quick to read again. */
+export const BLOBS_RECENT_MAX = 2_000
 /** The stdout and stderr that a result's own record may hold. Longer diagnostics are stored as a blob. */
 export const ACTION_PRINTED_MAX_BYTES = 256 * KIB
 /** One encoded result: its stdout and stderr, the names of OUTPUTS_MAX outputs, and the producer's metadata. */
 export const ACTION_RESULT_MAX_BYTES = 512 * KIB
 /** A signature from any key type that libp2p supports. Ed25519 needs 64 bytes. */
 export const SIGNATURE_MAX_BYTES = 1 * KIB
-/** Results cached in memory (about 0.5 KiB each, enough for several large projects), and the size limit for one. */
-export const RESULTS_RECENT_MAX = 20_000
+/** Results cached in memory (about 1.5 KiB each), and the size limit for one. */
+export const RESULTS_RECENT_MAX = 2_000
 export const RESULT_RECENT_MAX_BYTES = 8 * KIB
 /** Build steps whose last action is remembered in order to explain a cache miss, about 5 KiB each. */
 export const ACTIONS_KNOWN_MAX = 4_000
@@ -99,3 +101,16 @@ export const CACHE_SHARES_QUEUED_MAX = 2_048
 export const CACHE_SHARES_AT_ONCE_MAX = 4
 /** Back-off for a replica that sent invalid data or let a wait for another node's compile time out. */
 export const CACHE_LIAR_REST_MS = 60_000
+
+// --- waiting for the storage, and for replicas that are late
+
+/** Waiting time that lookups may spend before any has hit: enough for a TLS handshake and a credential request. */
+export const WAIT_BUDGET_INITIAL_MS = 1_000
+/** The most waiting time that hits can earn, so that a build stops waiting soon after the cache stops helping. */
+export const WAIT_BUDGET_MAX_MS = 5_000
+/** The share of elapsed time by which a spent budget refills. */
+export const WAIT_BUDGET_REFILL_SHARE = 0.01
+/** A shorter wait would end before Amazon S3 usually answers. */
+export const LOOKUP_WAIT_MIN_MS = 250
+/** The longest that one lookup waits. Most compiles take less. */
+export const LOOKUP_WAIT_MAX_MS = 2_000

@@ -1,16 +1,5 @@
 /** Limits on the remote storage behind the cache, each with its reason. */
 
-/** Waiting time that lookups may spend before the storage has saved any: a TLS handshake and a credential request. */
-export const STORAGE_BUDGET_INITIAL_MS = 1_000
-/** The most waiting time that hits can earn, so that a build stops waiting soon after the storage stops helping. */
-export const STORAGE_BUDGET_MAX_MS = 5_000
-/** The share of elapsed time by which a spent budget refills. */
-export const STORAGE_BUDGET_REFILL_SHARE = 0.01
-/** A shorter wait would end before Amazon S3 usually answers. */
-export const STORAGE_WAIT_MIN_MS = 250
-/** The longest that one lookup waits. Most compiles take less. */
-export const STORAGE_WAIT_MAX_MS = 2_000
-
 /** Timeout for a request, including the client library's retries. An upload gets more by its size. */
 export const STORAGE_REQUEST_MS = 30_000
 /** One upload's share of an uplink of 0.5 Mbit/s. Its real progress is hidden by the buffers of the system and of proxies. */

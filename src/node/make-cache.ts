@@ -14,6 +14,7 @@ import { serveCache } from '../cache/mesh/replica.ts'
 import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
 import { QuietTimes } from '../cache/store/quiet-times.ts'
 import { systemDisk } from '../cache/store/system-disk.ts'
+import { WaitBudget } from '../cache/wait-budget.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
@@ -75,7 +76,12 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const claims = new Claims({ clock })
   const parts = { clock, log, self, members, localStore: cache, claims, signatures, rules }
   serveCache({ ...parts, mesh })
-  const meshCache = new MeshCache({ ...parts, sessions, lookupGraceMs: settings.lookupGraceMs })
+  const meshCache = new MeshCache({
+    ...parts,
+    sessions,
+    waitBudget: new WaitBudget(parts.clock),
+    lookupGraceMs: settings.lookupGraceMs,
+  })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
   const outside = openStorages(basics, { localStore: cache, rules, self, meshKey })

@@ -14,10 +14,8 @@ const SOURCES = 24
 const LAUNCHERS = 20
 /** Functions of a source that is still compiling when the others ask for it, and ends long before they give up. */
 const SLOW_FUNCTIONS = 250
-/** A lookup times out after 100 ms at most, which a replica on shared cores often misses. */
+/** Keeps real deadlines out of these tests. Those in test/unit/cache/mesh cover late replicas, on a simulated clock. */
 const PATIENT = ['--lookup-grace-ms', '10000']
-/** Lookups that may find the one home that is left busy for longer than they wait: all hosts share this machine's cores. */
-const LATE_MAX = 2
 /** What was compiled is at its homes after so long, at the latest. */
 const STORED_MS = 10_000
 /** A restarted node has joined, and one that was switched off has been forgotten. */
@@ -61,8 +59,7 @@ suite('results of the mesh', { skip: labMissing() }, () => {
     const { compiles, cached, told } = await compilesDuring(host, async () => {
       await built(host)
     })
-    assert.equal(compiles, SOURCES, told)
-    assert.ok(cached >= SOURCES - LATE_MAX, told)
+    assert.deepEqual([compiles, cached], [SOURCES, SOURCES], told)
   })
 
   /** Builds everything on a host, and returns the digests of what came of it. */

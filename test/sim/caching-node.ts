@@ -8,6 +8,7 @@ import { MeshCache } from '../../src/cache/mesh/mesh-cache.ts'
 import { serveCache } from '../../src/cache/mesh/replica.ts'
 import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../../src/cache/result-rules.ts'
 import { QuietTimes } from '../../src/cache/store/quiet-times.ts'
+import { WaitBudget } from '../../src/cache/wait-budget.ts'
 import { SessionPool } from '../../src/protocols/session-pool.ts'
 import { cacheMembers } from '../../src/scheduler/peers/cache-members.ts'
 import { createProvenance, type Provenance } from '../../src/scheduler/peers/provenance.ts'
@@ -60,7 +61,7 @@ export class CachingNode {
     const parts = { clock, log: silentLog, self: id, members, localStore: allowed, claims, signatures, rules }
     serveCache({ ...parts, mesh, localStore: this.#shown(allowed) })
     this.#sessions = new SessionPool({ clock, mesh })
-    this.#mesh = new MeshCache({ ...parts, sessions: this.#sessions })
+    this.#mesh = new MeshCache({ ...parts, sessions: this.#sessions, waitBudget: new WaitBudget(parts.clock) })
     peers.subscribe({ joined: (peer) => this.#mesh.greet(peer), left: (peer) => claims.drop(peer) })
     const quiet = new QuietTimes({ clock })
     this.cache = new CompileCache({

@@ -19,6 +19,7 @@ import type { SessionPool } from '../../protocols/session-pool.ts'
 import type { ActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 import type { ResultRules } from '../result-rules.ts'
+import type { WaitBudget } from '../wait-budget.ts'
 import { type CacheEntry, type LocalStore, mayReplicate, openEntry } from './cache-entry.ts'
 import type { Claims } from './claims.ts'
 import { type Member, replicas } from './rendezvous.ts'
@@ -39,6 +40,8 @@ export interface MeshCacheComponents {
   readonly claims: Claims
   readonly signatures: Pick<Signatures, 'verify'>
   readonly rules: Pick<ResultRules, 'admit'>
+  /** Extends the timeout for a replica's first reply, for as long as hits make up for the waiting. */
+  readonly waitBudget: Pick<WaitBudget, 'allowedMs' | 'add'>
   /** Added to the timeout for a replica's first reply. */
   readonly lookupGraceMs?: number
 }
@@ -148,17 +151,20 @@ export class MeshCache {
     // Replicas are asked in turn: asking both at once is no faster, as the client's CPU is the limit and not the
     // network. The list has one spare, since a replica may be gone or too new to have the result, and one entry for
     // this node.
-    for (const replica of replicas(key, members(), CACHE_REPLICAS_ASKED + 1)) {
+    const ranked = replicas(key, members(), CACHE_REPLICAS_ASKED + 1)
+    for (const replica of ranked) {
       if (replica !== self) asked += 1
       if (asked > CACHE_REPLICAS_ASKED || answered === CACHE_REPLICAS) break
       if (replica === spared) {
         claim = false // That replica records the claim when it gets the compile.
         continue
       }
+      // If the first replica is late, asking the second is quicker than waiting.
+      const waitsLonger = replica !== ranked[0] || ranked[1] === self
       const answer =
         replica === self
           ? await this.#askSelf(key, claim, signal)
-          : await this.#ask(replica, key, claim, accepts, signal)
+          : await this.#ask(replica, { key, claim, waitsLonger }, accepts, signal)
       if (answer === 'here') return { kind: 'here' }
       if (answer?.kind === 'hit') return { ...answer, from: replica }
       if (answer?.claimed || answer?.waited) claim = false
@@ -173,13 +179,12 @@ export class MeshCache {
 
   async #ask(
     replica: PeerId,
-    key: ActionKey,
-    claim: boolean,
+    { key, claim, waitsLonger }: { readonly key: ActionKey; readonly claim: boolean; readonly waitsLonger: boolean },
     accepts: (result: ActionResult) => boolean,
     signal: AbortSignal,
   ): Promise<Answer | undefined> {
     if (this.#health.isBackingOff(replica)) return undefined
-    const { clock, signatures, rules } = this.#components
+    const { clock, signatures, rules, waitBudget, lookupGraceMs = 0 } = this.#components
     const lookup = this.#health.ask(replica)
     const question = {
       key,
@@ -188,16 +193,21 @@ export class MeshCache {
       accepts: async (result: ActionResult) => accepts(result) && (await isSigned(signatures, key, result)),
     }
     const patience = new ResettableTimeout(clock, signal)
-    patience.allow(lookup.budgetMs + (this.#components.lookupGraceMs ?? 0))
+    patience.allow(lookup.budgetMs + (waitsLonger ? waitBudget.allowedMs() : 0) + lookupGraceMs)
     // Assume that the claim was recorded: the replica may get the request even if its reply is lost.
     if (claim) this.#mark(key, replica)
+    let savedMs = 0
     try {
       const work = (session: MeshSession) => askReplica(session, question, patience)
       const answer = await this.#call(replica, work, patience.signal, lookup.failed)
       if (answer?.kind === 'hit' || answer?.claimed === false) this.#unmark(key, replica)
+      if (answer?.kind !== 'hit') return answer
       // The replica is not at fault: it cannot know what this node refuses.
-      return answer?.kind === 'hit' && !rules.admit(key, answer.cacheEntry.result) ? MISS : answer
+      if (!rules.admit(key, answer.cacheEntry.result)) return MISS
+      savedMs = answer.cacheEntry.result.costMs
+      return answer
     } finally {
+      waitBudget.add(savedMs - lookup.lateMs())
       lookup.end()
       patience.end()
       signal.throwIfAborted()

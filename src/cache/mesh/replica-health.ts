@@ -33,6 +33,8 @@ export interface Lookup {
   readonly budgetMs: number
   /** Reports that the first reply arrived. */
   onFirstReply(): void
+  /** How long the first reply was awaited beyond `budgetMs`. */
+  lateMs(): number
   failed(error: unknown): void
   /** Reports that the lookup is over, whatever its outcome. */
   end(): void
@@ -52,12 +54,16 @@ export class ReplicaHealth {
     const state = this.#replica(replica)
     const { asked, proven } = state
     const askedAt = this.#clock.now()
-    const budgetMs = proven ? CACHE_FIND_MS + asked * CACHE_FIND_QUEUED_MS : CACHE_FIND_UNPROVEN_MS
+    const provenMs = Math.min(CACHE_FIND_MS + asked * CACHE_FIND_QUEUED_MS, CACHE_FIND_UNPROVEN_MS)
+    const budgetMs = proven ? provenMs : CACHE_FIND_UNPROVEN_MS
+    let repliedAt: number | undefined
     state.asked += 1
     return {
-      budgetMs: Math.min(budgetMs, CACHE_FIND_UNPROVEN_MS),
+      budgetMs,
+      lateMs: () => Math.max(0, (repliedAt ?? this.#clock.now()) - askedAt - budgetMs),
       onFirstReply: () => {
-        state.proven = this.#clock.now() - askedAt <= CACHE_FIND_MS
+        repliedAt = this.#clock.now()
+        state.proven = repliedAt - askedAt <= CACHE_FIND_MS
       },
       failed: (error) => {
         state.proven = false

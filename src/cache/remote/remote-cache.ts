@@ -1,4 +1,5 @@
 import { AgingMap } from '../../base/aging-map.ts'
+import { LOOKUP_WAIT_MAX_MS } from '../../base/cache-limits.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
@@ -7,7 +8,6 @@ import {
   STORAGE_DOWNLOADS_MAX,
   STORAGE_KEYS_MAX,
   STORAGE_PREFETCHES_MAX,
-  STORAGE_WAIT_MAX_MS,
 } from '../../base/storage-limits.ts'
 import type { ActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
@@ -20,9 +20,9 @@ import {
   verifyPortableEntry,
 } from '../portable-entry.ts'
 import type { ResultRules } from '../result-rules.ts'
+import { WaitBudget } from '../wait-budget.ts'
 import { decodePrefetchList, hasPrefetchList, PREFETCH_LIST_MAX_BYTES, PrefetchListWriter } from './prefetch-lists.ts'
 import { UploadQueue } from './upload-queue.ts'
-import { WaitBudget } from './wait-budget.ts'
 import { type StorageProblem, WatchedBucket, type WatchedBucketComponents } from './watched-bucket.ts'
 
 export interface RemoteCacheComponents extends WatchedBucketComponents, EntryChecks {
@@ -94,7 +94,7 @@ export class RemoteCache {
       const tookMs = clock.now() - begun
       if (result === undefined) return false
       // A hit that nobody waited for counts too: it shows that waiting pays again.
-      if (tookMs < STORAGE_WAIT_MAX_MS) this.#budget.add(result.costMs - tookMs)
+      if (tookMs < LOOKUP_WAIT_MAX_MS) this.#budget.add(result.costMs - tookMs)
       else this.#bucket.note('slow')
       this.#onUse(key)
       return true

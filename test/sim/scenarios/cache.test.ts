@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CACHE_FIND_UNPROVEN_MS, CACHE_REPLICAS_ASKED, CACHE_WAIT_MS } from '../../../src/base/cache-limits.ts'
+import {
+  CACHE_FIND_UNPROVEN_MS,
+  CACHE_REPLICAS_ASKED,
+  CACHE_WAIT_MS,
+  WAIT_BUDGET_INITIAL_MS,
+} from '../../../src/base/cache-limits.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
 import { CACHE_PROTOCOL } from '../../../src/protocols/cache.ts'
 import { encodeCacheReply } from '../../../src/protocols/cache-codec.ts'
@@ -126,7 +131,8 @@ test('cut off from each other, both halves build, and agree again when the netwo
   const [a, b, c, d] = nodes as [CachingNode, CachingNode, CachingNode, CachingNode]
   const heal = world.network.partition([a.node.id, b.node.id], [c.node.id, d.node.id])
   const [here, there] = [await build(world, a), await build(world, c)]
-  for (const { tookMs } of [...here, ...there]) assert.ok(tookMs <= COMPILE_MS + LOOKED_MS, `${tookMs} ms`)
+  for (const { tookMs } of [...here, ...there])
+    assert.ok(tookMs <= COMPILE_MS + LOOKED_MS + WAIT_BUDGET_INITIAL_MS, `${tookMs} ms`)
   heal()
   await world.clock.run(SETTLE_MS + 10_000)
   const fresh = await reader(world, 'e')

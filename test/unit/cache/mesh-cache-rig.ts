@@ -6,6 +6,7 @@ import { Claims } from '../../../src/cache/mesh/claims.ts'
 import { MeshCache } from '../../../src/cache/mesh/mesh-cache.ts'
 import { type Member, replicas } from '../../../src/cache/mesh/rendezvous.ts'
 import { serveCache } from '../../../src/cache/mesh/replica.ts'
+import { WaitBudget } from '../../../src/cache/wait-budget.ts'
 import { MeshError, type MeshListener, type MeshSession, type PeerId } from '../../../src/protocols/mesh.ts'
 import { SessionPool } from '../../../src/protocols/session-pool.ts'
 import { SimClock } from '../../sim/clock.ts'
@@ -30,6 +31,8 @@ export interface BenchNode {
 
 /** Nodes that are all connected, over sessions without a network. */
 export class MeshCacheBench {
+  /** By default, lookups behave as if they had used up their budget for late replicas. */
+  hasWaitBudget = false
   readonly clock = new SimClock()
   readonly nodes = new Map<PeerId, BenchNode>()
   members: readonly Member<PeerId>[]
@@ -120,7 +123,17 @@ export class MeshCacheBench {
     const handle = (_protocol: string, serve: Serve) => handlers.push(serve)
     serveCache({ ...parts, mesh: { self: id, handle, subscribe } })
     const serve: Serve = async (session) => handlers[0]?.(session)
-    return { id, localStore, claims, cache: new MeshCache({ ...parts, sessions }), serve, opened: 0, listeners }
+    const budget = new WaitBudget(clock)
+    const waitBudget = { allowedMs: () => (this.hasWaitBudget ? budget.allowedMs() : 0), add: budget.add.bind(budget) }
+    return {
+      id,
+      localStore,
+      claims,
+      cache: new MeshCache({ ...parts, sessions, waitBudget }),
+      serve,
+      opened: 0,
+      listeners,
+    }
   }
 }
 

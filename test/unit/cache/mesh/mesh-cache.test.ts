@@ -7,6 +7,7 @@ import {
   CACHE_REPLICA_REST_MS,
   CACHE_REPLICAS_ASKED,
   CACHE_WAIT_MS,
+  WAIT_BUDGET_INITIAL_MS,
 } from '../../../../src/base/cache-limits.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import type { Found } from '../../../../src/cache/mesh/mesh-cache.ts'
@@ -78,6 +79,46 @@ suite('a result of the mesh', () => {
     const { a, b, c, d, key } = bench()
     assert.equal(told(await find(d, key)), 'miss')
     assert.deepEqual([a.opened, b.opened, c.opened], [1, 1, 0])
+  })
+})
+
+suite('replicas that are busy', () => {
+  const LATE_MS = 3 * CACHE_FIND_UNPROVEN_MS
+
+  function busyBench() {
+    const { mesh, clock, a, b, d } = bench()
+    mesh.hasWaitBudget = true
+    for (const replica of [a, b]) {
+      const { serve } = replica
+      replica.serve = (session) => clock.sleep(LATE_MS).then(() => serve(session))
+    }
+    const lookUp = async (key: ActionKey) => {
+      for (const { id } of [a, b]) mesh.cut(id) // Only a new session is late.
+      await clock.run(0)
+      const begun = clock.now()
+      const found = find(d, key).then(({ kind }) => ({ kind, ms: clock.now() - begun }))
+      await clock.run(2 * LATE_MS)
+      return found
+    }
+    return { mesh, a, b, keys: mesh.keysAt(20, 'a', 'b'), lookUp }
+  }
+
+  test('are awaited as long as their hits save more time than they take', async () => {
+    const { mesh, a, b, keys, lookUp } = busyBench()
+    for (const key of keys) {
+      for (const replica of [a, b]) await mesh.make(replica, key)
+      assert.equal((await lookUp(key)).kind, 'hit')
+    }
+  })
+
+  test('are soon no longer awaited if they have nothing', async () => {
+    const { keys, lookUp } = busyBench()
+    let awaited = 0
+    for (const key of keys) if ((await lookUp(key)).ms >= LATE_MS) awaited += 1
+    assert.ok(
+      awaited > 0 && awaited <= WAIT_BUDGET_INITIAL_MS / (LATE_MS - CACHE_FIND_UNPROVEN_MS),
+      `${awaited} lookups waited`,
+    )
   })
 })
 

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
-  PREFETCH_LIST_KEYS,
-  STORAGE_BUDGET_INITIAL_MS,
-  STORAGE_BUDGET_MAX_MS,
-  STORAGE_BUDGET_REFILL_SHARE,
-  STORAGE_PAUSE_MS,
-} from '../../../../src/base/storage-limits.ts'
+  WAIT_BUDGET_INITIAL_MS,
+  WAIT_BUDGET_MAX_MS,
+  WAIT_BUDGET_REFILL_SHARE,
+} from '../../../../src/base/cache-limits.ts'
+import { PREFETCH_LIST_KEYS, STORAGE_PAUSE_MS } from '../../../../src/base/storage-limits.ts'
 import { type Bucket, parseBucketUrl, StorageError } from '../../../../src/cache/remote/bucket.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { COST_MS, keyOf, NEVER, objectOf, Runner, type RunnerInit } from './runner.ts'
@@ -98,7 +97,7 @@ for (const [state, delayMs, problem] of [
     storage.delayMs = delayMs
     const first = runner('first')
     const { waitedMs, totalMs } = await build(first, SOURCES)
-    assert.ok(waitedMs <= STORAGE_BUDGET_INITIAL_MS + STORAGE_BUDGET_REFILL_SHARE * totalMs, `waited ${waitedMs} ms`)
+    assert.ok(waitedMs <= WAIT_BUDGET_INITIAL_MS + WAIT_BUDGET_REFILL_SHARE * totalMs, `waited ${waitedMs} ms`)
     assert.equal(first.problems[0], problem)
   })
 }
@@ -110,7 +109,7 @@ test('storage that begins to hang costs no more than its hits have earned', asyn
   await build(second, SOURCES.slice(0, 100))
   storage.delayMs = HOUR_MS
   const { waitedMs, totalMs } = await build(second, SOURCES.slice(100))
-  assert.ok(waitedMs <= STORAGE_BUDGET_MAX_MS + STORAGE_BUDGET_REFILL_SHARE * totalMs, `waited ${waitedMs} ms`)
+  assert.ok(waitedMs <= WAIT_BUDGET_MAX_MS + WAIT_BUDGET_REFILL_SHARE * totalMs, `waited ${waitedMs} ms`)
 })
 
 test('after many misses, one late hit makes lookups wait again', async () => {
