@@ -34,7 +34,7 @@ function writeScripts(folder) {
   if (!existsSync(folder)) mkdirSync(folder)
   const root = packageFrom(folder)
   const node = existsSync(join(package_, 'node_modules/node/bin/node.exe')) ? `"${root}\\node_modules\\node\\bin\\node.exe"` : 'node'
-  const hg = `@${node} --initial-heap-size=256 --min-semi-space-size=16 "${root}\\dist\\hg.js" %*`
+  const hg = `@${node} --initial-old-space-size=96 --min-semi-space-size=8 --max-semi-space-size=8 "${root}\\dist\\hg.js" %*`
   const lines = {
     hg: [hg],
     hybridgrid: ['@setlocal', '@set HG_CALLED_AS=hybridgrid', hg],

@@ -10,7 +10,7 @@ export const RECIPE_ARGS_MAX_BYTES = 32 * 1024
 /** A project is forgotten after this long without a build. */
 export const RECIPES_KEPT_MS = 7 * 86_400_000
 /** Recipes are saved when builds pause, or once this many are pending, as each holds its list of inputs in memory. */
-export const RECIPES_UNWRITTEN_MAX = 4_000
+export const RECIPES_UNWRITTEN_MAX = 500
 /** Recipes saved per batch. A batch blocks launchers for about 5 ms. */
 export const RECIPES_WRITTEN_AT_ONCE = 50
 

@@ -24,11 +24,11 @@ export const SPARE_MEMORY_REST_MS = 120_000
 export const SPARE_MEMORY_MIN_BYTES = 24 * MIB
 export const SPARE_MEMORY_LOOK_MS = 10_000
 /**
- * Share of the machine's memory that the node's heap may use, even during a build: 128 MiB on a Raspberry Pi with 2
- * GiB. The node's essential data takes half of that.
+ * Share of the machine's memory that the node's heap may use, even during a build: 256 MiB on a Raspberry Pi with 4
+ * GiB. The lower bound leaves room above the heap's initial size.
  */
 export const HEAP_MEMORY_SHARE = 1 / 16
-export const HEAP_LEAST_MAX_BYTES = 128 * MIB
+export const HEAP_LEAST_MAX_BYTES = 160 * MIB
 /** Nothing that a node caches justifies a larger heap. */
 export const HEAP_MOST_MAX_BYTES = 1024 * MIB
 /** Share of memory that a worker may use for the inputs of queued and running jobs, up to INPUTS_HELD_MAX_BYTES. */

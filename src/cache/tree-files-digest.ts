@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { type Sha256Hex, sha256 } from '../base/digest.ts'
 import { isPrecompiledName } from '../compiler/calls/file-name.ts'
 import type { TreeFile } from '../compiler/trees/input-tree.ts'
@@ -30,13 +31,8 @@ const DIGESTS: Readonly<Record<TimesCounted, WeakMap<readonly TreeFile[], Map<st
 function digestFiles(files: readonly TreeFile[], times: TimesCounted, root: string | undefined): Sha256Hex {
   const records = files.map((file) => recordOf(file, root)).sort(byContent)
   const all = times === 'all' || records.some(({ precompiled }) => precompiled)
-  const bytes = Buffer.allocUnsafe(records.length * DIGEST_BYTES)
-  let at = 0
-  for (const record of records) {
-    bytes.set(all ? timed(record) : record.digest, at)
-    at += DIGEST_BYTES
-  }
-  return sha256(Buffer.concat([bytes, Buffer.from(all ? ' all' : twins(records))]))
+  const digests = records.map((record) => (all ? timed(record) : record.digest)).join('')
+  return sha256(Buffer.from(digests + (all ? ' all' : twins(records)), 'latin1'))
 }
 
 /** Values memoized per file. */
@@ -47,9 +43,9 @@ interface FileRecord {
   /** The leading bits of the content digest, which are equal for twins and faster to sort by than a string. */
   readonly order: number
   /** The digest of path and content. */
-  readonly digest: Uint8Array
+  readonly digest: string
   /** The digest of path, content and timestamp, computed lazily. */
-  timed: Uint8Array | undefined
+  timed: string | undefined
   /** A precompiled header of unknown origin, for which the compiler may check the timestamp of any input. */
   readonly precompiled: boolean
 }
@@ -57,7 +53,6 @@ interface FileRecord {
 const RECORDS = new WeakMap<TreeFile, FileRecord>()
 /** Records of files under a project root. */
 const RECORDS_BELOW = new WeakMap<TreeFile, FileRecord>()
-const DIGEST_BYTES = 32
 /** The hex digits that a number can hold exactly. */
 const ORDER_DIGITS = 12
 
@@ -80,19 +75,22 @@ function recordOf(file: TreeFile, root: string | undefined): FileRecord {
   return record
 }
 
-function timed(record: FileRecord): Uint8Array {
+function timed(record: FileRecord): string {
   const { digest, mtimeSeconds } = record.file
   record.timed ??= digestOf(`${digest}${mtimeSeconds} ${record.name}`)
   return record.timed
 }
 
-/** The inputs are unambiguous: a hex digest has a fixed length, and a timestamp ends at the first space. */
-function digestOf(text: string): Uint8Array {
-  return Buffer.from(sha256(text), 'hex')
+/**
+ * Returns one character per byte, because a small `Buffer` would keep a whole block of Node's pool alive. The inputs are
+ * unambiguous: a hex digest has a fixed length, and a timestamp ends at the first space.
+ */
+function digestOf(text: string): string {
+  return hash('sha256', text, 'binary')
 }
 
 function byContent(a: FileRecord, b: FileRecord): number {
-  return a.order - b.order || Buffer.compare(a.digest, b.digest)
+  return a.order - b.order || Number(a.digest > b.digest) - Number(a.digest < b.digest)
 }
 
 /** For each file with an earlier twin, records the first of its twins (or itself) that has the same timestamp. */

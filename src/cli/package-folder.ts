@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { totalmem } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fields, text } from '../base/shape.ts'
 
@@ -31,23 +30,21 @@ export const nativeRemedy: string = existsSync(join(packageFolder, 'scripts'))
 export const pageFolder: string = join(packageFolder, 'dist', 'page')
 
 /**
- * V8 heap flags for a node; mirrored in bin/hg. A small initial heap causes repeated full collections as a build fills
- * it, which costs two seconds of CPU per 200 compiles. But the heap is not collected until it is full, so small boards
- * get less.
+ * V8 heap flags for a node. A small initial heap causes repeated full collections as a build fills it, which costs two
+ * seconds of CPU per 200 compiles. The young generation would grow to 192 MB by default.
  */
-export function heapFlags(memoryBytes: number): readonly string[] {
-  return [`--initial-heap-size=${memoryBytes < SMALL_MEMORY_BYTES ? 64 : 256}`, '--min-semi-space-size=16']
-}
-
-/** 4000000 kB in /proc/meminfo. */
-const SMALL_MEMORY_BYTES = 4_000_000 * 1024
+export const HEAP_FLAGS: readonly string[] = [
+  '--initial-old-space-size=96',
+  '--min-semi-space-size=8',
+  '--max-semi-space-size=8',
+]
 
 /** The command line that starts `hg` or `hgbuild`: from source if this process runs from source, else from dist. */
 export function programCommand(program: 'hg' | 'hgbuild'): readonly string[] {
   const file = import.meta.filename.endsWith('.ts')
     ? join(packageFolder, 'src', 'cli', `${program}.ts`)
     : join(packageFolder, 'dist', `${program}.js`)
-  return [process.execPath, ...new Set([...heapFlags(totalmem()), ...process.execArgv]), file]
+  return [process.execPath, ...new Set([...HEAP_FLAGS, ...process.execArgv]), file]
 }
 
 function findPackage(folder: string): string {

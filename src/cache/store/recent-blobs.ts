@@ -1,3 +1,4 @@
+import { BLOBS_RECENT_MAX } from '../../base/cache-limits.ts'
 import type { BlobDigest } from '../digest.ts'
 
 export interface RecentBlobsInit {
@@ -29,11 +30,11 @@ export class RecentBlobs {
   add(digest: BlobDigest, bytes: Uint8Array): void {
     if (bytes.length > this.#init.blobMaxBytes || this.#blobs.has(digest)) return
     // A view would keep its whole underlying buffer alive.
-    const own = bytes.length === bytes.buffer.byteLength ? bytes : bytes.slice()
+    const own = bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
     this.#blobs.set(digest, own)
     this.#bytes += own.length
     for (const [oldest, { length }] of this.#blobs) {
-      if (this.#bytes <= this.#init.maxBytes) return
+      if (this.#bytes <= this.#init.maxBytes && this.#blobs.size <= BLOBS_RECENT_MAX) return
       this.#blobs.delete(oldest)
       this.#bytes -= length
     }

@@ -32,6 +32,8 @@ export interface FileEntry {
   readonly stat: FileStat | undefined
   /** Incremented whenever the state or the content is found to have changed. */
   readonly version: number
+  /** The directory's `changes` when it last proved the path absent. That proof holds until the directory changes again. */
+  readonly listedAt: number
   /** The last traversal that visited this entry, set by that traversal. This is cheaper than a visited set. */
   mark: number
 }
@@ -41,6 +43,7 @@ interface Entry extends FileEntry {
   state: FileState
   stat: FileStat | undefined
   version: number
+  listedAt: number
   /** The last epoch in which the path was checked. */
   epoch: number
   content: FileContent | undefined
@@ -94,6 +97,7 @@ export class KnownFiles {
       state: 'absent',
       stat: undefined,
       version: 0,
+      listedAt: -1,
       mark: -1,
       epoch: -1,
       content: undefined,
@@ -109,7 +113,9 @@ export class KnownFiles {
     const entry = given as Entry // All entries are made by `entry`.
     if (entry.epoch >= epoch) return entry
     entry.epoch = epoch
+    if (entry.listedAt === this.#folders.refresh(entry.folder, epoch).changes) return entry
     if (this.#folders.lacks(entry.folder, entry.name, epoch)) {
+      entry.listedAt = entry.folder.changes
       change(entry, 'absent', undefined)
       return entry
     }

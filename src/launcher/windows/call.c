@@ -30,7 +30,8 @@ static bool is_called(const char *name) {
 
 void exec_script(const char *script, const wchar_t *rest) {
   /* The heap flags are for a long-running node, as in bin/hg. */
-  static const char HEAP[] = "--disable-warning=ExperimentalWarning --initial-heap-size=256 --min-semi-space-size=16";
+  static const char HEAP[] =
+      "--disable-warning=ExperimentalWarning --initial-old-space-size=96 --min-semi-space-size=8 --max-semi-space-size=8";
   char *package = package_folder();
   if (package == NULL) return;
   char *file = text("%s\\dist\\%s", package, script);

@@ -25,6 +25,8 @@ export interface PrivacyComponents {
 
 /** More directories than the command lines of one build name. */
 const LISTED_FOLDERS_MAX = 4_096
+/** A job asks about its input tree several times, so this is about the number of running jobs. */
+const TREES_MAX = 64
 /** A build whose end is never reported is dropped after this many others. */
 const PRIVATE_BUILDS_MAX = 256
 
@@ -57,7 +59,7 @@ export class Privacy {
   readonly #files: MarkerFiles
   readonly #destinations: BuildDestinations
   readonly #resultFolders: PrivacyComponents['resultFolders']
-  readonly #foldersOfTrees = new WeakMap<Files['files'], ReadonlySet<string>>()
+  readonly #foldersOfTrees = new AgingMap<Files['files'], ReadonlySet<string>>(TREES_MAX)
   readonly #isNodeUnsafe: () => boolean
   /** The directories of each running build with `--no-remote`. */
   readonly #privateBuilds = new AgingMap<string, readonly string[]>(PRIVATE_BUILDS_MAX)

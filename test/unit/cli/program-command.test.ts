@@ -2,20 +2,11 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { heapFlags, packageFolder, programCommand } from '../../../src/cli/package-folder.ts'
+import { HEAP_FLAGS, packageFolder, programCommand } from '../../../src/cli/package-folder.ts'
 
-const SMALL_BYTES = 2 * 2 ** 30
-const LARGE_BYTES = 8 * 2 ** 30
-
-test('a node gets the same flags from bin/hg as from who starts it in the background', () => {
-  const script = readFileSync(join(packageFolder, 'bin', 'hg'), 'utf8')
-  const [largeHeap = '', ...rest] = heapFlags(LARGE_BYTES)
-  const [smallHeap = ''] = heapFlags(SMALL_BYTES)
-  const [name, large] = largeHeap.split('=')
-  const flags = [`${name}=\\$heap`, ...rest].join(' ')
-  assert.match(script, new RegExp(`^exec "\\$node" ${flags} "\\$programs/dist/hg.js" "\\$@"$`, 'm'))
-  assert.match(script, new RegExp(`^heap=${large}$`, 'm'))
-  assert.match(script, new RegExp(`&& heap=${smallHeap.split('=')[1]}$`, 'm'))
-  assert.notEqual(smallHeap, largeHeap)
-  assert.ok(programCommand('hg').some((word) => word === smallHeap || word === largeHeap))
+test('a node gets the same heap flags however it is started', () => {
+  const flags = HEAP_FLAGS.join(' ')
+  for (const file of ['bin/hg', 'bin/windows-names.js', 'src/launcher/windows/call.c'])
+    assert.ok(readFileSync(join(packageFolder, file), 'utf8').includes(flags), file)
+  assert.ok(programCommand('hg').join(' ').includes(flags))
 })

@@ -76,7 +76,9 @@ export class FileRoutes {
       if (stat.link === undefined) {
         const { digest, bytes } = content
         const file = this.#describe({ path: real, digest, bytes, mtimeSeconds: Math.floor(stat.mtimeMs / 1000) })
-        return { folders, links, file, entries, versions: entries.map(({ version }) => version) }
+        const versions = entries.map(({ version }) => version)
+        // Copies are smaller, because `push` reserves room for 16 more elements.
+        return { folders: folders.slice(), links, file, entries: entries.slice(), versions }
       }
       links.push({ path: real, target: stat.link })
       entry = this.#files.lookup(absolutePath(folder.real, stat.link), epoch)

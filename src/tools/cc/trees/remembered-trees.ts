@@ -10,6 +10,8 @@ interface CacheEntry<T> {
   readonly found: Omit<FoundTree, 'tree'>
   /** Entries to check individually: existing files, and missing ones that no directory listing covers. */
   readonly loose: Seen
+  /** The entries that are missing according to their directory's listing. */
+  readonly listed: readonly FileEntry[]
   readonly folders: readonly SeenFolder[]
 }
 
@@ -23,8 +25,6 @@ interface SeenFolder {
   readonly folder: Readonly<Folder>
   readonly turns: number
   changes: number
-  /** The entries that are missing according to the directory's listing. */
-  readonly absent: Seen
 }
 
 /**
@@ -57,12 +57,17 @@ export class RememberedTrees<T> {
     const loose: Seen = { entries: [], versions: [] }
     const folders = new Map<Readonly<Folder>, SeenFolder>()
     for (const folder of found.folders) folders.set(folder, seen(folder))
+    const listed: FileEntry[] = []
     for (const entry of found.entries) {
-      const { entries, versions } = isListed(entry) ? absentFrom(folders, entry.folder) : loose
-      entries.push(entry)
-      versions.push(entry.version)
+      if (isListed(entry)) {
+        listed.push(entry)
+        if (!folders.has(entry.folder)) folders.set(entry.folder, seen(entry.folder))
+      } else {
+        loose.entries.push(entry)
+        loose.versions.push(entry.version)
+      }
     }
-    this.#cache.set(key, { value, found, loose, folders: [...folders.values()] })
+    this.#cache.set(key, { value, found, loose, listed, folders: [...folders.values()] })
   }
 
   #isValid(cached: CacheEntry<T>, epoch: number): boolean {
@@ -74,10 +79,14 @@ export class RememberedTrees<T> {
       const { changes } = seen.folder
       if (seen.changes === changes) continue
       // An entry was added or removed, usually an object file of the build.
-      if (!this.#areSame(seen.absent, epoch)) return false
+      if (!this.#areAbsent(cached.listed, seen.folder, epoch)) return false
       if (seen.folder.names !== undefined) seen.changes = changes
     }
     return true
+  }
+
+  #areAbsent(entries: readonly FileEntry[], folder: Readonly<Folder>, epoch: number): boolean {
+    return entries.every((entry) => entry.folder !== folder || this.#files.refresh(entry, epoch).state === 'absent')
   }
 
   #areSame({ entries, versions }: Seen, epoch: number): boolean {
@@ -89,20 +98,12 @@ export class RememberedTrees<T> {
   }
 }
 
-function absentFrom(folders: Map<Readonly<Folder>, SeenFolder>, folder: Readonly<Folder>): Seen {
-  const cached = folders.get(folder)
-  if (cached !== undefined) return cached.absent
-  const made = seen(folder)
-  folders.set(folder, made)
-  return made.absent
-}
-
 function seen(folder: Readonly<Folder>): SeenFolder {
-  return { folder, turns: folder.turns, changes: folder.changes, absent: { entries: [], versions: [] } }
+  return { folder, turns: folder.turns, changes: folder.changes }
 }
 
 /** Whether the file is known to be absent from its directory's listing, or because the directory is missing. */
-export function isListed({ state, folder, name }: FileEntry): boolean {
+export function isListed({ state, folder, name, listedAt }: FileEntry): boolean {
   if (state !== 'absent') return false
-  return folder.state === 'absent' || folder.names?.lacks(name) === true
+  return listedAt === folder.changes || folder.state === 'absent' || folder.names?.lacks(name) === true
 }

@@ -3,13 +3,11 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { packageFolder } from '../../../../src/cli/package-folder.ts'
+import { HEAP_FLAGS, packageFolder } from '../../../../src/cli/package-folder.ts'
 
 const SETTINGS_FILE = join(packageFolder, 'src', 'cli', 'nodes', 'v8-settings.ts')
 /** Far more buffers than V8 lets be by themselves, each forgotten at once. */
 const BUFFERS = 'for (let i = 0; i < 4_000; i += 1) Buffer.allocUnsafeSlow(100_000)'
-/** Enough for V8 to compile it. */
-const HOT_CODE = 'let sum = 0; function add(n) { sum += n % 7 }; for (let i = 0; i < 1e7; i += 1) add(i)'
 const LARGE_MACHINE_BYTES = 8 * 2 ** 30
 const SMALL_MACHINE_BYTES = 4 * 2 ** 30
 
@@ -17,21 +15,13 @@ const SMALL_MACHINE_BYTES = 4 * 2 ** 30
 function trace(flag: string, script: string, settings?: readonly [version?: string, memoryBytes?: number]) {
   const call = settings === undefined ? '' : `tuneV8(${settings.map((value) => JSON.stringify(value)).join()})`
   const module = `import { tuneV8 } from ${JSON.stringify(pathToFileURL(SETTINGS_FILE))}\n${call}\n${script}`
-  const args = [flag, '--initial-heap-size=256', '--input-type=module', '--eval', module]
+  const args = [flag, ...HEAP_FLAGS, '--input-type=module', '--eval', module]
   return spawnSync(process.execPath, args, { encoding: 'utf8' })
 }
 
 /** How often the whole heap is searched while many buffers come and go. */
 function searches(settings?: Parameters<typeof trace>[2]): number {
   return trace('--trace-gc', BUFFERS, settings).stdout.match(/Mark-Compact/g)?.length ?? 0
-}
-
-/** In which ways `add` is compiled. */
-function waysOfCompiling(settings?: Parameters<typeof trace>[2]): readonly string[] {
-  const { stdout } = trace('--trace-opt', HOT_CODE, settings)
-  return [
-    ...new Set([...stdout.matchAll(/compiling method .* add .*ConcurrencyMode::(\w+)/g)].map(([, way = '']) => way)),
-  ]
 }
 
 const { v8 } = process.versions
@@ -46,14 +36,21 @@ test('a small machine lets them be searched for, and keeps its memory', () => {
   assert.ok(searches([v8, SMALL_MACHINE_BYTES]) > 0)
 })
 
-test('code is compiled by the thread that runs it', { skip }, () => {
-  assert.deepEqual(waysOfCompiling(), ['kConcurrent'])
-  assert.deepEqual(waysOfCompiling([v8, LARGE_MACHINE_BYTES]), ['kSynchronous'])
+test('garbage is collected before the heap has grown to a multiple of its live data', () => {
+  const script = `const kept = []
+    let peak = 0
+    for (let i = 0; i < 900_000; i += 1) {
+      kept[i % 120_000] = new Array(125).fill(i)
+      if (i % 1_000 === 0) peak = Math.max(peak, process.memoryUsage().heapUsed)
+    }
+    console.log(peak)`
+  const liveBytes = 120_000 * 1_050
+  const peak = Number(trace('--no-incremental-marking', script, [v8, LARGE_MACHINE_BYTES]).stdout)
+  assert.ok(peak > liveBytes && peak < 1.8 * liveBytes, `${peak} bytes`)
 })
 
-test('a V8 without these flags is left alone and prints nothing', () => {
+test('a V8 that cannot count buffers as heap prints nothing', () => {
   const settings = ['12.4.254.21-node.24', LARGE_MACHINE_BYTES] as const
   assert.ok(searches(settings) > 0)
-  assert.deepEqual(waysOfCompiling(settings), ['kConcurrent'])
   assert.equal(trace('--trace-gc', BUFFERS, settings).stderr, '')
 })
