@@ -44,7 +44,7 @@ export function renamedDependencies(text: string, rename: (name: string) => stri
 
 /** A path as a dependency file spells it. */
 export function escaped(name: string): string {
-  return name.replaceAll(' ', '\\ ')
+  return name.includes(' ') ? name.replaceAll(' ', '\\ ') : name
 }
 
 function isName(name: string | undefined): name is string {

@@ -10,6 +10,7 @@ import { repeat } from '../../base/repeat.ts'
 import { stoppedProcesses } from '../../base/stopped-processes.ts'
 import { encodeToLauncher, LauncherFrames, type ReceivedFromLauncher } from '../../protocols/launcher-codec.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
+import { Arrivals } from './arrivals.ts'
 import type { BuildLauncher } from './build-launcher.ts'
 import { SocketLauncher } from './socket-launcher.ts'
 
@@ -35,6 +36,7 @@ export class AgentServer {
   readonly #connections = new Map<Socket, SocketLauncher | undefined>()
   /** The IDs of the builds that `hgbuild` runs in Node.js, by its connection. */
   readonly #builds = new Map<Socket, unknown>()
+  readonly #arrivals = new Arrivals()
   readonly #stopping = new AbortController()
   #server: Promise<Server> | undefined
   #keepAlive: Promise<void> | undefined
@@ -73,6 +75,7 @@ export class AgentServer {
   #accept(socket: Socket): void {
     const frames = new LauncherFrames()
     this.#connections.set(socket, undefined)
+    this.#arrivals.note()
     socket.on('data', (chunk) => {
       try {
         for (const message of frames.push(chunk)) this.#receive(socket, message)
@@ -102,7 +105,8 @@ export class AgentServer {
         ? new SocketLauncher(socket, message.hello, message)
         : new SocketLauncher(socket, message, { hasScreen: false })
       this.#connections.set(socket, fresh)
-      const served = isBuild ? serveBuild(fresh) : serveLauncher(fresh)
+      const serveIfOpen = () => (fresh.closed.aborted ? undefined : serveLauncher(fresh))
+      const served = isBuild ? serveBuild(fresh) : this.#arrivals.batch().then(serveIfOpen)
       served
         .catch((error: unknown) => this.#components.log.warn('a launcher was not served', { why: messageOf(error) }))
         .finally(() => socket.destroyed || socket.end()) // Ending a closed socket costs an error with its stack.

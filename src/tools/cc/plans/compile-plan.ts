@@ -32,7 +32,9 @@ export async function planCompile(
   const { source, output, mode } = invocation
   const reader = readerOf(components, call, toolchain, invocation.args)
   const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
-  const tree = await compile.scan({ after: call.guess?.scannedAfter })
+  // A build writes a compile's inputs before it calls the compiler, so any check since then has seen them.
+  const isWholeCall = call.launcher !== undefined && call.localLimit === undefined
+  const tree = await compile.scan({ after: isWholeCall ? call.began.now : call.guess?.scannedAfter })
   if (tree === undefined && hasOtherView(components, call)) {
     return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
   }

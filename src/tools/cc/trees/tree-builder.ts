@@ -163,7 +163,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree> {
-    // Each call gets a new epoch, because the build may have written a file just before this compile began.
+    // An epoch from before the call will not do, because the build may have written a file just before it.
     const { toolchain, compiler, cwd, env, look, frontend } = context
     const isRecent = look?.after !== undefined && this.#epochBegan > look.after
     const epoch = look?.epoch ?? (isRecent ? this.#epoch : this.#epoch + 1)
