@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readContents } from '../contents.ts'
 import { licencesOfDependencies } from '../licences.ts'
@@ -31,6 +31,9 @@ export async function fillPackage(source: string, folder: string, target: Packag
       cpSync(join(dist, 'launcher.exe'), join(folder, 'bin', program))
   else {
     cpSync(join(source, 'bin'), join(folder, 'bin'), { recursive: true })
+    // Starting a shell would add half to the time of a cache hit.
+    rmSync(join(folder, 'bin/hgbuild'))
+    symlinkSync('../dist/launcher', join(folder, 'bin/hgbuild'))
     // `man` looks in share/man beside each directory of PATH.
     cpSync(join(source, 'dist/man'), join(folder, 'share/man/man1'), { recursive: true })
   }
