@@ -43,8 +43,8 @@ export function nextGuess<T extends Candidate>(all: readonly T[], init: NextGues
   const totalMs = all.reduce((sum, { costMs }) => sum + costMs, 0)
   const longMs = Math.max((LONG_TIMES_MEAN * totalMs) / all.length, (LONG_SHARE * totalMs) / slots)
   const isFast = speed >= AS_FAST
-  // Other peers take most of what comes before, so a slow peer cannot count on all of that time.
-  const workers = isFast ? localJobs : localJobs + slots
+  // Other peers take most of what comes before, so a peer whose slowness uses up the lead cannot count on all of that time.
+  const workers = speed * LEAD > 1 ? localJobs : localJobs + slots
   const accepted: T[] = []
   const inTime: T[] = []
   let beforeMs = 0

@@ -30,3 +30,8 @@ test('a slow peer gets the next compile while the build is busy with something e
 test('the costlier of the next compiles goes first, so that the build ends with short ones', () => {
   assert.deepEqual([chosen(EVEN.with(6, 130).with(30, 140)), chosen([100, 120, 100])], [6, 1])
 })
+
+test('peers that are only somewhat slower still get guesses when a dozen compiles are left', () => {
+  const dozen = EVEN.slice(0, 12)
+  assert.deepEqual([chosen(dozen, { speed: 0.65, slots: 4 }), chosen(dozen, { speed: 0.3, slots: 4 })], [4, undefined])
+})
