@@ -1,4 +1,5 @@
 import { globSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { RUNS_SLOW_TESTS } from '../lab/slow-tests.ts'
 import { namespacesMissing } from '../lab/support.ts'
 import { amongNewestCompilers } from '../setup/newest-compilers.ts'
@@ -41,7 +42,11 @@ export const LEVELS: readonly Level[] = [
   {
     name: 'check',
     what: 'types and style',
-    commands: [program('tsc', '-p', '.'), program('tsc', '-p', 'src/page'), program('biome', 'check', '.')],
+    commands: [
+      program('tsc', '-p', '.'),
+      program('tsc', '-p', 'src/page'),
+      program('env', `XDG_CACHE_HOME=${resolve('node_modules/.cache')}`, 'biome', 'check', '.'),
+    ],
   },
   { name: 'unit', what: 'one part at a time', commands: [inOneProcess('sim', 'contract'), inOneProcess('unit')] },
   { name: 'smoke', what: 'real builds on two nodes', commands: filesOf('smoke') },
