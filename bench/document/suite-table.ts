@@ -37,10 +37,14 @@ function cell({ rows, unit }: Table, name: string): string {
   const middle = figure(median(values))
   const ours = rows.find(({ contender }) => contender === OURS)
   const ratios = row === ours ? [] : ratiosOf(ours, row)
-  if (ratios.length === 0) return `${middle} ${unit.replace(/^(?:client )?CPU /, '')}`
-  const { least, most } = extremes(ratios)
-  const range = ratios.length > 1 ? ` (${ratio(least)}–${ratio(most)})` : ''
-  return `${middle}: **${ratio(median(ratios))}**${range}`
+  if (ratios.length > 0) return `${middle}: **${ratio(median(ratios))}**${rangeOf(ratios, ratio)}`
+  return `${middle} ${unit.replace(/^(?:client )?CPU /, '')}${rows.length === 1 ? rangeOf(values, figure) : ''}`
+}
+
+/** The least and the greatest value in parentheses, to follow a median. Empty for a single value. */
+export function rangeOf(values: readonly number[], format: (value: number) => string): string {
+  const { least, most } = extremes(values)
+  return values.length > 1 ? ` (${format(least)}–${format(most)})` : ''
 }
 
 /** Ratios within rounds; if the two rows have different numbers of runs, each of ours to the other's median. */

@@ -63,8 +63,8 @@ export interface Entry {
   readonly distributable?: number
   /** The timed builds. Without `cold`, an untimed build comes first. */
   readonly steps: readonly Step[]
-  /** Slow baselines run once; `on request` is once too, but only if `--only` names it. */
-  readonly runs: 'every round' | 'once' | 'on request'
+  /** `on request` runs once, and only if `--only` names it. */
+  readonly runs: 'every round' | 'on request'
 }
 
 /** The machines of a main suite. */

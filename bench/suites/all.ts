@@ -8,6 +8,7 @@ import { heavyHeaders } from './heavy-headers.ts'
 import { idleMesh } from './idle-mesh.ts'
 import { lastRelease } from './last-release.ts'
 import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from './main-suites.ts'
+import { memory } from './memory.ts'
 import { noPeers } from './no-peers.ts'
 import { oneAddress } from './one-address.ts'
 import { RUST_SUITES } from './rust.ts'
@@ -41,6 +42,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   editThinkMake,
   noPeers,
   heavyHeaders,
+  memory,
   idleMesh,
   oneAddress,
   worktree,

@@ -13,7 +13,7 @@ import {
   type ShippedProject,
   STEPS,
 } from '../main-suites/main-suite.ts'
-import { cpython, curl, redis, tmux, yamlCpp } from '../workloads/shipped-projects.ts'
+import { cpython, curl, grep, less, libpng, redis, tmux, yamlCpp } from '../workloads/shipped-projects.ts'
 
 /** What people type. */
 const JOBS = 4
@@ -21,7 +21,7 @@ const JOBS = 4
 const RIVAL_JOBS = 6
 const CORES = 4
 
-const PLAIN: Entry = { contender: plain, machines: 1, jobs: JOBS, steps: ['cold'], runs: 'once' }
+const PLAIN: Entry = { contender: plain, machines: 1, jobs: JOBS, steps: ['cold'], runs: 'every round' }
 const OURS: Entry = { contender: hybridgrid, machines: MACHINES, jobs: JOBS, steps: ['cold'], runs: 'every round' }
 const DISTCC: Entry = {
   contender: distccForLto,
@@ -34,7 +34,7 @@ const ICECC: Entry = { ...DISTCC, contender: icecc }
 
 const COMMON = {
   setting: equalMachines(),
-  rounds: { full: 2 },
+  rounds: { full: 3 },
   quick: { title: 'A tiny project', question: 'Thirteen small files, linked with `-flto=auto`.' },
 }
 
@@ -43,14 +43,14 @@ export const redisSuite: MainSuite = {
   ...COMMON,
   name: 'redis',
   title: 'redis as it ships',
-  question: `A git checkout of redis 8.0.2 with its default flags, \`-O3 -flto=auto\`, on three machines of ${MACHINE_SHARE} core: \`make -j${JOBS}\`, or \`-j${RIVAL_JOBS}\` for distcc and icecream. The edit adds a statement, and make starts at once; it takes one compile and a link that no other tool distributes, so ccache stands for all of them.`,
+  question: `A git checkout of redis 8.0.2 with its default flags, \`-O3 -flto=auto\`, on three machines of ${MACHINE_SHARE} core: \`make -j${JOBS}\`, or \`-j${RIVAL_JOBS}\` for distcc. The edit adds a statement, and make starts at once; it takes one compile and a link that no other tool distributes, so ccache stands for all of them.`,
   project: redis,
   entries: [
     PLAIN,
     { ...PLAIN, contender: ccache, steps: ['clean', 'edit'] },
     { ...OURS, steps: STEPS },
     { ...DISTCC, runs: 'every round' },
-    { ...ICECC, runs: 'once' },
+    ICECC,
     { ...OURS, contender: { ...hybridgrid, name: 'hybridgrid-serial' }, jobs: 'serial', runs: 'on request' },
   ],
 }
@@ -74,12 +74,14 @@ export const fourCoresSuite: MainSuite = {
   project: tmux,
   setting: equalMachines(CORES),
   // Such short builds feel every change in the host's speed, so both take turns.
-  rounds: { full: 3 },
-  entries: [{ ...PLAIN, runs: 'every round', needsHost: true }, OURS],
+  entries: [{ ...PLAIN, needsHost: true }, OURS],
 }
 
 /** `make` without `-j`, where only looking ahead can keep more than one machine busy. */
 export const SERIAL_SUITES: readonly MainSuite[] = [
+  serialSuite('serial-less', less, 'less 668'),
+  serialSuite('serial-grep', grep, 'grep 3.11'),
+  serialSuite('serial-libpng', libpng, 'libpng 1.6'),
   serialSuite('serial-cpython', cpython, 'CPython 3.13'),
   serialSuite('serial-tmux', tmux, 'tmux 3.5a'),
   serialSuite('serial-cmake', yamlCpp, "yaml-cpp 0.7 with CMake's Makefiles"),
@@ -90,13 +92,14 @@ function serialSuite(name: string, project: ShippedProject, words: string): Main
     ...COMMON,
     name,
     title: `Serial make: ${words}`,
-    question: `${words}, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. Only ${OURS_PARALLEL} is \`hgbuild make -j${JOBS}\`. distcc sends every compile to a worker, because with \`localhost\` first it would send none.`,
+    question: `${words}, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. Only ${OURS_PARALLEL} is \`hgbuild make -j${JOBS}\`.`,
     project,
     entries: [
       { ...PLAIN, jobs: 'serial' },
       { ...OURS, jobs: 'serial' },
       { ...OURS, contender: { ...hybridgrid, name: OURS_PARALLEL } },
-      { ...DISTCC, contender: distcc, jobs: 'serial', sendOnly: true, runs: 'once' },
+      // With `localhost` first, distcc would send nothing.
+      { ...DISTCC, contender: distcc, jobs: 'serial', sendOnly: true, runs: 'on request' },
     ],
   }
 }

@@ -1,4 +1,5 @@
 import { cpus } from 'node:os'
+import { launcherFile } from '../../src/cli/package-folder.ts'
 import { ccache } from '../contenders/ccache.ts'
 import { distcc } from '../contenders/distcc.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
@@ -29,7 +30,7 @@ const RUNS_IN_FLIGHT = 5
 const QUICK_RUNS = { hit: 10, miss: 8, warmup: 15 }
 
 const QUESTION =
-  'One command, repeated by hyperfine on a client with one worker, without quotas. The source changes before each remote compile. A busy machine runs two other programs per core. Left out: sccache, which takes six times as long as ccache.'
+  'One command, repeated by hyperfine on a client with one worker, without quotas. The source changes before each remote compile. A busy machine runs two other programs per core.'
 
 /** What one compile costs when everything is warm. */
 export const singleFile: Suite = {
@@ -64,9 +65,13 @@ export const singleFile: Suite = {
         title: 'hello.c: local hit, typed as `hgbuild gcc` and `ccache gcc`',
         prefixes: PREFIXES,
       })
+      yield await table(hello, {
+        ...caches,
+        title: 'the same with a prebuilt package, whose `hgbuild` is the launcher',
+        prefixes: new Map([...PREFIXES, [hybridgrid, launcherFile]]),
+      })
       const busy = busyMachine(BUSY_TIMES * cpus().length)
       try {
-        yield await table(hello, { ...caches, title: 'hello.c: local hit, busy machine' })
         const title = `hello.c: local hit, busy machine, ${IN_FLIGHT} in flight`
         yield await table(hello, { ...caches, title, runs: RUNS_IN_FLIGHT, warmup: 1, inFlight: IN_FLIGHT })
       } finally {

@@ -5,18 +5,12 @@ import type { Contender, Deployed, Field } from '../contenders/contender.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
 import { sccache } from '../contenders/sccache.ts'
 import type { Deployments } from '../deployments.ts'
+import { counted } from '../fault.ts'
 import { onField } from '../field.ts'
-import type { Table } from '../results.ts'
+import type { Run, Table } from '../results.ts'
 import { inRounds } from '../rounds.ts'
 import type { Suite, SuiteOptions } from '../suite.ts'
-import {
-  BUILD_METRICS,
-  type BuildRuns,
-  type BuildWork,
-  buildUntimed,
-  projectWork,
-  timeBuild,
-} from '../timing/timed-build.ts'
+import { type BuildWork, buildUntimed, projectWork, timeBuild } from '../timing/timed-build.ts'
 import { LUA_COMPILES } from '../workloads/luas.ts'
 import { helloSource } from '../workloads/single-source.ts'
 import { SMALL_REDIS_COMPILES, smallRedis, smallRedisWords } from '../workloads/small-redis.ts'
@@ -34,7 +28,7 @@ const CONTENDERS: Readonly<Record<Filler, readonly Contender[]>> = {
   'other machine': [ccache, sccache, hybridgrid],
 }
 
-const QUESTION = `\`make ${JOBS}\`, on four machines without quotas. Left out after \`make clean\`: sccache, which takes 1.5 times as long as ccache.`
+const QUESTION = `\`make ${JOBS}\`, on five machines without quotas.`
 
 /** The same build again. */
 export const warmRebuild: Suite = {
@@ -46,12 +40,14 @@ export const warmRebuild: Suite = {
   contenders: CONTENDERS['other machine'],
   packages: { 'dpkg-source': 'dpkg-dev' },
   run: (options) =>
-    onField({ hosts: 4, jobs: 2 }, async function* (deployments, field) {
+    onField({ hosts: 5, jobs: 2 }, async function* (deployments, field) {
       const project = options.quick ? lua('gcc') : smallRedis('-O0')
       const clean = options.quick ? ['make', '-C', 'src', 'clean'] : ['make', 'distclean']
-      const work = { ...(await projectWork(field, project)), clean }
+      // Otherwise one source of redis contains the time, and is never a hit.
+      const command = ['env', 'SOURCE_DATE_EPOCH=1700000000', ...project.command]
+      const work = { ...(await projectWork(field, project)), command, clean }
       for (const filler of ['client', 'other machine'] as const) {
-        yield await rebuildTable(deployments, field, work, filler, options)
+        yield* rebuildTables(deployments, field, work, filler, options)
       }
     }),
 }
@@ -61,30 +57,36 @@ interface CleanedWork extends BuildWork {
   readonly clean: readonly string[]
 }
 
-async function rebuildTable(
+async function* rebuildTables(
   deployments: Deployments,
   field: Field,
   work: CleanedWork,
   filler: Filler,
   options: SuiteOptions,
-): Promise<Table> {
+): AsyncIterable<Table> {
   const expected = { hits: Math.round((options.quick ? LUA_COMPILES : SMALL_REDIS_COMPILES) * HIT_SHARE_MIN) }
   const source = await helloSource(field.client.folder)
   const title = filler === 'client' ? 'rebuild after `make clean`' : 'rebuild after a build by another machine'
-  const rebuilt = async (deployed: Deployed): Promise<BuildRuns | string> => {
+  const rebuilt = async (deployed: Deployed): Promise<Record<'seconds' | 'hits', Run> | string> => {
     const init = { host: field.client, hosts: [field.client], options: [...compilerOf(deployed), JOBS] }
     if (!(await hitsAtAll(field, deployed, source))) return 'it has no cache that answers here'
     await fill(field, deployed, work, filler)
     const cleaned = { ...work, reset: async () => void (await mustRun(work.clean, { cwd: work.tree })) }
-    return timeBuild(deployed, filler === 'client' ? cleaned : work, { ...init, expected })
+    const { result, done } = await counted(deployed, () =>
+      timeBuild(deployed, filler === 'client' ? cleaned : work, { ...init, expected }),
+    )
+    const compiled = done.remote + done.strays + (done.alongside ?? 0)
+    return { ...result, hits: { ...result.seconds, value: (100 * done.hits) / (done.hits + compiled) } }
   }
   const measure = (contender: Contender) => async () => {
     options.say(`${title}: ${contender.name}`)
     return deployments.with(contender, (deployed) => rebuilt(deployed))
   }
   const entrants = CONTENDERS[filler].map((contender) => ({ name: contender.name, measure: measure(contender) }))
-  const rows = await inRounds(options.rounds, BUILD_METRICS, entrants)
-  return { title, unit: 's', rows: rows.seconds, notes: [], at: null }
+  const rows = await inRounds(options.rounds, ['seconds', 'hits'], entrants)
+  yield { title, unit: 's', rows: rows.seconds, notes: [], at: null }
+  const own = rows.hits.filter(({ contender }) => contender === hybridgrid.name)
+  if (filler !== 'client') yield { title: 'its share of cache hits', unit: '%', rows: own, notes: [], at: null }
 }
 
 /** Builds once, untimed, so that there is something to remember. */

@@ -73,6 +73,36 @@ export const yamlCpp: ShippedProject = {
   },
 }
 
+/** Has a handwritten makefile with suffix rules. */
+export const less: ShippedProject = {
+  ...fromDebian('less', '668', 'trixie'),
+  packages: { '/usr/include/ncurses.h': 'libncurses-dev' },
+  configure: ['./configure'],
+  compiles: 38,
+  programs: ['less'],
+  prove: passes('./less --version'),
+}
+
+/** Recursive automake, with many tiny sources from gnulib. */
+export const grep: ShippedProject = {
+  ...fromDebian('grep', '3.11', 'trixie'),
+  packages: {},
+  configure: ['./configure', 'MAKEINFO=true'],
+  compiles: 100,
+  programs: ['src/grep'],
+  prove: passes('echo needle | src/grep -E "ne+dle"'),
+}
+
+/** A small library that is built with libtool. */
+export const libpng: ShippedProject = {
+  ...fromDebian('libpng1.6', '1.6', 'trixie'),
+  packages: { '/usr/include/zlib.h': 'zlib1g-dev' },
+  configure: ['./configure'],
+  compiles: 40,
+  programs: ['.libs/libpng16.so'],
+  prove: passes('./pngtest'),
+}
+
 type Source = Pick<ShippedProject, 'name' | 'version' | 'fetch'>
 
 function fromDebian(name: string, version: string, suite?: string): Source {

@@ -53,7 +53,7 @@ test("a new measurement replaces only that tool's runs, unless it is added to th
     const recorder = new Recorder(place, { ...options, quick: false, machine: 'm', revision: 'r', path: '' })
     const recorded = runs.map(([name, step, value]) => {
       const contender = { ...plain, name, version: [process.execPath, '--version'] }
-      const entry = { contender, machines: 1, jobs: 4, steps: [step], runs: 'once' } as const
+      const entry = { contender, machines: 1, jobs: 4, steps: [step], runs: 'on request' } as const
       return recorder.record({ suite: redisSuite, entry }, step, { value, fault: null, remote: null })
     })
     await Promise.all(recorded)
