@@ -79,14 +79,12 @@ export class RememberedTrees<T> {
       const { changes } = seen.folder
       if (seen.changes === changes) continue
       // An entry was added or removed, usually an object file of the build.
-      if (!this.#areAbsent(cached.listed, seen.folder, epoch)) return false
-      if (seen.folder.names !== undefined) seen.changes = changes
+      const absent = cached.listed.filter(({ folder }) => folder === seen.folder)
+      if (absent.some((entry) => this.#files.refresh(entry, epoch).state !== 'absent')) return false
+      // A dangling symlink is absent too, but its target can appear without a change to this directory.
+      if (absent.every(isListed)) seen.changes = changes
     }
     return true
-  }
-
-  #areAbsent(entries: readonly FileEntry[], folder: Readonly<Folder>, epoch: number): boolean {
-    return entries.every((entry) => entry.folder !== folder || this.#files.refresh(entry, epoch).state === 'absent')
   }
 
   #areSame({ entries, versions }: Seen, epoch: number): boolean {

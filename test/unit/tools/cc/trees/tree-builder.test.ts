@@ -330,6 +330,26 @@ describe('the next tree sees an edit', () => {
     assert.deepEqual(tree.links, [{ path: '/ws/b.h', target: 'c.h' }])
   })
 
+  // The order decides whether the link is checked before or after its directory is listed again.
+  for (const at of [0, 20]) {
+    test(`that gives a dangling link its target, after ${at} other headers`, async () => {
+      const names = Array.from({ length: 20 }, (_, index) => `h${index}.h`).toSpliced(at, 0, 'v.h')
+      const bench = treeBench({
+        '/ws/a.c': names.map((name) => `#include <${name}>\n`).join(''),
+        '/ws/first/keep': '',
+        '/ws/gen/keep': '',
+        ...Object.fromEntries(names.map((name) => [`/usr/include/${name}`, ''])),
+      })
+      const files = async () => paths((await bench.tree('-c', 'a.c', '-Ifirst')).tree.files)
+      for (let call = 0; call < 3; call += 1) await files()
+      bench.files.link('/ws/first/v.h', '/ws/gen/v.h')
+      bench.files.settle()
+      assert.ok((await files()).includes('/usr/include/v.h'))
+      bench.files.write('/ws/gen/v.h', '')
+      assert.ok((await files()).includes('/ws/gen/v.h'))
+    })
+  }
+
   test('that makes a search folder appear', async () => {
     const bench = treeBench({ '/ws/a.c': '#include <b.h>\n', '/usr/include/b.h': '' })
     assert.ok((await bench.tree('-c', 'a.c', '-Igen')).tree.absent.includes('/ws/gen'))
