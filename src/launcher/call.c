@@ -101,11 +101,14 @@ static struct call read_wrapped(char **argv) {
   fatal(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", call.compiler, strerror(errno));
 }
 
-/* Node.js cannot pass such a command on unchanged, and the agent would take none of its compiles. */
-static _Noreturn void run_without_mesh(char **options, char **command) {
-  bool is_quiet = getenv("HG_QUIET") != NULL;
-  for (; options < command; options++) is_quiet = is_quiet || strcmp(option_variable(*options), "HG_QUIET") == 0;
-  if (!is_quiet) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, the command or its environment is not UTF-8\n");
+/* Whether a variable is set, in the environment or by one of the options before `command`. */
+static bool is_given(const char *variable, char **options, char **command) {
+  while (options < command && strcmp(option_variable(*options), variable) != 0) options++;
+  return options < command || getenv(variable) != NULL;
+}
+
+static _Noreturn void run_without_mesh(char **options, char **command, const char *why) {
+  if (!is_given("HG_QUIET", options, command)) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, %s\n", why);
   exec_restored(command);
 }
 
@@ -121,8 +124,12 @@ static struct call read_arguments(char **argv) {
   }
   char **args = argv + 1 + count_options(argv + 1);
   if (*args == NULL || !looks_like_compiler(*args)) {
-    if (*args != NULL && **args != '-' && !(all_utf8(args) && all_utf8(environ))) run_without_mesh(argv + 1, args);
+    bool is_build = *args != NULL && **args != '-';
+    /* Node.js cannot pass such a command on unchanged, and the agent would take none of its compiles. */
+    if (is_build && !(all_utf8(args) && all_utf8(environ)))
+      run_without_mesh(argv + 1, args, "the command or its environment is not UTF-8");
     exec_node(argv + 1);
+    if (is_build && !is_given("HG_FALLBACK", argv + 1, args)) run_without_mesh(argv + 1, args, "Node.js cannot be started");
     fatal(EXIT_NOT_FOUND, "put `node` in PATH, and build the package with `npm run build`",
              "needs Node 22.15 or newer and its own dist/hgbuild.js");
   }
