@@ -99,9 +99,11 @@ ${variableEntries()
 }
 
 function section({ flag, variable, key, default: fallback, meaning }: Entry): string {
+  // The text of a `--no-` flag is the opposite of what its key means.
+  const condition = flag?.startsWith('--no-') ? 'If this is `false`: ' : ''
   return `### ${key}
 
-${meaning}
+${condition}${meaning}
 
 |Flag|Variable|In \`config.toml\`|Default|
 |---|---|---|---|
