@@ -159,7 +159,10 @@ const AMBIENT =
 /** Files that may use some of these names, and why. */
 export const AMBIENT_EXCEPTIONS: Readonly<Record<string, { readonly names: readonly string[]; readonly why: string }>> =
   {
-    'src/base/clock.ts': { names: ['Date.now', 'performance.now', 'setTimeout'], why: 'this is where time comes in' },
+    'src/base/clock.ts': {
+      names: ['Date.now', 'performance.now', 'setTimeout', 'setImmediate'],
+      why: 'this is where time comes in',
+    },
     'src/base/random.ts': { names: ['Math.random', 'getRandomValues'], why: 'this is where chance comes in' },
   }
 

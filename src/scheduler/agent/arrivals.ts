@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises'
+import { nextTurn } from '../../base/clock.ts'
 
 /** Bounds the delay while launchers keep connecting. A turn of the event loop accepts one connection. */
 const TURNS_MAX = 32
@@ -23,10 +23,10 @@ export class Arrivals {
   }
 
   async #collect(): Promise<void> {
-    await setImmediate() // The current turn may already have accepted a connection that only the next one reads.
+    await nextTurn() // The current turn may already have accepted a connection that only the next one reads.
     for (let turn = 0, seen = -1; seen !== this.#count && turn < TURNS_MAX; turn += 1) {
       seen = this.#count
-      await setImmediate()
+      await nextTurn()
     }
     this.#batch = undefined
   }

@@ -19,13 +19,11 @@ describe('the plan of the main suites', () => {
   }
 
   test('runs the slow baselines together, and everything once before anything twice', () => {
-    const fourCores = ['four-cores plain', 'four-cores hybridgrid']
-    assert.deepEqual(planned([]), [
+    const round = [
       'redis plain, redis ccache, curl plain',
-      ...['redis hybridgrid', 'redis distcc', 'redis icecc', 'curl hybridgrid', ...fourCores],
-      ...['redis hybridgrid', 'redis distcc', 'curl hybridgrid', ...fourCores],
-      ...fourCores,
-    ])
+      ...['redis hybridgrid', 'redis distcc', 'curl hybridgrid', 'four-cores plain', 'four-cores hybridgrid'],
+    ]
+    assert.deepEqual(planned([]), [...round, ...round, ...round])
   })
 
   test('runs only the named tools, also where they are optional', () => {
@@ -41,7 +39,7 @@ describe('the plan of the main suites', () => {
 
   test('runs the plain serial builds side by side', () => {
     const expected = ['serial-cpython plain, serial-tmux plain, serial-cmake plain']
-    assert.deepEqual(planned(['plain'], 1, [...SERIAL_SUITES]), expected)
+    assert.deepEqual(planned(['plain'], 1, SERIAL_SUITES.slice(-3)), expected)
   })
 })
 

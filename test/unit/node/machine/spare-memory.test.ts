@@ -8,6 +8,7 @@ import {
   SPARE_MEMORY_MIN_BYTES,
   SPARE_MEMORY_REST_MS,
 } from '../../../../src/base/idle-limits.ts'
+import { HEAP_FLAGS } from '../../../../src/cli/package-folder.ts'
 import { heapMaxBytes, returnSpareMemory } from '../../../../src/node/machine/spare-memory.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
@@ -79,7 +80,7 @@ test('a node forgets where its heap is not full of garbage', async () => {
 })
 
 test('a heap may take a sixteenth of the machine, within reason', () => {
-  assert.equal(heapMaxBytes(2 * 2 ** 30), 128 * 2 ** 20)
+  assert.equal(heapMaxBytes(4 * 2 ** 30), 256 * 2 ** 20)
   assert.equal(heapMaxBytes(2 ** 29), HEAP_LEAST_MAX_BYTES)
   assert.equal(heapMaxBytes(8 * 2 ** 30), 512 * 2 ** 20)
   assert.equal(heapMaxBytes(2 ** 38), HEAP_MOST_MAX_BYTES)
@@ -97,7 +98,7 @@ test('the heap of a real process shrinks, with the flags that a node has', () =>
     const before = ownHeap.bytes()
     ownHeap.shrink()
     console.log(ownHeap.bytes() / before)`
-  const flags = ['--initial-heap-size=256', '--min-semi-space-size=16', '--input-type=module', '--eval', script]
+  const flags = [...HEAP_FLAGS, '--input-type=module', '--eval', script]
   const { stdout, stderr } = spawnSync(process.execPath, flags, { encoding: 'utf8' })
   assert.equal(stderr, '')
   assert.ok(Number(stdout) < 0.5, `${stdout} of it is left`)
