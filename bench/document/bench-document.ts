@@ -19,7 +19,7 @@ export interface DataFiles {
 
 const HEAD = `# Benchmarks
 
-\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`, \`serial-cpython\`, \`serial-tmux\`, \`serial-cmake\`, \`desk-redis\`, \`desk-curl\`, \`desk-cpython\`) for about three hours, and writes this page up to its last section. [Where the time goes](#where-the-time-goes) explains the results.
+\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`, \`serial-*\` and \`desk-*\`) for several hours, and writes this page up to its last section. [Where the time goes](#where-the-time-goes) explains the results.
 
 |After \`npm run bench --\`|Effect|
 |---|---|
@@ -34,7 +34,7 @@ Tools take turns. Times are medians. **The bold figure is hybridgrid's time divi
 
 A distributed build counts only if the workers did at least half of their share of the compiles, and none fell back to the client (in the main suites, at most 5 %). A serial build under \`hgbuild\` counts wherever it compiled. Each suite's name links to its raw data: every run, CPU times, the numbers of remote and local compiles, and each tool's settings.`
 
-const SETUP = `In the main suites, the slow single-machine builds run once (on the desk, in every round) and side by side, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
+const SETUP = `In the main suites, the slow single-machine builds run side by side, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
 
 const DESK = `### The simulated desk
 
@@ -83,7 +83,7 @@ function runLine(result: SuiteResult): string {
   return `Measured ${result.takenAt.slice(0, 10)} at revision \`${result.revision}\`, in ${counted(roundsOf(result), 'round')}.`
 }
 
-/** Slow baselines run once, so each table's longest row counts. */
+/** Tools that are measured on request run once, so each table's longest row counts. */
 function roundsOf({ tables }: SuiteResult): number {
   return Math.min(...tables.map(({ rows }) => Math.max(...rows.map(({ runs }) => runs.length))))
 }

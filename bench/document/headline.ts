@@ -3,7 +3,7 @@ import { countedValues, type SuiteResult } from '../results.ts'
 import { median } from '../statistics.ts'
 import { RUST_STEPS } from '../suites/rust.ts'
 import { figure, ratio } from './figures.ts'
-import { OURS, OURS_PARALLEL, ratiosOf } from './suite-table.ts'
+import { OURS, OURS_PARALLEL, rangeOf, ratiosOf } from './suite-table.ts'
 
 interface Headline {
   readonly work: string
@@ -34,6 +34,13 @@ const HEADLINES: readonly Headline[] = [
     table: 'hello.c: remote miss, one worker',
     rivals: DISTRIBUTORS,
   },
+  {
+    work: 'redis 7 with `-O0`, after another machine has built it',
+    suite: 'warm-rebuild',
+    table: 'rebuild after a build by another machine',
+    rivals: ['ccache', 'sccache'],
+  },
+  { work: 'one small file, from the cache', suite: 'single-file', table: 'hello.c: local hit', rivals: ['ccache'] },
   {
     work: 'yaml-cpp in a second worktree',
     suite: 'worktree',
@@ -81,7 +88,7 @@ const NAMES: Readonly<Record<string, string>> = {
   icecc: 'icecream',
   [OURS_PARALLEL]: '`hgbuild make -j4`',
 }
-const HEADER = '|Work|hybridgrid|Compared with|Relative time|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
+const HEADER = '|Work|hybridgrid|Compared with|Relative time (range)|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
 
 /** The README with its headline table rewritten from the results. Work that has not been measured is left out. */
 export function withHeadline(readme: string, results: readonly SuiteResult[]): string {
@@ -113,6 +120,6 @@ function line({ work, suite, table, rivals, rivalName }: Headline, results: read
   const name = rivalName ?? NAMES[best.contender] ?? best.contender
   const ratios = ratiosOf(ours, best)
   return [
-    `|${work}|${own}|${name}, ${other}|${ratio(median(ratios))}|${ratios.length}|${result.takenAt.slice(0, 10)}|\n`,
+    `|${work}|${own}|${name}, ${other}|${ratio(median(ratios))}${rangeOf(ratios, ratio)}|${ratios.length}|${result.takenAt.slice(0, 10)}|\n`,
   ]
 }

@@ -147,12 +147,12 @@ describe('the document', () => {
 })
 
 test("the README's table shows the faster rival, and only work that was measured", () => {
-  const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
+  const header = '|Work|hybridgrid|Compared with|Relative time (range)|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
   const rows = [row('distcc', [50, 50]), row('icecc', [40]), row('hybridgrid', [30, 30])]
   const redis = { ...RESULT, suite: 'redis', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
   assert.equal(
     withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [redis]),
-    `Before\n\n${header}|redis 8 from scratch|30.0 s|icecream, 40.0 s|0.75|2|2026-01-02|\n\nAfter\n`,
+    `Before\n\n${header}|redis 8 from scratch|30.0 s|icecream, 40.0 s|0.75 (0.75–0.75)|2|2026-01-02|\n\nAfter\n`,
   )
 })
 
