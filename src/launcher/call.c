@@ -101,14 +101,14 @@ static struct call read_wrapped(char **argv) {
   fatal(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", call.compiler, strerror(errno));
 }
 
-/* Whether a variable is set, in the environment or by one of the options before `command`. */
-static bool is_given(const char *variable, char **options, char **command) {
+/* A variable's value, from one of the options before `command` or from the environment; NULL if it is not set. */
+static const char *setting(const char *variable, char **options, char **command) {
   while (options < command && strcmp(option_variable(*options), variable) != 0) options++;
-  return options < command || getenv(variable) != NULL;
+  return options < command ? option_value(*options) : getenv(variable);
 }
 
 static _Noreturn void run_without_mesh(char **options, char **command, const char *why) {
-  if (!is_given("HG_QUIET", options, command)) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, %s\n", why);
+  if (setting("HG_QUIET", options, command) == NULL) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, %s\n", why);
   exec_restored(command);
 }
 
@@ -129,7 +129,8 @@ static struct call read_arguments(char **argv) {
     if (is_build && !(all_utf8(args) && all_utf8(environ)))
       run_without_mesh(argv + 1, args, "the command or its environment is not UTF-8");
     exec_node(argv + 1);
-    if (is_build && !is_given("HG_FALLBACK", argv + 1, args)) run_without_mesh(argv + 1, args, "Node.js cannot be started");
+    if (is_build && !is_off(setting("HG_FALLBACK", argv + 1, args)))
+      run_without_mesh(argv + 1, args, "Node.js cannot be started");
     fatal(EXIT_NOT_FOUND, "put `node` in PATH, and build the package with `npm run build`",
              "needs Node 22.15 or newer and its own dist/hgbuild.js");
   }

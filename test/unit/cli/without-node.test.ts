@@ -31,4 +31,8 @@ test('the native launcher runs the build if it cannot start Node', { skip }, (t)
     spawnSync(launcher, [...options, '/bin/sh', '-c', 'exit 7'], { env: { HG_HOME: folder, PATH: folder } })
   assert.match(run().stderr.toString(), /compiling locally only, Node.js cannot be started/)
   assert.deepEqual([run().status, run('--no-fallback').status, run('--target=arm64').status], [7, 127, 127])
+  const withFallback = (value: string) =>
+    spawnSync(launcher, ['/bin/sh', '-c', 'exit 7'], { env: { HG_HOME: folder, PATH: folder, HG_FALLBACK: value } })
+      .status
+  assert.deepEqual(['on', 'off'].map(withFallback), [7, 127])
 })
