@@ -7,11 +7,10 @@ import { ATTENTION_MS, SPARE_MEMORY_LOOK_MS, SPARE_MEMORY_REST_MS } from '../../
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { eventually } from '../../test/lab/eventually.ts'
-import { startMesh } from '../../test/lab/mesh.ts'
+import { startMesh, statsOf } from '../../test/lab/mesh.ts'
 import type { Field } from '../contenders/contender.ts'
 import { endAll } from '../contenders/daemons.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
-import { hybridgridCounts, hybridgridLookAhead } from '../contenders/hybridgrid-log.ts'
 import { onField } from '../field.ts'
 import type { Run } from '../results.ts'
 import { inRounds } from '../rounds.ts'
@@ -44,7 +43,7 @@ export const memory: Suite = {
       const measure = async () => {
         const cached = await withNodes(field, async (megabytes) => {
           await build()
-          const { hits } = hybridgridCounts(await statsOf(field))
+          const { cached: hits } = await statsOf(field.client)
           if (hits < scale * COMPILES) throw new Error(`only ${hits} compiles were cached`)
           const peak = megabytes('VmHWM')
           await rest(scale * IDLE_MS)
@@ -90,7 +89,7 @@ async function buildWithManyRules({ client }: Field, count: number): Promise<voi
   const all = `build all: phony ${names.join('.o ')}.o\n`
   await mkdir(cwd, { recursive: true })
   for (const name of names) writeFileSync(join(cwd, `${name}.c`), `long ${name} = NOW;\n`)
-  const guesses = async () => hybridgridLookAhead(await statsOf({ client }))?.started ?? 0
+  const guesses = async () => (await statsOf(client)).lookAhead?.started ?? 0
   for (let build = 0; build < BUILDS; build += 1) {
     const rule = `rule cc\n  command = gcc -DNOW=${Date.now()} $flags -c $in -o $out\n`
     await writeFile(join(cwd, 'build.ninja'), rule + rules.join('') + all)
@@ -101,8 +100,4 @@ async function buildWithManyRules({ client }: Field, count: number): Promise<voi
     await writeFile(join(cwd, done), '')
     await running
   }
-}
-
-async function statsOf({ client }: Pick<Field, 'client'>): Promise<string> {
-  return (await client.run(['hg', 'stats', '--json'])).stdout
 }
