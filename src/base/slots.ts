@@ -9,6 +9,7 @@ export class Slots {
   readonly #queue = new Set<Waiter>()
   readonly #listeners = new Set<() => void>()
   #total: number
+  #limit = Number.POSITIVE_INFINITY
   #used = 0
 
   constructor(total: number) {
@@ -19,13 +20,18 @@ export class Slots {
     return this.#total
   }
 
+  /** How many slots may be in use at present. */
+  get limit(): number {
+    return Math.min(this.#total, this.#limit)
+  }
+
   get used(): number {
     return this.#used
   }
 
   /** Slots available immediately. */
   get free(): number {
-    return this.total - this.#used
+    return Math.max(0, this.limit - this.#used)
   }
 
   /** Callers waiting for a slot. */
@@ -35,6 +41,13 @@ export class Slots {
 
   grow(count: number): void {
     this.#total += count
+    this.#serve()
+  }
+
+  /** Hands out slots only while fewer than `count` are in use. Their holders keep them. */
+  setLimit(count: number): void {
+    if (count === this.#limit) return
+    this.#limit = count
     this.#serve()
   }
 

@@ -40,6 +40,7 @@ export interface WorkerParts {
   readonly runner: CompilerRunner
   readonly compilers: Compilers
   readonly slots: LentSlots
+  readonly onPeakMemory: (bytes: number) => void
   readonly files: SyncFiles
   readonly cache: Cache
   readonly shared: SharedCache
@@ -53,7 +54,7 @@ export interface WorkerParts {
 /** Creates the worker, which compiles for peers, and its health check. */
 export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const { clock, random, log, stateDirectory, stops } = basics
-  const { mesh, peers, runner, compilers, slots, files, cache, shared, clients, inputs, changed } = parts
+  const { mesh, peers, runner, compilers, slots, files, cache, shared, clients, inputs, changed, onPeakMemory } = parts
   const { processes, toolchains, watch } = compilers
   const proved = {
     kindOf,
@@ -116,7 +117,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     inputs,
   })
   const isBlocked = (peer: string) => shared.provenance.distrusted.isBlocked(peer)
-  const worker = new Worker({ clock, log, mesh, slots, clients, isBlocked, inputs }, [compiles, programs])
+  const worker = new Worker({ clock, log, mesh, slots, clients, isBlocked, inputs, onPeakMemory }, [compiles, programs])
   stops.add(async () => (await programRunner)?.stop())
   stops.add(() => Promise.all([worker.stop(), fitness.stop(), equivalents.stop()]))
   /** The toolchains to announce: installed, equivalent and shipped ones. */

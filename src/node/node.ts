@@ -31,6 +31,7 @@ import { coreSpeed, cpuModel } from './machine/core-speed.ts'
 import { machineCpu } from './machine/machine-cpu.ts'
 import { MachineLoad } from './machine/machine-load.ts'
 import { machineMemory, memoryBytes } from './machine/machine-memory.ts'
+import { MemorySlots } from './machine/memory-slots.ts'
 import { heapMaxBytes, ownHeap, returnSpareMemory } from './machine/spare-memory.ts'
 import { startAgent } from './make-agent.ts'
 import { openCache, shareCache } from './make-cache.ts'
@@ -88,6 +89,8 @@ async function startParts(
   const cpu = machineCpu(clock)
   const processor = { coreSpeed: coreSpeed(() => clock.now()), cpuModel: cpuModel() }
   const slots = new Slots(settings.slots)
+  const memory = machineMemory({ clock })
+  const memorySlots = new MemorySlots({ slots, memory })
   const localSlots = new Slots(cpu.cores + LOCAL_SLOTS_EXTRA)
   const lightSlots = new Slots(cpu.cores + LIGHT_SLOTS_EXTRA)
   const lentSlots = new LentSlots({ slots, own: localSlots }, { cores: Math.max(cpu.cores, settings.slots) })
@@ -131,6 +134,7 @@ async function startParts(
     runner,
     compilers,
     slots: lentSlots,
+    onPeakMemory: (bytes) => memorySlots.record(bytes),
     files,
     cache,
     shared,
@@ -139,7 +143,7 @@ async function startParts(
   })
   const running = () => worker.running + localSlots.used
   const machine = new MachineLoad(
-    { clock, cpu, memory: machineMemory({ clock }), running: () => running() + lentSlots.lent },
+    { clock, cpu, memory, running: () => running() + lentSlots.lent, onSample: () => memorySlots.sample() },
     { slots: settings.slots },
   )
 
@@ -149,7 +153,7 @@ async function startParts(
     version,
     arch: machineArch(),
     os: platform(),
-    slots: fitness.trouble === undefined && !coLocated.offered ? machine.slots : 0,
+    slots: fitness.trouble === undefined && !coLocated.offered ? Math.min(machine.slots, slots.limit) : 0,
     running: running(),
     queued: worker.queued,
     ahead: lentSlots.lent,

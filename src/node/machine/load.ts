@@ -37,10 +37,13 @@ export interface Memory {
 }
 
 /** Slots to offer: at most `slots`, limited by free memory, but memory never lowers it below `running`. */
-export function offeredSlots(slots: number, running: number, { totalBytes, freeBytes }: Memory): number {
-  const reserve = Math.min(MEMORY_RESERVE_BYTES, MEMORY_RESERVE_SHARE * totalBytes)
-  const more = Math.floor((freeBytes - reserve) / MEMORY_PER_COMPILE_BYTES)
-  return Math.min(slots, running + Math.max(0, more))
+export function offeredSlots(slots: number, running: number, memory: Memory): number {
+  return Math.min(slots, running + Math.floor(usableBytes(memory) / MEMORY_PER_COMPILE_BYTES))
+}
+
+/** The free memory without the reserve. */
+export function usableBytes({ totalBytes, freeBytes }: Memory): number {
+  return Math.max(0, freeBytes - Math.min(MEMORY_RESERVE_BYTES, MEMORY_RESERVE_SHARE * totalBytes))
 }
 
 function clamp(value: number, min: number, max: number): number {

@@ -10,6 +10,7 @@ export interface MachineLoadComponents {
   readonly memory: () => Memory
   /** The number of compiles running on this machine, for peers and for local builds. */
   readonly running: () => number
+  readonly onSample?: () => void
 }
 
 /** Samples the machine's spare capacity once a second. */
@@ -63,5 +64,6 @@ export class MachineLoad {
     this.loadByOthers = smoothedLoad(this.loadByOthers, newest)
     this.#before = after
     this.#runningBefore = running
+    this.#components.onSample?.()
   }
 }

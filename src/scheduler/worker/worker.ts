@@ -35,6 +35,8 @@ export interface WorkerComponents {
   readonly inputs: ByteBudget
   /** Whether the user has blocked a client. */
   readonly isBlocked?: (peer: PeerId) => boolean
+  /** Receives the peak memory of each action, before its slot goes to the next one. */
+  readonly onPeakMemory?: (bytes: number) => void
 }
 
 /** Runs the actions of peers. Every tool's requests take the same steps: validate, admit, receive the inputs, queue, run, reply. */
@@ -145,6 +147,7 @@ export class Worker {
         try {
           const until = slot.recalled === undefined ? over : AbortSignal.any([over, slot.recalled])
           const result = await withDeadline(clock, COMPILE_WALL_MAX_MS + COMPILE_GRACE_MS, until, action.run)
+          this.#components.onPeakMemory?.(result.usage.maxRssBytes)
           const sandboxMs = Math.max(0, clock.now() - begun - result.usage.wallMs)
           return { result, queuedMs: begun - arrivedAt, sandboxMs, cached: false }
         } finally {
