@@ -1,9 +1,9 @@
 import { STEP_TITLES, type Step } from '../main-suites/main-suite.ts'
-import { countedValues, type SuiteResult } from '../results.ts'
-import { median } from '../statistics.ts'
+import { type SuiteResult, valuesOf } from '../results.ts'
+import { median, pairedRatios } from '../statistics.ts'
 import { ratio } from './figures.ts'
 import { withTable } from './headline.ts'
-import { OURS } from './suite-table.ts'
+import { OURS, rangeOf } from './suite-table.ts'
 
 const HEADER = '|Simulated desk|`hgbuild --compatible`|distcc with `-j16`|\n|---|--:|--:|\n'
 const COLUMNS = [OURS, 'distcc']
@@ -21,21 +21,28 @@ export function withDeskTable(readme: string, results: readonly SuiteResult[]): 
   const lines = LINES.flatMap(([work, suite, steps]) => {
     const result = results.find((each) => each.suite === suite)
     const plain = totalSeconds(result, 'plain', steps)
-    if (plain === undefined) return []
-    const times = COLUMNS.map((contender) => totalSeconds(result, contender, steps))
-    return `|${[work, ...times.map((seconds) => (seconds ? ratio(seconds / plain) : '-'))].join('|')}|\n`
+    if (plain.length === 0) return []
+    const cells = COLUMNS.map((contender) => {
+      const ratios = pairedRatios(totalSeconds(result, contender, steps), plain)
+      return ratios.length === 0 ? '-' : `${ratio(median(ratios))}${rangeOf(ratios, ratio)}`
+    })
+    return `|${[work, ...cells].join('|')}|\n`
   })
   return withTable(readme, HEADER, lines)
 }
 
-/** Undefined unless every step has a run that counts. */
-function totalSeconds(result: SuiteResult | undefined, contender: string, steps: readonly Step[]): number | undefined {
-  let total = 0
-  for (const step of steps) {
+/** The sum of the steps in each round; undefined for a round in which one of them has no run that counts. */
+function totalSeconds(
+  result: SuiteResult | undefined,
+  contender: string,
+  steps: readonly Step[],
+): readonly (number | undefined)[] {
+  const byStep = steps.map((step) => {
     const table = result?.tables.find(({ title }) => title === STEP_TITLES[step])
-    const values = countedValues(table?.rows.find((row) => row.contender === contender))
-    if (values.length === 0) return undefined
-    total += median(values)
-  }
-  return total
+    return valuesOf(table?.rows.find((row) => row.contender === contender))
+  })
+  return (byStep[0] ?? []).map((_, round) => {
+    const seconds = byStep.map((values) => values[round])
+    return seconds.every((each) => each !== undefined) ? seconds.reduce((sum, each) => sum + each) : undefined
+  })
 }

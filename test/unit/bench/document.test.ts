@@ -162,7 +162,7 @@ test("the README's desk table adds up three runs, and has a dash for what was no
     {
       ...TABLE,
       title: 'from scratch',
-      rows: [row('plain', [100]), row('hybridgrid', [100]), row('distcc', [80])],
+      rows: [row('plain', [100, 200]), row('hybridgrid', [100, 100]), row('distcc', [80])],
     },
     { ...TABLE, title: 'after `make clean`', rows: [row('plain', [70]), row('hybridgrid', [10])] },
   ]
@@ -170,7 +170,7 @@ test("the README's desk table adds up three runs, and has a dash for what was no
     withDeskTable(header, [{ ...RESULT, suite: 'desk-redis', tables }])
       .split('\n')
       .slice(2),
-    ['|redis 8, three runs with `make clean` between them|0.50|-|', '|redis 8, first run|1.00|0.80|', ''],
+    ['|redis 8, three runs with `make clean` between them|0.50|-|', '|redis 8, first run|0.75 (0.50–1.00)|0.80|', ''],
   )
 })
 
