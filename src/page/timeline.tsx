@@ -241,8 +241,6 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
       axisTick: { show: false },
       axisLine: { show: false },
       axisLabel: { show: false },
-      // A line above the first row of each machine.
-      splitLine: { show: true, interval: (index: number) => lanes[index]?.row === 0, lineStyle: { color: muted } },
     },
     series: [
       {
