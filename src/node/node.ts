@@ -90,7 +90,7 @@ async function startParts(
   const processor = { coreSpeed: coreSpeed(() => clock.now()), cpuModel: cpuModel() }
   const slots = new Slots(settings.slots)
   const memory = machineMemory({ clock })
-  const memorySlots = new MemorySlots({ slots, memory })
+  const memorySlots = new MemorySlots({ clock, slots, memory })
   const localSlots = new Slots(cpu.cores + LOCAL_SLOTS_EXTRA)
   const lightSlots = new Slots(cpu.cores + LIGHT_SLOTS_EXTRA)
   const lentSlots = new LentSlots({ slots, own: localSlots }, { cores: Math.max(cpu.cores, settings.slots) })
@@ -143,7 +143,7 @@ async function startParts(
   })
   const running = () => worker.running + localSlots.used
   const machine = new MachineLoad(
-    { clock, cpu, memory, running: () => running() + lentSlots.lent, onSample: () => memorySlots.sample() },
+    { clock, cpu, memory, running: () => running() + lentSlots.lent },
     { slots: settings.slots },
   )
 
@@ -153,7 +153,7 @@ async function startParts(
     version,
     arch: machineArch(),
     os: platform(),
-    slots: fitness.trouble === undefined && !coLocated.offered ? Math.min(machine.slots, slots.limit) : 0,
+    slots: fitness.trouble === undefined && !coLocated.offered ? machine.slots : 0,
     running: running(),
     queued: worker.queued,
     ahead: lentSlots.lent,

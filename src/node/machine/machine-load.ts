@@ -10,7 +10,6 @@ export interface MachineLoadComponents {
   readonly memory: () => Memory
   /** The number of compiles running on this machine, for peers and for local builds. */
   readonly running: () => number
-  readonly onSample?: () => void
 }
 
 /** Samples the machine's spare capacity once a second. */
@@ -64,6 +63,5 @@ export class MachineLoad {
     this.loadByOthers = smoothedLoad(this.loadByOthers, newest)
     this.#before = after
     this.#runningBefore = running
-    this.#components.onSample?.()
   }
 }

@@ -1,8 +1,13 @@
+import type { Clock } from '../../base/clock.ts'
 import type { Slots } from '../../base/slots.ts'
 import { MEMORY_PER_COMPILE_BYTES, type Memory, usableBytes } from './load.ts'
 
+/** After this long without work, the next compiles probably belong to another build. */
+export const PEAKS_KEPT_MS = 60_000
+
 export interface MemorySlotsComponents {
-  readonly slots: Pick<Slots, 'total' | 'used' | 'setLimit'>
+  readonly clock: Pick<Clock, 'now'>
+  readonly slots: Pick<Slots, 'total' | 'used' | 'setLimit' | 'subscribe'>
   readonly memory: () => Memory
 }
 
@@ -16,36 +21,44 @@ export class MemorySlots {
   readonly #peaks: number[]
   /** The most memory that was usable since the worker was last idle. */
   #budgetBytes = 0
+  #idleSince: number | undefined
 
   constructor(components: MemorySlotsComponents) {
     this.#components = components
     this.#peaks = Array.from({ length: components.slots.total }, () => MEMORY_PER_COMPILE_BYTES)
-    this.sample()
+    components.slots.subscribe(() => this.#update())
   }
 
-  /** Reads the free memory again. */
-  sample(): void {
-    const { slots, memory } = this.#components
-    this.#budgetBytes = Math.max(usableBytes(memory()), slots.used === 0 ? 0 : this.#budgetBytes)
-    this.#setLimit()
-  }
-
-  /** Records the peak memory of a compile. Systems that do not measure it report 0. */
+  /** Records the peak memory of a compile. A small one counts as typical, because large ones often follow it. */
   record(peakBytes: number): void {
-    if (peakBytes === 0) return
-    this.#peaks.push(peakBytes)
+    this.#peaks.push(Math.max(peakBytes, MEMORY_PER_COMPILE_BYTES))
     this.#peaks.shift()
-    this.#setLimit()
+    this.#update()
   }
 
-  #setLimit(): void {
-    let leftBytes = this.#budgetBytes
-    let count = 0
-    for (const peakBytes of this.#peaks.toSorted((a, b) => b - a)) {
-      leftBytes -= peakBytes
-      if (leftBytes >= 0) count += 1
+  #update(): void {
+    const { clock, slots, memory } = this.#components
+    if (slots.used === 0) {
+      this.#idleSince ??= clock.now()
+      this.#budgetBytes = 0
+      return
     }
-    // With no slot at all, admitted jobs would wait in vain, and no smaller compile could raise the limit again.
-    this.#components.slots.setLimit(Math.max(1, count))
+    if (this.#idleSince !== undefined && clock.now() - this.#idleSince >= PEAKS_KEPT_MS)
+      this.#peaks.fill(MEMORY_PER_COMPILE_BYTES)
+    this.#idleSince = undefined
+    this.#budgetBytes = Math.max(this.#budgetBytes, usableBytes(memory()))
+    // With no slot at all, admitted jobs would wait in vain.
+    slots.setLimit(Math.max(1, countFitting(this.#peaks, this.#budgetBytes)))
   }
+}
+
+/** How many of the largest peaks fit into the budget together. */
+function countFitting(peaks: readonly number[], budgetBytes: number): number {
+  let leftBytes = budgetBytes
+  let count = 0
+  for (const peakBytes of peaks.toSorted((a, b) => b - a)) {
+    leftBytes -= peakBytes
+    if (leftBytes >= 0) count += 1
+  }
+  return count
 }

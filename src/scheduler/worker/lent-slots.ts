@@ -12,7 +12,7 @@ export interface LentSlot extends Slot {
 }
 
 export interface LentSlotsComponents {
-  readonly slots: Pick<Slots, 'acquire' | 'free' | 'used' | 'waiting' | 'subscribe'>
+  readonly slots: Pick<Slots, 'acquire' | 'free' | 'limit' | 'used' | 'waiting' | 'subscribe'>
   /** The slots of this machine's own builds, which need cores too. */
   readonly own: Pick<Slots, 'used' | 'subscribe'>
 }
@@ -48,7 +48,7 @@ export class LentSlots {
 
   /** The number of slots that a build could have at once. */
   get free(): number {
-    return this.#components.slots.free + this.#lent.size + this.#leaving
+    return Math.max(0, this.#room + this.#lent.size)
   }
 
   /**
@@ -58,8 +58,8 @@ export class LentSlots {
   makeRoom(waiting: readonly PeerId[]): void {
     const own = Map.groupBy(this.#lent.values(), (client) => client)
     const needy = waiting.filter((client) => own.get(client)?.pop() === undefined)
-    const room = this.#components.slots.free + this.#leaving
-    for (const client of needy.slice(room)) this.#recall(1, (other) => other !== client)
+    for (const client of needy.slice(Math.max(0, this.#room)))
+      this.#recall(Math.max(1, 1 - this.#room), (other) => other !== client)
   }
 
   acquire(signal: AbortSignal): Promise<Slot> {
@@ -119,6 +119,12 @@ export class LentSlots {
     const ends = [slots, own].map((each) => each.subscribe(() => changed.abort(null)))
     await pause(clock, until - clock.now(), AbortSignal.any([signal, changed.signal]))
     for (const unsubscribe of ends) unsubscribe()
+  }
+
+  /** The slots that are free or about to be. Negative if more are in use than the limit now allows. */
+  get #room(): number {
+    const { slots } = this.#components
+    return slots.limit - slots.used + this.#leaving
   }
 
   get #idleCores(): number {

@@ -33,6 +33,18 @@ test('a lent slot counts as free, and is taken back when it is needed, the last 
   assert.deepEqual([lent.lent, lent.free, lent.idle], [0, 2, 2])
 })
 
+test('after the limit has dropped, a waiting job takes back as many slots as it needs to start', async () => {
+  const { slots, lent } = lending(3)
+  const guesses = [await lent.lend(PI, signal), await lent.lend(PI, signal), await lent.lend(PI, signal)]
+  slots.setLimit(2)
+  assert.equal(lent.free, 2)
+  lent.makeRoom([DESK])
+  assert.deepEqual(
+    guesses.map(({ recalled }) => recalled.aborted),
+    [false, true, true],
+  )
+})
+
 test('a build does not push aside what was begun ahead for it, but another may', async () => {
   const { lent } = lending(2)
   const [first, last] = [await lent.lend(PI, signal), await lent.lend(PI, signal)]
