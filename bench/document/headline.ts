@@ -26,8 +26,9 @@ const HEADLINES: readonly Headline[] = [
   { work: 'curl from scratch', suite: 'curl', table: cold, rivals: ['plain'] },
   { work: 'curl from scratch', suite: 'curl', table: cold, rivals: DISTRIBUTORS },
   { work: 'tmux from scratch, on machines with four slow cores', suite: 'four-cores', table: cold, rivals: ['plain'] },
-  { work: 'tmux from scratch, `make` without `-j`', suite: 'serial-tmux', table: cold, rivals: ['plain'] },
-  { work: 'tmux from scratch, `make` without `-j`', suite: 'serial-tmux', table: cold, rivals: [OURS_PARALLEL] },
+  { work: 'less from scratch, `make` without `-j`', suite: 'serial-less', table: cold, rivals: ['plain'] },
+  { work: 'less from scratch, `make` without `-j`', suite: 'serial-less', table: cold, rivals: [OURS_PARALLEL] },
+  { work: 'grep from scratch, `make` without `-j`', suite: 'serial-grep', table: cold, rivals: ['plain'] },
   {
     work: 'one small file, compiled by a peer',
     suite: 'single-file',

@@ -43,8 +43,8 @@ export const memory: Suite = {
       const measure = async () => {
         const cached = await withNodes(field, async (megabytes) => {
           await build()
-          const { cached: hits } = await statsOf(field.client)
-          if (hits < scale * COMPILES) throw new Error(`only ${hits} compiles were cached`)
+          const stats = await statsOf(field.client)
+          if (stats.cached < scale * COMPILES) throw new Error(`some compiles were not cached: ${JSON.stringify(stats)}`)
           const peak = megabytes('VmHWM')
           await rest(scale * IDLE_MS)
           return { peak, idle: megabytes('VmRSS') }
