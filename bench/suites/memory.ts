@@ -44,7 +44,8 @@ export const memory: Suite = {
         const cached = await withNodes(field, async (megabytes) => {
           await build()
           const stats = await statsOf(field.client)
-          if (stats.cached < scale * COMPILES) throw new Error(`some compiles were not cached: ${JSON.stringify(stats)}`)
+          if (stats.cached < scale * COMPILES)
+            throw new Error(`some compiles were not cached: ${JSON.stringify(stats)}`)
           const peak = megabytes('VmHWM')
           await rest(scale * IDLE_MS)
           return { peak, idle: megabytes('VmRSS') }
