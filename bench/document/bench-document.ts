@@ -52,7 +52,7 @@ On the Mac, the node and the launcher run their code for macOS, so they send pre
 
 The PC's node runs compilers without namespaces or input trees, as it does on Windows.
 
-The stored runs come from a shared host, where the CPU time of one build varied by up to 30 %. Other work ran at idle priority, and redis' one-core links overlapped with other builds. distcc's timeouts are not slowed, so it takes a long compile back from the Pi sooner than it would on a real desk.
+The stored runs come from a shared host, where the CPU time of one build varied by about 40 %. distcc's timeouts are not slowed, so it takes a long compile back from the Pi sooner than it would on a real desk.
 
 The simulation leaves out Apple's compiler, headers and linker, the Mac's efficiency cores, the cost of starting processes on macOS and Windows, and lost packets. The Pi's cores are slowed by a quota, so the client learns their speed only from compiles; a real Pi announces it.
 
