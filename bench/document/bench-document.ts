@@ -116,20 +116,16 @@ function caveats({ rounds: { full } }: SuiteDescription, result: SuiteResult): r
 }
 
 function setupSection(results: readonly SuiteResult[]): readonly string[] {
-  // The newest result has the current version of each tool.
-  const notes = results.toSorted((a, b) => a.takenAt.localeCompare(b.takenAt)).flatMap(({ contenders }) => contenders)
-  const versions = new Map(
-    notes
-      .map(({ version }) => (/^\d/.test(version) ? `hybridgrid ${version}` : version))
-      .map((version) => [version.split(' ')[0], version]),
-  )
+  const versions = results
+    .flatMap(({ contenders }) => contenders)
+    .map(({ version }) => (/^\d/.test(version) ? `hybridgrid ${version}` : version))
   const machines = [...new Set(results.map(({ machine }) => `- ${machine}`))].join('\n')
   return [
     '## Setup',
     'The suites ran on these machines:',
     machines,
     SETUP,
-    `Versions: ${[...new Set(versions.values())].join('; ')}.`,
+    `Versions: ${[...new Set(versions)].sort().join('; ')}.`,
     DESK,
   ]
 }

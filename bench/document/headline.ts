@@ -36,6 +36,13 @@ const HEADLINES: readonly Headline[] = [
     rivals: DISTRIBUTORS,
   },
   {
+    work: 'one small file, compiled by a peer',
+    suite: 'single-file',
+    table: 'hello.c: remote miss, one worker',
+    rivals: ['plain'],
+    rivalName: 'a local compile',
+  },
+  {
     work: 'redis 7 with `-O0`, after another machine has built it',
     suite: 'warm-rebuild',
     table: 'rebuild after a build by another machine',

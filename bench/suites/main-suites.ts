@@ -13,7 +13,7 @@ import {
   type ShippedProject,
   STEPS,
 } from '../main-suites/main-suite.ts'
-import { cpython, curl, grep, less, libpng, redis, tmux, yamlCpp } from '../workloads/shipped-projects.ts'
+import { cpython, curl, grep, less, libpng, nano, redis, tmux, yamlCpp } from '../workloads/shipped-projects.ts'
 
 /** What people type. */
 const JOBS = 4
@@ -82,6 +82,7 @@ export const SERIAL_SUITES: readonly MainSuite[] = [
   serialSuite('serial-less', less, 'less 668'),
   serialSuite('serial-grep', grep, 'grep 3.11'),
   serialSuite('serial-libpng', libpng, 'libpng 1.6'),
+  serialSuite('serial-nano', nano, 'nano 8.4'),
   serialSuite('serial-cpython', cpython, 'CPython 3.13'),
   serialSuite('serial-tmux', tmux, 'tmux 3.5a'),
   serialSuite('serial-cmake', yamlCpp, "yaml-cpp 0.7 with CMake's Makefiles"),

@@ -27,7 +27,7 @@ const curlConfigure: ProjectSource = {
 export const noPeers: Suite = {
   name: 'no-peers',
   title: 'Without peers',
-  question: `The first build of ${smallRedisWords('-O1')}, and a configure script, on a single machine. Total CPU includes the ${REST_MS / 1000} s after the build, when the node stores results.`,
+  question: `The first build of ${smallRedisWords('-O1')}, and a configure script, on a single machine. A ratio below 1 against the plain run is noise. The CPU times in the raw data include the ${REST_MS / 1000} s after the build, when the node stores results.`,
   quick: {
     title: 'Without peers',
     question:

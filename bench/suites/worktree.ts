@@ -41,7 +41,7 @@ export const worktree: Suite = {
   name: 'worktree',
   title: 'A second worktree',
   question:
-    'A release build of yaml-cpp 0.7 with CMake and `ninja -j4`, after the same build in another directory of the machine.',
+    'A release build of yaml-cpp 0.7 with `cmake` and `ninja -j4`, which are both timed, after the same build in another directory of the machine.',
   rounds: { full: 3, quick: 1 },
   contenders: CONTENDERS,
   packages: { 'dpkg-source': 'dpkg-dev', cmake: 'cmake', ninja: 'ninja-build' },

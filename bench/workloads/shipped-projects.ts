@@ -103,6 +103,16 @@ export const libpng: ShippedProject = {
   prove: passes('./pngtest'),
 }
 
+/** Recursive automake: gnulib first, and then the editor's larger sources. */
+export const nano: ShippedProject = {
+  ...fromDebian('nano', '8.4', 'trixie'),
+  packages: { '/usr/include/ncurses.h': 'libncurses-dev' },
+  configure: ['./configure', 'MAKEINFO=true'],
+  compiles: 110,
+  programs: ['src/nano'],
+  prove: passes('src/nano --version'),
+}
+
 type Source = Pick<ShippedProject, 'name' | 'version' | 'fetch'>
 
 function fromDebian(name: string, version: string, suite?: string): Source {

@@ -109,13 +109,13 @@ describe('the document', () => {
     assert.doesNotMatch(text, /quick look|Only \d|broke off|Not measured/)
   })
 
-  test('tells runs at different revisions apart, and has the newest version of each tool', () => {
+  test('tells runs at different revisions apart, and lists every version of a tool that was measured', () => {
     const contenders = [{ name: 'distcc', version: 'distcc 3.3', settings: [] }]
     const older = { ...RESULT, suite: 'micro', takenAt: '2026-01-01T10:00:00.000Z', revision: 'old', contenders }
     const text = benchDocument([suite, { ...suite, name: 'micro' }], [RESULT, older], files)
     assert.match(text, /^\[`single-file`.* Measured 2026-01-02 at revision `abc`/m)
     assert.match(text, /^\[`micro`.* Measured 2026-01-01 at revision `old`/m)
-    assert.match(text, /^Versions: distcc 3\.4\.$/m)
+    assert.match(text, /^Versions: distcc 3\.3; distcc 3\.4\.$/m)
   })
 
   test('marks a quick look, and names what was compiled in it', () => {
