@@ -3,6 +3,7 @@ import { withKey } from '../../node/settings/edit-toml.ts'
 import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import { size } from '../../node/settings/setting-kinds.ts'
 import { parseValue, resolveSettings, settingNamed, sourceOf } from '../../node/settings/settings.ts'
+import { SettingsError } from '../../node/settings/settings-error.ts'
 import { NAMED_SETTINGS, SETTINGS, type Setting } from '../../node/settings/settings-table.ts'
 import { COMPATIBLE_TERMS } from '../../tools/cc/compatible/opt-in.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
@@ -11,7 +12,7 @@ import { EXIT } from '../exit-codes.ts'
 import { nodeSettings, settingsSources, settingsWarnings } from '../nodes/node-settings.ts'
 import { isRunningSettings } from '../nodes/settings-answers.ts'
 import { configFile } from '../nodes/settings-files.ts'
-import { writeConfig } from '../nodes/write-config.ts'
+import { withConfigLock, writeConfig } from '../nodes/write-config.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { byteSize } from '../terminal/wording.ts'
 
@@ -27,10 +28,10 @@ export const configSet: Command = {
     const [, setting] = settingNamed(required(key, 'set compatible true'))
     const value = parseValue(setting, { source: setting.key, folder: context.cwd, value: typed })
     if (setting === SETTINGS.meshKey) await readMeshKey(String(value)) // Otherwise the next start would fail.
-    await edit(context, setting.key, setting.kind === size ? typed : value)
+    const { isValid } = await edit(context, setting.key, setting.kind === size ? typed : value)
     context.terminal.out(`set ${setting.key} to ${shown(setting, value)} in ${configFile(context.stateDirectory)}\n`)
     if (setting === SETTINGS.compatible && value === true) context.terminal.err(`from now on, ${COMPATIBLE_TERMS}\n`)
-    await apply(context, setting.key)
+    if (isValid) await apply(context, setting.key)
     return EXIT.ok
   },
 }
@@ -44,9 +45,10 @@ export const configUnset: Command = {
     const key = required(argument, 'unset compatible')
     const path = configFile(context.stateDirectory)
     // A mistyped name can be removed too.
-    if (await edit(context, key, undefined)) context.terminal.out(`removed ${key} from ${path}\n`)
+    const { isChanged, isValid } = await edit(context, key, undefined)
+    if (isChanged) context.terminal.out(`removed ${key} from ${path}\n`)
     else context.terminal.out(`${settingNamed(key)[1].key} is not set in ${path}\n`)
-    if (NAMED_SETTINGS.some(([, setting]) => setting.key === key)) await apply(context, key)
+    if (isValid && NAMED_SETTINGS.some(([, setting]) => setting.key === key)) await apply(context, key)
     return EXIT.ok
   },
 }
@@ -100,17 +102,32 @@ function required(key: string | undefined, example: string): string {
   throw new CommandError(EXIT.usage, 'no setting was named', `name one, as in \`hg config ${example}\``)
 }
 
-/** Resolves to whether the file changed. Only the result must be valid, so that a wrong value can be corrected. */
-async function edit(context: Context, key: string, value: unknown): Promise<boolean> {
-  const sources = await settingsSources({}, { ...context, env: {} })
-  const before = sources.file?.text ?? ''
-  const file = { path: configFile(context.stateDirectory), text: withKey(before, key, value) }
-  const settings = resolveSettings({ ...sources, file })
-  for (const { problem, hint } of settingsWarnings(settings, context.stateDirectory))
-    context.terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
-  if (file.text.trimEnd() === before.trimEnd()) return false
-  await writeConfig(file.path, file.text)
-  return true
+/** A file with errors takes only changes to the lines that it has, so that they can be corrected one by one. */
+function edit(
+  context: Context,
+  key: string,
+  value: unknown,
+): Promise<{ readonly isChanged: boolean; readonly isValid: boolean }> {
+  const { clock, stateDirectory, terminal } = context
+  const path = configFile(stateDirectory)
+  const warn = (problem: string, hint: string) => terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
+  return withConfigLock(clock, path, async () => {
+    const sources = await settingsSources({}, { ...context, env: {} })
+    const before = sources.file?.text ?? ''
+    const differs = (edited: string) => edited.trimEnd() !== before.trimEnd()
+    const text = withKey(before, key, value)
+    let isValid = true
+    try {
+      const settings = resolveSettings({ ...sources, file: { path, text } })
+      for (const { problem, hint } of settingsWarnings(settings, stateDirectory)) warn(problem, hint)
+    } catch (error) {
+      if (!(error instanceof SettingsError && differs(withKey(before, key, undefined)))) throw error
+      warn(`another error remains: ${error.message}`, error.hint)
+      isValid = false
+    }
+    if (differs(text)) await writeConfig(path, text)
+    return { isChanged: differs(text), isValid }
+  })
 }
 
 /** Has the running node take over a saved setting, or says why it does not. */

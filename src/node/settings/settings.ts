@@ -104,6 +104,10 @@ function readTable({ path, text }: { readonly path: string; readonly text: strin
     if (typeof value === 'string' && value.includes('\ufffd')) {
       throw new SettingsError({ code: 'SETTINGS_FILE_BAD', source }, `${source} is not UTF-8`, ENCODING_HINT)
     }
+    if (new RegExp(`^\\s*\\[+\\s*${quoted(key)}\\s*[.\\]]`, 'm').test(text)) {
+      const hint = 'this file has no sections: remove that line, and keep the settings below it'
+      throw new SettingsError({ code: 'SETTING_UNKNOWN', source }, `${source} is not a setting`, hint)
+    }
     if (key !== 'format') settingNamed(key, source)
   }
   return table

@@ -1,8 +1,19 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
 import type { Call, Context } from '../../../src/cli/command.ts'
 import { nodeSettings } from '../../../src/cli/nodes/node-settings.ts'
 import { settingsAnswers } from '../../../src/cli/nodes/settings-answers.ts'
@@ -25,7 +36,13 @@ function machine(t: TestContext, content?: string | Buffer) {
     const printed: string[] = []
     const print = (text: string) => printed.push(text)
     const ask = async (name: string) => answers.get(name)?.()
-    const context = { ...place, env, ask, terminal: { out: print, err: print } } as unknown as Context
+    const context = {
+      ...place,
+      env,
+      ask,
+      clock: systemClock,
+      terminal: { out: print, err: print },
+    } as unknown as Context
     await runHg(['config', ...line.split(' ')], context)
     return printed.join('')
   }
@@ -66,6 +83,30 @@ test('a wrong line can be corrected or removed, but a file that cannot be read i
     assert.equal((await config(line)).startsWith('error:'), before === after)
     assert.equal(readFileSync(file, 'latin1'), after)
   }
+})
+
+test('several wrong lines are corrected one by one', async (t) => {
+  const { config, text } = machine(t, '[node]\nname = pi # short\ncache-size = 5G\nslots = "many"\nslot = 2\n')
+  assert.match(await config('set cache-size 5G'), /another error remains: config.toml line 2/)
+  assert.match(await config('set name pi'), /line 1: node .*\n.*has no sections/)
+  for (const line of ['unset node', 'unset slot']) assert.match(await config(line), /another error remains/)
+  assert.match(await config('set slots 2'), /^set slots/)
+  assert.equal(text(), 'name = "pi" # short\ncache-size = "5G"\nslots = 2\n')
+})
+
+test('commands at the same time lose no setting, also after one was killed', async (t) => {
+  const { config, file, text } = machine(t)
+  mkdirSync(`${file}.lock`)
+  utimesSync(`${file}.lock`, 1, 1)
+  await Promise.all(['set slots 2', 'set port 1', 'set name pi'].map((line) => config(line)))
+  assert.deepEqual(text().trim().split('\n').sort(), ['name = "pi"', 'port = 1', 'slots = 2'])
+})
+
+test('the file stays the same file, as a hard link or a bind mount needs', async (t) => {
+  const { config, file } = machine(t, 'name = "a-long-name"\n')
+  linkSync(file, `${file}-shared`)
+  for (const line of ['set slots 2', 'unset name']) await config(line)
+  assert.equal(readFileSync(`${file}-shared`, 'utf8'), 'slots = 2\n')
 })
 
 test('a linked file is changed where it is', {
