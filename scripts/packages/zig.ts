@@ -56,7 +56,8 @@ function zigProgram(): string {
   }
 }
 
-function zigHere(): string | undefined {
+/** The zig that is installed already, if any. */
+export function zigHere(): string | undefined {
   const unpacked = join(UNPACKED, 'bin/zig')
   if (existsSync(unpacked)) return unpacked
   return spawnSync('zig', ['version'], { encoding: 'utf8' }).stdout?.trim() === VERSION ? 'zig' : undefined

@@ -39,6 +39,7 @@ export async function buildLauncher(compiler: string, output: string, ...more: r
     ...flags,
     `-DLAUNCHER_SILENCE_MS=${SILENCE_MS}`,
     ...more,
+    ...JSON.parse(process.env['HG_TEST_SANITIZER_FLAGS'] ?? '[]'),
     ...globSync(SOURCES),
     '-o',
     output,

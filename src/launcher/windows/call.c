@@ -65,7 +65,7 @@ struct call read_windows_call(void) {
     first = 1;
     char *compiler = find_fallback_compiler(base_name(own_path()));
     if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, "no compiler %s in PATH", base_name(own_path()));
-    return (struct call){line.args[0], compiler, NULL, line.args + 1, false, false};
+    return (struct call){.tool = line.args[0], .compiler = compiler, .args = line.args + 1};
   }
   char **args = line.args + 1 + count_options(line.args + 1);
   if (*args == NULL || !looks_like_compiler(*args) || names_target(args)) exec_hgbuild();
@@ -73,5 +73,5 @@ struct call read_windows_call(void) {
   char *compiler = find_compiler(*args);
   if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, "no compiler %s", *args);
   first = (size_t)(args + 1 - line.args);
-  return (struct call){*args, compiler, NULL, args + 1, true, announces_place(*args)};
+  return (struct call){*args, compiler, NULL, args + 1, true, announces_place(*args), false};
 }
