@@ -4,7 +4,6 @@ import { messageOf } from '../base/errors.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../base/limits.ts'
 import type { Logger } from '../base/log.ts'
 import { RunningTasks } from '../base/running-tasks.ts'
-import { untilAborted } from '../base/until-aborted.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { KeyRule } from '../protocols/notices.ts'
 import type { Producer } from '../protocols/producer.ts'
@@ -14,6 +13,7 @@ import type { CompileResult, StoredOutputs } from './compile-result.ts'
 import { DeferredStores } from './deferred-stores.ts'
 import { type ActionKey, asBlobDigest, type BlobDigest, blobDigest } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'
+import { LocalClaims } from './local-claims.ts'
 import { type CacheEntry, type LocalStore, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import type { MeshCache } from './mesh/mesh-cache.ts'
 import { type Signatures, signedResult } from './mesh/signatures.ts'
@@ -33,7 +33,7 @@ export interface LookupOptions {
 }
 
 export interface CompileCacheComponents {
-  readonly clock: Pick<Clock, 'wallTime'>
+  readonly clock: Clock
   readonly log: Logger
   readonly localStore: LocalStore
   readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'end' | 'soleReplica'>
@@ -66,12 +66,13 @@ export type CacheLookup =
 /** Caches compile results by action key, and deduplicates concurrent compiles of the same action. */
 export class CompileCache {
   readonly #components: CompileCacheComponents
-  readonly #running = new Map<ActionKey, Promise<void>>()
+  readonly #claims: LocalClaims
   readonly #storing = new RunningTasks()
   readonly #deferred: DeferredStores
 
   constructor(components: CompileCacheComponents) {
     this.#components = components
+    this.#claims = new LocalClaims(components)
     const { quiet, laterMaxBytes } = components
     this.#deferred = new DeferredStores({ quiet, maxBytes: laterMaxBytes, store: (...args) => this.store(...args) })
     components.rules.subscribe(() => this.#deferred.clear())
@@ -90,11 +91,11 @@ export class CompileCache {
   ): Promise<CacheLookup> {
     const cached = await this.#find(key, outputs)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
-    const running = this.#running.get(key)
-    if (running === undefined && where === 'here') return { kind: 'miss', end: this.#claim(key) }
-    if (running === undefined) return this.#lookUpInMesh(key, outputs, signal, { spares, sharing })
-    await untilAborted(running, signal)
-    // The other compile failed or was uncacheable. Its waiters now proceed in parallel rather than one at a time.
+    const isRunning = this.#claims.has(key)
+    if (!isRunning && where === 'here') return { kind: 'miss', end: this.#claims.claim(key) }
+    if (!isRunning) return this.#lookUpInMesh(key, outputs, signal, { spares, sharing })
+    await this.#claims.wait(key, signal)
+    // The other compile may have failed, hung or been uncacheable. Its waiters then proceed in parallel.
     return (await this.#find(key, outputs)) ?? { kind: 'miss', end: () => undefined }
   }
 
@@ -209,16 +210,6 @@ export class CompileCache {
     await this.#storing.ended()
   }
 
-  /** Makes other local lookups of the key wait until the returned function is called. */
-  #claim(key: ActionKey): () => void {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    this.#running.set(key, promise)
-    return () => {
-      this.#running.delete(key)
-      resolve()
-    }
-  }
-
   #mesh({ replicas }: Sharing): CompileCacheComponents['mesh'] | undefined {
     return replicas ? this.#components.mesh : undefined
   }
@@ -229,7 +220,7 @@ export class CompileCache {
     signal: AbortSignal,
     { spares, sharing }: LookupOptions & { readonly sharing: Sharing },
   ): Promise<CacheLookup> {
-    const release = this.#claim(key)
+    const release = this.#claims.claim(key)
     const mesh = this.#mesh(sharing)
     const sole = mesh?.soleReplica(key)
     const spared = sole !== undefined && spares?.(sole) ? sole : undefined

@@ -33,6 +33,15 @@ void handle_agent_loss(void) {
   compile_locally(NODE_LOST);
 }
 
+void handle_agent_silence(void) {
+  struct bytes frame = {0};
+  begin_frame(&frame, GAVE_UP);
+  end_frame(&frame);
+  send_frame(&frame);
+  free(frame.at);
+  handle_agent_loss();
+}
+
 static void report_failure(enum operation operation, uint32_t run) {
   struct bytes frame = {0};
   begin_frame(&frame, FAILED);

@@ -13,4 +13,7 @@ bool handle_commands(void);
  */
 _Noreturn void handle_agent_loss(void);
 
+/* Leaves a message by which a silent agent can count the call later, and then handles it as lost. */
+_Noreturn void handle_agent_silence(void);
+
 #endif

@@ -38,7 +38,11 @@ export async function serveAgent(
   })
   const over = new AbortController()
   const idleTimer = new IdleTimer(clock, silenceMs)
-  idleTimer.watch(over.signal, () => socket.destroy()).catch(() => undefined) // Aborted when the call ends.
+  const giveUp = () => {
+    socket.write(encodeFromLauncher({ type: 'gave-up' }))
+    socket.destroy()
+  }
+  idleTimer.watch(over.signal, giveUp).catch(() => undefined) // Aborted when the call ends.
   socket.on('error', () => undefined) // The loop in `runCommands` sees the error.
   socket.setMaxListeners(0) // Every stream of every child may be waiting for 'drain'.
   await send(hello(call))

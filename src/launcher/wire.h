@@ -6,7 +6,7 @@
 
 #define LAUNCHER_PROTOCOL_VERSION 3
 
-enum { HELLO = 0x01, EXITED = 0x03, OUTPUT = 0x04, FAILED = 0x05, BUILD = 0x06 };
+enum { HELLO = 0x01, EXITED = 0x03, OUTPUT = 0x04, FAILED = 0x05, BUILD = 0x06, GAVE_UP = 0x07 };
 enum {
   RUN = 0x41,
   EXEC = 0x42,

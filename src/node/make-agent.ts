@@ -56,7 +56,7 @@ import { mayBeShown } from '../tools/cc/trees/shown-folders.ts'
 import { createTreeBuilder } from '../tools/cc/trees/tree-builder.ts'
 import { filesAmongDrives, treesOnWindows } from '../tools/cc/trees/trees-on-windows.ts'
 import { WarmUp } from '../tools/cc/warm-up.ts'
-import { createTools } from '../tools/registry.ts'
+import { createTools, describeCall } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import {
   type AheadPart,
@@ -170,6 +170,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     executor: speculator ?? executor,
     wrappers: canFollow ? new FollowedWrappers(components, { library }) : undefined,
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
+    describe: describeCall,
   }
   const warmUp = isWindows
     ? undefined

@@ -30,6 +30,8 @@ export function encodeFromLauncher(message: FromLauncher): Uint8Array {
       return frame(FROM.hello, helloFields(message))
     case 'build':
       return frame(FROM.build, [u8(message.hasScreen ? HAS_SCREEN : 0), ...helloFields(message.hello)])
+    case 'gave-up':
+      return frame(FROM.gaveUp, [])
     case 'query':
       return frame(FROM.query, [string(message.name), string(message.json)])
     case 'exited':
@@ -141,7 +143,7 @@ export function decodeToLauncher(bytes: Uint8Array): ToLauncher {
 }
 
 // Frame types. The two directions use disjoint values, so an echo is detected. Mirrored in src/launcher/wire.h.
-const FROM = { hello: 0x01, query: 0x02, exited: 0x03, output: 0x04, failed: 0x05, build: 0x06 } as const
+const FROM = { hello: 0x01, query: 0x02, exited: 0x03, output: 0x04, failed: 0x05, build: 0x06, gaveUp: 0x07 } as const
 const TO = {
   run: 0x41,
   exec: 0x42,
@@ -178,6 +180,7 @@ const FROM_DECODERS: ReadonlyMap<number, (fields: FieldReader) => FromLauncher> 
   [FROM.hello, decodeHello],
   [FROM.build, decodeBuild],
   [FROM.query, (fields) => ({ type: 'query', name: fields.string(), json: fields.string() })],
+  [FROM.gaveUp, () => ({ type: 'gave-up' })],
   [FROM.exited, decodeExited],
   [
     FROM.output,

@@ -48,6 +48,8 @@ export type FromLauncher =
       /** Its `compiler` is `dist/hgbuild.js`. */
       readonly hello: Extract<FromLauncher, { type: 'hello' }>
     }
+  /** The agent has been silent for too long, and the call goes on without it. The launcher then disconnects. */
+  | { readonly type: 'gave-up' }
   | { readonly type: 'query'; readonly name: string; readonly json: string }
   | {
       readonly type: 'exited'

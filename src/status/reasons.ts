@@ -233,6 +233,11 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     brief: 'declined or lost by peers',
     remedy: '`hg node logs` says which machines declined or were lost, and why.',
   },
+  'node-silent': {
+    brief: 'node did not answer',
+    counted: 'while the node did not answer',
+    remedy: 'The node was stopped or overloaded. Check the free memory and `hg node logs`.',
+  },
   'write-failed': {
     brief: 'output not writable',
     counted: 'with an unwritable output',

@@ -1,6 +1,6 @@
 import type { ToolchainKind } from '../compiler/toolchain/toolchain-kind.ts'
 import type { Call } from '../scheduler/calls/call.ts'
-import type { Tool } from '../scheduler/planning/tool.ts'
+import type { Described, Tool } from '../scheduler/planning/tool.ts'
 import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
 
 /** All that is special about one tool. */
@@ -15,5 +15,7 @@ export interface ToolDefinition<Components> {
   readonly toolchains: ToolchainKind
   /** Called once for each node. Returns what plans a call. */
   client(components: Components): (call: Call) => Tool
+  /** Describes a call that ran without a plan, by its command line alone. */
+  describe(call: Call): Described
   readonly worker: WorkerRules
 }

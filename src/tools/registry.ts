@@ -2,7 +2,7 @@ import type { ToolName } from '../base/tool-names.ts'
 import { toolOf } from '../base/tool-names.ts'
 import type { ToolchainKind } from '../compiler/toolchain/toolchain-kind.ts'
 import type { Call } from '../scheduler/calls/call.ts'
-import type { Tool } from '../scheduler/planning/tool.ts'
+import type { Described, Tool } from '../scheduler/planning/tool.ts'
 import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
 import type { CcClientComponents } from './cc/definition.ts'
 import { CC } from './cc/definition.ts'
@@ -24,6 +24,10 @@ export function createTools(
     clients[name] ??= TOOLS[name].client(components)
     return clients[name](call)
   }
+}
+
+export function describeCall(call: Call): Described {
+  return TOOLS[toolOf(call.hello.compiler)].describe(call)
 }
 
 export function kindOf(driver: string): ToolchainKind {

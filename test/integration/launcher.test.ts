@@ -776,16 +776,19 @@ for (const [what, bytes] of NONSENSE) {
   })
 }
 
-scenario('falls back when the agent is silent', async (bench) => {
+scenario('falls back when the agent is silent, and tells it so', async (bench) => {
+  const told = Promise.withResolvers<unknown>()
   await bench.agent(async (agent) => {
     agent.send(PRINT, { type: 'keepalive' }, ...file('x.o', 'by the agent'))
     await agent.closed
+    told.resolve(agent.heard('gave-up'))
   })
   const finished = await bench.call([...bench.hgbuild, '-v', ...COMPILE])
   assert.deepEqual(finished, {
     ...COMPILED,
     stderr: '[local node-lost] the node on this machine was lost during the compile\na warning of the compiler\n',
   })
+  assert.deepEqual(await told.promise, { type: 'gave-up' })
 })
 
 // --- signals

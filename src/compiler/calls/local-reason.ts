@@ -62,6 +62,7 @@ export const LOCAL_REASONS = {
   'peers-unable': 'the other machines declined it, because their compilers might not give the same result',
   'declined-before': 'the other machines have just declined a compile with the same options',
   'peers-lost': 'the other machines were disconnected, had a fault, or do not serve this one',
+  'node-silent': 'the node on this machine did not answer in time',
   'write-failed': 'its output could not be written',
   internal: 'an internal error in hybridgrid; see `hybridgrid node logs`',
 } as const

@@ -8,6 +8,7 @@ import type { Logger } from '../../base/log.ts'
 import { makePrivateFolder, privateFolder } from '../../base/private-folder.ts'
 import { repeat } from '../../base/repeat.ts'
 import { stoppedProcesses } from '../../base/stopped-processes.ts'
+import { untilAborted } from '../../base/until-aborted.ts'
 import { encodeToLauncher, LauncherFrames, type ReceivedFromLauncher } from '../../protocols/launcher-codec.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import { Arrivals } from './arrivals.ts'
@@ -99,16 +100,16 @@ export class AgentServer {
     } else if (connection !== undefined) {
       connection.receive(message)
     } else if (message.type === 'hello' || message.type === 'build') {
-      const { serveLauncher, serveBuild } = this.#components
+      const { clock, serveBuild } = this.#components
       const isBuild = message.type === 'build'
-      const fresh = isBuild
-        ? new SocketLauncher(socket, message.hello, message)
-        : new SocketLauncher(socket, message, { hasScreen: false })
+      const fresh = new SocketLauncher({ clock, socket }, isBuild ? message : { hello: message, hasScreen: false })
       this.#connections.set(socket, fresh)
-      const serveIfOpen = () => (fresh.closed.aborted ? undefined : serveLauncher(fresh))
-      const served = isBuild ? serveBuild(fresh) : this.#arrivals.batch().then(serveIfOpen)
+      const served = isBuild ? serveBuild(fresh) : this.#serve(fresh)
       served
-        .catch((error: unknown) => this.#components.log.warn('a launcher was not served', { why: messageOf(error) }))
+        .catch((error: unknown) => {
+          if (error !== fresh.closed.reason)
+            this.#components.log.warn('a launcher was not served', { why: messageOf(error) })
+        })
         .finally(() => socket.destroyed || socket.end()) // Ending a closed socket costs an error with its stack.
     } else if (message.type === 'query' && message.name === 'build-running') {
       this.#watchBuild(socket, message.json)
@@ -120,6 +121,12 @@ export class AgentServer {
     } else {
       socket.destroy()
     }
+  }
+
+  /** A call that has ended already skips the batch, so that it is counted before its build asks for the summary. */
+  async #serve(launcher: SocketLauncher): Promise<void> {
+    await untilAborted(this.#arrivals.batch(), launcher.closed).catch(() => undefined)
+    await this.#components.serveLauncher(launcher)
   }
 
   /**

@@ -1,14 +1,15 @@
 import assert from 'node:assert'
+import { untilAborted } from '../../base/until-aborted.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import { type Call, callOf, type LauncherCall } from '../calls/call.ts'
 import type { JobLog } from '../calls/job-log.ts'
-import type { LauncherConnection } from '../calls/launcher-connection.ts'
+import { GAVE_UP, type LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Executor, Finished } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
-import type { Planned, PlanningComponents, RunPart, Untouched } from '../planning/tool.ts'
+import type { Described, Planned, PlanningComponents, RunPart, Untouched } from '../planning/tool.ts'
 import { namedFolders } from '../privacy/named-paths.ts'
 import type { BuildObserver } from './build-observer.ts'
 
@@ -20,6 +21,8 @@ export type AgentComponents = ExecutorComponents &
     /** Undefined where wrappers cannot be followed. */
     readonly wrappers?: WrapperFollower | undefined
     readonly buildObserver: BuildObserver
+    /** Describes a call by its command line alone. */
+    readonly describe: (call: Call) => Described
   }
 
 /** Runs programs that are no known compiler, and catches the compilers that they start. */
@@ -40,18 +43,32 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   const counted = jobs.expect(call.options.build)
   try {
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
-    await serve(components, call, await tool.plan(call))
+    launcher.closed.throwIfAborted()
+    await serve(components, call, await untilAbandoned(call, tool.plan(call)))
   } catch (error) {
-    if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
+    if (launcher.abandoned?.reason === GAVE_UP) recordGivenUp(components, call)
+    else if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
   } finally {
     counted()
     leave()
   }
 }
 
+/** Ends a job when its launcher goes away, even if a tool or an executor does not notice that. */
+function untilAbandoned<T>({ launcher: { abandoned } }: LauncherCall, work: Promise<T>): Promise<T> {
+  return abandoned === undefined ? work : untilAborted(work, abandoned)
+}
+
+/** Its inputs may not have been looked at, so it has to count as private. */
+function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
+  const reason = 'node-silent'
+  const planned = { ...components.describe(call), kind: 'untouched', reason, light: false, isPrivate: true } as const
+  record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
+}
+
 async function serve(components: AgentComponents, call: LauncherCall, planned: Planned | Untouched): Promise<void> {
   const { split, reason } = planned.kind === 'untouched' ? planned : {}
-  if (split?.logsParts && (await split.serve(call, loggedParts(components)))) return
+  if (split?.logsParts && (await untilAbandoned(call, split.serve(call, loggedParts(components))))) return
   // Only a whole call can be that of a wrapper, and parts have a limit.
   const mayBeWrapper = reason === 'unknown-compiler' && call.localLimit === undefined
   const followed = mayBeWrapper ? await components.wrappers?.follow(call, call.launcher) : undefined
@@ -97,7 +114,7 @@ async function runAndRecord(
   }
   const ended = jobs.begin(running)
   try {
-    const finished = followed ?? (await run(components, call, planned, onShareable))
+    const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
     const provedPrivate = finished.place.at === 'local' && finished.place.reason === 'local-only'
     record(components, call, { ...planned, isPrivate: running.isPrivate || provedPrivate }, finished)
   } finally {

@@ -1,11 +1,20 @@
+import { setMaxListeners } from 'node:events'
 import type { Socket } from 'node:net'
-import { LAUNCHER_DATA_CHUNK_BYTES, PLACES_COMPARED_MAX_BYTES } from '../../base/limits.ts'
+import type { Clock } from '../../base/clock.ts'
+import { LAUNCHER_DATA_CHUNK_BYTES, LAUNCHER_SILENCE_MS, PLACES_COMPARED_MAX_BYTES } from '../../base/limits.ts'
 import type { PathState } from '../../base/path-states.ts'
+import { untilAborted } from '../../base/until-aborted.ts'
 import { coalesceWrites } from '../../base/write-coalescing.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import { encodeDataHead, encodeToLauncher } from '../../protocols/launcher-codec.ts'
 import type { FromLauncher, ToLauncher } from '../../protocols/launcher-messages.ts'
-import type { ChildRequest, ChildResult, LauncherConnection, LauncherHello } from '../calls/launcher-connection.ts'
+import {
+  type ChildRequest,
+  type ChildResult,
+  GAVE_UP,
+  type LauncherConnection,
+  type LauncherHello,
+} from '../calls/launcher-connection.ts'
 import { Suspension } from '../calls/suspension.ts'
 import type { BuildLauncher } from './build-launcher.ts'
 import { LauncherChildren } from './launcher-children.ts'
@@ -18,17 +27,29 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hello: LauncherHello
   readonly hasScreen: boolean
   readonly closed: AbortSignal
+  readonly abandoned: AbortSignal
   readonly suspension = new Suspension()
   readonly pid: number | undefined
+  readonly #clock: Pick<Clock, 'now'>
   readonly #socket: Socket
   readonly #coalesce: () => void
   readonly #closing = new AbortController()
+  readonly #abandoning = new AbortController()
   readonly #children = new LauncherChildren((message) => this.#send(message), this.#closing.signal)
-  /** Resolves a pending `exit`, with false if the launcher could not write a file. */
+  /** Resolves a pending `exit` or `become`, with false if the launcher could not write a file. */
   #finished: ((written: boolean) => void) | undefined
   #became = false
+  #writtenAt: number
 
-  constructor(socket: Socket, hello: LauncherHello, { hasScreen }: Pick<BuildLauncher, 'hasScreen'>) {
+  constructor(
+    { clock, socket }: { readonly clock: Pick<Clock, 'now'>; readonly socket: Socket },
+    { hello, hasScreen }: Pick<BuildLauncher, 'hello' | 'hasScreen'>,
+  ) {
+    this.#clock = clock
+    this.#writtenAt = clock.now()
+    ignoreWriteErrors(socket, () => {
+      this.#writtenAt = clock.now()
+    })
     this.#socket = socket
     this.#coalesce = coalesceWrites(socket)
     const last = hello.env.at(-1)
@@ -36,6 +57,8 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     this.hello = this.pid === undefined ? hello : { ...hello, env: hello.env.slice(0, -1) }
     this.hasScreen = hasScreen
     this.closed = this.#closing.signal
+    this.abandoned = this.#abandoning.signal
+    setMaxListeners(0, this.abandoned) // Each part of a split call listens.
   }
 
   run(request: ChildRequest): Promise<ChildResult | undefined> {
@@ -49,12 +72,9 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     return compared?.exitCode === 0
   }
 
-  become(argv: readonly string[]): Promise<void> {
-    if (this.closed.aborted) return Promise.resolve()
-    const ended = new Promise<void>((resolve) => this.closed.addEventListener('abort', () => resolve(), { once: true }))
-    this.#send({ type: 'exec', argv })
+  async become(argv: readonly string[]): Promise<void> {
     this.#became = true
-    return ended
+    await this.#finish({ type: 'exec', argv })
   }
 
   async write(path: string, mode: number, bytes: Uint8Array, from?: CheckableFile): Promise<void> {
@@ -90,10 +110,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   }
 
   exit(code: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      this.#finished = resolve
-      this.#send({ type: 'exit', code })
-    })
+    return this.#finish({ type: 'exit', code })
   }
 
   /** Tells the launcher that the agent is alive. A launcher that hears nothing compiles by itself. */
@@ -104,7 +121,8 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
 
   /** Handles a message that follows the hello. */
   receive(message: FromLauncher): void {
-    if (message.type === 'failed' && message.operation !== 'run') {
+    if (message.type === 'gave-up') this.#abandon(GAVE_UP)
+    else if (message.type === 'failed' && message.operation !== 'run') {
       this.#finished?.(false)
       this.#finished = undefined
     } else this.#children.receive(message)
@@ -112,10 +130,28 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
 
   /** The launcher is gone. */
   end(): void {
-    // After an `exit` command, a closed socket means that all files were written.
-    this.#finished?.(true)
-    this.#finished = undefined
-    this.#closing.abort(GONE)
+    if (this.#finished === undefined) {
+      // A launcher that gave up in the middle of a message could not say so.
+      this.#abandon(this.#clock.now() - this.#writtenAt >= LAUNCHER_SILENCE_MS ? GAVE_UP : GONE)
+    } else {
+      this.#finished(true) // After an `exit` command, a closed socket means that all files were written.
+      this.#closing.abort(GONE)
+    }
+  }
+
+  #abandon(reason: Error): void {
+    this.#abandoning.abort(reason)
+    this.#closing.abort(reason)
+    this.suspension.set(true) // Frees its slots and claims, whatever its job is waiting for.
+  }
+
+  /** Sends a command that ends the launcher, and waits for that. */
+  async #finish(command: ToLauncher): Promise<boolean> {
+    this.closed.throwIfAborted()
+    const { promise, resolve } = Promise.withResolvers<boolean>()
+    this.#finished = resolve
+    this.#send(command)
+    return untilAborted(promise, this.abandoned)
   }
 
   #sendData(bytes: Uint8Array): boolean {
@@ -132,17 +168,17 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   }
 
   #drained(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const onDrain = () => {
-        this.closed.removeEventListener('abort', onAbort)
-        resolve()
-      }
-      const onAbort = () => {
-        this.#socket.off('drain', onDrain)
-        reject(this.closed.reason)
-      }
-      this.#socket.once('drain', onDrain)
-      this.closed.addEventListener('abort', onAbort, { once: true })
-    })
+    return untilAborted(new Promise((resolve) => this.#socket.once('drain', resolve)), this.closed)
   }
+}
+
+/** Node destroys a socket when a write fails, which would discard the last message of a launcher that has left. */
+function ignoreWriteErrors(socket: Socket, onWritten: () => void): void {
+  const { _write: write, _writev: writeAll } = socket
+  const ignoring = (done: () => void) => (error?: Error | null) => {
+    if (!error) onWritten()
+    done()
+  }
+  socket._write = (chunk, encoding, done) => write.call(socket, chunk, encoding, ignoring(done))
+  if (writeAll) socket._writev = (chunks, done) => writeAll.call(socket, chunks, ignoring(done))
 }

@@ -42,6 +42,7 @@ export interface BufferedLauncherInit {
 export class BufferedLauncher implements LauncherConnection {
   readonly hello: LauncherHello
   readonly closed: AbortSignal
+  readonly abandoned: LauncherConnection['abandoned']
   readonly pid: LauncherConnection['pid']
   readonly suspension: LauncherConnection['suspension']
   readonly #real: LauncherConnection
@@ -57,6 +58,7 @@ export class BufferedLauncher implements LauncherConnection {
     const { compiler = real.hello.compiler, args, capture } = init
     this.hello = { ...real.hello, compiler, args, stderrIsTerminal: real.hello.stderrIsTerminal && !capture }
     this.closed = init.signal
+    this.abandoned = real.abandoned
     this.pid = real.pid
     this.suspension = real.suspension
   }

@@ -31,11 +31,16 @@ export interface ChildResult {
   readonly isElapsed?: boolean | undefined
 }
 
-/** The commands that the agent can give to one launcher. */
+/** Why a launcher has abandoned its call, if it went on without the node. */
+export const GAVE_UP = new Error('the launcher gave up on the node')
+
+/** The commands that the agent can give to one launcher. Once it is gone, every command that waits for it rejects. */
 export interface LauncherConnection {
   readonly hello: LauncherHello
   /** Aborted when the launcher has exited, was interrupted, or has fallen back to the local compiler by itself. */
   readonly closed: AbortSignal
+  /** Aborted just before `closed`, unless the launcher ended on command. */
+  readonly abandoned?: AbortSignal | undefined
   /** Undefined for launchers up to 0.3.0, and on Windows. */
   readonly pid?: number | undefined
   /** Undefined if the launcher cannot be watched. */

@@ -126,6 +126,7 @@ class Race<T> {
     }
     const onAbort = () => own.abort(this.#signal.reason)
     this.#signal.addEventListener('abort', onAbort, { once: true })
+    if (this.#signal.aborted) onAbort()
     try {
       const value = await runner(own.signal, win)
       // A local winner ends its launcher, which aborts the whole job before its value arrives.

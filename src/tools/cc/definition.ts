@@ -1,9 +1,11 @@
 import { TARGET_VARIABLE } from '../../compiler/targets.ts'
 import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
 import type { ToolDefinition } from '../definition.ts'
+import { apparentReason } from './calls/parse-invocation.ts'
 import { LtoTool } from './lto/lto-tool.ts'
 import type { LinkComponents } from './lto/split-link.ts'
 import { compilerTool } from './plans/compiler-tool.ts'
+import { untouched } from './plans/parsed-compile.ts'
 import { scanDepsTool } from './plans/scan-deps-tool.ts'
 import { targetTool } from './plans/target-tool.ts'
 import { CC_PROBES } from './toolchain/probes.ts'
@@ -25,6 +27,10 @@ export const CC: ToolDefinition<CcClientComponents> = {
       if (isScanDeps(hello.compiler)) return scanDepsTool(components)
       return env.has(TARGET_VARIABLE) ? targetTool(components) : compilers
     }
+  },
+  describe(call) {
+    const reason = apparentReason(call.hello) ?? 'node-silent'
+    return { ...untouched(call, { reason, light: false }), isProbe: reason === 'configure-test' }
   },
   worker: CC_RULES,
 }

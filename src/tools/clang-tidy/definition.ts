@@ -2,6 +2,7 @@ import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
 import type { ToolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
 import type { CcComponents } from '../cc/components.ts'
 import type { ToolDefinition } from '../definition.ts'
+import { untouchedTidy } from './source-plan.ts'
 import { TIDY_TOOLCHAINS } from './tidy-identity.ts'
 import { TidyQueries } from './tidy-queries.ts'
 import { runTidy, tidyRefusal } from './tidy-requests.ts'
@@ -21,5 +22,6 @@ export const CLANG_TIDY: ToolDefinition<TidyClientComponents> = {
     const tool = tidyTool({ ...components, tidyQueries: new TidyQueries({ clock, processes, files, temporaryFolder }) })
     return () => tool
   },
+  describe: (call) => untouchedTidy(call, 'node-silent'),
   worker: { refusal: tidyRefusal, run: runTidy },
 }

@@ -1,3 +1,4 @@
+import { subjectOf } from '../../base/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
 import type { RustcClientComponents } from './components.ts'
 import { rustcComponents } from './components.ts'
@@ -16,6 +17,10 @@ export const RUSTC: ToolDefinition<RustcClientComponents> = {
   client(components) {
     const tool = rustcTool(rustcComponents(components))
     return () => tool
+  },
+  describe({ hello, env }) {
+    const source = env.has('CARGO_CRATE_NAME') ? hello.args.find((arg) => arg.endsWith('.rs')) : undefined
+    return { subject: source ? subjectOf(source, 'rustc') : hello.tool, isCompile: source !== undefined }
   },
   worker: RUSTC_RULES,
 }

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/cache-limits.ts'
+import { systemClock } from '../../../src/base/clock.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../../../src/base/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
@@ -106,7 +107,7 @@ function cacheOverMemory() {
   const mesh = new FakeMesh()
   const signatures = { sign: async () => SIGNATURE }
   const cache = new CompileCache({
-    clock: { wallTime: () => 5 },
+    clock: { ...systemClock, wallTime: () => 5 },
     log: silentLog,
     // There is never time for what can wait, until the end.
     quiet: { wait: (signal) => once(signal) },

@@ -205,6 +205,7 @@ export function agentBench({
     overdueMarginMs,
     quiet: new QuietTimes({ clock }),
     buildObserver: NO_BUILD_OBSERVER,
+    describe: CC.describe,
     executor: { execute: (job, signal) => createExecutor(components).execute(job, signal) },
   }
   /** Serves one launcher to its end. */
