@@ -51,11 +51,12 @@ function isName(name: string | undefined): name is string {
   return name !== undefined
 }
 
-/** A rule such as `x.o: x.c x.h`. `phony` means that `-MP` added an empty rule for each header. */
+/** A rule such as `x.o: x.c x.h`. */
 interface DependencyRule {
   readonly targets: readonly string[]
   readonly names: readonly string[]
-  readonly phony: boolean
+  /** With `-MP`, the index of the source: the one name without an empty rule. clang may list SDK settings before it. */
+  readonly sourceAt: number | undefined
 }
 
 /** Parses a dependency file; undefined if it escapes more than spaces or has an unexpected form. */
@@ -65,7 +66,10 @@ function readRule(text: string): DependencyRule | undefined {
   const [before = '', after, ...more] = joined.slice(0, end).split(/:(?= |$)/)
   if (end === -1 || after === undefined || more.length > 0 || /\\(?! )|[$%]/.test(joined)) return undefined
   const listed = (part: string) => (part.match(/(?:\\ |[^ ])+/g) ?? []).map((name) => name.replaceAll('\\', ''))
-  return { targets: listed(before), names: listed(after), phony: joined.length > end + 1 }
+  const names = listed(after)
+  const phony = joined.slice(end).match(/.+/g)
+  const sourceAt = phony === null ? undefined : names.findIndex((name, at) => phony[at] !== `${escaped(name)}:`)
+  return { targets: listed(before), names, sourceAt }
 }
 
 function writeAsGcc({ targets, names }: DependencyRule): string {
@@ -123,10 +127,11 @@ const CLANG_COLUMNS = 75
 
 /** Every style in which compilers write a rule. Older versions of clang put blank lines between phony rules. */
 const WRITERS = [writeAsGcc, writeAsClang].flatMap((write) =>
-  ['', '\n'].map((gap) => (rule: DependencyRule) => write(rule) + (rule.phony ? phonyRules(rule.names, gap) : '')),
+  ['', '\n'].map((gap) => (rule: DependencyRule) => write(rule) + phonyRules(rule, gap)),
 )
 
 /** The rules that `-MP` adds: one for each header, none for the source. */
-function phonyRules([, ...headers]: readonly string[], gap: string): string {
+function phonyRules({ names, sourceAt }: DependencyRule, gap: string): string {
+  const headers = sourceAt === undefined ? [] : names.toSpliced(sourceAt, 1)
   return headers.map((name) => `${gap}${escaped(name)}:\n`).join('')
 }

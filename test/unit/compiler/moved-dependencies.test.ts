@@ -99,3 +99,9 @@ test('what cannot be told for sure is left to the compiler', () => {
   const either = `a.o: /p/${'x'.repeat(20)}/main.c /p/${'x'.repeat(8)}.h\n`
   assert.equal(moved(either), undefined, 'gcc and clang write it alike here, but not there')
 })
+
+test('a file with -MP moves even if clang lists the SDK settings before the source', () => {
+  const written = (root: string) =>
+    `a.o: /sdk/SDKSettings.json ${root}/a.c ${root}/a.h\n/sdk/SDKSettings.json:\n${root}/a.h:\n`
+  assert.equal(movedDependencies(written('/p'), SHORT, { root: '/q', cwd: '/q/build' }), written('/q'))
+})
