@@ -23,9 +23,9 @@ export const FORMAT_VERSIONS = {
   'networks.json': 1,
   'shipped-toolchains': 1,
   // A field named `version`. Also raise it when the inputs to a toolchain's identity change.
-  'toolchains.json': 2,
+  'toolchains.json': 3,
   // Part of its tag. Each release rebuilds this file, whoever wrote it.
-  'files.json': 2,
+  'files.json': 3,
   // Part of the digest on each line.
   'probed-linkers': 1,
   // SQLite's `user_version`, which is the number of migrations.

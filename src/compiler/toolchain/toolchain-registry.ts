@@ -14,6 +14,7 @@ import type { PathState } from '../../base/path-states.ts'
 import { isOtherTool } from '../../base/tool-names.ts'
 import { FAMILIES } from '../families/families.ts'
 import { STORES } from '../shown-paths.ts'
+import { selectsOtherLibraries } from './compiler-libraries.ts'
 import { ConfigFolderWatch } from './config-folders.ts'
 import { askDriverMode } from './driver-mode.ts'
 import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
@@ -208,13 +209,11 @@ export class ToolchainRegistry {
     this.#searched = { contents, isNew }
   }
 
-  /**
-   * Whether this call's environment would make the compiler run programs other than those in its identity: a different
-   * assembler or, for a wrapper such as ccache, a different compiler. Call `byDriver` first.
-   */
+  /** Whether the call's environment selects a compiler, assembler or library that is not the identified toolchain's. */
   runsOtherPrograms({ compiler, args, cwd, env }: CompilerStart): boolean {
     const folders = pathFolders(env.get('PATH'), cwd)
     const entry = this.#entries.get(compiler)
+    if (selectsOtherLibraries(this.#samePrograms, entry?.files ?? [], { cwd, env })) return true
     if (env.has(SHELL_START_VARIABLE) && startedByScript(compiler) !== undefined) return true
     if (this.#wrappers.has(compiler) && findDriver(compiler, folders) !== entry?.toolchain?.driver) return true
     return (entry?.fromPath ?? []).some(({ name, file }) => {

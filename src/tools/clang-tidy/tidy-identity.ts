@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
+import { compilerLibraries, preferredLibraries } from '../../compiler/toolchain/compiler-libraries.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
 import { hasText, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
@@ -11,7 +12,7 @@ import type {
 } from '../../compiler/toolchain/toolchain-kind.ts'
 import { askToIdentify, broken } from '../../compiler/toolchain/toolchain-question.ts'
 import { probesInC } from '../cc/toolchain/probes.ts'
-import { sharedLibraries } from '../cc/toolchain/toolchain-parts.ts'
+import { LLVM_LIBRARIES } from '../cc/toolchain/toolchain-parts.ts'
 
 /** Checks that every version of clang-tidy has. With this option it reads no `.clang-tidy`. */
 export const TIDY_PROBE_CONFIG = '--config={Checks: "-*,readability-*"}'
@@ -42,7 +43,8 @@ async function identifyClangTidy(
   const { stderr } = await askToIdentify(processes, argv, { cwd: temporaryFolder, env: {} })
   const [, number, target] = /clang version ([\w.+-]+).*\r?\nTarget: (\S+)/.exec(stderr) ?? []
   if (number === undefined || target === undefined) throw broken('it does not report its version', stderr)
-  const paths = [driver, ...(await sharedLibraries(components, driver))]
+  const libraries = await compilerLibraries(components, driver, LLVM_LIBRARIES)
+  const paths = [driver, ...libraries]
   const files = paths.flatMap((path) => stampFile(path) ?? [])
   if (files.length < paths.length) throw broken('one of its files has disappeared')
   const lines = ['clang-tidy', target]
@@ -58,5 +60,5 @@ async function identifyClangTidy(
     target,
     driver,
   } as const
-  return { toolchain, identity, files, absent: [], configFolders: [], fromPath: [] }
+  return { toolchain, identity, files, absent: preferredLibraries(driver, libraries), configFolders: [], fromPath: [] }
 }

@@ -39,6 +39,7 @@ async function plan(components: TidyComponents, call: Call): Promise<Untouched> 
   if (!mayWriteFixes(components, hello.cwd, command)) return untouchedTidy(call, 'output-not-a-file')
   const toolchain = await components.toolchains.byDriver(hello.compiler)
   if (toolchain === undefined) return untouchedTidy(call, 'unknown-compiler')
+  if (components.toolchains.runsOtherPrograms({ ...hello, env })) return untouchedTidy(call, 'other-programs')
   const sources = await resolveFiles(components, call, toolchain, command)
   if (typeof sources === 'string') return untouchedTidy(call, sources)
 

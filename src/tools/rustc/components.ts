@@ -17,7 +17,7 @@ import { unobservableImports } from './macro-imports.ts'
 /** What the tool for Rust uses of a node. */
 export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComponents, 'costs'> {
   readonly cache: Pick<CompileCache, 'look' | 'has' | 'hasOutput'>
-  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf'>
+  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf' | 'runsOtherPrograms'>
   /** The native launcher. The observer is beside it. */
   readonly launcherPath?: string | undefined
 }

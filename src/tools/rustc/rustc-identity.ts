@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { allHomes } from '../../base/user-home.ts'
-import { loadedLibraries } from '../../compiler/toolchain/loaded-libraries.ts'
+import { compilerLibraries } from '../../compiler/toolchain/compiler-libraries.ts'
 import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
 import { absentPart, hasText, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
@@ -27,6 +27,7 @@ export const RUSTC_TOOLCHAINS: ToolchainKind = { identify, probe: PROBE, shippin
 
 /** The real rustc is a small program that loads the compiler as a library. */
 const DRIVER_MAX_BYTES = 16 * 1024 * 1024
+const LIBRARIES = /^lib(?:rustc_driver|LLVM|std-)/
 
 /** Identifies rustc by its program, its libraries and the standard library for its host. */
 async function identify(
@@ -41,9 +42,11 @@ async function identify(
   const [, target, release] = /^host: (\S+)\nrelease: (\S+)/m.exec(about) ?? []
   if (target === undefined) throw broken('it does not report its version', about)
   if (sysroot !== sysrootOf(driver)) throw broken(`its libraries are not beside it, but in ${sysroot}`)
-  const own = namesIn(`${sysroot}/lib`).map((name) => `${sysroot}/lib/${name}`)
-  const libraries = process.platform === 'linux' ? (await loadedLibraries(components, driver)).libraries : own.sort()
-  const compiler = libraries.filter((path) => /^lib(?:rustc_driver|LLVM|std-)/.test(basename(path)))
+  const loaded = await compilerLibraries(components, driver, LIBRARIES)
+  // dyld lists nothing for a program with the hardened runtime.
+  const beside = process.platform === 'linux' ? [] : namesIn(`${sysroot}/lib`).toSorted()
+  const own = beside.filter((name) => LIBRARIES.test(name))
+  const compiler = new Set([...own.map((name) => `${sysroot}/lib/${name}`), ...loaded])
   // With the standard library's source installed, outputs name that instead of `/rustc/…`.
   const source = `${sysroot}/lib/rustlib/src/rust/library/std/src/lib.rs`
   const sources = existsSync(source) ? new Set([source, realpathSync(source)]) : []

@@ -57,7 +57,9 @@ export class FakeMachine {
   }
 
   readonly processes: ToolchainProcesses = {
-    ask: async ([program = '', ...args], { cwd }) => {
+    ask: async ([program = '', ...args], { cwd, env }) => {
+      // The loader lists no libraries, not even for this machine's real assembler.
+      if (args[0] === '--list' || 'DYLD_PRINT_LIBRARIES' in env) return { exitCode: 0, stdout: '', stderr: '' }
       this.asked.push([program, ...args].join(' '))
       const compiler = this.#compilers.get(program)
       if (compiler === undefined || (args.length > 0 && args[0] === compiler.silentOn)) return undefined

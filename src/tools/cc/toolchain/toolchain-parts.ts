@@ -3,12 +3,12 @@ import { basename, dirname, isAbsolute, join } from 'node:path'
 import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
 import { joinedPath, tidyPath } from '../../../compiler/includes/header-name.ts'
+import { compilerLibraries, preferredLibraries } from '../../../compiler/toolchain/compiler-libraries.ts'
 import { type ConfigFolder, listConfigFolder } from '../../../compiler/toolchain/config-folders.ts'
 import { driverFolders } from '../../../compiler/toolchain/program-folders.ts'
 import { findInPath, isBinary } from '../../../compiler/toolchain/toolchain-driver.ts'
 import { stampFile } from '../../../compiler/toolchain/toolchain-files.ts'
 import type { Answer, ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
-import { askToIdentify } from '../../../compiler/toolchain/toolchain-question.ts'
 import { readConfiguration, reportedConfigFiles, reportedConfigFolders } from './clang-configuration.ts'
 import { reportedSpecs } from './reported-specs.ts'
 import { xcodeChoice } from './xcode-choice.ts'
@@ -38,7 +38,7 @@ export interface ToolchainParts {
   readonly files: ReadonlyMap<string, string>
   /** The programs that the driver looks up in PATH, and where they were found. */
   readonly fromPath: readonly { readonly name: string; readonly file: string | undefined }[]
-  /** Paths that the driver tries without success while searching for its files. */
+  /** Further paths to watch, mostly those that the driver tries without success while searching for its files. */
   readonly passed: readonly string[]
   readonly configFolders: readonly ConfigFolder[]
   readonly configurable: boolean
@@ -70,9 +70,14 @@ export async function findParts(
   if (FAMILIES[family].identity.isSelfContained) {
     const { configFiles, ...configuration } = findConfiguration(report)
     for (const [name, file] of configFiles) if (stampFile(file)) files.set(name, file)
-    for (const file of await sharedLibraries(components, driver)) files.set(basename(file), file)
-    return { files, fromPath: [], passed: xcodeChoice(driver), ...configuration }
+    const libraries = await compilerLibraries(components, driver, LLVM_LIBRARIES)
+    for (const file of libraries) files.set(basename(file), file)
+    const passed = [...xcodeChoice(driver), ...preferredLibraries(driver, libraries)]
+    return { files, fromPath: [], passed, ...configuration }
   }
+  const assembler = files.get('as')
+  const libraries = assembler === undefined ? [] : await compilerLibraries(components, assembler, BINUTILS_LIBRARIES)
+  for (const file of libraries) if (!OF_DISTRIBUTION.test(file)) files.set(basename(file), file)
   const searched = (await ask('-print-search-dirs')).stdout
   const specs = reportedSpecs(text, searched, components.temporaryFolder)
   for (const [index, file] of specs.read.entries())
@@ -85,9 +90,16 @@ export async function findParts(
     ...prefixed,
     ...specsCandidates(searched),
     ...specs.passed,
+    ...libraries,
   ]
   return { files, fromPath: programs.filter(({ own }) => !own), passed, configFolders: [], configurable: false }
 }
+
+/** The shared libraries into which distributions put clang's code. */
+export const LLVM_LIBRARIES = /^(?:libclang|(?:lib)?LLVM)/
+const BINUTILS_LIBRARIES = /^lib(?:bfd|opcodes)/
+/** A distribution upgrades these libraries together with its assembler, whose digest therefore stands for them. */
+const OF_DISTRIBUTION = /^(?:\/usr)?\/lib(?:64)?\//
 
 function candidatesBefore(
   { name, file }: { readonly name: string; readonly file: string | undefined },
@@ -129,17 +141,3 @@ function findConfiguration({ driver, cxx, text }: DriverReport) {
 const OF_C_DRIVERS = /(?:^|-)clang\.cfg$/
 const OF_CXX_DRIVERS = /\+\+\.cfg$/
 const OF_OTHER_TOOLS = /(?:^|-)(?:clang-cl|clang-cpp|clang-dxc|flang)\.cfg$/
-
-/**
- * The shared libraries into which distributions put clang's code. The dynamic linker lists them without running clang.
- */
-export async function sharedLibraries(
-  { processes, temporaryFolder }: Pick<PartsComponents, 'processes' | 'temporaryFolder'>,
-  program: string,
-): Promise<readonly string[]> {
-  if (process.platform !== 'linux') return []
-  const where = { cwd: temporaryFolder, env: { LD_TRACE_LOADED_OBJECTS: '1' } }
-  const { stdout } = await askToIdentify(processes, [program], where)
-  const lines = stdout.matchAll(/^\s*lib(?:clang|LLVM)\S* => (\/\S+)/gm)
-  return [...lines].flatMap(([, file]) => (file !== undefined && stampFile(file) ? [file] : []))
-}

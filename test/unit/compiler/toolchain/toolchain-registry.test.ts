@@ -463,7 +463,7 @@ describe('identities survive a restart', () => {
 
   const SPOILT: readonly (readonly [string, (text: string) => string])[] = [
     ['cut off', (text) => text.slice(0, -10)],
-    ['of another version', (text) => text.replace('"version":2', '"version":1')],
+    ['of another version', (text) => text.replace('"version":3', '"version":2')],
     ['with an id that is none', (text) => text.replace(/"id":"\w/, '"id":"x')],
     ['with a family that is none', (text) => text.replace('"family":"gcc"', '"family":"tcc"')],
     ['without files to check', (text) => text.replace(/"files":\[.*?\]/, '"files":[]')],
@@ -518,14 +518,14 @@ describe('identities survive a restart', () => {
     await registry.saved()
     const [known] = await readToolchainCache(cacheFile)
     const failed = { ...known, path: '/usr/bin/cc', toolchain: undefined }
-    writeFileSync(cacheFile, JSON.stringify({ version: 2, known: [failed, known] }))
+    writeFileSync(cacheFile, JSON.stringify({ version: 3, known: [failed, known] }))
     assert.deepEqual(await readToolchainCache(cacheFile), [known])
     assert.deepEqual(await start().byDriver(gcc), learned)
   })
 
   test('and the file of a later version is not overwritten', async (context) => {
     const { gcc, cacheFile, registry } = machineWithGcc(context)
-    const theirs = JSON.stringify({ version: 3, compilers: 'in words that nobody here knows' })
+    const theirs = JSON.stringify({ version: 4, compilers: 'in words that nobody here knows' })
     mkdirSync(dirname(cacheFile), { recursive: true })
     writeFileSync(cacheFile, theirs)
     assert.ok(await registry.byDriver(gcc))
