@@ -168,6 +168,7 @@ async function startParts(
     takesProgramDigests: true,
     listsIncludes: true,
     scansModules: true,
+    confirmsDecisions: true,
     tellsCompilers: true,
     failing: fitness.trouble !== undefined,
     user: settings.slots > 0 ? self.user : undefined,

@@ -124,6 +124,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
     makesPrograms: read('makesPrograms', added(flag)) ?? false,
     takesProgramDigests: read('takesProgramDigests', added(flag)) ?? false,
     listsIncludes: read('listsIncludes', added(flag)) ?? false,
+    confirmsDecisions: read('confirmsDecisions', added(flag)) ?? false,
     scansModules: read('scansModules', added(flag)) ?? false,
     tellsCompilers: read('tellsCompilers', added(flag)) ?? false,
     failing: read('failing', added(flag)) ?? false,

@@ -85,6 +85,8 @@ export interface NodeDescription {
   readonly listsIncludes: boolean
   /** Whether it runs gcc's module scans for peers. Earlier versions do not. */
   readonly scansModules: boolean
+  /** Whether it checks the `decision` of a compile request. Versions before 0.6 do not. */
+  readonly confirmsDecisions: boolean
   /** Whether it serves toolchain descriptions, so that nodes on other platforms can offer equivalent toolchains. */
   readonly tellsCompilers: boolean
   /** Whether compiles for peers currently fail on it, in which case it has no slots. Not sent by the first release. */

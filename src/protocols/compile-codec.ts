@@ -69,6 +69,7 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
   const ahead = field(fields, 'ahead', added(flag))
   const queues = field(fields, 'queues', added(flag))
   const lto1 = field(fields, 'lto1', added(isSha256))
+  const decision = field(fields, 'decision', added(isSha256))
   const tool = field(fields, 'tool', added(cleanText))
   const earlyOutput = field(fields, 'earlyOutput', added(isAbsolutePath))
   return {
@@ -86,6 +87,7 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
     ...(ahead && { ahead }),
     ...(queues && { queues }),
     ...(lto1 && { lto1 }),
+    ...(decision && { decision }),
     ...(fields.has('sdk') && { sdk: decodeSdk(asFields(fields.get('sdk'), 'sdk')) }),
   }
 }

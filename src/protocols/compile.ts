@@ -44,6 +44,8 @@ export interface CompileRequest {
   readonly sdk?: Sdk | undefined
   /** Set if the input is one of gcc's LTO partitions: the digest of the client's lto1. Older workers refuse the arguments. */
   readonly lto1?: Sha256Hex | undefined
+  /** What the client's driver decides for these options, which the worker's must too. Workers before 0.6 ignore it. */
+  readonly decision?: Sha256Hex | undefined
 }
 
 /**
@@ -97,7 +99,10 @@ export const WORKER_REFUSALS = [
   /** The worker cannot recreate the tree: its compiler path or its own files differ. Preprocessed mode may work. */
   'tree-refused',
   'too-large',
-  /** An equivalent toolchain would write other debug information. Sent as `too-large`, which older clients do not hold against the worker. */
+  /**
+   * The worker's driver decides otherwise, or an equivalent toolchain would write other debug information. Sent as
+   * `too-large`, which older clients do not hold against the worker.
+   */
   'inexact',
   'malformed',
   'sandbox-failed',

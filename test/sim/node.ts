@@ -269,6 +269,7 @@ export class SimNode {
       fetchesToolchains: false,
       fetchedPercent: undefined,
       listsIncludes: false,
+      confirmsDecisions: false,
       scansModules: false,
       tellsCompilers: false,
       takesTrees: true,

@@ -18,13 +18,13 @@ const ANY_INSTALLATION = /\/lib(?:32|64)?\/gcc(?:-cross)?\/([^/]+)\/\d[\w.-]*$/
 
 /**
  * Like `gccMarkerFile` for a root that has no gcc at all. For `-m32` and `-mx32`, clang also wants the marker of that
- * variant. The tree would not name the installation if the client lacked it.
+ * variant. The tree would not name the installation if the client lacked it. Fast math looks for crtfastmath.o.
  */
 export function anyGccMarkerFiles(folder: string): readonly string[] {
   const target = ANY_INSTALLATION.exec(folder)?.[1]
   if (target === undefined) return []
   const variants = target.startsWith('x86_64-') && !target.endsWith('x32') ? ['', '32/', 'x32/'] : ['']
-  return variants.map((variant) => `${folder}/${variant}${MARK}`)
+  return variants.flatMap((variant) => [MARK, 'crtfastmath.o'].map((name) => `${folder}/${variant}${name}`))
 }
 
 /** The per-target directory that contains a gcc installation. */

@@ -91,7 +91,9 @@ export function placementOf(
   // A job that may not run locally never prefers a local core, and has nothing to lose by asking a peer again.
   if (!call.options.fallback) return { ...placed, localRoom: () => 0 }
   const refusedBy = placed.remoteOnly ? undefined : refusals?.of(action)
-  return refusedBy === undefined ? placed : { ...placed, refusedBy }
+  return refusedBy === undefined
+    ? placed
+    : { ...placed, refusedBy: new Set([...refusedBy, ...(placed.refusedBy ?? [])]) }
 }
 
 const TAKES_CORE: ReadonlySet<LocalReason> = new Set(['peers-busy', 'toolchain-in-transit'])

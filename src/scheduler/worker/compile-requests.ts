@@ -17,6 +17,7 @@ import type { MeshSession } from '../../protocols/mesh.ts'
 import { requestedTool } from '../../protocols/older-peers.ts'
 import { receiveBytes, sendBytes } from '../../protocols/transfer.ts'
 import { TreeDecoder, TreeEntryBudget } from '../../protocols/tree-dictionary.ts'
+import { confirmedRuns } from './confirmed-runs.ts'
 import { findRunnable, type RunnableToolchainComponents } from './runnable-toolchain.ts'
 import { type Contents, TreeIntake } from './tree-intake.ts'
 import type { WorkerCache } from './worker-cache.ts'
@@ -43,6 +44,7 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
   const own = new OwnFiles({ files, clock, runner })
   const trees = runner.takesTrees ? new TreeIntake({ clock, contents, own, memory }) : undefined
   const lookup = { ...components, own }
+  const runConfirmed = confirmedRuns(components)
 
   const ofText = (
     session: MeshSession,
@@ -61,7 +63,7 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
         const run = async (signal: AbortSignal) => {
           const text = { path, bytes: await decompress(packed, bytes) }
           const compiler = runnable.toolchain.driver
-          return components.rulesOf(compiler).run(request, runnable, { compiler, files: [text] }, signal)
+          return runConfirmed(request, runnable, { compiler, files: [text] }, signal)
         }
         return { run }
       }
@@ -97,7 +99,7 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
           const placed = { compiler, tree: { ...tree, view }, files: [...files, ...marks] }
           return {
             run: (signal) =>
-              rules.run(request, runnable, { ...placed, ...earlyOutput(session, request, signal) }, signal),
+              runConfirmed(request, runnable, { ...placed, ...earlyOutput(session, request, signal) }, signal),
             release,
           }
         }

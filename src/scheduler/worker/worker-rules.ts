@@ -21,6 +21,8 @@ export interface WorkerRules {
     placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early'>,
     signal: AbortSignal,
   ): Promise<RunResult>
+  /** The arguments that make the driver print its decision for a request that has passed `refusal`. */
+  dryRunArgs?(request: CompileRequest, toolchain: AnyToolchain): readonly string[] | undefined
   /** Whether a shipped toolchain has all that a request needs. By default, it does. */
   suitsCopy?(request: CompileRequest, manifest: ToolchainManifest): boolean
   /** Whether a request uses no directory of its toolchain, which can therefore be anywhere. */

@@ -1,5 +1,6 @@
 import { delimiter } from 'node:path'
 import { messageOf } from '../../../base/errors.ts'
+import { compilesCxx } from '../../../compiler/calls/call-target.ts'
 import { isShippedVariable } from '../../../compiler/calls/environment.ts'
 import {
   asked,
@@ -10,10 +11,12 @@ import {
 import { FAMILIES } from '../../../compiler/families/families.ts'
 import { sdkIn } from '../../../compiler/preprocessed/sdk.ts'
 import type { RunRequest, RunResult } from '../../../compiler/runner.ts'
+import { dryRunArgs } from '../../../compiler/toolchain/driver-decision.ts'
 import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
 import { refusalFor, refused } from '../../../scheduler/worker/worker-tool.ts'
+import { parseCommandLine } from '../calls/command-line.ts'
 import { mentionsPipe, pipedStages } from '../calls/piped-stages.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
 import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
@@ -32,6 +35,13 @@ export const CC_RULES: WorkerRules = {
     return refusalOf(request, runnable, tree)
   },
   run: compile,
+  dryRunArgs({ args, cwd }, toolchain) {
+    const { family, driver } = toolchain
+    if (family === undefined || isBackendCall(args)) return undefined
+    const isCxx = compilesCxx({ family, tool: driver, toolchain, args, cwd, env: new Map() })
+    const [source] = parseCommandLine(family, args, isCxx).sources
+    return source?.language && dryRunArgs(family, args, source.language)
+  },
   // An SDK is a directory of this machine, which a shipped toolchain cannot see.
   suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
   ignoresLocation: ({ args }) => isBackendCall(args),

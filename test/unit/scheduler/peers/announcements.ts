@@ -27,6 +27,7 @@ export function announcementOf(facts: Partial<Announcement> = {}): Announcement 
     fetchedPercent: undefined,
     listsIncludes: false,
     scansModules: false,
+    confirmsDecisions: false,
     tellsCompilers: false,
     takesTrees: true,
     user: 1000,
