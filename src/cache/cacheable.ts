@@ -1,7 +1,5 @@
 import { ACTION_PRINTED_MAX_BYTES } from '../base/cache-limits.ts'
 import type { Clock } from '../base/clock.ts'
-import { TIMESTAMP_GRANULE_MS } from '../compiler/includes/settled.ts'
-import type { ChangeTimes } from '../compiler/includes/sync-files.ts'
 
 /** Why a compile is not looked up or stored in the cache. */
 const UNCACHEABLE_REASONS = [
@@ -11,10 +9,6 @@ const UNCACHEABLE_REASONS = [
   'tells-timestamp',
   'failed',
   'prints-much',
-  /** An input changed during the compile, or too shortly before it for timestamps to rule that out. */
-  'inputs-changing',
-  /** The system clock was set during the compile, so timestamps are unreliable. */
-  'clock-set',
   /** It used `__DATE__`, and the date changed during the compile. */
   'date-changed',
 ] as const
@@ -72,32 +66,21 @@ export interface EndedCompile {
   /** Undefined when a signal ended it. */
   readonly exitCode: number | undefined
   readonly stdoutBytes: number
-  /** `copies` if the compiler read content-addressed copies, `files` if it read the user's files directly. */
-  readonly readFrom: 'copies' | 'files'
   /** Just before the inputs were scanned, and just after the compile ended. */
   readonly began: Moment
   readonly ended: Moment
-  /** The inputs' timestamps after the compile. Unused with `copies`. */
-  readonly inputs: Iterable<ChangeTimes>
 }
 
-/**
- * Why a finished compile's result must not be stored. Undefined if it may be, provided that the contents of its inputs
- * are unchanged.
- */
+/** Why a finished compile's result must not be stored, whatever became of its inputs. */
 export function whyNotStored(compile: EndedCompile): UncacheableReason | undefined {
-  const { clock, readFrom, began, ended, inputs } = compile
+  const { clock, began, ended } = compile
   const nothing = whyNothingToStore(compile)
   if (nothing !== undefined) return nothing
-  if (readFrom === 'files') {
-    if (wasSet(began, ended)) return 'clock-set'
-    for (const times of inputs) if (mayHaveChanged(times, began, ended)) return 'inputs-changing'
-  }
   if (clock.usesDate && localDate(began.wallTime) !== localDate(ended.wallTime)) return 'date-changed'
   return whyNotLookedUp(clock)
 }
 
-/** Like `whyNotStored`, for a compile that has content-addressed inputs and uses no time macros. */
+/** Like `whyNotStored`, for a compile that uses no time macros. */
 export function whyNothingToStore({
   exitCode,
   stdoutBytes,
@@ -112,31 +95,6 @@ export function localDate(wallTime: number): string {
   const [month, day] = [date.getMonth() + 1, date.getDate()].map((number) => String(number).padStart(2, '0'))
   return `${date.getFullYear()}-${month}-${day}`
 }
-
-/**
- * Whether a file may have had different contents while the compiler read it. If it was written just before the compile
- * and has the same contents afterwards, the only undetectable case is a change that was made, read and undone within
- * one tick of the file system's clock. That counts as a risk only if a tick may be a second or more.
- */
-function mayHaveChanged({ mtimeMs, ctimeMs }: ChangeTimes, began: Moment, ended: Moment): boolean {
-  const coarse = ctimeMs % COARSE_TICK_MS === 0
-  const since = coarse ? began.wallTime - TIMESTAMP_GRANULE_MS : began.wallTime + WALL_TIME_STEP_MS
-  // An mtime later than the compile was set artificially; a real change would show in the ctime.
-  return ctimeMs >= since || (mtimeMs >= since && mtimeMs <= ended.wallTime + TIMESTAMP_GRANULE_MS)
-}
-
-/** File system ticks are either whole seconds or at most 10 ms (the kernel's tick). */
-const COARSE_TICK_MS = 1_000
-/** `wallTime` has whole milliseconds, while file timestamps have fractions. */
-const WALL_TIME_STEP_MS = 1
-
-function wasSet(began: Moment, ended: Moment): boolean {
-  const passed = ended.now - began.now
-  return Math.abs(ended.wallTime - began.wallTime - passed) > CLOCK_DRIFT_MAX_MS
-}
-
-/** Clocks are slewed by up to 0.05%. This covers a ten-minute compile, with headroom. */
-const CLOCK_DRIFT_MAX_MS = 1_000
 
 /** Reads both clocks. */
 export function momentOf(clock: Clock): Moment {

@@ -30,6 +30,11 @@ export function isSameFile(a: FileMark, b: FileMark): boolean {
 export interface SyncFiles {
   /** Follows symlinks. Returns undefined if the path is absent, and `blocked` on errors such as EACCES or ELOOP. */
   stat(path: string): FileStat | 'blocked' | undefined
+  /**
+   * Describes a symlink itself, whose kind is `other`. Undefined if nothing can be reached. It serves walks from a single
+   * root, so on Windows it takes paths in the form of `amongDrives`.
+   */
+  lstat(path: string): FileStat | undefined
   /** The whole file, or undefined if it cannot be read or is larger than `maxBytes`. */
   read(path: string, maxBytes: number): Uint8Array | undefined
   /** Lists a directory. Undefined if `stat` would not reveal changes. Its names may also resolve in another case. */

@@ -12,6 +12,8 @@ import {
   statSync,
 } from 'node:fs'
 import { errnoOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/if-there.ts'
+import { fromDrives } from '../../base/windows-path.ts'
 import type { FileStat, SyncFiles } from './sync-files.ts'
 
 /**
@@ -39,6 +41,7 @@ export function systemSyncFiles(platform: NodeJS.Platform = process.platform): S
         return errnoOf(error) === 'ENOTDIR' ? undefined : 'blocked'
       }
     },
+    lstat: (path) => ifThere(() => (platform === 'win32' ? lstatAmongDrives(path) : lstatOnPosix(path))),
     read: readWhole,
     list: (folder, dev) => {
       if (platform !== 'linux' && platform !== 'darwin') return undefined
@@ -51,6 +54,33 @@ export function systemSyncFiles(platform: NodeJS.Platform = process.platform): S
       }
     },
   }
+}
+
+function lstatOnPosix(path: string): FileStat | undefined {
+  const stat = lstatSync(path, NO_THROW)
+  return stat && toFileStat(stat, stat.isSymbolicLink() ? readlinkSync(path) : undefined)
+}
+
+/** Windows resolves `..` from a link's location, so a link counts as its target, with the later of their two times. */
+function lstatAmongDrives(path: string): FileStat | undefined {
+  if (path === '/') return ROOT_OF_DRIVES
+  const native = fromDrives(path)
+  const stat = native && statOnWindows(native)
+  if (native === undefined || typeof stat !== 'object') return undefined
+  if (stat.link === undefined) return stat
+  return { ...stat, link: undefined, ctimeMs: Math.max(stat.ctimeMs, lstatSync(native).ctimeMs) }
+}
+
+/** The imaginary directory that contains Windows' drives. */
+export const ROOT_OF_DRIVES: FileStat = {
+  kind: 'folder',
+  dev: 0,
+  ino: 1,
+  size: 0,
+  mode: 0,
+  mtimeMs: 0,
+  ctimeMs: 0,
+  link: undefined,
 }
 
 /** APFS does so too. Its number is assigned at boot, but macOS always starts from it. */

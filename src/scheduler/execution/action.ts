@@ -168,6 +168,8 @@ export interface RemotePlan {
 export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'identity' | 'inputList'> | LocalReason
 
 export interface CachingPlan {
+  /** Starts the plan's `InputCheck`. Called before a program reads the user's files. */
+  watchInputs(): void
   /** Whether a result surely belongs to the action's key: its inputs may have changed while it ran. Never rejects. */
   isValid(produced: Produced, ended: Moment): Promise<boolean>
   /** Stores a result, in place of the compile cache. */

@@ -54,5 +54,5 @@ export interface ExecutorComponents {
   /** Slots for preprocessing and other short work. */
   readonly lightSlots: Pick<Slots, 'acquire' | 'used'>
   readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
-  readonly treeFiles: Pick<SyncFiles, 'stat' | 'read'>
+  readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read'>
 }

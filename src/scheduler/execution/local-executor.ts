@@ -21,10 +21,11 @@ export function localExecutor(components: ExecutorComponents): Executor {
       // At a terminal, a compiler whose diagnostics format is unknown needs the real stderr.
       const canCapture = reader.format !== undefined || !call.hello.stderrIsTerminal
       const captures = job.onResult !== undefined && !policy.cache?.remoteOnly && canCapture
-      const run = async (writing: Writing, command: Command) =>
-        job.capture?.({ launcher, writing, onResult: job.onResult }) ?? {
-          exitCode: await runCaptured(components, job, launcher, writing, command),
-        }
+      const run = async (writing: Writing, command: Command) => {
+        job.caching?.watchInputs()
+        if (job.capture) return job.capture({ launcher, writing, onResult: job.onResult })
+        return { exitCode: await runCaptured(components, job, launcher, writing, command) }
+      }
       const capture =
         captures || job.capture ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
       return runLocally(components, { ...call, launcher }, { reason, light, capture, prepareLocalRun, hintFor }, signal)

@@ -17,7 +17,7 @@ export interface CompiledInPlace extends Produced {
  */
 export async function compileInPlace(
   { runInNode, temporaryFolder }: Pick<ToolComponents, 'runInNode' | 'temporaryFolder'>,
-  { call, action, reader, comparison, listsInputs }: Job & { readonly listsInputs?: true },
+  { call, action, reader, comparison, caching, listsInputs }: Job & { readonly listsInputs?: true },
   signal: AbortSignal,
 ): Promise<CompiledInPlace | undefined> {
   const { compiler, cwd, env } = call.hello
@@ -29,6 +29,7 @@ export async function compileInPlace(
     const added = listsInputs && names.length === 1 ? [join(folder, 'inputs.d')] : []
     const { ownFormat: format = PLAIN_FORMAT } = reader
     const argv = [compiler, ...format.args, ...added.flatMap((path) => ['-MD', '-MF', path]), ...redirected.args]
+    caching?.watchInputs()
     const child = await runInNode(argv, { cwd, env, maxBytes: PRINTED_MAX_BYTES }, signal)
     if (child?.exitCode === undefined || signal.aborted) return undefined
     const { exitCode, stdout, stderr, cpuMs: costMs } = child

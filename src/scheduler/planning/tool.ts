@@ -1,4 +1,5 @@
 import type { Random } from '../../base/random.ts'
+import type { InputCheckComponents } from '../../cache/inputs/input-check.ts'
 import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
 import type { FileReader } from '../../compiler/calls/local-files.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
@@ -95,9 +96,10 @@ export type RunPart = (part: LauncherCall, plan?: Tool['plan']) => Promise<void>
 /** What the tools use of a node. */
 export interface ToolComponents
   extends Pick<
-    ExecutorComponents,
-    'clock' | 'log' | 'localSlots' | 'lightSlots' | 'pendingOutputs' | 'treeFiles' | 'nameOf' | 'privacy'
-  > {
+      ExecutorComponents,
+      'clock' | 'log' | 'localSlots' | 'lightSlots' | 'pendingOutputs' | 'treeFiles' | 'nameOf' | 'privacy'
+    >,
+    Pick<InputCheckComponents, 'folderEvents'> {
   readonly random: Random
   readonly files: FileReader
   /** The node's view of the file system. A launcher in a container or a sandbox has another. */

@@ -84,7 +84,12 @@ export class EarlyCompile {
       return this.isStored
     }
     return executor.execute(
-      { ...job, ...attempt, caching: { isValid }, policy: { ...policy, where: 'remote' } },
+      {
+        ...job,
+        ...attempt,
+        caching: { isValid, watchInputs: () => job.caching?.watchInputs() },
+        policy: { ...policy, where: 'remote' },
+      },
       this.#init.cancelled,
     )
   }

@@ -131,6 +131,7 @@ class Check {
         return { args: [...(reader.ownFormat?.args ?? []), ...args], paths }
       },
     }
+    caching?.watchInputs()
     const begun = clock.now()
     let made: ScratchResult | undefined
     let costMs: number

@@ -79,6 +79,7 @@ async function compare(
   received: CompileResult,
 ): Promise<Withheld | undefined> {
   const { comparison, caching } = job
+  caching?.watchInputs()
   const first = await compileLocally(components, job, launcher)
   if (comparison === undefined || first === undefined) return { received }
   const digest = outputsDigest(comparison, first)

@@ -3,6 +3,8 @@ import { isAbsolute, relative, resolve } from 'node:path'
 import { subjectOf } from '../../base/tool-names.ts'
 import { actionKey } from '../../cache/action-key.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
+import { InputCheck } from '../../cache/inputs/input-check.ts'
+import { joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
 import { shippedWithoutLocale } from '../../compiler/calls/environment.ts'
 import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
@@ -17,6 +19,7 @@ import { VERBATIM_READER, writeFiles } from '../../scheduler/planning/delivery.t
 import type { Planned, Untouched } from '../../scheduler/planning/tool.ts'
 import { actionOf, type PackedTree } from '../cc/plans/tree-packer.ts'
 import { pathsAbove } from '../cc/trees/frontend.ts'
+import { DATABASE_NAME } from './compilation-database.ts'
 import { type ResolvedSource, resolveSource, type TidyComponents } from './resolve-source.ts'
 import { configuredPath, requestArgs, TIDY_VARIABLES } from './tidy-action.ts'
 import { parseTidyCommand, valuesOf } from './tidy-command.ts'
@@ -158,20 +161,22 @@ function remotePlan(components: TidyComponents, toolchain: Toolchain, tree: Pack
 }
 
 function cachingPlan(components: TidyComponents, call: Call, { key, tree, database }: Scanned): CachingPlan {
-  /** When its inputs were last changed, if a second scan finds the same key and the same database. */
-  const changeTimes = async () => {
+  const check = new InputCheck(components, call.began)
+  const { cwd, compiler } = call.hello
+  const probed = pathsIn(cwd, [compiler, ...(database ? [`${database.folder}/${DATABASE_NAME}`] : [])])
+  const isUnchanged = async () => {
     const again = await scan(components, call).catch(() => undefined) // Then it is not known.
-    if (typeof again !== 'object' || again.key !== key) return undefined
+    if (typeof again !== 'object' || again.key !== key) return false
     const isSame = database === undefined || (again.database && isSameFile(again.database.stat, database.stat))
-    return isSame ? again.tree.changes() : undefined
+    return isSame === true && check.areUnchanged(joinPaths(again.tree.inputs(), { probed }))
   }
   return {
+    watchInputs: () => check.watch(joinPaths(tree.inputs(), { probed })),
     async isValid({ result, readFrom }, ended) {
       const report = decodeReport(result.outputs.get(STDOUT_NAME))
       if (readFrom === undefined || report === undefined || !isRepeatable(report)) return false
-      const inputs = readFrom === 'copies' ? [] : await changeTimes()
-      const run = { clock: tree.clocks, exitCode: 0, stdoutBytes: 0, began: call.began, ended, readFrom }
-      return inputs !== undefined && whyNotStored({ ...run, inputs }) === undefined
+      const run = { clock: tree.clocks, exitCode: 0, stdoutBytes: 0, began: call.began, ended }
+      return whyNotStored(run) === undefined && (readFrom === 'copies' || isUnchanged())
     },
   }
 }

@@ -36,7 +36,7 @@ export const CRATE_INPUTS_MAX = 32_768
 const LISTS_MAX = 4
 const LIST_NAME = 'inputs'
 /** Raise this when the rules for inputs change. It also keeps workers from computing keys of their own. */
-const REVISION = 2
+const REVISION = 3
 /** The values of these are not part of a crate's hash. */
 const LOCATIONS: readonly string[] = ['--out-dir', '--extern', '-L']
 

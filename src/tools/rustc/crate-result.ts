@@ -2,12 +2,12 @@ import { realpathSync } from 'node:fs'
 import { basename } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import { ACTION_PRINTED_MAX_BYTES } from '../../base/cache-limits.ts'
-import type { ClockUse } from '../../cache/cacheable.ts'
-import { momentOf, whyNotStored } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
+import { pathsIn } from '../../cache/inputs/input-paths.ts'
 import { renamed, rewrittenIn } from '../../cache/relocated-result.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { DiagnosticsFormat } from '../../compiler/diagnostics/format.ts'
+import type { TreeFile } from '../../compiler/trees/input-tree.ts'
 import type { Produced } from '../../scheduler/execution/action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
@@ -59,21 +59,31 @@ export function listedInputs({ call }: Crate, { sources, variables }: DepInfo): 
   ]
 }
 
+/** What a compile made, and from what. */
+interface CompiledCrate {
+  readonly result: CompileResult
+  readonly inputs: readonly CrateInput[]
+  /** The paths at which the observer saw a file. */
+  readonly seen?: ReadonlySet<string>
+  /** The files that a peer was sent. The key has these digests, or the result is not stored. */
+  readonly sent?: readonly TreeFile[]
+}
+
 /** Where to store the result of a compile that read `inputs` after missing at `looked`, or why it must not be stored. */
 export async function placeInCache(
   components: RustcComponents,
   crate: Crate,
   looked: CrateKey,
-  { result, inputs }: { readonly result: CompileResult; readonly inputs: readonly CrateInput[] },
+  { result, inputs, seen, sent = [] }: CompiledCrate,
 ): Promise<Pick<Produced, 'identity' | 'inputList'> | Obstacle> {
   const { privacy } = components
   const { targetFolder } = crate
   const contents = [...result.outputs.values(), result.stdout, result.stderr].map(asBuffer)
   const spellings = targetFolder === undefined ? [] : [targetFolder, realpathSync.native(targetFolder)]
-  const sources = asBuffer(result.outputs.get(crate.command.outputs[0]) ?? result.stdout)
+  const { sources } = parseDepInfo(result.outputs.get(crate.command.outputs[0]) ?? result.stdout)
   // A crate's hash covers the paths of its sources, even where no output spells them.
   const isBound =
-    parseDepInfo(sources).sources.some((path) => withTarget(crate, path) !== path) ||
+    sources.some((path) => withTarget(crate, path) !== path) ||
     [...new Set(spellings)].some((folder) => contents.some((bytes) => bytes.includes(folder)))
   const needed = new Set(inputs.map((input) => withoutTarget(crate, input) as CrateInput))
   if (isBound) needed.add('target:')
@@ -82,8 +92,8 @@ export async function placeInCache(
   const isCovered = new Set([...looked.inputs, ...needed]).size === looked.inputs.length
   const identity = await keyOf(components, crate, isCovered ? looked.inputs : [...needed].sort())
   const paths = namesOf(crate, inputs, 'file')
-  const examined = ['names', 'times'].flatMap((kind) => namesOf(crate, inputs, kind))
-  if (!(await isUnchanged(components, crate, paths, examined))) return { reason: 'inputs-changed' }
+  const read = [...sources.map((path) => withTarget(crate, path)), ...paths.filter((path) => seen?.has(path))]
+  if (!(await isUnchanged(components, crate, { inputs, read, sent }))) return { reason: 'inputs-changed' }
 
   const job = jobSources(crate, [...crate.origins, ...paths])
   const list = isCovered ? undefined : inputList(looked, identity)
@@ -95,30 +105,36 @@ export async function placeInCache(
   return { identity, inputList: list }
 }
 
-/** Whether the inputs, which were hashed after the compile, are older than it. */
-async function isUnchanged(
-  { clock, treeFiles, contents, toolchains }: RustcComponents,
-  { call: { began }, files, toolchain }: Crate,
-  paths: readonly string[],
-  listed: readonly string[],
-): Promise<boolean> {
-  const statsOf = (all: readonly string[]) =>
-    all.map((path) => treeFiles.stat(path)).filter((stat) => typeof stat === 'object')
-  const inputs = [...statsOf(paths).filter(({ kind }) => kind === 'file'), ...statsOf(listed)]
-  const run = {
-    clock: NO_CLOCK,
-    exitCode: 0,
-    stdoutBytes: 0,
-    readFrom: 'files',
-    began,
-    ended: momentOf(clock),
-    inputs,
-  } as const
-  if (whyNotStored(run) !== undefined || (await toolchains.ofProgram(toolchain.driver))?.id !== toolchain.id)
-    return false
-  // cargo makes hard links to dependencies, which changes their times.
-  for (const { path, digest } of files) if ((await contents.of(path))?.digest !== digest) return false
-  return true
+/** Watches the directories that are known before the compile. Most of them are written to during a build. */
+export function watchInputs({ call, command, check, files }: Crate): void {
+  const folders = [command.outDir, ...command.nativeFolders, call.env.get('OUT_DIR') ?? '.']
+  const names = [...files.map(({ path }) => path), ...folders.map((folder) => `${folder}/*`)]
+  check.watch({ files: [], probed: pathsIn(call.hello.cwd, names) })
 }
 
-const NO_CLOCK: ClockUse = { usesDate: false, usesTime: false, usesTimestamp: false }
+/** Whether the inputs, which were hashed after the compile, are still those that it read. */
+async function isUnchanged(
+  { treeFiles, contents, toolchains }: RustcComponents,
+  crate: Crate,
+  { inputs, read, sent }: Required<Pick<CompiledCrate, 'inputs' | 'sent'>> & { readonly read: readonly string[] },
+): Promise<boolean> {
+  const { call, check, files, toolchain, dependencies } = crate
+  const { cwd } = call.hello
+  if ((await toolchains.ofProgram(toolchain.driver))?.id !== toolchain.id) return false
+  for (const { path, digest } of [...files, ...sent]) if ((await contents.of(path))?.digest !== digest) return false
+  // cargo makes hard links to dependencies, which changes their ctime.
+  const crates = pathsIn(cwd, dependencies.files).map((input) => {
+    const stat = treeFiles.stat(input.path)
+    return typeof stat === 'object'
+      ? { ...input, stat: { ...stat, ctimeMs: Math.min(stat.ctimeMs, stat.mtimeMs) } }
+      : input
+  })
+  return check.areUnchanged({
+    files: [...pathsIn(cwd, read), ...crates],
+    probed: pathsIn(cwd, namesOf(crate, inputs, 'file')),
+    examined: pathsIn(
+      cwd,
+      ['names', 'times'].flatMap((kind) => namesOf(crate, inputs, kind)),
+    ),
+  })
+}

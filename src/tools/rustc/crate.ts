@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { isBelow } from '../../base/is-below.ts'
 import { namesIn } from '../../base/names-in.ts'
+import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { TreeFile } from '../../compiler/trees/input-tree.ts'
@@ -10,6 +11,7 @@ import type { RustcComponents } from './components.ts'
 import type { DepInfo } from './dep-info.ts'
 import type { Dependencies } from './dependencies.ts'
 import { findDependencies } from './dependencies.ts'
+import { findLinkerWrapper } from './linker-wrapper.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { behindRustup, standardLibrary } from './rustc-identity.ts'
 import { refusedVariable } from './variables.ts'
@@ -17,6 +19,7 @@ import { refusedVariable } from './variables.ts'
 /** One compile of a crate, with what is known of it before it runs. */
 export interface Crate {
   readonly call: Call
+  readonly check: InputCheck
   readonly command: RustcCommand
   readonly toolchain: AnyToolchain
   readonly dependencies: Dependencies
@@ -39,6 +42,8 @@ export async function findCrate(
   const variable = refusedVariable(env)
   if (variable !== undefined) return { reason: 'environment', cause: variable }
   if (command.links && observerFolder === undefined) return { reason: 'unobserved', cause: 'the linker' }
+  const wrapper = command.links ? findLinkerWrapper(call, command) : undefined
+  if (wrapper !== undefined) return { reason: 'unobserved', cause: wrapper }
   const program = behindRustup(hello.compiler, env)
   const toolchain = program === undefined ? undefined : await toolchains.ofProgram(program)
   if (toolchain === undefined) return { reason: 'other-programs', cause: hello.compiler }
@@ -57,7 +62,16 @@ export async function findCrate(
     return { reason: 'extra-input', cause: paths[files.indexOf(undefined)] }
   const infos = await Promise.all(dependencies.depFiles.map((path) => depInfos.of(path)))
   const origins = infos.flatMap((info) => info?.sources[0] ?? [])
-  return { call, command, toolchain, dependencies, files, origins, targetFolder: targetFolderOf(hello.cwd, command) }
+  return {
+    call,
+    check: new InputCheck(components, call.began),
+    command,
+    toolchain,
+    dependencies,
+    files,
+    origins,
+    targetFolder: targetFolderOf(hello.cwd, command),
+  }
 }
 
 function holdsCrates(cwd: string, searched: string): boolean {

@@ -16,7 +16,7 @@ import type { CrateInput, CrateKey } from './crate-key.ts'
 import { listedInputs, messageFormat, placeInCache, storedForm } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
-import { quietCommand, withoutNotices } from './notices.ts'
+import { announcesMetadata, keepingTimeOf, quietCommand, withoutNotices } from './notices.ts'
 import { macroVariables, observedInputs, parseLog, recordsIn } from './observation.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { clearOutputs, secretAmong, unobservedDependency } from './secrets.ts'
@@ -65,17 +65,19 @@ async function runObserved(
   const { command, toolchain, dependencies } = crate
   const { launcher } = run
   const argv = [toolchain.driver, ...launcher.hello.args]
-  const quiet = quietCommand(launcher.hello)
+  const metadata = `${command.outDir}/${command.earlyOutput}`
+  let quiet = quietCommand(launcher.hello, run.isAnnounced ? metadata : undefined)
   const runPlainly = () => launcher.become(run.isAnnounced ? quiet : argv).then(() => ({}))
   if (run.onResult === undefined) return runPlainly()
 
   const library = dependencies.macros.length > 0 ? `${observerFolder}/observe.so` : ''
   const observer = observerFolder === undefined ? [] : [`${observerFolder}/observe`, log, library]
-  const freshOutputs = watchOutputs(treeFiles, launcher.hello.cwd, outputPaths(command), clock.wallTime())
+  const since = run.isAnnounced ? crate.call.began.wallTime : clock.wallTime()
+  const freshOutputs = watchOutputs(treeFiles, launcher.hello.cwd, outputPaths(command), since)
   launcher.temporary(log)
   let unfinishedLine = Buffer.alloc(0)
   const child = await launcher.run({
-    argv: [...observer, ...argv],
+    argv: [...(run.isAnnounced ? keepingTimeOf(metadata) : []), ...observer, ...argv],
     stdout: 'send',
     stderr: 'send',
     maxBytes: PRINTED_MAX_BYTES,
@@ -85,6 +87,7 @@ async function runObserved(
         const all = Buffer.concat([unfinishedLine, bytes])
         const lines = all.subarray(0, all.length > LINE_MAX_BYTES ? all.length : all.lastIndexOf('\n') + 1)
         unfinishedLine = all.subarray(lines.length)
+        if (announcesMetadata(lines)) quiet = quietCommand(launcher.hello, metadata)
         launcher.print(stream, run.isAnnounced ? withoutNotices(lines) : lines)
       }
       launcher.flush?.(quiet)
@@ -145,7 +148,8 @@ async function store(
     : await inferredInputs(components, crate, info, outputs)
   if ('reason' in found) return found
   const result = { ...storedForm(crate, { ...child, outputs }), costMs: child.cpuMs }
-  const place = await placeInCache(components, crate, looked, { result, inputs: [...listed, ...found] })
+  const seen = new Set(accesses?.flatMap(({ found, path }) => (found === 'f' ? path : [])))
+  const place = await placeInCache(components, crate, looked, { result, inputs: [...listed, ...found], seen })
   if ('reason' in place) return place
   await onResult?.({ ...place, result, exitCode: 0, format: messageFormat(command), readFrom: 'files' })
   return undefined

@@ -11,7 +11,7 @@ import type { Packed } from '../../scheduler/remote/shipment.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findAssemblerInput, jobSources, outputPaths } from './crate.ts'
-import { listedInputs } from './crate-result.ts'
+import { listedInputs, watchInputs } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { secretAmong } from './secrets.ts'
@@ -20,6 +20,8 @@ import { keyedVariables, mayGoToWorker } from './variables.ts'
 export interface PackedCrate extends Packed {
   /** What the local rustc listed. The worker's must list the same. */
   readonly depFile: Uint8Array
+  /** The files of the tree, by the paths that rustc opens. */
+  readonly sent: readonly TreeFile[]
 }
 
 /** Makes the request for a library that loads no macro. */
@@ -27,6 +29,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const { treeFiles, privacy } = components
   const { call, command, toolchain } = crate
   const { cwd, args } = call.hello
+  watchInputs(crate)
   const depFile = await listSources(components, crate)
   if (depFile === undefined) return 'preprocess-failed'
   const info = parseDepInfo(depFile)
@@ -61,7 +64,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const early = command.earlyOutput &&
     !call.options.verify && { earlyOutput: `${command.outDir}/${command.earlyOutput}` }
   const request = { tool: 'rustc', toolchain: toolchain.id, args, cwd, env, outputs: outputPaths(command), ...early }
-  return { request, shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents }, depFile }
+  return { request, shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents }, depFile, sent: originals }
 }
 
 /** Has the local rustc expand the crate, which takes about a tenth of a compile. */

@@ -65,7 +65,7 @@ export class RemoteCrate {
     await launcher?.write(outputPaths(command)[0] ?? '', 0o666, this.#packed?.depFile ?? new Uint8Array())
     launcher?.commit()
     launcher?.print('stderr', metadataNotice(path))
-    launcher?.flush?.(quietCommand(launcher.hello))
+    launcher?.flush?.(quietCommand(launcher.hello, path))
   }
 
   async #accept(answer: RemoteResult): Promise<Accepted> {
@@ -86,9 +86,13 @@ export class RemoteCrate {
       this.#components.toolchains.partsOf(crate.toolchain).some((path) => path.endsWith('.rs'))
     )
       return 'remote-printed'
+    const { sent } = this.#packed
+    const crates = new Set(crate.dependencies.files)
+    const sources = sent.flatMap(({ path }) => (crates.has(path) ? [] : (`file:${path}` as const)))
     const place = await placeInCache(this.#components, crate, this.#looked, {
       result,
-      inputs: listedInputs(crate, info),
+      inputs: [...listedInputs(crate, info), ...sources],
+      sent,
     })
     return 'reason' in place ? { result, readFrom: undefined } : { ...place, result, readFrom: 'copies' }
   }

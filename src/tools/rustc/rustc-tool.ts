@@ -14,7 +14,7 @@ import type { Crate } from './crate.ts'
 import { findCrate, outputPaths } from './crate.ts'
 import type { CrateKey } from './crate-key.ts'
 import { findKey } from './crate-key.ts'
-import { deliveredForm, messageFormat } from './crate-result.ts'
+import { deliveredForm, messageFormat, watchInputs } from './crate-result.ts'
 import { compileCrate } from './local-run.ts'
 import { quietCommand } from './notices.ts'
 import { RemoteCrate } from './remote-crate.ts'
@@ -82,7 +82,7 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
     },
     reader: { ...VERBATIM_READER, format, ownFormat: format },
     remote: remote.plan,
-    caching: { isValid: async ({ identity }) => identity !== undefined },
+    caching: { watchInputs: () => watchInputs(crate), isValid: async ({ identity }) => identity !== undefined },
     capture: (run) =>
       compileCrate(components, crate, { ...run, looked, size, isAnnounced: remote.announced !== undefined }),
     async deliver(launcher, { result, exitCode }, note) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { sha256 } from '../../../src/base/digest.ts'
 import { Slots } from '../../../src/base/slots.ts'
+import { NO_PATHS } from '../../../src/cache/inputs/input-paths.ts'
 import { MachineLoad } from '../../../src/node/machine/machine-load.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { type AgentComponents, serveLauncher } from '../../../src/scheduler/agent/agent.ts'
@@ -203,7 +204,7 @@ function treeOf({ invocation, toolchain }: TreeJob, sizes: readonly number[]): P
     request: { toolchain: toolchain.id, args: invocation.args, cwd: FOLDER, env: [], outputs: [invocation.output] },
     shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents: () => new Uint8Array() },
     clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-    changes: () => [],
+    inputs: () => NO_PATHS,
     pathStates: () => [],
     distributable: true,
   }

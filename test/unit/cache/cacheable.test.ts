@@ -7,7 +7,6 @@ const NONE = { usesDate: false, usesTime: false, usesTimestamp: false }
 const ALL = { usesDate: true, usesTime: true, usesTimestamp: true }
 const NOON = new Date(2030, 0, 31, 12).getTime()
 const SECOND = 1_000
-const LONG_AGO = { mtimeMs: NOON - 3_600 * SECOND, ctimeMs: NOON - 3_600 * SECOND }
 
 /** A cacheable five-second compile, with the given overrides. */
 function kept(other: Partial<EndedCompile> = {}): EndedCompile {
@@ -15,19 +14,13 @@ function kept(other: Partial<EndedCompile> = {}): EndedCompile {
     clock: NONE,
     exitCode: 0,
     stdoutBytes: 0,
-    readFrom: 'files',
     began: { now: 100, wallTime: NOON },
     ended: { now: 100 + 5 * SECOND, wallTime: NOON + 5 * SECOND },
-    inputs: [LONG_AGO],
     ...other,
   }
 }
 
-test('a successful compile of unchanged files is stored', () => assert.equal(whyNotStored(kept()), undefined))
-
-test('a compile whose input was just written is stored if timestamps have sub-second precision', () => {
-  assert.equal(whyNotStored(kept({ inputs: [at(-3)] })), undefined)
-})
+test('a successful compile is stored', () => assert.equal(whyNotStored(kept()), undefined))
 
 describe('a compile is not stored', () => {
   const rows: readonly (readonly [string, Partial<EndedCompile>, ReturnType<typeof whyNotStored>])[] = [
@@ -36,33 +29,6 @@ describe('a compile is not stored', () => {
     ['that prints floods', { stdoutBytes: ACTION_PRINTED_MAX_BYTES + 1 }, 'prints-much'],
     ['that tells the time', { clock: { ...NONE, usesTime: true } }, 'tells-time'],
     ['that tells when a file changed', { clock: { ...NONE, usesTimestamp: true } }, 'tells-timestamp'],
-    ['with an input changed meanwhile', { inputs: [LONG_AGO, at(2 * SECOND)] }, 'inputs-changing'],
-    [
-      'with an input changed just before, where times are whole seconds',
-      { inputs: [at(-1 * SECOND)] },
-      'inputs-changing',
-    ],
-    ['with an input changed just after it began', { inputs: [at(3)] }, 'inputs-changing'],
-    [
-      'with an input changed and its time set back',
-      { inputs: [{ ...LONG_AGO, ctimeMs: NOON + SECOND }] },
-      'inputs-changing',
-    ],
-    [
-      'with an input changed where there is no ctime',
-      { inputs: [{ ...LONG_AGO, mtimeMs: NOON + SECOND }] },
-      'inputs-changing',
-    ],
-    [
-      'while the clock was set back',
-      { ended: { now: 100 + 5 * SECOND, wallTime: NOON - 3_600 * SECOND } },
-      'clock-set',
-    ],
-    [
-      'while the clock was set forward',
-      { ended: { now: 100 + 5 * SECOND, wallTime: NOON + 3_600 * SECOND } },
-      'clock-set',
-    ],
   ]
   for (const [name, other, why] of rows) test(name, () => assert.equal(whyNotStored(kept(other)), why))
 
@@ -77,22 +43,8 @@ describe('a compile is not stored', () => {
   })
 })
 
-describe('a compile is stored', () => {
-  const rows: readonly (readonly [string, Partial<EndedCompile>])[] = [
-    ['that read copies, whatever became of the files', { readFrom: 'copies', inputs: [at(SECOND)] }],
-    [
-      'that read copies while the clock was set',
-      { readFrom: 'copies', ended: { now: 200, wallTime: NOON + 3_600 * SECOND } },
-    ],
-    ['of files dated years ahead', { inputs: [{ ...LONG_AGO, mtimeMs: NOON + 1e11 }] }],
-    ['that tells the date', { clock: { ...NONE, usesDate: true } }],
-  ]
-  for (const [name, other] of rows) test(name, () => assert.equal(whyNotStored(kept(other)), undefined))
-})
-
-function at(afterMs: number) {
-  return { mtimeMs: NOON + afterMs, ctimeMs: NOON + afterMs }
-}
+test('a compile that uses the date is stored', () =>
+  assert.equal(whyNotStored(kept({ clock: { ...NONE, usesDate: true } })), undefined))
 
 describe('the clocks of a compile', () => {
   const used = (inFiles: typeof NONE, ...args: string[]) => {

@@ -1,3 +1,4 @@
+import { NO_PATHS } from '../../../src/cache/inputs/input-paths.ts'
 import type { PackedTree } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { REQUEST, shipmentOf } from './worker/worker-rig.ts'
 
@@ -6,7 +7,7 @@ export const TREE: PackedTree = {
   request: REQUEST,
   shipment: shipmentOf({ '/home/ada/project/main.c': 'int main(void) { return 0; }\n' }),
   clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-  changes: () => [],
+  inputs: () => NO_PATHS,
   pathStates: () => [],
   distributable: true,
 }

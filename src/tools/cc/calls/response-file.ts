@@ -24,6 +24,21 @@ export function expandResponseFiles(
   return trouble ?? (isTooLong(expansion.args) ? 'input-too-large' : expansion.args)
 }
 
+/** The paths of a call's response files, nested ones included. */
+export function responseFilesOf(
+  args: readonly string[],
+  cwd: string,
+  files: Pick<FileReader, 'read'>,
+): readonly string[] {
+  const paths: string[] = []
+  const read: FileReader['read'] = (path, maxBytes) => {
+    paths.push(path)
+    return files.read(path, maxBytes)
+  }
+  expandResponseFiles(args, cwd, { read })
+  return paths
+}
+
 type Unexpanded = Extract<LocalReason, 'response-file' | 'input-too-large'>
 
 function isTooLong(args: readonly string[]): boolean {

@@ -1,10 +1,11 @@
 import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { type InputPath, type InputPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { isDevice } from '../../../compiler/calls/file-name.ts'
 import { isArchive, readArchive } from '../../../compiler/formats/archive.ts'
 import { absolutePath } from '../../../compiler/includes/header-name.ts'
 import { type FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
-import type { ChangeTimes, SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
 import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
 import type { TreeFile } from '../../../compiler/trees/input-tree.ts'
 import { isApplesObject } from './hidden-inputs.ts'
@@ -23,7 +24,7 @@ export interface LinkInputsComponents {
 /** Files as they were at one moment. Their paths are as a program opens them, and their times are left out. */
 export interface FileSnapshot {
   readonly files: readonly TreeFile[]
-  readonly changes: readonly ChangeTimes[]
+  readonly paths: InputPaths
 }
 
 export interface InputSnapshot extends FileSnapshot {
@@ -77,7 +78,7 @@ export class LinkInputs {
     const found = await this.#closures.find({ ...query, epoch })
     if (found === undefined) return undefined
     const { answer, linker, linked } = found
-    const snapshot = this.#snapshot(found.files, linked)
+    const snapshot = this.#snapshot(found.files, [...found.missing, ...found.absentLinkers], linked)
     const [output = 'a.out', ...overriding] = answer.call.outputs
     if (snapshot === undefined || overriding.length > 0) return undefined
     const stamps = answer.programs.flatMap((path) => {
@@ -114,7 +115,7 @@ export class LinkInputs {
       sizes.reduce((sum, size) => sum + size, 0) <= LINK_LIMITS.totalMaxBytes
     if (!fits || names.some((name) => isDevice(absolutePath(cwd, name)))) return undefined
     const parts = new Map(regular.map((entry) => [entry, this.#machOPart(entry)]))
-    const snapshot = this.#snapshot(regular, parts)
+    const snapshot = this.#snapshot(regular, pathsIn(cwd, names), parts)
     if (snapshot === undefined || [...parts.values()].some((part) => (part?.kind ?? 'unknown') === 'unknown'))
       return undefined
     const folders = entries
@@ -132,7 +133,7 @@ export class LinkInputs {
 
   /** Those of the files that exist. Undefined if one cannot be read. */
   ofFiles(cwd: string, names: readonly string[]): FileSnapshot | undefined {
-    return this.#snapshot(this.#existing(cwd, names))
+    return this.#snapshot(this.#existing(cwd, names), pathsIn(cwd, names))
   }
 
   #existing(cwd: string, names: readonly string[]): readonly FileEntry[] {
@@ -143,19 +144,18 @@ export class LinkInputs {
 
   #snapshot(
     entries: readonly FileEntry[],
+    probed: readonly InputPath[],
     parts?: ReadonlyMap<FileEntry, LinkPart | MachOPart | undefined>,
   ): FileSnapshot | undefined {
     const files: TreeFile[] = []
-    const changes: ChangeTimes[] = []
     for (const entry of entries) {
       const content = this.#files.content(entry)
       if (content === undefined || entry.stat === undefined) return undefined
       const part = parts?.get(entry)
       const digest = part?.kind === 'archive' ? part.digest : content.digest
       files.push({ path: entry.path, digest, bytes: content.bytes, mtimeSeconds: 0 })
-      changes.push(entry.stat)
     }
-    return { files, changes }
+    return { files, paths: { files: entries, probed } }
   }
 
   #completeness(objects: Iterable<FileEntry>): InputSnapshot['isComplete'] {

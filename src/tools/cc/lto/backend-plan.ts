@@ -1,6 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { sha256 } from '../../../base/digest.ts'
 import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import { InputCheck } from '../../../cache/inputs/input-check.ts'
+import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { inFolder } from '../../../compiler/calls/file-name.ts'
 import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
 import { PLAIN_FORMAT } from '../../../compiler/diagnostics/format.ts'
@@ -82,6 +84,17 @@ export async function planBackend(
     at === 0 ? portable : files[at] && inputs[at - 1]?.read(files[at].digest)
   const description: ActionDescription = { ...command, compiler, tree, date: undefined, usesTimestamp: false }
   const step = { cwd, source: subject, output: subject }
+  const check = new InputCheck(components, call.began)
+  const paths = {
+    files: pathsIn(
+      cwd,
+      inputs.map(({ path }) => path),
+    ),
+    probed: [],
+  }
+  // An earlier backend of the link may have hashed a module.
+  const isUnchanged = async () =>
+    (await Promise.all(inputs.map((input) => input.isUnchanged()))).every(Boolean) && check.areUnchanged(paths)
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
@@ -107,9 +120,8 @@ export async function planBackend(
       },
     },
     caching: {
-      isValid: async ({ result, readFrom }) =>
-        !printed(result) &&
-        (readFrom === 'copies' || (await Promise.all(inputs.map((input) => input.isUnchanged()))).every(Boolean)),
+      watchInputs: () => check.watch(paths),
+      isValid: async ({ result, readFrom }) => !printed(result) && (readFrom === 'copies' || isUnchanged()),
     },
     // The inputs are gone when a sample would be checked, so only `--verify` compares it.
     comparison: { outputs: [REMOTE_OUTPUT], links: false, redirectedTo: undefined },

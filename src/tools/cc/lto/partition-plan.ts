@@ -1,6 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
 import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import { InputCheck } from '../../../cache/inputs/input-check.ts'
+import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { shippedWithoutLocale } from '../../../compiler/calls/environment.ts'
 import { inFolder } from '../../../compiler/calls/file-name.ts'
 import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
@@ -59,6 +61,8 @@ export async function planPartition(
   const description: ActionDescription = { ...command, compiler: 'lto1', tree, date: undefined, usesTimestamp: false }
   const step = { cwd, source: subject, output: subject }
   const noneIsAble = components.peers().length > 0 && ablePeers(components, toolchain).size === 0
+  const check = new InputCheck(components, call.began)
+  const paths = { files: pathsIn(cwd, [input]), probed: [] }
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
@@ -78,13 +82,17 @@ export async function planPartition(
       localReason: noneIsAble ? 'no-lto-peers' : undefined,
       retries: true,
       hedges: true,
-      cache: { lookup: 'mesh', store: 'now' },
+      cache: { lookup: 'mesh', store: 'now', checksFirst: true },
     },
     reader: readerOf(components, call, toolchain, options),
     remote: remotePlan(components, init),
     caching: {
+      watchInputs: () => check.watch(paths),
       // Diagnostics quote sources, which the key does not cover.
-      isValid: async ({ result }) => !printed(result) && (await components.ltoCompilers.digestOf(toolchain)) === lto1,
+      isValid: async ({ result, readFrom }) =>
+        !printed(result) &&
+        (readFrom === 'copies' || (await check.areUnchanged(paths))) &&
+        (await components.ltoCompilers.digestOf(toolchain)) === lto1,
     },
     // The input is gone when a sample would be checked, so only `--verify` compares it.
     comparison: { outputs: [output], links: false, redirectedTo: undefined },

@@ -146,6 +146,7 @@ function compatibleRemote(
       if (compatible === undefined) return exact.prepare?.(peer)
       if (source === undefined) {
         const begun = clock.now()
+        plan.caching?.watchInputs()
         source = await expandSource(components, call, invocation, plan.action)
         call.times.preprocessMs = clock.now() - begun
       }

@@ -19,7 +19,7 @@ import { linkObject, writeOutputs } from './delivery.ts'
 import { readerOf } from './diagnostics.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
 import { type Preprocessed, preprocess } from './preprocess.ts'
-import type { PackedTree, TreeJob } from './tree-packer.ts'
+import type { PackedTree } from './tree-packer.ts'
 
 /** Plans the compile of one translation unit. If the call also links, that happens locally on delivery. */
 export async function planCompile(
@@ -63,7 +63,7 @@ export async function planCompile(
     },
     policy,
     reader,
-    remote: remotePlan(components, call, compile.job, tree),
+    remote: remotePlan(components, call, compile, tree),
     caching: compile,
     comparison: comparisonOf(invocation, toolchain, tree),
     deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),
@@ -71,7 +71,13 @@ export async function planCompile(
 }
 
 /** Sends the input tree to peers that take it, and preprocessed source to the others. */
-function remotePlan(components: CcComponents, call: Call, job: TreeJob, tree: PackedTree | undefined): RemotePlan {
+function remotePlan(
+  components: CcComponents,
+  call: Call,
+  compile: ParsedCompile,
+  tree: PackedTree | undefined,
+): RemotePlan {
+  const { job } = compile
   const { clock, treePacker, honoursFormat } = components
   const { invocation, toolchain, format } = job
   const { peer: only } = call.options
@@ -97,6 +103,7 @@ function remotePlan(components: CcComponents, call: Call, job: TreeJob, tree: Pa
       if (takesTree(peer)) return undefined
       if (text === undefined) {
         const begun = clock.now()
+        compile.watchInputs()
         text = await preprocess(components, call, job, tree?.request.outputs)
         call.times.preprocessMs = clock.now() - begun
       }

@@ -2,6 +2,7 @@ import { sha256 } from '../../../base/digest.ts'
 import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
+import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { inFolder } from '../../../compiler/calls/file-name.ts'
 import { isElf } from '../../../compiler/formats/elf.ts'
 import type { Toolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
@@ -63,7 +64,8 @@ export async function linkAction(
     usesTimestamp: false,
     isLink: true,
   }
-  return { ...found, changes: [...found.changes, ...responses.changes], description, key: actionKey(description) }
+  const paths = joinPaths(found.paths, responses.paths, { probed: pathsIn(cwd, [compiler]) })
+  return { ...found, paths, description, key: actionKey(description) }
 }
 
 /** The key of a link that prints. Its messages depend on the locale, and on the sources that they quote. */
@@ -122,5 +124,3 @@ export function isDeliverable(
   const head = Buffer.from(outputs.get(output)?.subarray(0, 64) ?? [])
   return isExecutable && (action.machO ? isMachO(head) : isElf(head)) && outputs.size === action.outputs.length
 }
-
-export const NO_CLOCK = { usesDate: false, usesTime: false, usesTimestamp: false } as const

@@ -1,5 +1,7 @@
-import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
+import { whyNothingToStore } from '../../../cache/cacheable.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
+import { InputCheck } from '../../../cache/inputs/input-check.ts'
+import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { type LinkKeys, QUOTED_SOURCES_MAX } from '../../../cache/link-results.ts'
 import { inFolder } from '../../../compiler/calls/file-name.ts'
 import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
@@ -13,15 +15,7 @@ import type { CcComponents, LinkComponents } from '../components.ts'
 import type { LinkInvocation } from '../links/link-invocation.ts'
 import { quotedSources } from '../links/quoted-sources.ts'
 import { hasSerialLto } from '../links/serial-lto.ts'
-import {
-  isDeliverable,
-  keyWithMessages,
-  type LinkAction,
-  linkAction,
-  linkOf,
-  mayWrite,
-  NO_CLOCK,
-} from './link-action.ts'
+import { isDeliverable, keyWithMessages, type LinkAction, linkAction, linkOf, mayWrite } from './link-action.ts'
 import { linkReader } from './link-diagnostics.ts'
 import { ReportedLink } from './reported-link.ts'
 import { planTestLink } from './test-link-plan.ts'
@@ -131,6 +125,7 @@ class LinkCaching implements CachingPlan {
   readonly #links: LinkComponents
   readonly #job: LinkJob
   readonly #action: LinkAction
+  readonly #check: InputCheck
   #isComplete: Promise<boolean> | undefined
   readonly #reported: ReportedLink | undefined
   /** Set once the result has been found valid. */
@@ -148,6 +143,11 @@ class LinkCaching implements CachingPlan {
     this.#links = links
     this.#job = job
     this.#action = action
+    this.#check = new InputCheck(components, job.call.began)
+  }
+
+  watchInputs(): void {
+    this.#check.watch(this.#action.paths)
   }
 
   /** Searches the objects while the link runs. A hit needs no search: the same objects passed it before. */
@@ -156,9 +156,9 @@ class LinkCaching implements CachingPlan {
     return this.#isComplete
   }
 
-  async isValid({ result, exitCode }: Produced, ended: Moment): Promise<boolean> {
+  async isValid({ result, exitCode }: Produced): Promise<boolean> {
     const { call, link, isWorthCaching } = this.#job
-    if (exitCode !== 0) return false
+    if (whyNothingToStore({ exitCode, stdoutBytes: result.stdout.length }) !== undefined) return false
     this.#links.costs.note(inFolder(call.hello.cwd, link.output), result.costMs ?? 0)
     if (!isWorthCaching() || !isDeliverable(this.#components, call, this.#action, result) || !(await this.isComplete()))
       return false
@@ -167,7 +167,7 @@ class LinkCaching implements CachingPlan {
     const quoted = names && names.length <= QUOTED_SOURCES_MAX && this.#links.inputs.ofFiles(call.hello.cwd, names)
     if (named?.key !== this.#action.key || !quoted) return false
     const reported = this.#reported
-    const { paths, changes = [] } = reported?.report() ?? {}
+    const { paths, folders = [] } = reported?.report() ?? {}
     const now = reported === undefined ? named : paths && reported.completed(named, paths)
     if (now === undefined) return false
     // Unless the debug map's times are those that we find, too, we could not update them.
@@ -179,9 +179,10 @@ class LinkCaching implements CachingPlan {
       ...(prints && { messages: { key: keyWithMessages(now, call, quoted), quoted: names } }),
       ...(paths && { report: { key: named.key, paths } }),
     }
-    const inputs = [...now.changes, ...quoted.changes, ...changes]
-    const run = { clock: NO_CLOCK, exitCode, stdoutBytes: result.stdout.length, began: call.began, ended }
-    return whyNotStored({ ...run, readFrom: 'files', inputs }) === undefined
+    return this.#check.areUnchanged({
+      ...joinPaths(now.paths, quoted.paths),
+      examined: pathsIn(call.hello.cwd, folders),
+    })
   }
 
   /** The build has gone on by now, so it does not wait for the linker's probe. */

@@ -104,6 +104,7 @@ export async function planPrecompiledHeader(
   return {
     ...plan({ ...action, identity: { ...identity, key, description } }, { lookup: 'local', store: 'now' }),
     caching: {
+      watchInputs: compile.watchInputs.bind(compile),
       isValid: compile.isValid.bind(compile),
       store: (result, costMs) => precompiled.store(key, result, costMs, making),
     },

@@ -1,5 +1,7 @@
 import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
+import { InputCheck } from '../../../cache/inputs/input-check.ts'
+import { type InputPaths, joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import type { Layout } from '../../../cache/layout.ts'
 import { shippedEnvironment, shippedWithoutLocale } from '../../../compiler/calls/environment.ts'
 import { inFolder } from '../../../compiler/calls/file-name.ts'
@@ -18,7 +20,7 @@ import type { Untouched } from '../../../scheduler/planning/tool.ts'
 import { withDeploymentTarget } from '../calls/deployment-target.ts'
 import { isSpecialFile } from '../calls/named-files.ts'
 import { namedSources } from '../calls/named-sources.ts'
-import { expandResponseFiles } from '../calls/response-file.ts'
+import { expandResponseFiles, responseFilesOf } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { localOnlyArguments } from '../trees/tree-arguments.ts'
 import type { Look } from '../trees/tree-builder.ts'
@@ -39,6 +41,7 @@ export interface ParsedCompileInit {
 export class ParsedCompile {
   readonly #components: CcComponents
   readonly #init: ParsedCompileInit
+  readonly #check: InputCheck
   /** What its input tree or its preprocessed source is made from. */
   readonly job: TreeJob
   /** Whether a scan found a pipe or a device among its headers. */
@@ -52,6 +55,7 @@ export class ParsedCompile {
     const shippedEnv = format === undefined ? shippedEnvironment(env) : shippedWithoutLocale(env)
     this.#components = components
     this.#init = init
+    this.#check = new InputCheck(components, call.began)
     const onBlocked = (path: string) => {
       this.includesSpecialFile ||= isSpecialFile(components.files, hello.cwd, path)
     }
@@ -104,6 +108,16 @@ export class ParsedCompile {
     return { ...action, identity: { key, description, site: tree.site, layout } }
   }
 
+  watchInputs(): void {
+    if (this.#scanned !== undefined) this.#check.watch(this.#inputsOf(this.#scanned.tree))
+  }
+
+  #inputsOf(tree: PackedTree): InputPaths {
+    const { compiler, args, cwd } = this.#init.call.hello
+    const named = [compiler, ...responseFilesOf(args, cwd, this.#components.files)]
+    return joinPaths(tree.inputs(), { probed: pathsIn(cwd, named) })
+  }
+
   /**
    * Whether the compiler surely read what the key of the last `action` describes. Never rejects. It takes a scan before the compile,
    * to notice a header that disappears, and one right after it: a later one left a sixth of redis' results unprovable.
@@ -115,7 +129,6 @@ export class ParsedCompile {
     // If the module declaration was skipped by `#if`, the supposed output may have been an input.
     if (tree.request.outputs.some((path) => isModuleInterface(path) && !result.outputs.has(path))) return false
     if (spellsRandomName(tree)) return false
-    const inputs = readFrom === 'copies' ? [] : await this.#changeTimes(key, readUntil).catch(() => undefined) // Then it is not known.
     const run = {
       clock: tree.clocks,
       exitCode: 0,
@@ -123,15 +136,16 @@ export class ParsedCompile {
       began: this.#init.call.began,
       ended,
     }
-    return inputs !== undefined && whyNotStored({ ...run, readFrom, inputs }) === undefined
+    if (whyNotStored(run) !== undefined) return false
+    return readFrom === 'copies' || this.#isUnchanged(key, readUntil).catch(() => false) // Then it is not known.
   }
 
-  /** When its inputs were last changed, if the call still has this key: a new header may shadow one that it read. */
-  async #changeTimes(key: string, after: number | undefined): Promise<ReturnType<PackedTree['changes']>> {
+  async #isUnchanged(key: string, after: number | undefined): Promise<boolean> {
     // The launcher may have exited by now. Its view of the files was compared before the compile.
     const tree = (await this.#meansTheSame()) ? await this.#pack({ after }) : undefined
     const description: ActionDescription | undefined = tree && actionOf(tree, this.#init.call.began)
-    return description && actionKey(description) === key ? tree?.changes() : undefined
+    if (tree === undefined || description === undefined || actionKey(description) !== key) return false
+    return this.#check.areUnchanged(this.#inputsOf(tree))
   }
 
   /** Whether the compiler and the contents of the call's `@file`s are still the same. */

@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path'
 import { sha256 } from '../../../base/digest.ts'
 import { actionKey } from '../../../cache/action-key.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
-import type { ChangeTimes } from '../../../compiler/includes/sync-files.ts'
+import { joinPaths } from '../../../cache/inputs/input-paths.ts'
 import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
 import type { CcComponents, LinkComponents } from '../components.ts'
 import { withObjectTimes } from '../links/mach-o/debug-map.ts'
@@ -45,9 +45,9 @@ export class ReportedLink {
 
   /**
    * The paths that the link has read or tried. Undefined unless it reported them, and wrote only its output. A library that
-   * it read but that does not exist is an install name, unless its directory has changed: `changes` has those times.
+   * it read but that does not exist is an install name, unless its directory has changed: `folders` lists those.
    */
-  report(): { readonly paths: readonly string[]; readonly changes: readonly ChangeTimes[] } | undefined {
+  report(): { readonly paths: readonly string[]; readonly folders: readonly string[] } | undefined {
     const bytes = this.#components.treeFiles.read(this.path, REPORT_MAX_BYTES)
     const report = bytes && parseDependencyInfo(bytes)
     if (report?.outputs.length !== 1) return undefined
@@ -59,8 +59,7 @@ export class ReportedLink {
     const { treeFiles } = this.#components
     const libraries = read.filter((path) => LIBRARY.test(path)).map((path) => resolve(this.#cwd, path))
     const folders = new Set(libraries.filter((path) => treeFiles.stat(path) === undefined).map(dirname))
-    const changes = [...folders].map((folder) => treeFiles.stat(folder)).filter((stat) => typeof stat === 'object')
-    return { paths: [...new Set([...read, ...report.missing])].sort(), changes }
+    return { paths: [...new Set([...read, ...report.missing])].sort(), folders: [...folders] }
   }
 
   /** The action with the files that are at `paths` now. */
@@ -77,7 +76,7 @@ export class ReportedLink {
     return {
       ...named,
       files,
-      changes: [...named.changes, ...found.changes],
+      paths: joinPaths(named.paths, found.paths),
       isComplete: async () => (await named.isComplete()) && found.isComplete(),
       description,
       key: actionKey(description),

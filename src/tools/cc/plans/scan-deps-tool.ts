@@ -72,6 +72,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     subject: hello.tool,
     reader: readerWithUnknownFormat(call),
     caching: {
+      watchInputs: () => caching.watchInputs(),
       isValid: async (produced, ended) => (await caching.isValid(produced, ended)) && readOnlyInputs(produced),
     },
   }

@@ -1,6 +1,7 @@
 import { sha256 } from '../../../base/digest.ts'
 import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
-import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
+import { whyNothingToStore } from '../../../cache/cacheable.ts'
+import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { namelessObject } from '../../../cache/renamed-result.ts'
 import { inFolder } from '../../../compiler/calls/file-name.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../../../compiler/calls/random-names.ts'
@@ -14,7 +15,7 @@ import type { CcComponents, LinkComponents } from '../components.ts'
 import type { LinkInvocation } from '../links/link-invocation.ts'
 import { quotesSource } from '../links/quoted-sources.ts'
 import { readerWithUnknownFormat } from './diagnostics.ts'
-import { isDeliverable, type LinkAction, linkAction, mayWrite, NO_CLOCK, withMessages } from './link-action.ts'
+import { isDeliverable, type LinkAction, linkAction, mayWrite, withMessages } from './link-action.ts'
 
 /** Plans the link of a configure test whose object was compiled separately, as in CMake. Undefined if it is not cached. */
 export async function planTestLink(
@@ -37,14 +38,15 @@ export async function planTestLink(
   const before = await identify()
   if (before?.action.outputs.length !== 1 || !mayWrite(components, cwd, [output])) return undefined
   const { action, description, key } = before
+  const check = new InputCheck(components, call.began)
 
-  async function isValid({ result, exitCode }: Produced, ended: Moment): Promise<boolean> {
+  async function isValid({ result, exitCode }: Produced): Promise<boolean> {
+    if (whyNothingToStore({ exitCode: 0, stdoutBytes: result.stdout.length }) !== undefined) return false
     if (quotesSource(result.stderr) || (exitCode === 0 && !isDeliverable(components, call, action, result)))
       return false
     const present = await components.toolchains.byDriver(call.hello.compiler)
     const now = present?.id === toolchain.id && (await action.isComplete()) ? await identify() : undefined
-    const run = { clock: NO_CLOCK, exitCode: 0, stdoutBytes: result.stdout.length, began: call.began, ended }
-    return now?.key === key && whyNotStored({ ...run, readFrom: 'files', inputs: now.action.changes }) === undefined
+    return now?.key === key && check.areUnchanged(now.action.paths)
   }
 
   return {
@@ -67,7 +69,10 @@ export async function planTestLink(
     },
     // The key has the locale, so the messages are valid as they are.
     reader: { ...readerWithUnknownFormat(call), isCommon: async () => true },
-    caching: { isValid: (...ended) => isValid(...ended).catch(() => false) }, // Then it is not known.
+    caching: {
+      watchInputs: () => check.watch(action.paths),
+      isValid: (produced) => isValid(produced).catch(() => false), // Then it is not known.
+    },
     deliver: (...delivery) => writeFiles(components, () => 0o777, ...delivery),
   }
 }

@@ -4,6 +4,7 @@ import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../
 import type { PathState } from '../../../base/path-states.ts'
 import type { ActionDescription } from '../../../cache/action-key.ts'
 import { type ClockUse, clockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
+import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import { type Layout, layoutOf } from '../../../cache/layout.ts'
 import type { SharingCure } from '../../../cache/miss-reason.ts'
 import type { PrecompiledHeaders } from '../../../cache/precompiled-headers.ts'
@@ -12,7 +13,6 @@ import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import { isModuleInterface } from '../../../compiler/calls/module-map.ts'
 import type { RandomNames } from '../../../compiler/calls/random-names.ts'
 import { type DiagnosticsFormat, formatName } from '../../../compiler/diagnostics/format.ts'
-import type { ChangeTimes } from '../../../compiler/includes/sync-files.ts'
 import { movableRoot, recordsNamesLiterally } from '../../../compiler/movable.ts'
 import type { Site } from '../../../compiler/moved-dependencies.ts'
 import { isOfMachine } from '../../../compiler/shown-paths.ts'
@@ -44,8 +44,7 @@ export interface TreePackerComponents {
 export interface PackedTree extends Packed {
   readonly shipment: TreeShipment
   readonly clocks: ClockUse
-  /** When its files were last changed, as of the latest scan. Undefined if one is gone. */
-  readonly changes: () => readonly ChangeTimes[] | undefined
+  readonly inputs: () => InputPaths
   /** Every path that the latest scan examined. */
   readonly pathStates: () => readonly PathState[]
   /** False if a peer would write its own time or time zone into the object. */
@@ -166,7 +165,7 @@ export class TreePacker {
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
       cure: (earlierCwd) => sharingCure(question, earlierCwd),
-      changes: built.changes,
+      inputs: built.inputs,
       pathStates: built.pathStates,
       distributable: timeVariables !== undefined && !clocks.usesTimestamp,
     }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import type { PathState } from '../../../base/path-states.ts'
+import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../../../compiler/calls/source-language.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
@@ -10,7 +11,7 @@ import { ModuleInputs, STANDARD_HEADER_UNIT } from '../../../compiler/includes/m
 import { type PrecompiledSource, PrecompiledSources } from '../../../compiler/includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../../../compiler/includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../../../compiler/includes/saved-memory.ts'
-import type { ChangeTimes, SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
 import type { FileNaming } from '../../../compiler/movable.ts'
 import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
@@ -70,8 +71,8 @@ export type BuiltTree =
       readonly tree: InputTree
       /** The content of `tree.files[index]`; undefined if it no longer matches its digest. */
       bytes(index: number): Uint8Array | undefined
-      /** The last observed change times of the tree's files; undefined if one has been removed. */
-      changes(): readonly ChangeTimes[] | undefined
+      /** The paths that a compiler opens or tries. */
+      inputs(): InputPaths
       /** The last observed state of every path that the tree was derived from. */
       pathStates(): readonly PathState[]
       /** The paths by which the compiler may open the files, including `..` and symlinks. */
@@ -309,15 +310,15 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem } = closure
     const uses = { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem }
     const bytes = (index: number) => this.#bytes(tree, index)
-    const changes = () => {
-      const stats = files.flatMap(({ stat }) => stat ?? [])
-      return stats.length === files.length ? stats : undefined
-    }
     const from = { entries: [...found.entries, ...notThere, ...linked.absentLinkers], folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
     const pathStates = () => foundPathStates({ ...from, folders: [...folders, ...searched] })
+    const inputs = () => {
+      const read = new Set(files)
+      return { files, probed: from.entries.filter((entry) => !read.has(entry)) }
+    }
     const openedPaths = () => included.files.map(({ path }) => path)
-    const built = { kind: 'tree', tree, bytes, changes, pathStates, openedPaths, ...uses } as const
+    const built = { kind: 'tree', tree, bytes, inputs, pathStates, openedPaths, ...uses } as const
     return closure.listsFolder ? { built } : { built, found: from }
   }
 

@@ -2,7 +2,8 @@ import { amongDrives, fromDrives, isOnDrive } from '../../../base/windows-path.t
 import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
 import { ADDS_FOLDERS } from '../../../compiler/includes/default-search-path.ts'
-import type { FileStat, SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import { ROOT_OF_DRIVES } from '../../../compiler/includes/system-sync-files.ts'
 import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
 import { createTreeBuilder, type TreeBuilder, type TreeBuilderComponents, type TreeMemory } from './tree-builder.ts'
 
@@ -59,10 +60,11 @@ const FOLDER_VARIABLES: ReadonlySet<string> = new Set([...ADDS_FOLDERS, 'COMPILE
  * Presents all drives under one root. Paths that Windows may treat as another file, and files without a unique ID, are
  * reported as blocked.
  */
-export function filesAmongDrives({ stat, read }: SyncFiles): SyncFiles {
+export function filesAmongDrives({ stat, lstat, read }: SyncFiles): SyncFiles {
   return {
+    lstat,
     stat: (path) => {
-      if (path === '/') return ROOT
+      if (path === '/') return ROOT_OF_DRIVES
       const native = fromDrives(path)
       const found = native === undefined ? 'blocked' : stat(native)
       if (typeof found !== 'object') return found
@@ -80,8 +82,6 @@ export function filesAmongDrives({ stat, read }: SyncFiles): SyncFiles {
 
 /** The file ID reported on file systems whose real IDs do not fit. */
 const NO_ID = 2 ** 48 - 1
-
-const ROOT: FileStat = { kind: 'folder', dev: 0, ino: 1, size: 0, mode: 0, mtimeMs: 0, ctimeMs: 0, link: undefined }
 
 /** Windows compilers may not support `/dev/null`, so queries read from a closed stdin instead. */
 function processesAmongDrives({ ask }: ToolchainProcesses): ToolchainProcesses {

@@ -7,7 +7,7 @@ function lacks(names: readonly string[], name: string): boolean {
   const stat = { kind: 'folder', dev: 1, ino: 1, size: 0, mode: 0, mtimeMs: 0, ctimeMs: 0, link: undefined } as const
   const cache = new FolderCache({
     clock: new SimClock(),
-    files: { stat: () => stat, read: () => undefined, list: () => names },
+    files: { lstat: () => undefined, stat: () => stat, read: () => undefined, list: () => names },
   })
   return Array.from({ length: 32 }, () => cache.lacks(cache.folder('/sdk'), name, 1)).includes(true)
 }

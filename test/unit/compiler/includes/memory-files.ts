@@ -101,6 +101,12 @@ export class MemoryFiles implements SyncFiles {
     return { kind, dev: 1, ino, size, mode: 0o644, mtimeMs, ctimeMs, link: this.#linkAt(path) }
   }
 
+  /** Links have no times here, so this follows them. */
+  lstat(path: string): FileStat | undefined {
+    const stat = this.stat(path)
+    return typeof stat === 'object' ? stat : undefined
+  }
+
   read(path: string, maxBytes: number): Uint8Array | undefined {
     this.calls.read += 1
     const inode = this.#find(path)

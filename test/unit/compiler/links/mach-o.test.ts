@@ -90,7 +90,7 @@ describe("a Mach-O linker's command", () => {
   })
 
   test('is refused with a variable that makes the linker write a log or other bytes', async () => {
-    const files = { stat: () => undefined, read: () => undefined, list: () => undefined }
+    const files = { lstat: () => undefined, stat: () => undefined, read: () => undefined, list: () => undefined }
     const linkers = new MachOLinkers({ files, processes: { ask: async () => undefined } })
     for (const name of ['LD_TRACE_FILE', 'RC_UUID_SALT']) {
       const query = { compiler: 'cc', args: [], cwd: '/', env: new Map([[name, '1']]) }

@@ -5,9 +5,9 @@ import { systemClock } from '../../../../src/base/clock.ts'
 import type { CompileCache, LookupOptions } from '../../../../src/cache/compile-cache.ts'
 import type { CompileResult, StoredOutputs } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
+import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
-import type { MemoryFiles } from '../../compiler/includes/memory-files.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { type AgentWorld, agentBench, BOX, COMPILE, compiled, PI, preprocessed, refusal } from './agent-rig.ts'
 import { FakeLauncher, printedLocal } from './fake-launcher.ts'
@@ -57,7 +57,14 @@ function memoryCache(known?: CompileResult, from?: PeerId) {
 
 function treeOf(text = 'int main(void) { return 0; }\n') {
   const shipment = shipmentOf({ [`${CWD}/main.c`]: text })
-  return { request: REQUEST, shipment, clocks: NO_CLOCKS, changes: () => [], pathStates: () => [], distributable: true }
+  return {
+    request: REQUEST,
+    shipment,
+    clocks: NO_CLOCKS,
+    inputs: () => NO_PATHS,
+    pathStates: () => [],
+    distributable: true,
+  }
 }
 
 /** main.o as a file of the cache, and what it was told. */
@@ -224,18 +231,15 @@ test('what failed elsewhere is not kept, and those who wait for it are let go', 
 })
 
 /** When main.c was last changed. */
-function changesOf(files: MemoryFiles) {
-  const stat = files.stat(`${CWD}/main.c`)
-  return typeof stat === 'object' ? [stat] : undefined
-}
-
 /** A compile that has to run here, over files that were at rest long before. */
 function alone(options: { readonly objectTime?: 'fresh' | 'stale'; readonly changes?: boolean } = {}) {
   const { objectTime = 'fresh', changes = false } = options
   const cache = memoryCache()
   const agent = agentBench({ peers: [], cache })
   const { treeFiles: files } = agent
-  Object.assign(agent.components.treePacker, { pack: async () => ({ ...treeOf(), changes: () => changesOf(files) }) })
+  Object.assign(agent.components.treePacker, {
+    pack: async () => ({ ...treeOf(), inputs: () => ({ files: pathsIn(CWD, ['main.c']), probed: [] }) }),
+  })
   const now = systemClock.wallTime()
   files.now = now - 60_000
   files.write(`${CWD}/main.c`, 'int main(void) { return 0; }\n')

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CompileResult } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
+import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import { SimClock } from '../../../sim/clock.ts'
@@ -24,7 +25,7 @@ function treeOf(text = 'int main(void) { return 0; }\n') {
     request: { ...REQUEST, outputs: ['conftest'] },
     shipment,
     clocks: NO_CLOCKS,
-    changes: () => [],
+    inputs: () => NO_PATHS,
     pathStates: () => [],
     distributable: true,
   }
@@ -85,13 +86,10 @@ async function unknown(trees = [treeOf(), treeOf()]) {
   await clock.run(BETWEEN_SECONDS_MS)
   const agent = agentBench({ tree: treeOf(), cache, compileOn: nobodyCompiles, clock })
   const { treeFiles: files } = agent
-  const changes = () => {
-    const stat = files.stat(`${CWD}/conftest.c`)
-    return typeof stat === 'object' ? [stat] : undefined
-  }
+  const inputs = () => ({ files: pathsIn(CWD, ['conftest.c']), probed: [] })
   const packLocalOnly = async () => {
     const tree = trees.shift()
-    return tree && { ...tree, changes }
+    return tree && { ...tree, inputs }
   }
   Object.assign(agent.components.treePacker, { packLocalOnly })
   const now = clock.wallTime()

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CompileResult } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
+import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import type { ChildRequest, ChildResult } from '../../../../src/scheduler/calls/launcher-connection.ts'
 import type { RemoteResult } from '../../../../src/scheduler/remote/remote-result.ts'
 import type { RemoteRequest } from '../../../../src/scheduler/remote/shipment.ts'
@@ -29,7 +30,7 @@ function bench(world: AgentWorld = { peers: [] }) {
     request: { ...REQUEST, args, outputs: [output] },
     shipment: shipmentOf({ [`${hello.cwd}/${source}`]: source }),
     clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-    changes: () => [],
+    inputs: () => NO_PATHS,
     pathStates: () => [],
     distributable: true,
   })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { agentBench, COMPILE } from './agent-rig.ts'
 import { FakeLauncher } from './fake-launcher.ts'
@@ -11,7 +12,7 @@ const TREE = {
   request: REQUEST,
   shipment: shipmentOf({ '/home/ada/project/main.c': 'int main(void) { return 0; }\n' }),
   clocks: CLOCKS,
-  changes: () => [],
+  inputs: () => NO_PATHS,
   pathStates: () => ['f 1 7 /home/ada/project/main.c', '-/usr/include/main.c'],
   distributable: true,
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
+import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import { callOf } from '../../../../src/scheduler/calls/call.ts'
 import type { CalledWith } from '../../../../src/scheduler/calls/job-log.ts'
 import { MARKER_NAME, misspeltMarkers } from '../../../../src/scheduler/privacy/marker.ts'
@@ -30,7 +31,7 @@ const TREE = {
   request: REQUEST,
   shipment: shipmentOf({ [`${PROJECT}/main.c`]: 'int a;', [`${SECRET}/include/deep/x.h`]: 'int b;' }),
   clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-  changes: () => [],
+  inputs: () => NO_PATHS,
   pathStates: () => [],
   distributable: true,
 }

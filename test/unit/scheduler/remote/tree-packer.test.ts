@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { TOOLCHAIN_FRESH_MS } from '../../../../src/base/limits.ts'
+import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import type { Toolchain, ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { InputTree } from '../../../../src/compiler/trees/input-tree.ts'
 import { actionOf, TreePacker } from '../../../../src/tools/cc/plans/tree-packer.ts'
@@ -76,7 +77,7 @@ async function packed(
     kind: 'tree',
     tree,
     bytes: () => undefined,
-    changes: () => [],
+    inputs: () => NO_PATHS,
     pathStates: () => [],
     ...uses,
   }

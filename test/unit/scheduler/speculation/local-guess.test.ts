@@ -44,7 +44,11 @@ for (const [story, rule, isValid, isUsed] of [
       compileInPlace: async () => produced,
       buildFiles: { realPath: (path: string) => path },
     }
-    const result = await guessLocally(own, { ...job, caching: { isValid: async () => isValid } }, signal)
+    const result = await guessLocally(
+      own,
+      { ...job, caching: { watchInputs: () => {}, isValid: async () => isValid } },
+      signal,
+    )
     assert.deepEqual([result === produced, components.localSlots.used], [isUsed, 0])
   })
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
+import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import { type AgentComponents, serveLauncher } from '../../../../src/scheduler/agent/agent.ts'
 import { createExecutor } from '../../../../src/scheduler/execution/executors.ts'
 import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
@@ -89,7 +90,7 @@ function project({
       request: { toolchain: toolchain.id, args: invocation.args, cwd: FOLDER, env: [], outputs: [invocation.output] },
       shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents: () => new Uint8Array() },
       clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-      changes: () => [],
+      inputs: () => NO_PATHS,
       pathStates: () => [],
       distributable: true,
     }

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../../src/base/clock.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
 import type { Random } from '../../../../src/base/random.ts'
+import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import type { ScratchCompile } from '../../../../src/compiler/scratch-compile.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
@@ -161,11 +162,12 @@ export class CheckedClient {
 
   #pack({ invocation }: TreeJob): PackedTree {
     const { text = invocation.source, at = 1 } = this.edits.get(invocation.source) ?? {}
+    const stat = { kind: 'file', dev: 1, ino: 1, size: 0, mode: 0, mtimeMs: at, ctimeMs: at, link: undefined } as const
     return {
       request: { toolchain: GCC.id, cwd: PROJECT, env: [], ...treeArguments(invocation) },
       shipment: shipmentOf({ [`${PROJECT}/${invocation.source}`]: text }),
       clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-      changes: () => [{ mtimeMs: at, ctimeMs: at }],
+      inputs: () => ({ files: pathsIn('/', [invocation.source]).map((input) => ({ ...input, stat })), probed: [] }),
       pathStates: () => [],
       distributable: true,
     }

@@ -29,6 +29,7 @@ function drives(files: Readonly<Record<string, string>>) {
     drives: undefined,
     clock: { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() },
     files: {
+      lstat: () => undefined,
       stat: (path) => memory.stat(place(path)),
       read: (path, maxBytes) => memory.read(place(path), maxBytes),
       list: () => undefined,

@@ -1,0 +1,132 @@
+import type { Clock } from '../../base/clock.ts'
+import { TIMESTAMP_GRANULE_MS } from '../../compiler/includes/settled.ts'
+import type { ChangeTimes, FileStat, SyncFiles } from '../../compiler/includes/sync-files.ts'
+import { type Moment, momentOf } from '../cacheable.ts'
+import type { FolderEvents } from './folder-events.ts'
+import type { InputPath, InputPaths } from './input-paths.ts'
+import { PathWalk, type Reached } from './path-walk.ts'
+
+export interface InputCheckComponents {
+  readonly clock: Clock
+  readonly treeFiles: Pick<SyncFiles, 'lstat'>
+  /** Undefined where the system does not report changes at once. */
+  readonly folderEvents?: Pick<FolderEvents, 'watch' | 'isWatchedSince' | 'anyChanged'> | undefined
+}
+
+/**
+ * A result belongs to exactly what the compiler read. So whenever a program reads the user's own files, its tool computes
+ * the key again afterwards, and this check proves that every input path led to the same thing all the while.
+ *
+ * Writing, creating and renaming a file or symlink all set its ctime. That leaves two cases in a directory that the build
+ * writes to: a name that existed only for a while, and a subdirectory that is written to as well. The directory's events
+ * decide those. Without events, only the states before and after can be compared.
+ */
+export class InputCheck {
+  readonly #components: InputCheckComponents
+  readonly #began: Moment
+  /** The directories on the way to the inputs, by real path, before the program started. */
+  readonly #before = new Map<string, FileStat>()
+  #watchedAt: number | undefined
+
+  constructor(components: InputCheckComponents, began: Moment) {
+    this.#components = components
+    this.#began = began
+  }
+
+  /** Call this before a program reads the inputs, with those that are known by then. Later calls do nothing. */
+  watch({ files, probed }: InputPaths): void {
+    if (this.#watchedAt !== undefined) return
+    const { clock, treeFiles, folderEvents } = this.#components
+    const walk = new PathWalk(treeFiles, (folder, _name, found) => {
+      if (found?.stat.kind === 'folder') this.#before.set(found.path, found.stat)
+      // Every compile writes to /tmp many times, so that is watched only if something is looked up in it.
+      if (found === undefined || (folder.stat.mode & STICKY) === 0) folderEvents?.watch(folder)
+    })
+    const parents = new Set([files, probed].flatMap((inputs) => inputs.map(({ folder }) => folder.path)))
+    for (const path of parents) {
+      const folder = walk.resolve(path)
+      if (folder?.stat.kind === 'folder') folderEvents?.watch(folder)
+    }
+    for (const input of files) if (!isPlainFile(input)) walk.resolve(input.path)
+    for (const input of probed) if (!isKnownAbsent(input)) walk.resolve(input.path)
+    this.#watchedAt = clock.now()
+  }
+
+  /** Whether nothing about the inputs has changed since the call began. Compute the key first. */
+  async areUnchanged({ files, probed, examined = [] }: InputPaths): Promise<boolean> {
+    const { clock, treeFiles, folderEvents } = this.#components
+    const ended = momentOf(clock)
+    const isRecent = (times: ChangeTimes) => mayHaveChanged(times, this.#began, ended)
+    const doubtful: string[] = []
+    let hasChanged = wasClockSet(this.#began, ended)
+    const checkEntry = (folder: Reached, name: string, found?: Reached) => {
+      if (found !== undefined && !isRecent(found.stat)) return
+      if (found !== undefined && found.stat.kind !== 'folder') hasChanged = true
+      if (!isRecent(folder.stat)) return
+      const isWatched = this.#watchedAt !== undefined && folderEvents?.isWatchedSince(folder, this.#watchedAt)
+      if (isWatched) doubtful.push(`${folder.path}/${name}`)
+      if (found === undefined) return
+      const before = this.#before.get(found.path)
+      const isSame = before?.ino === found.stat.ino && before.dev === found.stat.dev
+      hasChanged ||= isWatched ? before !== undefined && !isSame : !isSame || wasRenamedLast(found.stat)
+    }
+    const walk = new PathWalk(treeFiles, checkEntry)
+    for (const input of files) {
+      const stat = isPlainFile(input) ? walk.resolve(input.folder.path) && input.stat : walk.resolve(input.path)?.stat
+      if (stat === undefined || isRecent(stat)) return false
+    }
+    for (const input of probed) {
+      const parent = walk.resolve(input.folder.path)
+      if (parent === undefined) continue
+      if (isKnownAbsent(input)) checkEntry(parent, input.name)
+      else walk.resolve(input.path)
+    }
+    for (const { path } of examined) {
+      const found = walk.resolve(path)
+      if (found !== undefined && isRecent(found.stat)) return false
+    }
+    if (hasChanged) return false
+    return doubtful.length === 0 || !(await folderEvents?.anyChanged(doubtful, this.#began.now))
+  }
+}
+
+const STICKY = 0o1000
+
+function isPlainFile({ stat }: InputPath): boolean {
+  return stat !== undefined && stat.link === undefined
+}
+
+/** A scanner also calls a dangling symlink absent, but a listing does not. */
+function isKnownAbsent({ listedAt, folder }: InputPath): boolean {
+  return listedAt !== undefined && listedAt === folder.changes
+}
+
+/** A new entry sets both of a directory's times. Renaming the directory sets only its ctime. */
+function wasRenamedLast({ mtimeMs, ctimeMs }: ChangeTimes): boolean {
+  return ctimeMs - mtimeMs > WALL_TIME_STEP_MS
+}
+
+/**
+ * Whether a file may have had different contents while the compiler read it. If it was written just before the compile
+ * and has the same contents afterwards, the only undetectable case is a change that was made, read and undone within
+ * one tick of the file system's clock. That counts as a risk only if a tick may be a second or more.
+ */
+function mayHaveChanged({ mtimeMs, ctimeMs }: ChangeTimes, began: Moment, ended: Moment): boolean {
+  const coarse = ctimeMs % COARSE_TICK_MS === 0
+  const since = coarse ? began.wallTime - TIMESTAMP_GRANULE_MS : began.wallTime + WALL_TIME_STEP_MS
+  // An mtime later than the compile was set artificially; a real change would show in the ctime.
+  return ctimeMs >= since || (mtimeMs >= since && mtimeMs <= ended.wallTime + TIMESTAMP_GRANULE_MS)
+}
+
+/** File system ticks are either whole seconds or at most 10 ms (the kernel's tick). */
+const COARSE_TICK_MS = 1_000
+/** `wallTime` has whole milliseconds, while file timestamps have fractions. */
+const WALL_TIME_STEP_MS = 1
+
+function wasClockSet(began: Moment, ended: Moment): boolean {
+  const passed = ended.now - began.now
+  return Math.abs(ended.wallTime - began.wallTime - passed) > CLOCK_DRIFT_MAX_MS
+}
+
+/** Clocks are slewed by up to 0.05%. This covers a ten-minute compile, with headroom. */
+const CLOCK_DRIFT_MAX_MS = 1_000

@@ -1,0 +1,41 @@
+import { amongDrives, isOnDrive } from '../../base/windows-path.ts'
+import { absolutePath, folderOf } from '../../compiler/includes/header-name.ts'
+import type { FileStat } from '../../compiler/includes/sync-files.ts'
+
+/** The paths that a result depends on, spelled as the program uses them. */
+export interface InputPaths {
+  /** The files that it reads. One that is gone has changed. */
+  readonly files: readonly InputPath[]
+  /** The paths that it looks up, where there may be nothing. */
+  readonly probed: readonly InputPath[]
+  /** The paths whose times or directory entries it reads. */
+  readonly examined?: readonly InputPath[]
+}
+
+/** A scanner's `FileEntry` fits this type. Its optional fields spare a system call, and must be from after the run. */
+export interface InputPath {
+  readonly path: string
+  readonly folder: { readonly path: string; readonly changes?: number }
+  readonly name: string
+  readonly stat?: FileStat | undefined
+  /** Equal to the directory's `changes` if its listing lacks this name. */
+  readonly listedAt?: number
+}
+
+export const NO_PATHS: InputPaths = { files: [], probed: [] }
+
+/** The paths for names that are relative to `cwd`. */
+export function pathsIn(cwd: string, names: readonly string[]): readonly InputPath[] {
+  const base = isOnDrive(cwd) ? amongDrives('', cwd) : cwd
+  return names.map((name) => {
+    const path = absolutePath(base, name)
+    return { path, folder: { path: folderOf(path) }, name: path.slice(path.lastIndexOf('/') + 1) }
+  })
+}
+
+export function joinPaths(...all: readonly Partial<Pick<InputPaths, 'files' | 'probed'>>[]): InputPaths {
+  return {
+    files: NO_PATHS.files.concat(...all.map(({ files = [] }) => files)),
+    probed: NO_PATHS.probed.concat(...all.map(({ probed = [] }) => probed)),
+  }
+}

@@ -1,0 +1,25 @@
+import { existsSync } from 'node:fs'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
+import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import type { RustcCommand } from './rustc-command.ts'
+
+/**
+ * Finds a script that stands in for a link's driver or linker. Its result could not be stored, and it may do things that
+ * fail under the observer, such as tracing the real linker.
+ */
+export function findLinkerWrapper({ hello: { cwd }, env }: Call, { options }: RustcCommand): string | undefined {
+  const driver = options.findLast(({ name }) => name === '-Clinker')?.value ?? 'cc'
+  const args = options.flatMap(({ name, value }) => (name.startsWith('-Clink-arg') ? value.split(' ') : []))
+  const valuesOf = (prefix: string) => args.flatMap((arg) => (arg.startsWith(prefix) ? arg.slice(prefix.length) : []))
+  const chosen = valuesOf('-fuse-ld=').map((name) => (name.includes('/') ? name : `ld.${name}`))
+  const linker = valuesOf('--ld-path=').at(-1) ?? chosen.at(-1) ?? 'ld'
+  const searched = pathFolders(env.get('PATH'), cwd)
+  const locate = (name: string, folders: readonly string[]) =>
+    (name.includes('/') ? [name] : folders.map((folder) => `${folder}/${name}`))
+      .map((path) => inFolder(cwd, path))
+      .find((path) => existsSync(path))
+  const programs = [locate(driver, searched), locate(linker, [...valuesOf('-B'), ...searched])]
+  return programs.find((path) => path !== undefined && !isBinary(path))
+}

@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { suite, test } from 'node:test'
+import { systemClock as clock } from '../../../../src/base/clock.ts'
+import { drainEvents } from '../../../../src/base/drain-events.ts'
+import { momentOf } from '../../../../src/cache/cacheable.ts'
+import { FolderEvents } from '../../../../src/cache/inputs/folder-events.ts'
+import { InputCheck } from '../../../../src/cache/inputs/input-check.ts'
+import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../../src/compiler/includes/system-sync-files.ts'
+import { watchFolder } from '../../../../src/node/watch-folder.ts'
+
+const PROJECT = `mkdir -p src one/sub two/sub first; touch src/a.c one/sub/a.h two/sub/a.h one/b.h two/b.h
+ln -s one board; ln -s ../board/b.h src/b.h; ln -s ../two/gone.h first/dangling.h; ln -s loop first/loop`
+const FILES = ['src/a.c', 'src/b.h', 'src/../board/sub/a.h']
+const PROBED = ['first/a.h', 'first/sys/a.h', 'first/dangling.h', 'first/loop/a.h', 'src/a.c/a.h']
+/** Lets the kernel's clock for file times move on. */
+const TICK = 'sleep 0.02'
+
+async function survives(script: string, { events = true, watches = true } = {}) {
+  const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-inputs-')))
+  const folderEvents = events ? new FolderEvents({ clock, watchFolder, drain: drainEvents }) : undefined
+  try {
+    execFileSync('sh', ['-ec', PROJECT], { cwd })
+    const paths = { files: pathsIn(cwd, FILES), probed: pathsIn(cwd, PROBED) }
+    const check = new InputCheck({ clock, treeFiles: systemSyncFiles(), folderEvents }, momentOf(clock))
+    if (watches) check.watch(paths)
+    execFileSync('sh', ['-ec', `${TICK}; ${script}`], { cwd })
+    return await check.areUnchanged(paths)
+  } finally {
+    folderEvents?.clear()
+    rmSync(cwd, { recursive: true })
+  }
+}
+
+const BUILD = 'touch a.o src/a.o first/a.o one/a.o one/sub/a.o'
+const SEEN_BY_TIMES = {
+  'a file is edited and restored': 'cp -p src/a.c old; echo x > src/a.c; cp -p old src/a.c',
+  'a file is removed': 'rm one/sub/a.h',
+  'a file is missing for a while': 'mv src/a.c old; mv old src/a.c',
+  'a link to a directory is switched and restored': 'ln -sfn two board; ln -sfn one board',
+  'a link to a file is switched and restored': 'ln -sf ../two/b.h src/b.h; ln -sf ../board/b.h src/b.h',
+  'a directory is moved away and back': 'mv one old; mv old one',
+  'a directory is replaced, and then written to': `mv one old; mv two one; ${BUILD}`,
+  'a missing file appears': 'touch first/a.h',
+}
+const SEEN_BY_EVENTS = {
+  'a missing file is there for a while': 'touch first/a.h; rm first/a.h',
+  'a missing directory is there for a while': 'mv two/sub first/sys; mv first/sys two/sub',
+  'a dangling link has a target for a while': 'mv two/b.h two/gone.h; mv two/gone.h two/b.h',
+  'a directory is moved away and back, and then written to': `mv one old; mv old one; ${BUILD}`,
+}
+
+for (const events of [false, true]) {
+  const isPossible = events ? process.platform === 'linux' : process.platform !== 'win32'
+  const skip = !isPossible && (events ? 'needs inotify' : 'needs a POSIX shell')
+  suite(`inputs, ${events ? 'with' : 'without'} the events of their directories,`, { skip }, () => {
+    test('are unchanged if the build writes beside them', async () => assert.ok(await survives(BUILD, { events })))
+    test('are in doubt then, unless they were watched', async () =>
+      assert.ok(!(await survives(BUILD, { events, watches: false }))))
+    for (const [name, script] of Object.entries({ ...SEEN_BY_TIMES, ...(events && SEEN_BY_EVENTS) }))
+      test(`have changed if ${name}`, async () => assert.ok(!(await survives(script, { events }))))
+  })
+}
+
+suite('the input of a five-second compile', () => {
+  const NOON = 1_900_000_000_000
+  const HOUR = 3_600_000
+  for (const [name, isUnchanged, mtime, ctime, clockSetBy = 0] of [
+    ['was written just before', true, -3, -3],
+    ['is dated years ahead', true, 1e11, -HOUR],
+    ['was written just before, where times are whole seconds', false, -1_000, -1_000],
+    ['was written just after it began', false, 3, 3],
+    ['was written, and its time set back', false, -HOUR, 1_000],
+    ['was written where there is no ctime', false, 1_000, -HOUR],
+    ['is old, but the clock was set back', false, -HOUR, -HOUR, -HOUR],
+    ['is old, but the clock was set forward', false, -HOUR, -HOUR, HOUR],
+  ] as const) {
+    test(`counts as ${isUnchanged ? 'unchanged' : 'changed'} if it ${name}`, async () => {
+      const file = { ...ROOT_OF_DRIVES, kind: 'file', mtimeMs: NOON + mtime, ctimeMs: NOON + ctime } as const
+      const treeFiles = { lstat: (path: string) => (path === '/' ? ROOT_OF_DRIVES : file) }
+      const ended = { ...clock, now: () => 5_000, wallTime: () => NOON + 5_000 + clockSetBy }
+      const check = new InputCheck({ clock: ended, treeFiles }, { now: 0, wallTime: NOON })
+      assert.equal(await check.areUnchanged({ files: pathsIn('/', ['a.c']), probed: [] }), isUnchanged)
+    })
+  }
+})
+
+test('an event that had to be forgotten still counts as a change', async () => {
+  let [now, report] = [0, (_name: string) => {}]
+  const events = new FolderEvents({
+    clock: { now: () => now },
+    drain: async () => {},
+    watchFolder(_folder, changed) {
+      report = changed
+      return () => {}
+    },
+  })
+  events.watch({ path: '/build', stat: ROOT_OF_DRIVES, parent: undefined })
+  for (; now < 50_000; now += 1) report(`${now}.o`)
+  assert.equal(await events.anyChanged(['/build/1.o'], 0), true)
+  assert.equal(await events.anyChanged(['/build/1.o'], 49_000), false)
+})
