@@ -48,6 +48,7 @@ import { compilerTool } from '../tools/cc/plans/compiler-tool.ts'
 import { LinkCosts } from '../tools/cc/plans/link-costs.ts'
 import { TreePacker } from '../tools/cc/plans/tree-packer.ts'
 import { ProgramFiles } from '../tools/cc/programs/program-inputs.ts'
+import { DriverDecisions } from '../tools/cc/toolchain/driver-decisions.ts'
 import { ImplicitOptions } from '../tools/cc/toolchain/implicit-options.ts'
 import { LinkedCompiles } from '../tools/cc/toolchain/linked-compiles.ts'
 import { NativeTuning } from '../tools/cc/toolchain/native-tuning.ts'
@@ -264,7 +265,8 @@ function clientComponents(
     scratchFolder: scratchParent(stateDirectory),
     launcherPath: parts.launcher,
     linkedCompiles: new LinkedCompiles({ clock, processes }),
-    nativeTuning: new NativeTuning({ clock, processes }),
+    driverDecisions: new DriverDecisions({ clock, processes }),
+    nativeTuning: new NativeTuning({ clock, processes, files: localFiles }),
     implicitOptions: new ImplicitOptions({ clock, processes, files: localFiles }),
     localSlots,
     lightSlots,

@@ -10,6 +10,7 @@ export const CLANG: Family = {
     runsAssembler: false,
     ltoInterface: 'distributor',
     implicitOptions: 'config-files',
+    inspectsMachine: true,
     sysrootOverridesSdkRoot: true,
     dependsOnItsName: true,
     isCrossCompiler: true,

@@ -29,6 +29,8 @@ interface DriverTraits {
   readonly ltoInterface: 'lto-wrapper' | 'distributor'
   /** Where it reads options that are not on the command line. */
   readonly implicitOptions: 'specs-files' | 'config-files'
+  /** Whether the code depends on what it finds outside its toolchain, such as a gcc installation or an SDK. */
+  readonly inspectsMachine: boolean
   /** Whether `-isysroot` makes it ignore `SDKROOT`. */
   readonly sysrootOverridesSdkRoot: boolean
   /** Whether it takes its target and default language from the name by which it is called. */

@@ -10,6 +10,7 @@ export const GCC: Family = {
     runsAssembler: true,
     ltoInterface: 'lto-wrapper',
     implicitOptions: 'specs-files',
+    inspectsMachine: false,
     sysrootOverridesSdkRoot: false,
     dependsOnItsName: false,
     isCrossCompiler: false,

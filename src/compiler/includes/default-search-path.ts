@@ -1,3 +1,4 @@
+import type { Sha256Hex } from '../../base/digest.ts'
 import { isAppleTarget } from '../calls/call-target.ts'
 import type { CompilerFamily, Language } from '../calls/invocation.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
@@ -20,6 +21,21 @@ export interface DefaultSearchPath {
   readonly resources?: string
   /** Files that clang reads for this target if they exist: SDK settings or a multilib list. */
   readonly inputs?: readonly string[]
+  readonly decision?: TargetDecision
+}
+
+/** What clang decides for the options that select a target (toolchain/driver-decision.ts). */
+export interface TargetDecision {
+  readonly digest: Sha256Hex
+  /** Set if it depends on the gcc that clang finds, and so does not follow from the toolchain and the options. */
+  readonly gcc?: SelectedGcc | undefined
+}
+
+interface SelectedGcc {
+  /** Undefined if there is none. */
+  readonly installation?: string | undefined
+  /** The directories that decide which is selected. Some do not exist. */
+  readonly watched: readonly string[]
 }
 
 /** Replaces the value of CPATH in the query, so that the output shows where its directories belong. */

@@ -4,7 +4,7 @@ import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import { parseJson } from '../../base/json.ts'
 import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../base/limits.ts'
 import { listOf } from '../../base/list-of.ts'
-import { cleanText, count, flag, list, number, text } from '../../base/shape.ts'
+import { added, cleanText, count, fields, flag, list, number, text } from '../../base/shape.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 import { type DirectiveScan, SCAN_RULES_VERSION } from './directive-scan.ts'
 import { scanFromRow, scanToRow } from './saved-scan.ts'
@@ -128,7 +128,7 @@ function fileFromRow(row: unknown): SavedFile | undefined {
 }
 
 function answerToRow({ key, defaults, folders }: SavedAnswer): unknown {
-  const { quote, system, absent, bracket = [], resources = null, inputs = [] } = defaults
+  const { quote, system, absent, bracket = [], resources = null, inputs = [], decision = null } = defaults
   const systemRows = system.map(({ path, framework }) => [path, framework])
   return [
     key,
@@ -139,21 +139,24 @@ function answerToRow({ key, defaults, folders }: SavedAnswer): unknown {
     bracket,
     resources,
     inputs,
+    decision,
   ]
 }
 
 function answerFromRow(row: unknown): SavedAnswer | undefined {
-  if (!isRow(row, 8)) return undefined
-  const [key, quote, systemRows, absent, folderRows, bracket, resources, inputs] = row
+  if (!isRow(row, 9)) return undefined
+  const [key, quote, systemRows, absent, folderRows, bracket, resources, inputs, decision] = row
   const system = listOf(systemRows, SAVED_FILES_MAX, searchFolderFromRow)
   const folders = listOf(folderRows, SAVED_FILES_MAX, folderFromRow)
   if (!text(key) || !isTexts(quote) || !isTexts(absent)) return undefined
   if (system === undefined || folders === undefined) return undefined
   if (!isTexts(bracket) || (resources !== null && !isText(resources)) || !isTexts(inputs)) return undefined
+  if (decision !== null && !isDecision(decision)) return undefined
   const frontend = {
     ...(bracket.length > 0 && { bracket }),
     ...(resources && { resources }),
     ...(inputs.length > 0 && { inputs }),
+    ...(decision && { decision }),
   }
   return { key, defaults: { quote, system, absent, ...frontend }, folders }
 }
@@ -188,6 +191,7 @@ function isRow(value: unknown, length: number): value is readonly unknown[] {
 }
 
 const isTexts = list(isText, SAVED_FILES_MAX)
+const isDecision = fields({ digest: isSha256, gcc: added(fields({ installation: added(isPath), watched: isTexts })) })
 
 function isText(value: unknown): value is string {
   return cleanText(value) && value !== ''

@@ -14,6 +14,7 @@ import type { CompatibleLedger } from './plans/compatible-ledger.ts'
 import type { LinkCosts } from './plans/link-costs.ts'
 import type { TreePacker } from './plans/tree-packer.ts'
 import type { ProgramFiles } from './programs/program-inputs.ts'
+import type { DriverDecisions } from './toolchain/driver-decisions.ts'
 import type { ImplicitOptions } from './toolchain/implicit-options.ts'
 import type { LinkedCompiles } from './toolchain/linked-compiles.ts'
 import type { NativeTuning } from './toolchain/native-tuning.ts'
@@ -41,6 +42,7 @@ export interface CcComponents extends ToolComponents {
   readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>
   readonly compatible?: CompatibleComponents | undefined
   readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
+  readonly driverDecisions: Pick<DriverDecisions, 'of'>
   readonly nativeTuning: Pick<NativeTuning, 'concrete'>
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>

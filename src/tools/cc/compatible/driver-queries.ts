@@ -3,6 +3,7 @@ import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import { driverCommands } from '../../../compiler/toolchain/driver-commands.ts'
 import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { driverVariables } from '../toolchain/driver-decisions.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { type DriverDefaults, driverDefaults } from './driver-defaults.ts'
 import { compileOptions } from './options.ts'
@@ -20,8 +21,6 @@ export interface DriverQuery {
 const ANSWERS_MAX = 512
 /** An SDK or a configuration file may change, and with it the deployment version. */
 const ANSWER_FRESH_MS = 60_000
-/** Variables that select the compiler, its SDK or its configuration, or that it needs to start. */
-const VARIABLES = ['PATH', 'HOME', 'SDKROOT', 'TOOLCHAINS', 'SYSTEMROOT', 'VCTOOLSINSTALLDIR', 'VCINSTALLDIR']
 /** Options that vary from file to file, and change no default. */
 const IRRELEVANT = /^-(?:W|f[\w-]+-prefix-map=|f[\w-]+-compilation-dir|frandom-seed=)/
 
@@ -39,7 +38,7 @@ export class DriverQueries {
   async defaults({ toolchain, compiler, invocation, cwd, env }: DriverQuery): Promise<DriverDefaults | undefined> {
     const options = compileOptions(invocation).filter(([name = '']) => !IRRELEVANT.test(name))
     const argv = [compiler, ...options.flat(), '-x', invocation.language, '-']
-    const variables = Object.fromEntries([...env].filter(([name]) => VARIABLES.includes(name)))
+    const variables = driverVariables(env)
     const key = JSON.stringify([toolchain.id, argv, variables])
     const ask = () => this.#ask(argv, cwd, variables)
     return this.#answers.get(key, ask, (_, ageMs) => ageMs < ANSWER_FRESH_MS)

@@ -7,17 +7,19 @@ export function nativeArgs(family: CompilerFamily, command: readonly string[]): 
   return READINGS[family].candidates(command)
 }
 
-/** Whether two command lines of the compiler proper select the same CPU and features. */
-export function sameTuning(family: CompilerFamily, one: readonly string[], other: readonly string[]): boolean {
-  const { facts } = READINGS[family]
-  const [a, b] = [facts(one), facts(other)].map((list) => [...list].sort().join('\0'))
-  return a === b
+/** Whether two lists of commands differ in nothing but the order and spelling of the same CPU and features. */
+export function sameCommands(family: CompilerFamily, ...lists: readonly (readonly (readonly string[])[])[]): boolean {
+  const { facts, rest } = READINGS[family]
+  const texts = lists.map((commands) => JSON.stringify(commands.map((each) => [facts(each).toSorted(), rest(each)])))
+  return new Set(texts).size === 1
 }
 
 interface Reading {
   readonly candidates: (command: readonly string[]) => readonly (readonly string[])[]
   /** The CPU and feature settings of a command line, in no particular order. */
   readonly facts: (command: readonly string[]) => readonly string[]
+  /** All its other arguments. */
+  readonly rest: (command: readonly string[]) => readonly string[]
 }
 
 /** gcc's driver inserts the detected options after the source file and before all other options. */
@@ -35,6 +37,10 @@ function gccFacts(command: readonly string[]): readonly string[] {
     .filter((arg) => /^-m|^--param=/.test(arg))
   // The last of `-mavx` and `-mno-avx` wins, and the driver may drop the other.
   return [...new Map(args.map((arg) => [arg.replace(/^-mno-/, '-m'), arg])).values()]
+}
+
+function gccRest(command: readonly string[]): readonly string[] {
+  return command.filter((arg, at) => !/^-m|^--param/.test(arg) && command[at - 1] !== '--param')
 }
 
 /** Features that have no option of their own because the CPU name implies them. */
@@ -76,7 +82,11 @@ function clangFacts(command: readonly string[]): readonly string[] {
   return [...named, ...new Set(clangFeatures(command))]
 }
 
+function clangRest(command: readonly string[]): readonly string[] {
+  return command.filter((arg, at) => arg !== '-target-feature' && command[at - 1] !== '-target-feature')
+}
+
 const READINGS: Readonly<Record<CompilerFamily, Reading>> = {
-  gcc: { candidates: gccCandidates, facts: gccFacts },
-  clang: { candidates: clangCandidates, facts: clangFacts },
+  gcc: { candidates: gccCandidates, facts: gccFacts, rest: gccRest },
+  clang: { candidates: clangCandidates, facts: clangFacts, rest: clangRest },
 }

@@ -1,80 +1,114 @@
 import type { Clock } from '../../../base/clock.ts'
-import { OPTION_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { QUERY_RETRY_MS } from '../../../base/limits.ts'
+import type { FileReader } from '../../../compiler/calls/local-files.ts'
 import { recordsOptions } from '../../../compiler/calls/recorded-options.ts'
+import { driverCommands } from '../../../compiler/toolchain/driver-commands.ts'
+import { decidingOptions, dryRunArgs } from '../../../compiler/toolchain/driver-decision.ts'
 import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
-import { nativeArgs, sameTuning } from './native-args.ts'
+import { parseCommandLine } from '../calls/command-line.ts'
+import { expandResponseFiles } from '../calls/response-file.ts'
+import { nativeArgs, sameCommands } from './native-args.ts'
 import { QueryCache } from './query-cache.ts'
 
 export interface NativeCall {
-  readonly toolchain: Pick<Toolchain, 'id' | 'family'>
+  readonly toolchain: Pick<Toolchain, 'id' | 'family' | 'cxx'>
   /** The path by which the compiler was invoked. */
   readonly compiler: string
   readonly args: readonly string[]
   readonly cwd: string
 }
 
-/** The options that replace the `native` ones, if there are any. */
-type Replacement = readonly string[] | 'none' | 'unanswered'
+export interface NativeTuningComponents {
+  readonly clock: Pick<Clock, 'now'>
+  readonly processes: ToolchainProcesses
+  readonly files: Pick<FileReader, 'read'>
+}
+
+/** Each set of options takes up to four, of about 10 kB each. */
+const DRY_RUNS_MAX = 512
+
+/** What a driver would run and print. */
+interface DryRun {
+  readonly commands: readonly (readonly string[])[]
+  readonly warnings: string
+}
 
 /** Replaces `-march=native` and similar options with explicit ones that select this machine's CPU on any machine. */
 export class NativeTuning {
-  readonly #processes: ToolchainProcesses
-  /** Replacements for the `native` options, keyed by compiler and all `-m` options. */
-  readonly #cache: QueryCache<Replacement>
+  readonly #components: NativeTuningComponents
+  readonly #dryRuns: QueryCache<DryRun | 'failed' | 'unanswered'>
+  /** By the dry run with `native`, the one that was found to be the same. */
+  readonly #confirmed = new WeakMap<DryRun, DryRun>()
 
-  constructor({ clock, processes }: { readonly clock: Pick<Clock, 'now'>; readonly processes: ToolchainProcesses }) {
-    this.#cache = new QueryCache(clock, OPTION_ANSWERS_MAX)
-    this.#processes = processes
+  constructor(components: NativeTuningComponents) {
+    this.#components = components
+    this.#dryRuns = new QueryCache(components.clock, DRY_RUNS_MAX)
   }
 
   /** The arguments with `native` options replaced; unchanged if there are none or if the output would differ. */
   concrete(call: NativeCall): readonly string[] | Promise<readonly string[]> {
-    const { args, toolchain, compiler } = call
-    // If the compiler records its options in the output, the replacement would be visible there.
-    if (!args.some((arg) => NATIVE.test(arg)) || recordsOptions(toolchain.family, args)) return args
-    const tuning = args.filter((arg) => arg.startsWith('-m'))
-    const natives = tuning.filter((arg) => PROCESSOR.test(arg)).map((arg) => arg.slice(0, arg.indexOf('=')))
-    if (new Set(natives).size < natives.length) return args // Drivers disagree on which duplicate wins.
-    const key = [toolchain.id, compiler, ...tuning].join('\0')
-    const isValid = (answer: Replacement, ageMs: number) => answer !== 'unanswered' || ageMs < QUERY_RETRY_MS
-    // The replacements go first, so that the user's other `-m` options override the detected features.
-    return Promise.resolve(this.#cache.get(key, () => this.#ask(call, tuning), isValid)).then((replacement) =>
-      typeof replacement === 'string' ? args : [...replacement, ...args.filter((arg) => !NATIVE.test(arg))],
-    )
+    const { args } = call
+    if (!args.some((arg) => NATIVE.test(arg))) return args
+    return this.#replacement(call).then((replacement) => (replacement ? replaced(args, replacement) : args))
   }
 
-  async #ask(call: NativeCall, tuning: readonly string[]): Promise<Replacement> {
-    const { family } = call.toolchain
-    const detected = await this.#commandOf(call, tuning)
-    if (typeof detected === 'string') return detected
-    const rest = tuning.filter((arg) => !NATIVE.test(arg))
-    let failure: Replacement = 'none'
-    for (const replacement of nativeArgs(family, detected)) {
-      const actual = await this.#commandOf(call, [...replacement, ...rest])
-      if (actual === 'unanswered') failure = actual
-      if (typeof actual !== 'string' && sameTuning(family, detected, actual)) return replacement
+  async #replacement(call: NativeCall): Promise<readonly string[] | undefined> {
+    const { family, cxx = false } = call.toolchain
+    const args = expandResponseFiles(call.args, call.cwd, this.#components.files)
+    // The replacement would be visible in recorded options, and in the features that LLVM's IR lists.
+    if (typeof args === 'string' || recordsOptions(family, args) || args.includes('-emit-llvm')) return undefined
+    const tuning = decidingOptions(family, args).filter(([name = '']) => name.startsWith('-m'))
+    // Drivers disagree on which duplicate wins, and an argument that looks like one may be another option's value.
+    const processors = new Set(tuning.flatMap(([name = '']) => PROCESSOR.exec(name)?.[0] ?? []))
+    if (processors.size < args.filter((arg) => PROCESSOR.test(arg)).length) return undefined
+
+    const detecting = [...tuning.flat(), '-###', '-S', '-x', 'c', '/dev/null', '-o', '/dev/null']
+    const detected = await this.#dryRun(call, detecting)
+    const command = detected?.commands.find((each) => each.slice(0, 2).some((arg) => COMPILER_PROPER.test(arg)))
+    const languages = new Set(parseCommandLine(family, args, cxx).sources.flatMap(({ language }) => language ?? []))
+    const lines = languages.size === 0 ? [detecting] : [...languages].map((each) => dryRunArgs(family, args, each))
+    for (const replacement of command ? nativeArgs(family, command) : []) {
+      const verdicts = await Promise.all(lines.map((line) => this.#changesNothing(call, line, replacement)))
+      if (verdicts.every(Boolean)) return replacement
     }
-    return failure
+    return undefined
   }
 
-  /** The command line of the compiler proper (`cc1`) that the driver would run. */
-  async #commandOf(
-    { compiler, cwd }: NativeCall,
-    tuning: readonly string[],
-  ): Promise<readonly string[] | 'none' | 'unanswered'> {
-    const argv = [compiler, ...tuning, '-###', '-S', '-x', 'c', '/dev/null', '-o', '/dev/null']
-    const answer = await this.#processes.ask(argv, { cwd, env: { LC_ALL: 'C', PATH: QUESTION_PATH } })
-    if (answer === undefined) return 'unanswered'
+  async #changesNothing(call: NativeCall, args: readonly string[], replacement: readonly string[]): Promise<boolean> {
+    const [native, explicit] = await Promise.all(
+      [args, replaced(args, replacement)].map((line) => this.#dryRun(call, line)),
+    )
     // On some targets `-mcpu` is deprecated or ignored, and the replacement would lose the warning about it.
-    if (answer.exitCode !== 0 || answer.stderr.includes(' warning: ')) return 'none'
-    const line = answer.stderr.split('\n').find((each) => COMPILER_PROPER.test(each))
-    return line?.match(/"(?:\\.|[^"\\])*"|\S+/g)?.map((arg) => arg.replace(/^"(.*)"$/, '$1')) ?? 'none'
+    if (native === undefined || explicit === undefined || native.warnings !== explicit.warnings) return false
+    if (this.#confirmed.get(native) === explicit) return true
+    const isSame = sameCommands(call.toolchain.family, native.commands, explicit.commands)
+    if (isSame) this.#confirmed.set(native, explicit)
+    return isSame
   }
+
+  async #dryRun({ toolchain, compiler, cwd }: NativeCall, args: readonly string[]): Promise<DryRun | undefined> {
+    const argv = [compiler, ...args]
+    const ask = async () => {
+      const answer = await this.#components.processes.ask(argv, { cwd, env: { LC_ALL: 'C', PATH: QUESTION_PATH } })
+      if (answer?.exitCode !== 0) return answer === undefined ? 'unanswered' : 'failed'
+      // Answers from different working directories are compared.
+      const commands = driverCommands(answer.stderr).map((each) => each.filter((arg) => !/-compilation-dir=/.test(arg)))
+      return { commands, warnings: answer.stderr.match(/ warning: .*/g)?.join() ?? '' }
+    }
+    const key = [toolchain.id, ...argv].join('\0')
+    const run = await this.#dryRuns.get(key, ask, (answer, ageMs) => answer !== 'unanswered' || ageMs < QUERY_RETRY_MS)
+    return typeof run === 'string' ? undefined : run
+  }
+}
+
+/** The replacement goes first, so that the user's other `-m` options override the detected features. */
+function replaced(args: readonly string[], replacement: readonly string[]): readonly string[] {
+  return [...replacement, ...args.filter((arg) => !NATIVE.test(arg))]
 }
 
 /** Values with modifiers, such as `native+crypto`, are not replaced. */
 const NATIVE = /^-m(?:arch|tune|cpu)=native$/
 const PROCESSOR = /^-m(?:arch|tune|cpu)=/
-const COMPILER_PROPER = /\/cc1["\s]|"-cc1"/
+const COMPILER_PROPER = /(?:\/|^-)cc1$/
 const QUESTION_PATH = '/usr/local/bin:/usr/bin:/bin'

@@ -45,13 +45,20 @@ describe('tuning for this processor', () => {
     ])
   })
 
+  test('every query has each option with its value, and the replacement is confirmed with all options', async () => {
+    const { concrete, asked } = bench('clang', CLANG_NATIVE, CLANG_NATIVE)
+    await concrete('-O2', '-mllvm', '-inline-threshold=500', '-march=native', '-m64', '-c', 'a.cc')
+    for (const argv of asked) assert.match(argv.join(' '), / -mllvm -inline-threshold=500 /)
+    assert.match(asked.at(-1)?.join(' ') ?? '', /-march=znver3 .* -O2 .* -x c\+\+ /)
+  })
+
   test('each compiler is asked once for the same options', async () => {
     const { concrete, asked } = bench('gcc', GCC_NATIVE, GCC_CONCRETE)
     await Promise.all([concrete('-march=native', 'a.c'), concrete('-march=native', 'b.c')])
-    await concrete('-march=native', 'c.c')
-    assert.equal(asked.length, 2)
+    await concrete('-march=native', '-DC', '-I', 'c', 'c.c')
+    assert.equal(asked.length, 3)
     await concrete('-march=native', '-mno-sse', 'c.c')
-    assert.equal(asked.length, 4)
+    assert.equal(asked.length, 6)
   })
 
   test('a compiler that did not answer in time is asked again after a while', async () => {
@@ -70,6 +77,10 @@ describe('tuning for this processor', () => {
     for (const line of [
       '-O2 -c a.c',
       '-march=native -g -c a.c',
+      '@debug -march=native -c a.c',
+      '@processor -march=native -c a.c',
+      '-Xlinker -march=native -c a.c',
+      '-march=native -S -emit-llvm a.c',
       '-march=native -flto -c a.c',
       '-march=native -fverbose-asm -S a.c',
       '-march=native -march=native -c a.c',
@@ -87,6 +98,8 @@ describe('tuning for this processor', () => {
     const bad: readonly (readonly [string, string])[] = [
       ['', ''],
       [GCC_NATIVE, ''],
+      [`${GCC_NATIVE}\n as -msse2avx`, `${GCC_CONCRETE}\n as`],
+      [GCC_NATIVE, `${GCC_CONCRETE} -fother`],
       [GCC_NATIVE, GCC_CONCRETE.replace('-mavx', '-mavx2')],
       [GCC_NATIVE.replace('-mavx', '-fplugin=x'), GCC_CONCRETE],
     ]
@@ -102,6 +115,7 @@ function bench(family: CompilerFamily, native: string, concrete: string | ((argv
   const machine = { now: 0, isBusy: false }
   const tuning = new NativeTuning({
     clock: { now: () => machine.now },
+    files: { read: (path) => Buffer.from(path === '/w/debug' ? '-g' : '-march=core2') },
     processes: {
       ask: async (argv) => {
         asked.push(argv)
