@@ -31,6 +31,8 @@ export interface ActionDescription {
   readonly isLink?: boolean
   /** The names in a configure test's paths that the key leaves out. */
   readonly randomNames?: RandomNames | undefined
+  /** What else the result depends on, such as the driver's decision. These texts count as they are in every directory. */
+  readonly facts?: readonly string[] | undefined
   /** Set for kinds of actions whose results an earlier release may have stored wrongly, so that those cannot match. */
   readonly revision?: number | undefined
 }
@@ -62,7 +64,8 @@ export function actionKey(action: ActionDescription): ActionKey {
     encodeList([...env].sort()) +
     encodeList(links.map(({ path, target }) => encodeList([relative(path), relative(target)])).sort()) +
     encodeList(folders.map(relative).sort()) +
-    (action.revision ?? '')
+    (action.revision ?? '') +
+    (action.facts === undefined ? '' : ` ${encodeList(action.facts)}`)
   return sha256(text) as ActionKey
 }
 
@@ -87,9 +90,9 @@ function withoutRandomNames(action: ActionDescription): ActionDescription {
 /** Tells a placeholder from a directory that is really called so. */
 const WITH_PLACEHOLDERS = 'with placeholders'
 
-/** Whether a replica can derive the same key from a request, which omits clock use, revision and precompiled header origins. */
-export function isKeyComputableByReplicas({ date, usesTimestamp, tree, revision }: ActionDescription): boolean {
-  if (revision !== undefined) return false
+/** Whether a replica can derive the same key from a request, which omits clock use, facts, revision and precompiled header origins. */
+export function isKeyComputableByReplicas({ date, usesTimestamp, tree, facts, revision }: ActionDescription): boolean {
+  if (revision !== undefined || facts !== undefined) return false
   return date === undefined && !usesTimestamp && tree.files.every(({ madeBy }) => madeBy === undefined)
 }
 

@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -25,6 +26,9 @@ const { PATH = '' } = machineEnvironment()
 const [CLANG, GXX] = ['clang-19', 'g++'].map((name) => findInPath(name, PATH.split(delimiter)))
 const SOURCE = '#ifndef BOARD\n#define BOARD 1\n#endif\nint board(int *p) { return p[BOARD]; }\n'
 const APPLE = '--target=arm64-apple-macos13'
+const ATOMIC = 'int next(int *p) { return __atomic_add_fetch(p, 1, __ATOMIC_SEQ_CST); }\n'
+const ARM64 = '--target=aarch64-linux-gnu'
+const NOT_LINUX = process.platform !== 'linux' && 'it needs the loader of Linux'
 
 /** A project beside a copy of clang that has its own directories. */
 class Project {
@@ -41,11 +45,17 @@ class Project {
     this.write('a.c', SOURCE)
   }
 
-  write(name: string, text: string): string {
+  write(name: string, text: string | Uint8Array): string {
     const path = join(this.folder, name)
     mkdirSync(dirname(path), { recursive: true })
     writeFileSync(path, text)
     return path
+  }
+
+  /** Leaves only this version of gcc in the sysroot `board`. clang calls libgcc for atomics from version 10 on. */
+  installGcc(version: number): string {
+    rmSync(join(this.folder, 'board/usr/lib/gcc'), { recursive: true, force: true })
+    return dirname(this.write(`board/usr/lib/gcc/aarch64-linux-gnu/${version}/crtbegin.o`, ''))
   }
 
   link(name: string, target: string): string {
@@ -124,6 +134,52 @@ inMesh('the cache', 'alone', (newProject) => {
       assert.equal(await project.compile(['gcc'], env), 'local environment')
     })
   }
+
+  test('follows the gcc in a sysroot as it is installed, replaced and removed', async () => {
+    const project = newProject()
+    project.write('a.c', ATOMIC)
+    project.write('board/usr/lib/libc.so', '')
+    const command = [project.clang, ARM64, `--sysroot=${project.folder}/board`]
+    await project.cached(command)
+    for (const version of [12, 8]) {
+      project.installGcc(version)
+      await project.cached(command)
+    }
+    const installation = project.installGcc(12)
+    await project.cached(command)
+    rmSync(`${installation}/crtbegin.o`)
+    await project.cached(command)
+  })
+
+  for (const [directive, source] of [
+    ['__has_include', (header: string) => `#if !__has_include("${header}")\n#error "not found"\n#endif\n`],
+    ['#include', (header: string) => `#include "${header}"\n`],
+  ] as const) {
+    test(`does not move the absolute name of an ${directive} with its directory`, async () => {
+      const [project, dependency] = [newProject(), newProject()]
+      project.write('a.c', `#include <board.h>\n${source(dependency.write('board.h', ''))}`)
+      await project.cached(['gcc', `-I${dependency.folder}`])
+      renameSync(dependency.folder, `${dependency.folder}-moved`)
+      assert.match(await project.through(['gcc', `-I${dependency.folder}-moved`]), /error/)
+    })
+  }
+
+  test("notices another build of clang's library, in a path with a space", { skip: NOT_LINUX }, async () => {
+    const project = newProject()
+    renameSync(join(project.folder, 'llvm'), join(project.folder, 'my llvm'))
+    const clang = join(project.folder, 'my llvm/bin/clang')
+    const { stdout } = await runCommand(['ldd', clang], { cwd: project.folder })
+    const [, name, installed = ''] = /(libclang-cpp\S*) => (\S+)/.exec(stdout) ?? []
+    const [macro, library] = ['__clang_literal_encoding__', readFileSync(installed)]
+    const own = project.write(`my llvm/lib/${name}`, library)
+    library.write(macro.toUpperCase(), library.indexOf(macro))
+    const other = project.write(`other/${name}`, library)
+    project.write('a.c', `#ifdef ${macro}\nint unchanged;\n#endif\n`)
+    await project.cached([clang])
+    assert.equal(await project.compile([clang], { LD_LIBRARY_PATH: dirname(other) }), 'local other-programs')
+    renameSync(other, own)
+    await project.compile([clang])
+  })
 
   test('notices a configuration file that appears for the target of -m32', async () => {
     const project = newProject()
@@ -233,6 +289,27 @@ for (const way of ['trees', 'text'] as const) {
         await project.compile([project.link(name, CLANG ?? ''), '-w'])
       })
     }
+
+    test("never compiles for another gcc than the sysroot's", async () => {
+      const project = newProject()
+      project.write('a.c', ATOMIC)
+      const places: string[] = []
+      for (const version of [12, 8]) {
+        project.installGcc(version)
+        places.push(
+          await project.compile([CLANG ?? '', ARM64, `--sysroot=${project.folder}/board`, `-ferror-limit=${version}`]),
+        )
+      }
+      // In preprocessed mode the worker sees only its own gcc, which suits one of the two.
+      assert.deepEqual(places.toSorted(), [way === 'trees' ? 'remote worker' : 'local peers-unable', 'remote worker'])
+    })
+
+    test('compiles C with --gcc-install-dir', async () => {
+      const project = newProject()
+      const installation = dirname(project.write('sdk/lib/gcc/x86_64-linux-gnu/12/crtbegin.o', ''))
+      const command = [CLANG ?? '', '--target=x86_64-linux-gnu', `--gcc-install-dir=${installation}`]
+      assert.equal(await project.compile(command), 'remote worker')
+    })
 
     test('compiles for a link that only passes through a name with a target', async () => {
       const project = newProject()

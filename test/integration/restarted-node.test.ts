@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
+import { sha256 } from '../../src/base/digest.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../src/compiler/includes/settled.ts'
 import { systemSyncFiles } from '../../src/compiler/includes/system-sync-files.ts'
+import type { ToolchainId } from '../../src/compiler/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
@@ -19,12 +21,15 @@ import { kindOf } from '../../src/tools/registry.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { compileOf as compileOfLine } from '../unit/compiler/compile-of.ts'
 import { compileOf } from '../unit/compiler/trees/tree-rig.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const SOURCE = '#include <stdio.h>\n#include <stdlib.h>\n#include "a.h"\nint main(void) { return puts(A); }\n'
+const CLANG = '/usr/bin/clang-19'
+const NO_CLANG = !existsSync(CLANG) && 'clang-19 is not installed'
 const START_MAX_MS = 60_000
 const KEPT_MAX_MS = 20_000
 /** What `stdio.h` and `stdlib.h` bring along, at least. */
@@ -170,4 +175,19 @@ test('the summary of a build during which the node restarted says that it is inc
   await runCommand([hg, 'node', 'start', '--detach'], { env })
   const { stderr } = await runCommand([join(ROOT, 'bin/hgbuild'), 'sh', '-c', script], { cwd: folder, env })
   assert.match(stderr, /the node restarted during the build/)
+})
+
+test("clang's decision for a target is known after a restart, without a process", { skip: NO_CLANG }, async (t) => {
+  const { folder, home } = await projectOf(t)
+  const toolchain = { id: sha256(CLANG) as ToolchainId, family: 'clang' } as const
+  const start = async () => {
+    const { counts, trees, keeper } = countingBuilder(home)
+    const context = { toolchain, compiler: CLANG, cwd: folder, env: new Map(), outputs: ['a.o'] }
+    const built = await trees.build(compileOfLine('clang --target=aarch64-linux-gnu -c a.c'), context)
+    await keeper.stop()
+    assert.ok(built.kind === 'tree' && built.decision?.gcc)
+    return { decision: JSON.stringify(built.decision), processes: counts.processes }
+  }
+  const first = await start()
+  assert.deepEqual(await start(), { ...first, processes: 0 })
 })

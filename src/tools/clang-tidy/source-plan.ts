@@ -108,6 +108,7 @@ async function scan(components: TidyComponents, call: Call): Promise<Scanned | L
   if (typeof command === 'string') return command
   const toolchain = await components.toolchains.byDriver(hello.compiler)
   if (toolchain === undefined) return 'unknown-compiler'
+  if (components.toolchains.runsOtherPrograms({ ...hello, env })) return 'other-programs'
   const resolved = await resolveSource(components, call, toolchain, command, command.sources[0] ?? '')
   if (typeof resolved === 'string') return resolved
   const { action, compile } = resolved

@@ -47,6 +47,8 @@ export async function findCrate(
   const program = behindRustup(hello.compiler, env)
   const toolchain = program === undefined ? undefined : await toolchains.ofProgram(program)
   if (toolchain === undefined) return { reason: 'other-programs', cause: hello.compiler }
+  if (toolchains.runsOtherPrograms({ ...hello, compiler: toolchain.driver, env }))
+    return { reason: 'other-programs', cause: 'the library path' }
   // `extern crate` also searches these.
   const withCrates = command.options.find(({ name, value }) => name === '-L' && holdsCrates(hello.cwd, value))
   if (withCrates !== undefined) return { reason: 'extra-input', cause: withCrates.args.join(' ') }

@@ -12,6 +12,9 @@ import type { IncludeGraph, IncludeNode, Resolution } from './include-graph.ts'
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
 const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }
 
+/** Absolute names outside the system's headers. */
+const MAY_MOVE = /^(?:\/(?!usr\/include\/)|[A-Za-z]:)/
+
 export interface ClosureWalkComponents {
   readonly files: KnownFiles
   readonly graph: IncludeGraph
@@ -44,6 +47,7 @@ export class ClosureWalk {
   readonly #umbrellas = new Map<string, number>()
   /** Requests for `Name/x.h` that were not found on the search path. */
   readonly #unfound: IncludeRequest[] = []
+  readonly #absoluteLookups = new Set<string>()
   readonly computed: PendingInclude[] = []
   /** Macros that expand to the date or time, if they are used. */
   readonly clockMacros: ClockMacro[] = []
@@ -107,6 +111,7 @@ export class ClosureWalk {
     const mayBeFirst = FAMILIES[family].precompiled.replacesFirstInclude && forcedIncludes.length === 0
     if (mayBeFirst && request.purpose === 'text') this.#precompiledFor(resolution)
     this.#take(resolution)
+    this.#noteAbsolute(resolution)
     this.#walk()
   }
 
@@ -151,6 +156,7 @@ export class ClosureWalk {
     return {
       files: this.#found,
       missing: this.#missing,
+      absoluteLookups: [...this.#absoluteLookups].sort(),
       unresolved: this.#unresolved,
       precompiled: this.#precompiled,
       blocked: this.#blocked,
@@ -242,8 +248,15 @@ export class ClosureWalk {
       }
       for (const resolution of resolutions) {
         if (resolution.mark !== this.#mark) this.#take(this.#graph.check(resolution, epoch))
+        this.#noteAbsolute(resolution)
       }
     }
+  }
+
+  /** An `#include` that finds its file needs no note, since a compile that succeeded without the file has skipped it. */
+  #noteAbsolute({ request: { name, start }, nodes, present }: Resolution): void {
+    if (nodes.length > 0 || start === 'marker' || !MAY_MOVE.test(name)) return
+    this.#absoluteLookups.add(`${present.length > 0 ? 'found' : 'missing'} ${name}`)
   }
 
   #take(resolution: Resolution): void {

@@ -65,6 +65,8 @@ export interface IncludeClosure {
   readonly files: readonly FileEntry[]
   /** Failed lookups: paths that are absent or are directories. A file at one of them would change the closure. */
   readonly missing: readonly FileEntry[]
+  /** Which of the headers that sources name by absolute paths exist. Such a name does not move with its directory. */
+  readonly absoluteLookups: readonly string[]
   readonly unresolved: UnresolvedReason | undefined
   /** Precompiled headers that the compiler may use; they are also in `files`. */
   readonly precompiled: readonly FileEntry[]

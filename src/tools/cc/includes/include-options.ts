@@ -19,7 +19,7 @@ export interface IncludeOptions {
   readonly defines: readonly string[]
   /** `-isysroot`, or else `--sysroot`. */
   readonly sysroot: string | undefined
-  /** Arguments that change the default search path: target, sysroot, `-nostdinc`. */
+  /** Arguments that change the default search path or the driver's decision: target, sysroot, `-nostdinc`. */
   readonly targetArgs: readonly string[]
   /** The first option whose effect on includes is not supported. */
   readonly unsupported: string | undefined
@@ -81,6 +81,8 @@ const ROWS: readonly Row[] = [
   { value: 'none', names: '--no-default-config -no-canonical-prefixes -canonical-prefixes', role: 'target' },
   // Embedded toolchains select a multilib, which has its own headers, by these options.
   { value: 'none', names: '-fexceptions -fno-exceptions -frtti -fno-rtti', role: 'target' },
+  // With these, clang before 19 flushes denormals if its gcc has crtfastmath.o.
+  { value: 'none', names: '-Ofast -ffast-math -funsafe-math-optimizations -ffp-model=fast', role: 'target' },
   { value: 'either', names: '-stdlib++-isystem', role: 'target' },
   { value: 'glued', names: '-Wp,', role: 'preprocessor-args' },
   { value: 'glued', names: '-finput-charset=', role: 'charset' },

@@ -26,10 +26,11 @@ export class SearchPathDependencies {
     const watched = [...foldersAround(reported.map((path) => absolutePath(cwd, path)))].filter(
       (path) => TOOLCHAIN_DIRECTORY.test(path) && !`${cwd}/`.startsWith(`${path}/`),
     )
-    this.#folders = watched
-      .map((path) => files.refreshFolder(files.folder(path), epoch))
-      .filter(({ identity }) => identity !== undefined)
-      .map((folder) => ({ folder, changes: folder.changes }))
+    const refreshed = (path: string) => files.refreshFolder(files.folder(path), epoch)
+    this.#folders = [
+      ...watched.map(refreshed).filter(({ identity }) => identity !== undefined),
+      ...(defaults.decision?.gcc?.watched ?? []).map(refreshed),
+    ].map((folder) => ({ folder, changes: folder.changes }))
     this.#lists = choiceFiles(defaults)
       .map((path) => files.lookup(absolutePath(cwd, path), epoch))
       .map((entry) => ({ entry, version: entry.version }))

@@ -12,13 +12,15 @@ import {
   QUERY_VARIABLES,
   queryEnvironment,
   searchPathArgs,
+  type TargetDecision,
 } from '../../../compiler/includes/default-search-path.ts'
 import { absolutePath } from '../../../compiler/includes/header-name.ts'
 import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
 import type { SavedAnswer, SavedFolder } from '../../../compiler/includes/saved-memory.ts'
 import { isSettled } from '../../../compiler/includes/settled.ts'
-import { isSameFile } from '../../../compiler/includes/sync-files.ts'
+import { isSameFile, type SyncFiles } from '../../../compiler/includes/sync-files.ts'
 import { sdkSettings } from '../../../compiler/preprocessed/sdk.ts'
+import { SELECTS_INSTALLATION } from '../../../compiler/toolchain/driver-decision.ts'
 import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
 import { buildSearchPath } from './build-search-path.ts'
@@ -26,9 +28,11 @@ import { type IncludeOptions, includeOptions } from './include-options.ts'
 import { sanitizerLists } from './sanitizer-lists.ts'
 import type { SearchPath } from './search-path.ts'
 import { choiceFiles, foldersAround, SearchPathDependencies } from './search-path-dependencies.ts'
+import { targetDecision } from './target-decision.ts'
 
 export interface SearchPathsComponents {
   readonly files: Pick<KnownFiles, 'folderIdentity' | 'folder' | 'refreshFolder' | 'lookup'>
+  readonly disk: SyncFiles
   readonly processes: ToolchainProcesses
   readonly clock: Clock
   /**
@@ -64,6 +68,7 @@ export interface SearchPathAnswer {
   readonly looked: readonly string[]
   /** Files that the driver reads implicitly if they exist, and whose content affects the object. */
   readonly implicitInputs: readonly string[]
+  readonly decision: TargetDecision | undefined
 }
 
 /** A cached result with the identities of the directories that it depends on. */
@@ -88,6 +93,7 @@ interface DefaultsQuery {
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
 export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
+  readonly #disk: SyncFiles
   readonly #processes: ToolchainProcesses
   readonly #clock: Clock
   readonly #defaults = new AgingMap<string, DefaultsQuery>(SEARCH_PATHS_MAX / 2)
@@ -96,9 +102,10 @@ export class SearchPaths {
   #answers = 0
   readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
 
-  constructor({ files, processes, clock, saved }: SearchPathsComponents) {
+  constructor({ files, disk, processes, clock, saved }: SearchPathsComponents) {
     this.#saved = new Map(saved)
     this.#files = files
+    this.#disk = disk
     this.#processes = processes
     this.#clock = clock
   }
@@ -166,14 +173,16 @@ export class SearchPaths {
     const implicitInputs = FAMILIES[family].includes.readsImplicitInputs
       ? implicitInputsOf(query, options, defaults)
       : []
-    return { answer: { key, searchPath, options, looked: [...folders.keys()], implicitInputs }, folders }
+    const { decision } = defaults
+    const looked = [...folders.keys(), ...(decision?.gcc?.watched ?? [])]
+    return { answer: { key, searchPath, options, looked, implicitInputs, decision }, folders }
   }
 
   /** Returns the cached or pending query for the default search path, or starts a new one. */
   #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): DefaultsQuery {
     const { toolchain, driver, language, cwd, env, epoch } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
-    const where = targetArgs.some((arg) => /[\\/]/.test(arg)) ? cwd : drive
+    const where = targetArgs.some((arg) => /[\\/]/.test(arg) || SELECTS_INSTALLATION.test(arg)) ? cwd : drive
     const key = JSON.stringify([
       toolchain,
       driver,
@@ -232,7 +241,10 @@ export class SearchPaths {
     )
       return undefined
     const folders: SavedFolder[] = []
-    for (const path of foldersAround([...defaults.quote, ...defaults.system.map(({ path }) => path)])) {
+    const ofGcc = [...foldersAround(defaults.decision?.gcc?.watched ?? [])].filter(
+      (path) => this.#files.folderIdentity(path, epoch) !== undefined,
+    )
+    for (const path of foldersAround([...defaults.quote, ...defaults.system.map(({ path }) => path), ...ofGcc])) {
       const { state } = this.#files.refreshFolder(this.#files.folder(path), epoch)
       if (!path.startsWith('/') || typeof state !== 'object' || !isSettled(state, begun)) return undefined
       folders.push({ path, mark: state })
@@ -257,13 +269,18 @@ export class SearchPaths {
   }
 
   async #answer(query: SearchPathQuery, targetArgs: readonly string[]): Promise<DefaultSearchPath | undefined> {
-    const { driver, language, cwd, env, epoch } = query
-    const answer = await (query.processes ?? this.#processes).ask([driver, ...searchPathArgs(language, targetArgs)], {
-      cwd,
-      env: Object.fromEntries(queryEnvironment(env, query.family)),
-    })
-    const parsed = answer?.exitCode === 0 ? parseSearchPath(answer.stderr) : undefined
-    return parsed !== undefined && isAmongDrives(cwd) ? this.#amongDrives(parsed, cwd, epoch) : parsed
+    const { driver, family, language, cwd, env, epoch, processes = this.#processes } = query
+    const where = { cwd, env: Object.fromEntries(queryEnvironment(env, family)) }
+    const ask = async (args: readonly string[]) => {
+      const answer = await processes.ask([driver, ...searchPathArgs(language, args)], where)
+      return answer?.exitCode === 0 ? answer.stderr : undefined
+    }
+    const printed = (await ask(targetArgs)) ?? ''
+    const parsed = parseSearchPath(printed)
+    const defaults = parsed && isAmongDrives(cwd) ? this.#amongDrives(parsed, cwd, epoch) : parsed
+    const generatesCode = query.processes === undefined
+    if (defaults === undefined || !generatesCode || !FAMILIES[family].driver.inspectsMachine) return defaults
+    return { ...defaults, decision: await targetDecision({ disk: this.#disk, ask }, { printed, targetArgs, cwd }) }
   }
 
   /**

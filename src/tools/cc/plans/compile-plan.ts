@@ -15,6 +15,7 @@ import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
 import { comparisonOf } from './comparison.ts'
 import { withCompatible } from './compatible-plan.ts'
+import { withDecision } from './decision-plan.ts'
 import { linkObject, writeOutputs } from './delivery.ts'
 import { readerOf } from './diagnostics.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
@@ -63,7 +64,7 @@ export async function planCompile(
     },
     policy,
     reader,
-    remote: remotePlan(components, call, compile, tree),
+    remote: withDecision(components, compile.job, tree, remotePlan(components, call, compile, tree)),
     caching: compile,
     comparison: comparisonOf(invocation, toolchain, tree),
     deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),

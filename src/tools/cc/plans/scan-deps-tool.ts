@@ -36,6 +36,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   if (dirname(scanner) !== dirname(driver) || compilerFamily(driver) === undefined) return undefined
   const toolchain = await components.toolchains.byDriver(compiler, { cwd, env })
   if (toolchain === undefined || FAMILIES[toolchain.family].driver.moduleScanner === undefined) return undefined
+  if (components.toolchains.runsOtherPrograms({ compiler, args: given, cwd, env })) return undefined
 
   const compile = { ...call, hello: { ...hello, compiler, tool: compiler, args: given } }
   const args = await concreteArgs(components, compile, toolchain)

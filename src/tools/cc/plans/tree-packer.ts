@@ -13,6 +13,7 @@ import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import { isModuleInterface } from '../../../compiler/calls/module-map.ts'
 import type { RandomNames } from '../../../compiler/calls/random-names.ts'
 import { type DiagnosticsFormat, formatName } from '../../../compiler/diagnostics/format.ts'
+import type { TargetDecision } from '../../../compiler/includes/default-search-path.ts'
 import { movableRoot, recordsNamesLiterally } from '../../../compiler/movable.ts'
 import type { Site } from '../../../compiler/moved-dependencies.ts'
 import { isOfMachine } from '../../../compiler/shown-paths.ts'
@@ -55,6 +56,8 @@ export interface PackedTree extends Packed {
   readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
   readonly randomNames?: RandomNames | undefined
   readonly revision?: ActionDescription['revision']
+  readonly facts?: ActionDescription['facts']
+  readonly decision?: TargetDecision | undefined
   readonly cure?: (earlierCwd?: string) => SharingCure | undefined
 }
 
@@ -151,7 +154,7 @@ export class TreePacker {
     const { target } = toolchain
     const question = { invocation, cwd, compiler, target, env: given, outputs, tree, naming: built, sharesDebugInfo }
     const root = movable ? movableRoot(question) : undefined
-    const { openedPaths } = built
+    const { openedPaths, decision, absoluteLookups = [] } = built
     const driver = compiler === toolchain.driver ? undefined : toolchain.driver
     const site = siteOf({ ...request, root })
     return {
@@ -159,6 +162,8 @@ export class TreePacker {
       site: site && { ...site, sharesDebugInfo },
       layout: movable && openedPaths ? (action) => layoutOf(action, { ...question, openedPaths }) : undefined,
       randomNames,
+      decision,
+      facts: [...absoluteLookups, ...(decision?.gcc ? [decision.digest] : [])],
       // Up to 0.4.0, such objects from preprocessed mode were stored as exact.
       revision: !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
@@ -218,7 +223,7 @@ function formatField(format: DiagnosticsFormat | undefined): { readonly format?:
 
 /** Everything that goes into the action key. Undefined if the result depends on more, such as the time. */
 export function actionOf(
-  { request, shipment, clocks, randomNames, revision }: PackedTree,
+  { request, shipment, clocks, randomNames, revision, facts = [] }: PackedTree,
   { wallTime }: Moment,
 ): ActionDescription | undefined {
   if (whyNotLookedUp(clocks) !== undefined) return undefined
@@ -238,5 +243,6 @@ export function actionOf(
     outputs,
     ...(randomNames && { randomNames }),
     ...(revision && { revision }),
+    ...(facts.length > 0 && { facts }),
   }
 }

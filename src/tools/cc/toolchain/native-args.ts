@@ -32,9 +32,11 @@ function gccCandidates(command: readonly string[]): readonly (readonly string[])
 }
 
 function gccFacts(command: readonly string[]): readonly string[] {
+  // Parameters mean nothing to the preprocessor, which gets only those that were detected.
+  const isTuning = command.includes('-E') ? /^-m/ : /^-m|^--param=/
   const args = command
     .map((arg, at) => (command[at - 1] === '--param' ? `--param=${arg}` : arg))
-    .filter((arg) => /^-m|^--param=/.test(arg))
+    .filter((arg) => isTuning.test(arg))
   // The last of `-mavx` and `-mno-avx` wins, and the driver may drop the other.
   return [...new Map(args.map((arg) => [arg.replace(/^-mno-/, '-m'), arg])).values()]
 }

@@ -19,6 +19,8 @@ export interface TreeParts {
   readonly outputs: readonly string[]
   /** clang warns if the sysroot is missing, even when it reads nothing from it. */
   readonly sysroot?: string | undefined
+  /** The gcc installation that clang has to find, even if it takes no header from there. */
+  readonly gcc?: string | undefined
   /** The epoch in which the closure was computed. */
   readonly epoch: number
 }
@@ -57,7 +59,7 @@ export class ClosureTrees {
   }
 
   /** Builds the input tree. Undefined if a file has disappeared since the scan. */
-  tree({ closure, compiler, cwd, searchPath, outputs, sysroot, epoch }: TreeParts): FoundTree | undefined {
+  tree({ closure, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch }: TreeParts): FoundTree | undefined {
     this.#mark += 1
     const gathered = new GatheredTree(this.#mark)
     const entries: FileEntry[] = []
@@ -73,6 +75,7 @@ export class ClosureTrees {
       gathered.enter(this.#folders.route(folder, epoch))
     }
     for (const { path } of searchPath.folders) gathered.enter(this.#folders.route(path, epoch))
+    if (gcc !== undefined) gathered.enter(this.#folders.route(gcc, epoch))
     const root = sysroot === undefined ? undefined : absolutePath(cwd, sysroot)
     if (root !== undefined && !searchPath.folders.some(({ path }) => path.startsWith(root.replace(/\/?$/, '/')))) {
       gathered.enter(this.#folders.route(root, epoch))

@@ -5,6 +5,7 @@ import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../../../compiler/calls/source-language.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { TargetDecision } from '../../../compiler/includes/default-search-path.ts'
 import { absolutePath } from '../../../compiler/includes/header-name.ts'
 import { type FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
 import { ModuleInputs, STANDARD_HEADER_UNIT } from '../../../compiler/includes/module-inputs.ts'
@@ -79,6 +80,8 @@ export type BuiltTree =
       readonly openedPaths?: () => readonly string[]
       /** Whether this build of the tree found a directory without that entry. It spares a `stat`, and is false if unsure. */
       lacked?(folder: string, name: string): boolean
+      readonly decision?: TargetDecision | undefined
+      readonly absoluteLookups?: IncludeClosure['absoluteLookups']
       /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */
       readonly usesDate: boolean
       readonly usesTime: boolean
@@ -144,7 +147,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     this.#files = files
     this.#clock = clock
     this.#view = new KnownFiles({ files, clock, saved: saved.files })
-    this.#searchPaths = new SearchPaths({ files: this.#view, processes, clock, saved: saved.answers })
+    this.#searchPaths = new SearchPaths({ files: this.#view, disk: files, processes, clock, saved: saved.answers })
     this.#scanner = new IncludeScanner({ files: this.#view })
     this.#precompiled = new PrecompiledInputs({ clock, files: this.#view, processes })
     this.#precompiledSources = new PrecompiledSources({ files: this.#view, disk: files })
@@ -203,7 +206,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const modules = invocation.modules && JSON.stringify(invocation.modules)
     const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
     const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
-    const key = [answer.searchPath.key, answer.key, ...answer.implicitInputs, ...named, ...linkedWith].join('\0')
+    const ofDriver = [answer.decision?.digest, answer.decision?.gcc?.installation, ...answer.implicitInputs]
+    const key = [answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0')
     const cached = this.#remembered.find(key, epoch)
     if (cached !== undefined) return cached
     return after(this.#precompiledInputs(invocation, context, epoch), (precompiled) => {
@@ -253,7 +257,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   #find(
     { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
     { compiler, cwd, outputs, frontend, onBlocked }: TreeContext,
-    { answer: { searchPath, options, looked, implicitInputs }, precompiled, linked, told }: Asked,
+    { answer: { searchPath, options, looked, implicitInputs, decision }, precompiled, linked, told }: Asked,
     epoch: number,
   ): Found {
     const { defines } = options
@@ -302,13 +306,14 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const all = more === NOTHING_LINKED ? closure : joined(closure, more)
     const { warnsOfMissingSysroot, identifiesFilesByInode } = FAMILIES[family].includes
     const sysroot = warnsOfMissingSysroot ? options.sysroot : undefined
-    const found = this.#trees.tree({ closure: all, compiler, cwd, searchPath, outputs, sysroot, epoch })
+    const gcc = decision?.gcc?.installation
+    const found = this.#trees.tree({ closure: all, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch })
     if (found === undefined) return { built: unfit('unreadable') }
     const { tree, folders } = found
     const files = found.entries.filter(({ state }) => state === 'file')
     if (identifiesFilesByInode && filesAmong(files) < tree.files.length) return { built: unfit('several-names') }
-    const { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem } = closure
-    const uses = { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem }
+    const { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem, absoluteLookups } = closure
+    const uses = { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem, absoluteLookups, decision }
     const bytes = (index: number) => this.#bytes(tree, index)
     const from = { entries: [...found.entries, ...notThere, ...linked.absentLinkers], folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))

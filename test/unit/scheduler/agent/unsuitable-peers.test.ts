@@ -66,6 +66,22 @@ test('a peer that has refused some options gets no more sources with them for a 
   assert.equal(await compile('-g -c main.c'), 'peers-unable')
 })
 
+test('a compile that depends on a gcc installation goes only to a peer that confirms the decision', async () => {
+  const digest = sha256('decision')
+  for (const [confirmsDecisions, dependsOnGcc, place] of [
+    [true, true, 'peer'],
+    [false, false, 'peer'],
+    [false, true, 'peers-unable'],
+  ] as const) {
+    const { components, compile } = clientOf(CLANG, {
+      compileOn: async (_, { decision }) => compiled({ exitCode: decision === digest ? 0 : 1 }),
+    })
+    for (const { announcement } of components.peers()) Object.assign(announcement, { confirmsDecisions })
+    Object.assign(components, { driverDecisions: { of: async () => ({ digest, dependsOnGcc }) } })
+    assert.equal(await compile('-c main.c'), place)
+  }
+})
+
 test('a compatible compiler is paused for failing only if the local compiler then writes an object', async () => {
   for (const writesObject of [false, true]) {
     const { components, ledger, compile } = clientOf(THEIRS, { compileOn: async () => compiled({ exitCode: 1 }) })
