@@ -11,6 +11,7 @@ import type { Sha256Hex } from '../../base/digest.ts'
 // - The specs files that other options select, such as `-mmcu=`, are files of the tree. The driver names them (`-###`).
 // - `SDKROOT` becomes `-isysroot` for clang with an Apple target, and is ignored for other targets.
 // - Sanitizers' default ignore lists, `SDKSettings.json` and `multilib.yaml` are files of the tree.
+// - The gcc installation that clang selects is a directory of the tree if it affects the code. Workers confirm the effect.
 // - The driver is asked for its search path again when a directory that it probes changes.
 
 /** An input file as it is on the client's disk. Immutable, so derived values may be cached by object identity. */
