@@ -37,3 +37,8 @@ export const systemClock: Clock = {
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
+
+/** Resolves when the events that the kernel has queued were delivered. The event loop polls between two immediates. */
+export function drainEvents(): Promise<void> {
+  return new Promise((resolve) => setImmediate(() => setImmediate(resolve)))
+}
