@@ -184,6 +184,13 @@ export interface Comparison {
   readonly links: boolean
   /** The compile with other output paths, which begin with `prefix`. Undefined if the paths affect the bytes. */
   readonly redirectedTo: ((prefix: string) => Redirected) | undefined
+  /** For a tool that learns a result's inputs, and so its key, from the compile. The call then runs with no added arguments. */
+  readonly learnsInputs?: {
+    /** A local result, whose outputs are named by their paths, in the form of those from peers and the cache. */
+    storedForm(result: CompileResult): CompileResult
+    /** Whether the inputs of such a result have not changed since the call began. */
+    isValid(result: CompileResult): Promise<boolean>
+  }
 }
 
 /** Whoever reads a call's diagnostics: a terminal or a pipe, in some locale. */

@@ -87,7 +87,8 @@ async function compare(
   const second = await compileLocally(components, job, launcher)
   if (second === undefined || outputsDigest(comparison, second) !== digest) return { received }
   const produced = { result: second, exitCode: 0, format: job.reader.ownFormat, readFrom: 'files' } as const
-  return (await caching?.isValid(produced, momentOf(components.clock))) ? { received, right: second } : { received }
+  const isValid = comparison.learnsInputs?.isValid(second) ?? caching?.isValid(produced, momentOf(components.clock))
+  return (await isValid) ? { received, right: second } : { received }
 }
 
 /** Has the launcher compile without printing anything. Undefined if that fails, or if the result could not be compared. */
@@ -107,10 +108,12 @@ async function compileLocally(
   const writing = pendingOutputs.begin(cwd, paths)
   try {
     const freshOutputs = watchOutputs(treeFiles, cwd, paths, clock.wallTime())
-    const argv = [compiler, ...(reader.ownFormat?.args ?? []), ...args]
+    const { learnsInputs } = comparison
+    const argv = [compiler, ...(learnsInputs ? [] : (reader.ownFormat?.args ?? [])), ...args]
     const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
     const written = child?.exitCode === 0 && !writing.shared ? freshOutputs() : undefined
     if (child === undefined || written === undefined) return undefined
+    if (learnsInputs) return learnsInputs.storedForm({ ...child, outputs: written })
     const outputs = new Map([...written].map(([path, bytes]) => [names[paths.indexOf(path)] ?? path, bytes]))
     return { outputs, stdout: child.stdout, stderr: child.stderr, costMs: child.cpuMs }
   } finally {
@@ -130,7 +133,8 @@ async function onDifference(
   const { action, call, comparison } = job
   const { producer } = received
   const from = place.at === 'peer' ? place.name : `the cache${producer ? `, compiled by ${producer.name}` : ''}`
-  const output = inFolder(call.hello.cwd, action.identity?.step?.output ?? action.command.outputs[0] ?? '')
+  const name = comparison?.learnsInputs ? action.localOutputs?.[0] : action.identity?.step?.output
+  const output = inFolder(call.hello.cwd, name ?? action.command.outputs[0] ?? '')
   const { build } = call.options
   if (build !== undefined) verified.add(build, { output, from })
   else

@@ -58,15 +58,20 @@ export class WrongResults {
   }
 
   /** Puts a local result, with diagnostics in the reader's own format, in the place of the wrong one under `key`. */
-  async replace({ action, policy, reader, call }: Job, key: ActionKey, result: CompileResult): Promise<void> {
+  async replace(
+    { action, policy, reader, call, comparison }: Job,
+    key: ActionKey,
+    result: CompileResult,
+  ): Promise<void> {
     const { cache } = this.#components
     // Under any other key, the result is bound to its directory.
     const site = key === action.identity?.key ? action.identity.site : undefined
     const stored = toStoredForm(site, withDiagnosticsIn(result, formatName(reader.ownFormat ?? PLAIN_FORMAT)))
     if (policy.cache?.isPrivate) return cache.overrule(key, stored, 'here')
     const isCommon = result.stderr.length === 0 || reader.format === undefined || (await reader.isCommon(result.stderr))
-    // A result that may not be stored still rules out all others.
-    if (!isCommon || !call.options.cache) return cache.overrule(key, stored, 'mesh', policy.cache?.sharing)
+    // A result that may not be stored still rules out all others. An unobserved run does not show all its inputs.
+    if (!isCommon || !call.options.cache || comparison?.learnsInputs)
+      return cache.overrule(key, stored, 'mesh', policy.cache?.sharing)
     await cache.replace(key, stored, result.costMs ?? 0, policy.cache?.sharing)
   }
 }

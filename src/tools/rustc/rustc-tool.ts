@@ -12,6 +12,7 @@ import type { Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findCrate, outputPaths } from './crate.ts'
+import { crateComparison } from './crate-comparison.ts'
 import type { CrateKey } from './crate-key.ts'
 import { findKey } from './crate-key.ts'
 import { deliveredForm, messageFormat, watchInputs } from './crate-result.ts'
@@ -82,6 +83,7 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
     },
     reader: { ...VERBATIM_READER, format, ownFormat: format },
     remote: remote.plan,
+    comparison: crateComparison(components, crate, looked),
     caching: { watchInputs: () => watchInputs(crate), isValid: async ({ identity }) => identity !== undefined },
     capture: (run) =>
       compileCrate(components, crate, { ...run, looked, size, isAnnounced: remote.announced !== undefined }),
