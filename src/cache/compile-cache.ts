@@ -19,7 +19,7 @@ import type { MeshCache } from './mesh/mesh-cache.ts'
 import { type Signatures, signedResult } from './mesh/signatures.ts'
 import { diagnosticsFor } from './relocated-result.ts'
 import type { ResultRules } from './result-rules.ts'
-import { type Sharing, WITH_REPLICAS } from './sharing.ts'
+import { NOT_SHARED, type Sharing, WITH_REPLICAS } from './sharing.ts'
 import type { CheckableFile } from './store/blob-store.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 import { diagnosticsPath, mergedDiagnostics } from './stored-diagnostics.ts'
@@ -74,7 +74,11 @@ export class CompileCache {
     this.#components = components
     this.#claims = new LocalClaims(components)
     const { quiet, laterMaxBytes } = components
-    this.#deferred = new DeferredStores({ quiet, maxBytes: laterMaxBytes, store: (...args) => this.store(...args) })
+    this.#deferred = new DeferredStores({
+      quiet,
+      maxBytes: laterMaxBytes,
+      store: (...args) => this.store(...args, undefined, WITH_REPLICAS),
+    })
     components.rules.subscribe(() => this.#deferred.clear())
   }
 
@@ -87,7 +91,7 @@ export class CompileCache {
     key: ActionKey,
     outputs: readonly string[],
     signal: AbortSignal,
-    { where = 'mesh', spares, sharing = WITH_REPLICAS }: LookupOptions = {},
+    { where = 'mesh', spares, sharing = NOT_SHARED }: LookupOptions = {},
   ): Promise<CacheLookup> {
     const cached = await this.#find(key, outputs)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
@@ -105,7 +109,7 @@ export class CompileCache {
     outputs: readonly string[],
     where: 'here' | 'mesh',
     signal: AbortSignal,
-    sharing = WITH_REPLICAS,
+    sharing = NOT_SHARED,
   ): Promise<CacheHit | undefined> {
     const cached = await this.#find(key, outputs)
     if (where === 'here') return cached // The job may be private, so the storage must not learn of it.
@@ -132,7 +136,7 @@ export class CompileCache {
   }
 
   /** Stores a result locally and queues it for the storage and its replicas, except `from`. Resolves when it can be found locally. */
-  store(key: ActionKey, result: CompileResult, costMs: number, from?: PeerId, sharing = WITH_REPLICAS): Promise<void> {
+  store(key: ActionKey, result: CompileResult, costMs: number, from?: PeerId, sharing = NOT_SHARED): Promise<void> {
     return this.#trackStore(async () => {
       if (!(await this.#store(key, this.#prevailing(key, result), costMs))) return
       this.#mesh(sharing)?.share(key, from)
@@ -148,7 +152,7 @@ export class CompileCache {
   }
 
   /** Stores a result once the node is idle, or now if too many are pending. Until then only this node can find it. */
-  async storeLater(key: ActionKey, result: CompileResult, costMs: number, sharing = WITH_REPLICAS): Promise<void> {
+  async storeLater(key: ActionKey, result: CompileResult, costMs: number, sharing = NOT_SHARED): Promise<void> {
     // Uploads run during the build, so that its end does not wait for all of them. A deferred result goes to replicas.
     const mayWait = result.isPrivate || (sharing.replicas && !sharing.storage?.isWritable)
     if (!mayWait || !this.#deferred.add(key, result, costMs)) await this.store(key, result, costMs, undefined, sharing)
@@ -169,7 +173,7 @@ export class CompileCache {
    * Refuses from now on every result for the key that differs from `fresh`; without one, every result made so far.
    * For the `mesh`, all other nodes are told to do the same, and the result in the storage is overwritten.
    */
-  overrule(key: ActionKey, fresh: CompileResult | undefined, where: 'here' | 'mesh', sharing = WITH_REPLICAS): void {
+  overrule(key: ActionKey, fresh: CompileResult | undefined, where: 'here' | 'mesh', sharing = NOT_SHARED): void {
     const { rules, provenance } = this.#components
     const rule = rules.require(key, fresh && fingerprintOf(outputsOf(fresh)))
     this.#deferred.discard(key)
@@ -179,7 +183,7 @@ export class CompileCache {
   }
 
   /** Replaces a key's result here, at its replicas and in every other node's store. */
-  replace(key: ActionKey, result: CompileResult, costMs: number, sharing = WITH_REPLICAS): Promise<void> {
+  replace(key: ActionKey, result: CompileResult, costMs: number, sharing = NOT_SHARED): Promise<void> {
     this.overrule(key, result, 'mesh', sharing)
     return this.store(key, { ...result, replaces: true }, costMs, undefined, sharing)
   }

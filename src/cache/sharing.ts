@@ -9,7 +9,7 @@ export interface Sharing {
   readonly storage: Storage | undefined
 }
 
-/** The default. There is no default storage, because that belongs to a build. */
 export const WITH_REPLICAS: Sharing = { replicas: true, storage: undefined }
 
+/** What a caller gets who names no destination. */
 export const NOT_SHARED: Sharing = { replicas: false, storage: undefined }

@@ -7,6 +7,7 @@ import { Claims } from '../../src/cache/mesh/claims.ts'
 import { MeshCache } from '../../src/cache/mesh/mesh-cache.ts'
 import { serveCache } from '../../src/cache/mesh/replica.ts'
 import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../../src/cache/result-rules.ts'
+import { WITH_REPLICAS } from '../../src/cache/sharing.ts'
 import { QuietTimes } from '../../src/cache/store/quiet-times.ts'
 import { WaitBudget } from '../../src/cache/wait-budget.ts'
 import { SessionPool } from '../../src/protocols/session-pool.ts'
@@ -82,7 +83,7 @@ export class CachingNode {
   async build(key: ActionKey, compileMs = 300): Promise<Built> {
     const { clock } = this.node
     const began = clock.now()
-    const sought = await this.cache.lookUpAndClaim(key, ['main.o'], NEVER)
+    const sought = await this.cache.lookUpAndClaim(key, ['main.o'], NEVER, { sharing: WITH_REPLICAS })
     if (sought.kind === 'hit') {
       const object = String(Buffer.from(sought.result.outputs.get('main.o') ?? ''))
       return { key, object, from: sought.from ?? this.id, tookMs: clock.now() - began }
@@ -90,7 +91,13 @@ export class CachingNode {
     await clock.sleep(compileMs)
     this.compiled.push(key)
     const outputs = new Map([['main.o', Buffer.from(objectOf(key))]])
-    const kept = this.cache.store(key, { outputs, stdout: new Uint8Array(), stderr: new Uint8Array() }, compileMs)
+    const kept = this.cache.store(
+      key,
+      { outputs, stdout: new Uint8Array(), stderr: new Uint8Array() },
+      compileMs,
+      undefined,
+      WITH_REPLICAS,
+    )
     void kept.then(() => sought.end())
     return { key, object: objectOf(key), from: undefined, tookMs: clock.now() - began }
   }

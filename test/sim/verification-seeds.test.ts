@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ActionKey } from '../../src/cache/digest.ts'
+import { WITH_REPLICAS } from '../../src/cache/sharing.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
 import { CheckedClient, objectOf, type Run } from '../unit/scheduler/verification/checked-client.ts'
 import { CachingNode } from './caching-node.ts'
@@ -102,7 +103,7 @@ async function play(seed: number) {
 async function producersServed(world: World, nodes: readonly CachingNode[], stored: readonly Stored[]) {
   const { signal } = new AbortController()
   const lookups = nodes.flatMap(({ cache }) =>
-    stored.map(({ key, outputs }) => cache.look(key, outputs, 'mesh', signal)),
+    stored.map(({ key, outputs }) => cache.look(key, outputs, 'mesh', signal, WITH_REPLICAS)),
   )
   await world.clock.run(SETTLE_MS)
   const producers = new Set((await Promise.all(lookups)).map((hit) => hit?.result.producer?.id))

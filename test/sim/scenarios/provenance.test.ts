@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CompileResult } from '../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
+import { WITH_REPLICAS } from '../../../src/cache/sharing.ts'
 import { keyOf } from '../../unit/cache/actions.ts'
 import type { MemoryStore } from '../../unit/cache/memory-store.ts'
 import { type Built, CachingNode, objectOf } from '../caching-node.ts'
@@ -59,7 +60,9 @@ async function poisonedMesh(seed: number) {
   await clear(world, b) // The wrong results get their epoch from the clock that is furthest ahead.
   await finish(
     world,
-    Promise.all(KEYS.map((key) => b.cache.store(key, { ...resultWith('wrong'), producer: FAULTY }, 1))),
+    Promise.all(
+      KEYS.map((key) => b.cache.store(key, { ...resultWith('wrong'), producer: FAULTY }, 1, undefined, WITH_REPLICAS)),
+    ),
   )
   for (const node of [a, c, d]) assert.deepEqual(await objects(world, node), WRONG, world.story())
   return { world, a, b, c, d }
@@ -92,7 +95,10 @@ for (const seed of [1, 2, 3]) {
   test(`a replacement reaches every store, and a node that returns after its author left (seed ${seed})`, async () => {
     const { world, a, b, c, d } = await poisonedMesh(seed)
     await finish(world, d.stop())
-    await finish(world, Promise.all(KEYS.map((key) => a.cache.replace(key, resultWith(objectOf(key)), 1))))
+    await finish(
+      world,
+      Promise.all(KEYS.map((key) => a.cache.replace(key, resultWith(objectOf(key)), 1, WITH_REPLICAS))),
+    )
     for (const node of [b, c]) assert.deepEqual(await objects(world, node), RIGHT, world.story())
     assert.deepEqual([b.compiled, c.compiled], [[], []], world.story())
     await finish(world, a.stop())
@@ -134,7 +140,7 @@ test('after a quarantine is lifted, only the new results of the producer are use
   await finish(world, a.provenance.distrusted.quarantine(FAULTY, 'a wrong object'))
   await finish(world, a.provenance.distrusted.lift(FAULTY))
   const key = keyOf('new')
-  await finish(world, b.cache.store(key, { ...resultWith('repaired'), producer: FAULTY }, 1))
+  await finish(world, b.cache.store(key, { ...resultWith('repaired'), producer: FAULTY }, 1, undefined, WITH_REPLICAS))
   assert.equal((await build(world, c, [key]))[0]?.object, 'repaired', world.story())
   assert.deepEqual(await objects(world, c), RIGHT, world.story())
   assert.deepEqual(c.provenance.standingAccusations(), [])

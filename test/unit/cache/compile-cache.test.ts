@@ -15,12 +15,14 @@ import { type ActionKey, type BlobDigest, blobDigest } from '../../../src/cache/
 import type { CacheEntry, LocalStore } from '../../../src/cache/mesh/cache-entry.ts'
 import type { Found, MeshCache } from '../../../src/cache/mesh/mesh-cache.ts'
 import { ResultRules } from '../../../src/cache/result-rules.ts'
+import { WITH_REPLICAS } from '../../../src/cache/sharing.ts'
 import { diagnosticsIn, withDiagnosticsIn } from '../../../src/cache/stored-diagnostics.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { MemoryStore } from './memory-store.ts'
 
 const KEY = sha256('an action') as ActionKey
+const IN_MESH = { sharing: WITH_REPLICAS }
 const NEVER = new AbortController().signal
 const ME = { id: 'me', name: 'laptop' }
 const RESULT: CompileResult = {
@@ -122,10 +124,21 @@ function cacheOverMemory() {
   return { cache, blobs, results, disk, mesh }
 }
 
+test('a caller that names no destination reaches no other machine', async () => {
+  const { cache, mesh } = cacheOverMemory()
+  await cache.look(KEY, OUTPUTS, 'mesh', NEVER)
+  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  await cache.store(KEY, RESULT, 40)
+  await cache.storeLater(KEY, RESULT, 40)
+  await cache.replace(KEY, RESULT, 40)
+  await cache.flush()
+  assert.deepEqual(mesh.told, [])
+})
+
 test('a stored result is found, byte for byte', async () => {
   const { cache, results, disk } = cacheOverMemory()
-  await cache.store(KEY, RESULT, 40)
-  assert.deepEqual(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER), {
+  await cache.store(KEY, RESULT, 40, undefined, WITH_REPLICAS)
+  assert.deepEqual(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH), {
     kind: 'hit',
     result: RESULT,
     from: undefined,
@@ -149,9 +162,9 @@ test('a stored result is found, byte for byte', async () => {
 test('diagnostics in one format are stored beside those in other formats', async () => {
   const { cache, results } = cacheOverMemory()
   const say = (words: string, format: string) => withDiagnosticsIn({ ...RESULT, stderr: Buffer.from(words) }, format)
-  await cache.store(KEY, say('plain', ''), 40)
-  await cache.store(KEY, say('coloured', 'in colours'), 40)
-  const found = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  await cache.store(KEY, say('plain', ''), 40, undefined, WITH_REPLICAS)
+  await cache.store(KEY, say('coloured', 'in colours'), 40, undefined, WITH_REPLICAS)
+  const found = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
   assert.ok(found.kind === 'hit')
   const { result } = found
   assert.deepEqual([...result.outputs.keys()], [...RESULT.outputs.keys()])
@@ -166,8 +179,14 @@ test('diagnostics in one format are stored beside those in other formats', async
 
 test('a result without diagnostics serves every format', async () => {
   const { cache } = cacheOverMemory()
-  await cache.store(KEY, withDiagnosticsIn({ ...RESULT, stderr: new Uint8Array() }, 'in colours'), 40)
-  const found = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  await cache.store(
+    KEY,
+    withDiagnosticsIn({ ...RESULT, stderr: new Uint8Array() }, 'in colours'),
+    40,
+    undefined,
+    WITH_REPLICAS,
+  )
+  const found = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
   assert.equal(found.kind === 'hit' && diagnosticsIn(found.result, 'in German')?.length, 0)
 })
 
@@ -175,8 +194,8 @@ test('a hit names the cache file of a large output', async () => {
   const { cache, disk } = cacheOverMemory()
   const large = Buffer.alloc(LAUNCHER_COPY_MIN_BYTES, 1)
   const result = { ...RESULT, outputs: new Map([...RESULT.outputs, ['main.o', large]]) }
-  await cache.store(KEY, result, 40)
-  const sought = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  await cache.store(KEY, result, 40, undefined, WITH_REPLICAS)
+  const sought = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
   assert.ok(sought.kind === 'hit' && sought.result.stored !== undefined)
   const { stored, ...known } = sought.result
   assert.deepEqual(known, result)
@@ -198,7 +217,7 @@ test('a large output is written to a file before it is delivered', async () => {
     [[['main.o', { path: `/blobs/${blobDigest(large)}`, crc32: crc32(large) }]], [blobDigest(large)]],
   )
   assert.equal(outputs, made.outputs)
-  await cache.store(KEY, await cache.storeLarge(made), 40)
+  await cache.store(KEY, await cache.storeLarge(made), 40, undefined, WITH_REPLICAS)
   assert.deepEqual(
     results.get(KEY)?.outputs.map(({ digest }) => digest),
     [...made.outputs.values()].map(blobDigest),
@@ -221,24 +240,24 @@ test('on a full disk a large output is sent from memory', async () => {
 
 test('a result with a missing blob is a miss', async () => {
   const { cache, blobs } = cacheOverMemory()
-  await cache.store(KEY, RESULT, 40)
+  await cache.store(KEY, RESULT, 40, undefined, WITH_REPLICAS)
   blobs.delete(sha256('OBJECT') as BlobDigest)
-  assert.equal((await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)).kind, 'miss')
+  assert.equal((await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)).kind, 'miss')
 })
 
 test('on a full disk nothing is stored, and nothing fails', async () => {
   const { cache, results, disk } = cacheOverMemory()
   disk.full = true
-  await cache.store(KEY, RESULT, 40)
+  await cache.store(KEY, RESULT, 40, undefined, WITH_REPLICAS)
   assert.equal(results.size, 0)
   await cache.stop()
 })
 
 test('a lookup waits for a compile of the same action', async () => {
   const { cache } = cacheOverMemory()
-  const first = claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
-  const others = Array.from({ length: 20 }, () => cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
-  await cache.store(KEY, RESULT, 40)
+  const first = claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
+  const others = Array.from({ length: 20 }, () => cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
+  await cache.store(KEY, RESULT, 40, undefined, WITH_REPLICAS)
   first.end()
   for (const sought of await Promise.all(others))
     assert.deepEqual(sought, { kind: 'hit', result: RESULT, from: undefined })
@@ -246,8 +265,8 @@ test('a lookup waits for a compile of the same action', async () => {
 
 test('if that compile gives no result, the waiters compile without waiting for each other', async () => {
   const { cache } = cacheOverMemory()
-  const first = claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
-  const others = Array.from({ length: 3 }, () => cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
+  const first = claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
+  const others = Array.from({ length: 3 }, () => cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
   await setImmediate() // Now they wait.
   first.end()
   assert.deepEqual(
@@ -258,9 +277,9 @@ test('if that compile gives no result, the waiters compile without waiting for e
 
 test('an aborted lookup stops waiting', async () => {
   const { cache } = cacheOverMemory()
-  claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
+  claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
   const interrupted = new AbortController()
-  const waiting = cache.lookUpAndClaim(KEY, OUTPUTS, interrupted.signal)
+  const waiting = cache.lookUpAndClaim(KEY, OUTPUTS, interrupted.signal, IN_MESH)
   interrupted.abort(new Error('Ctrl-C'))
   await assert.rejects(waiting, /Ctrl-C/)
 })
@@ -268,7 +287,7 @@ test('an aborted lookup stops waiting', async () => {
 test('a local miss is looked up in the mesh, once for all callers', async () => {
   const { cache, mesh } = cacheOverMemory()
   mesh.found = { kind: 'hit', cacheEntry: ENTRY, from: PI }
-  const all = await Promise.all(Array.from({ length: 20 }, () => cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)))
+  const all = await Promise.all(Array.from({ length: 20 }, () => cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)))
   assert.deepEqual(
     new Set(all.map((sought) => (sought.kind === 'hit' ? sought.from : sought.kind))),
     new Set([PI, undefined]),
@@ -280,10 +299,10 @@ test('a local miss is looked up in the mesh, once for all callers', async () => 
 test('a peer’s result is stored locally unchanged, with its producer’s signature', async () => {
   const { cache, mesh, results } = cacheOverMemory()
   mesh.found = { kind: 'hit', cacheEntry: ENTRY, from: PI }
-  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
   await cache.stop()
   assert.deepEqual(results.get(KEY), ENTRY.result)
-  assert.deepEqual(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER), {
+  assert.deepEqual(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH), {
     kind: 'hit',
     result: RESULT,
     from: undefined,
@@ -294,19 +313,19 @@ test('a result that names other files than the compile writes is none, wherever 
   const { cache, mesh, results } = cacheOverMemory()
   mesh.found = { kind: 'hit', cacheEntry: ENTRY, from: PI }
   const evil = ['main.o'] // `main.d` was not asked for.
-  claimed(await cache.lookUpAndClaim(KEY, evil, NEVER)).end()
+  claimed(await cache.lookUpAndClaim(KEY, evil, NEVER, IN_MESH)).end()
   results.set(KEY, ENTRY.result)
-  claimed(await cache.lookUpAndClaim(KEY, evil, NEVER)).end()
-  claimed(await cache.lookUpAndClaim(KEY, ['other.o', 'main.o', 'main.d'], NEVER)).end()
+  claimed(await cache.lookUpAndClaim(KEY, evil, NEVER, IN_MESH)).end()
+  claimed(await cache.lookUpAndClaim(KEY, ['other.o', 'main.o', 'main.d'], NEVER, IN_MESH)).end()
 })
 
 test('a result that arrives during a mesh lookup is a local hit', async () => {
   const { cache, mesh } = cacheOverMemory()
   mesh.find = async () => {
-    await cache.store(KEY, RESULT, 40)
+    await cache.store(KEY, RESULT, 40, undefined, WITH_REPLICAS)
     return { kind: 'here' }
   }
-  assert.deepEqual(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER), {
+  assert.deepEqual(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH), {
     kind: 'hit',
     result: RESULT,
     from: undefined,
@@ -316,8 +335,8 @@ test('a result that arrives during a mesh lookup is a local hit', async () => {
 
 test('the mesh is notified of a compile’s result and of its end', async () => {
   const { cache, mesh } = cacheOverMemory()
-  const sought = claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
-  await cache.store(KEY, RESULT, 40)
+  const sought = claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
+  await cache.store(KEY, RESULT, 40, undefined, WITH_REPLICAS)
   sought.end()
   assert.deepEqual(mesh.told, ['find', 'share undefined', 'end'])
 })
@@ -325,10 +344,10 @@ test('the mesh is notified of a compile’s result and of its end', async () => 
 test('an interrupted lookup ends its claim, locally and in the mesh', async () => {
   const { cache, mesh } = cacheOverMemory()
   mesh.find = () => Promise.reject(new Error('Ctrl-C'))
-  await assert.rejects(cache.lookUpAndClaim(KEY, OUTPUTS, NEVER), /Ctrl-C/)
+  await assert.rejects(cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH), /Ctrl-C/)
   assert.deepEqual(mesh.told, ['end'])
   mesh.find = async () => ({ kind: 'miss' })
-  claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER))
+  claimed(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH))
 })
 
 function claimed(sought: CacheLookup): Extract<CacheLookup, { kind: 'miss' }> {
@@ -341,7 +360,11 @@ test('a local look asks no peer; a look in the mesh claims nothing, and stores w
   mesh.found = { kind: 'hit', cacheEntry: ENTRY, from: PI }
   assert.equal(await cache.look(KEY, OUTPUTS, 'here', NEVER), undefined)
   assert.deepEqual(mesh.told, [])
-  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'mesh', NEVER), { kind: 'hit', result: RESULT, from: PI })
+  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'mesh', NEVER, WITH_REPLICAS), {
+    kind: 'hit',
+    result: RESULT,
+    from: PI,
+  })
   await cache.stop()
   assert.deepEqual(mesh.told, ['look', `share ${PI}`])
   assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER), {
@@ -354,12 +377,12 @@ test('a local look asks no peer; a look in the mesh claims nothing, and stores w
 test('a look in the mesh takes no result for another command line', async () => {
   const { cache, mesh } = cacheOverMemory()
   mesh.found = { kind: 'hit', cacheEntry: ENTRY, from: PI }
-  assert.equal(await cache.look(KEY, ['other.o'], 'mesh', NEVER), undefined)
+  assert.equal(await cache.look(KEY, ['other.o'], 'mesh', NEVER, WITH_REPLICAS), undefined)
 })
 
 test('a deferred result is found at once by this node, and by all after it stops', async () => {
   const { cache, mesh } = cacheOverMemory()
-  cache.storeLater(KEY, RESULT, 40)
+  cache.storeLater(KEY, RESULT, 40, WITH_REPLICAS)
   assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER), {
     kind: 'hit',
     result: RESULT,
@@ -377,17 +400,17 @@ test('a deferred result is found at once by this node, and by all after it stops
 
 test('a result with no room to be deferred is stored at once', async () => {
   const { cache, mesh } = cacheOverMemory()
-  await cache.storeLater(KEY, { ...RESULT, stdout: new Uint8Array(2048) }, 40)
+  await cache.storeLater(KEY, { ...RESULT, stdout: new Uint8Array(2048) }, 40, WITH_REPLICAS)
   assert.deepEqual(mesh.told, ['share undefined'])
 })
 
 test('a lookup that waits for a compile finds its deferred result', async () => {
   const { cache } = cacheOverMemory()
-  const first = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
-  const second = cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  const first = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
+  const second = cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
   assert.ok(first.kind === 'miss')
   await setImmediate() // It waits by now.
-  cache.storeLater(KEY, RESULT, 40)
+  cache.storeLater(KEY, RESULT, 40, WITH_REPLICAS)
   first.end()
   assert.deepEqual(await second, { kind: 'hit', result: RESULT, from: undefined })
 })
@@ -401,13 +424,13 @@ test('the only peer that could know is not asked when it is to compile, and is o
   const { cache, mesh } = cacheOverMemory()
   const asked: PeerId[] = []
   const spares = (peer: PeerId) => asked.push(peer) > 0
-  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, { spares })
+  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, { ...IN_MESH, spares })
   mesh.sole = PI
   const other = sha256('other') as ActionKey
-  await cache.lookUpAndClaim(other, OUTPUTS, NEVER, { spares })
-  await cache.lookUpAndClaim(sha256('third') as ActionKey, OUTPUTS, NEVER, { spares: () => false })
+  await cache.lookUpAndClaim(other, OUTPUTS, NEVER, { ...IN_MESH, spares })
+  await cache.lookUpAndClaim(sha256('third') as ActionKey, OUTPUTS, NEVER, { ...IN_MESH, spares: () => false })
   assert.deepEqual(asked, [PI])
-  await cache.store(other, RESULT, 40, PI)
+  await cache.store(other, RESULT, 40, PI, WITH_REPLICAS)
   assert.deepEqual(mesh.told, ['find', `find without ${PI}`, 'find', `share ${PI}`])
 })
 
@@ -421,10 +444,10 @@ test('a result stored only locally is found, and is not replicated', async () =>
 test('a result with more warnings than its record holds is stored and found', async () => {
   const { cache, results } = cacheOverMemory()
   const stderr = Buffer.alloc(2 * ACTION_PRINTED_MAX_BYTES, 'warning\n')
-  await cache.store(KEY, withDiagnosticsIn({ ...RESULT, stderr }, ''), 40)
+  await cache.store(KEY, withDiagnosticsIn({ ...RESULT, stderr }, ''), 40, undefined, WITH_REPLICAS)
   const [record] = results.values()
   assert.ok(record && encodeActionResult(record), 'it can be written to disk and sent to peers')
-  const found = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
+  const found = await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)
   assert.deepEqual(found.kind === 'hit' && diagnosticsIn(found.result, ''), stderr)
 })
 
@@ -437,15 +460,15 @@ for (const [what, object] of Object.entries({
 
   test(`a stored object that is ${what} is a miss, and makes room for a sound one`, async () => {
     const { cache, results } = cacheOverMemory()
-    await cache.store(KEY, { ...RESULT, outputs: new Map([['main.o', bytes]]) }, 40)
-    assert.deepEqual([(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)).kind, results.size], ['miss', 0])
+    await cache.store(KEY, { ...RESULT, outputs: new Map([['main.o', bytes]]) }, 40, undefined, WITH_REPLICAS)
+    assert.deepEqual([(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)).kind, results.size], ['miss', 0])
   })
 
   test(`an object from a peer's cache that is ${what} is a miss`, async () => {
     const { cache, mesh, results } = cacheOverMemory()
     const outputs = [{ path: 'main.o', bytes: bytes.length, digest: blobDigest(bytes) }]
     mesh.found = { kind: 'hit', from: PI, cacheEntry: { result: { ...ENTRY.result, outputs }, contents: [bytes] } }
-    assert.equal(await cache.look(KEY, OUTPUTS, 'mesh', NEVER), undefined)
-    assert.deepEqual([(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)).kind, results.size], ['miss', 0])
+    assert.equal(await cache.look(KEY, OUTPUTS, 'mesh', NEVER, WITH_REPLICAS), undefined)
+    assert.deepEqual([(await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, IN_MESH)).kind, results.size], ['miss', 0])
   })
 }
