@@ -1,39 +1,64 @@
 import { basename } from 'node:path'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import { instructions } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'
 import { namesOf } from './crate-key.ts'
 import { stemOf } from './dependencies.ts'
+import { isHarmless } from './harmless-values.ts'
 import type { Obstacle } from './rustc-command.ts'
-import { containsSecret, mayBeSecret, parentVariables } from './variables.ts'
+import { isPublic } from './variables.ts'
 
 // A variable that a crate reads may be compiled into it, and from there into every crate that depends on it.
 
-/** The first of the inputs that is a variable of the user's. */
+/** The first of the inputs that is a variable with a possible secret. */
 export function secretAmong(
-  { treeFiles }: RustcComponents,
+  components: RustcComponents,
   crate: Crate,
   inputs: readonly CrateInput[],
 ): string | undefined {
-  const { env, launcher } = crate.call
-  const ofCargo = () => parentVariables(launcher?.pid)
-  return namesOf(crate, inputs, 'variable').find((name) => mayBeSecret(treeFiles, env, name, ofCargo))
+  const { env } = crate.call
+  const ofScript = instructions(components.treeFiles, env, 'rustc-env')
+  return namesOf(crate, inputs, 'variable').find((name) => {
+    const value = env.get(name)
+    if (!value) return false
+    return ofScript.includes(`${name}=${value}`) ? mayBeSecret(components, crate, value) : !isPublic(name)
+  })
 }
 
-/** Finds a variable of the user's that a dependency has read. */
-export async function inheritedSecret(
-  { depInfos, secrets, treeFiles }: RustcComponents,
-  { call: { env, launcher }, dependencies }: Crate,
-): Promise<Obstacle | undefined> {
-  const ofCargo = () => parentVariables(launcher?.pid)
-  const isSecret = ([name, value]: readonly [string, string | undefined]) =>
-    mayBeSecret(treeFiles, env, name, ofCargo) || containsSecret(name, value ?? '', ofCargo)
-  for (const path of dependencies.depFiles) {
-    const cause = secrets.get(path) ?? [...((await depInfos.of(path))?.variables ?? [])].find(isSecret)?.[0]
+/** Whether a build script has put a possible secret into the command line. No output has it, unless a source spells it too. */
+export function hasSecretCfg(components: RustcComponents, crate: Crate): boolean {
+  return instructions(components.treeFiles, crate.call.env, 'rustc-cfg').some(
+    (cfg) => cfg.includes('=') && mayBeSecret(components, crate, cfg.slice(cfg.indexOf('='))),
+  )
+}
+
+/** Finds a variable with a possible secret that a dependency has read. */
+export async function inheritedSecret(components: RustcComponents, crate: Crate): Promise<Obstacle | undefined> {
+  const { depInfos, secrets } = components
+  for (const path of crate.dependencies.depFiles) {
+    const info = await depInfos.of(path)
+    const isSecret = ([name, value]: readonly [string, string | undefined]) =>
+      value &&
+      !isPublic(name) &&
+      (secretAmong(components, crate, [`variable:${name}`]) || mayBeSecret(components, crate, value, info?.sources[0]))
+    const cause = secrets.get(path) ?? [...(info?.variables ?? [])].find(isSecret)?.[0]
     if (cause !== undefined) return { reason: 'private-variable', cause }
   }
   return undefined
+}
+
+/** Judges a value from the build script of the package that `source` belongs to. */
+function mayBeSecret(
+  { treeFiles }: RustcComponents,
+  { call, command, toolchain }: Crate,
+  value: string,
+  source = command.source,
+): boolean {
+  const known = [toolchain.version, toolchain.target, command.target ?? '']
+  return !isHarmless(treeFiles, value, { source: inFolder(call.hello.cwd, source), known })
 }
 
 /** Finds a dependency whose macros nobody has observed, for example because plain cargo compiled it. */

@@ -1,10 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs'
-import { isAbsolute, join } from 'node:path'
-import { asBuffer } from '../../base/bytes.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-
 type Variables = ReadonlyMap<string, string>
 
 /** What rustc itself reads. */
@@ -36,48 +29,7 @@ export function mayGoToWorker(variable: string): boolean {
   return name !== undefined && !REFUSED.test(name) && !OF_WORKER.test(name)
 }
 
-/**
- * Whether a variable is set, and comes from the user rather than from cargo or the package's build script. `ofCargo`
- * returns the environment that cargo was started with, if that is known.
- */
-export function mayBeSecret(
-  files: Pick<SyncFiles, 'read'>,
-  env: Variables,
-  name: string,
-  ofCargo: () => Variables | undefined,
-): boolean {
-  const value = env.get(name)
-  if (!value || isPublic(name)) return false
-  const outDir = env.get('OUT_DIR')
-  const printed = outDir === undefined ? undefined : files.read(join(outDir, '../output'), PRINTED_MAX_BYTES)
-  if (printed === undefined || !asBuffer(printed).includes(`:rustc-env=${name}=${value}\n`)) return true
-  return containsSecret(name, value, ofCargo)
-}
-
-/** Whether a build script may have passed one of the user's variables on in this one. Paths do not count. */
-export function containsSecret(name: string, value: string, ofCargo: () => Variables | undefined): boolean {
-  if (value.length < SECRET_MIN_LENGTH || isPublic(name)) return false
-  const isPart = ([other, text]: readonly [string, string]) =>
-    text.length >= SECRET_MIN_LENGTH &&
-    value.includes(text) &&
-    !isPublic(other) &&
-    !(isAbsolute(text) && existsSync(text))
-  const ofUser = ofCargo()
-  return ofUser === undefined || [...ofUser].some(isPart)
-}
-
-/** The environment of the process that started a launcher. Only Linux shows it. */
-export function parentVariables(pid: number | undefined): Variables | undefined {
-  return ifThere(() => {
-    const parent = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]
-    const pairs = readFileSync(`/proc/${parent}/environ`, 'utf8').matchAll(/([^=\0]+)=([^\0]*)/g)
-    return new Map(Array.from(pairs, ([, name = '', value = '']) => [name, value]))
-  })
-}
-
-function isPublic(name: string): boolean {
+/** Whether cargo sets a variable for every crate, or rustc itself reads it. */
+export function isPublic(name: string): boolean {
   return OF_CARGO.test(name) || OF_RUSTC.test(name)
 }
-
-/** Shorter values, such as `1` and `true`, are equal by chance. */
-const SECRET_MIN_LENGTH = 8

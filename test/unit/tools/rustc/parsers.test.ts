@@ -6,7 +6,6 @@ import { unobservableImports } from '../../../../src/tools/rustc/macro-imports.t
 import { parseLog } from '../../../../src/tools/rustc/observation.ts'
 import { parseRustcCommand, splitOptions } from '../../../../src/tools/rustc/rustc-command.ts'
 import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
-import { mayBeSecret } from '../../../../src/tools/rustc/variables.ts'
 import { seededBuffer, seededBytes } from '../../launcher/seeded-bytes.ts'
 
 const CALL = '--crate-name a src/lib.rs --error-format=json --json=artifacts --out-dir /t -C extra-filename=-1'
@@ -55,18 +54,6 @@ test('a worker takes only libraries without macros, with their own outputs and h
     ...['LD_PRELOAD=/t/x', 'LD_LIBRARY_PATH=/t', 'RUSTC_LOG=debug', '=x'].map((variable) => ({ env: [variable] })),
   ]
   for (const changes of refused) assert.equal(refusal(changes), 'arguments-refused', JSON.stringify(changes))
-})
-
-test("a build script's variables are no secrets, unless they contain one of the user's", () => {
-  const ofUser = { TOKEN: 'very-secret', KEY: 'also-secret', CARGO_REGISTRY_TOKEN: 'x', DIR: import.meta.dirname }
-  const ofScript = { KEY: ofUser.KEY, AUTH: 'Bearer very-secret', HASH: '0123456789', FILE: `${ofUser.DIR}/a.rs` }
-  const env = new Map(Object.entries({ OUT_DIR: '/t/out', ...ofUser, ...ofScript }))
-  const printed = Object.entries(ofScript).map(([name, value]) => `cargo:rustc-env=${name}=${value}\n`)
-  const files = { read: () => Buffer.from(printed.join('')) }
-  const harmless = (ofCargo?: Map<string, string>) =>
-    [...env.keys(), 'UNSET'].filter((name) => !mayBeSecret(files, env, name, () => ofCargo))
-  assert.deepEqual(harmless(new Map(Object.entries(ofUser))), ['OUT_DIR', 'HASH', 'FILE', 'UNSET'])
-  assert.deepEqual(harmless(), ['OUT_DIR', 'UNSET'])
 })
 
 test('a log without its end, and a list with files of the kernel, are refused', () => {

@@ -1,0 +1,42 @@
+import { existsSync } from 'node:fs'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
+import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import { withAncestors } from '../../scheduler/privacy/marker.ts'
+import { textOf } from './build-script.ts'
+
+/** What cargo tells every build script about the profile and the target, and what answers a question. */
+const COMMON = 'true false debug release unix windows macos little big stable beta nightly'
+
+export interface PublicFacts {
+  /** The absolute path of a source of the package. */
+  readonly source: string
+  /** Text that peers see anyway, such as the target and the compiler's version. */
+  readonly known: readonly string[]
+}
+
+/**
+ * Whether a value from a build script reveals nothing. The script may have read it anywhere, so that has to be shown: it is the
+ * path of a file, or it has only words from the script's source, the manifest and `known`, and numbers below 100.
+ */
+export function isHarmless(files: Pick<SyncFiles, 'read'>, value: string, { source, known }: PublicFacts): boolean {
+  if (isAbsolute(value) && existsSync(value)) return true
+  const allowed = new Set([COMMON, ...known, ...packageTexts(files, source)].flatMap(wordsOf))
+  const others = wordsOf(value).filter((word) => !allowed.has(word))
+  return others.length <= NUMBERS_MAX && others.every((word) => /^\d\d?$/.test(word))
+}
+
+/** As in a version. */
+const NUMBERS_MAX = 3
+
+function packageTexts(files: Pick<SyncFiles, 'read'>, source: string): readonly string[] {
+  for (const folder of withAncestors([dirname(source)])) {
+    const manifest = textOf(files, join(folder, 'Cargo.toml'))
+    const [, script = 'build.rs'] = /^build\s*=\s*["']([^"']+)/m.exec(manifest) ?? []
+    if (manifest !== '') return [manifest, textOf(files, resolve(folder, script))]
+  }
+  return []
+}
+
+function wordsOf(text: string): readonly string[] {
+  return text.match(/[\p{L}\p{N}]+/gu) ?? []
+}
