@@ -33,6 +33,9 @@ export const FORMAT_VERSIONS = {
   'recipes.sqlite': 1,
   'sources.sqlite': 1,
   'result-folders.sqlite': 1,
+  'outputs.sqlite': 1,
+  // Only its name counts.
+  'cached-code-notice': 1,
 } as const
 
 export type StoredName = keyof typeof FORMAT_VERSIONS

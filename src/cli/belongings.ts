@@ -55,6 +55,7 @@ function oursIn(folder: string, isOurs: (name: string) => boolean, what: string)
 const STATE = new Set([
   'agent.sock',
   'cache',
+  'cached-code-notice',
   'compatible.cbor',
   'compilers',
   'config.toml',
@@ -87,5 +88,7 @@ const STATE = new Set([
 ])
 
 function isState(name: string): boolean {
-  return STATE.has(name) || /^(identity(-\w+)?\.key|(history|recipes|result-folders|sources)\.sqlite.*)$/.test(name)
+  return (
+    STATE.has(name) || /^(identity(-\w+)?\.key|(history|outputs|recipes|result-folders|sources)\.sqlite.*)$/.test(name)
+  )
 }

@@ -1,12 +1,14 @@
-import { chmodSync } from 'node:fs'
+import { chmodSync, copyFileSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base/limits.ts'
 import { makeFolder } from '../base/make-folder.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
+import type { ActionKey } from '../cache/digest.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
 import { KnownLayouts, LAYOUTS_FILE } from '../cache/known-layouts.ts'
 import { LinkResults } from '../cache/link-results.ts'
+import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { Claims } from '../cache/mesh/claims.ts'
 import { MeshCache } from '../cache/mesh/mesh-cache.ts'
 import { MeshEntries } from '../cache/mesh/mesh-entries.ts'
@@ -70,11 +72,14 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const { self, signatures } = mesh
   const { rules } = cache
   const fileNamed = (name: StateFileName) => stateFile(log, stateDirectory, name)
+  inheritBlockList(basics)
   const provenance = createProvenance({ clock, log, mesh, peers, signatures, rules, stateFile: fileNamed })
   stops.add(() => provenance.stop())
   const members = () => cacheMembers(self, settings.cacheSize, { alive: provenance.trustedPeers })
   const claims = new Claims({ clock })
-  const parts = { clock, log, self, members, localStore: cache, claims, signatures, rules }
+  const outbound = outboundStore(cache, (key): boolean => outside.resultFolders.isMarked(key))
+  const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey })
+  const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
   serveCache({ ...parts, mesh })
   const meshCache = new MeshCache({
     ...parts,
@@ -84,7 +89,6 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
-  const outside = openStorages(basics, { localStore: cache, rules, self, meshKey })
   const quiet = new QuietTimes({ clock })
   const laterMaxBytes = Math.min(DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE * memoryBytes())
   const compileCacheParts = {
@@ -108,5 +112,31 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const links = new LinkResults({ ...cache, cache: compiles }, { cacheBytes: settings.cacheSize })
   const layouts = new KnownLayouts({ clock, log, file: fileNamed(LAYOUTS_FILE) })
   stops.add(() => layouts.flush())
-  return { ...outside, compiles, layouts, links, entries, quiet, members, claims, provenance }
+  const forWorker: Pick<CompileCache, 'look' | 'storeLocally'> = {
+    look: async (key, ...rest) => (outside.resultFolders.isMarked(key) ? undefined : compiles.look(key, ...rest)),
+    storeLocally: (...args) => compiles.storeLocally(...args),
+  }
+  return { ...outside, compiles, forWorker, layouts, links, entries, quiet, members, claims, provenance }
+}
+
+/** Root's node under `sudo -E` must not work with machines that the user has blocked. */
+function inheritBlockList({ known, stateDirectory }: NodeBasics): void {
+  const name: StateFileName = 'distrusted-peers.cbor'
+  if (process.env['SUDO_UID'] && known !== stateDirectory && existsSync(join(known, name)))
+    copyFileSync(join(known, name), join(stateDirectory, name))
+}
+
+/** The local store as all that sends results sees it: without those that have become private since they were stored. */
+function outboundStore({ results, blobs }: LocalStore, isPrivate: (key: ActionKey) => boolean): LocalStore {
+  return {
+    blobs,
+    results: {
+      find(key) {
+        const found = results.find(key)
+        return found && !isPrivate(key) ? found : undefined
+      },
+      discard: (key) => results.discard(key),
+      store: (key, result) => results.store(key, result),
+    },
+  }
 }

@@ -5,6 +5,7 @@ import { BuildDestinations } from '../scheduler/privacy/destinations.ts'
 import { isNamedDestinations, keyDigest } from '../scheduler/privacy/named-destinations.ts'
 import { type NodeFit, STARTED_BY_BUILD } from '../status/node-fit.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { watchConfiguredKey } from './settings/configured-key.ts'
 
 /** Tells the owner's settings from those of a build that has started this node, and connects to the owner's storage. */
 export function makeDestinations(
@@ -14,11 +15,19 @@ export function makeDestinations(
 ): { readonly destinations: BuildDestinations; readonly fitFor: (named: unknown) => NodeFit | null } {
   const { env } = process
   const isAutomatic = env[STARTED_BY_BUILD] !== undefined
+  const configuredKey = watchConfiguredKey(join(known, 'config.toml'))
+  const configuredAtStart = configuredKey()
+  const ownersKeyFile = () => {
+    const configured = configuredKey()
+    if (isAutomatic && env.HG_MESH_KEY) return configured ?? join(known, 'mesh.key')
+    // An option or variable of `hg node start` overrides only what the file said then.
+    return configured === configuredAtStart ? undefined : configured
+  }
   const destinations = new BuildDestinations(
     { clock, storages },
     {
       meshKey: meshKey && { file: settings.meshKey ?? '', digest: digestOfKey(meshKey) },
-      ownersKeyFile: isAutomatic && env.HG_MESH_KEY ? join(known, 'mesh.key') : undefined,
+      ownersKeyFile,
       ownersStorage: {
         url: settings.cacheRemote,
         mode: settings.cacheRemoteMode,

@@ -99,7 +99,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     },
     contents: cache.blobs,
     files,
-    cache: new WorkerCache({ clock, self: mesh.self, members, claims, cache: shared.compiles }),
+    cache: new WorkerCache({ clock, self: mesh.self, members, claims, cache: shared.forWorker }),
     fitness,
     ltoCompilers: compilers.ltoCompilers,
     shipped: shipping.shipped,

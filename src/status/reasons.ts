@@ -134,9 +134,15 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy:
       '`hg local-only status` in that project shows the marker. A directory that the node may not enter counts as marked.',
   },
+  'private-input': {
+    brief: 'made from private input',
+    remedy:
+      'An input was built with `--no-remote` or for another mesh. If it may be shared, build it again without that.',
+  },
   'other-mesh': {
     brief: 'meant for another mesh',
-    remedy: 'Check HG_MESH_KEY. Run `hg node stop`, or give this build its own HG_HOME.',
+    remedy:
+      'Check HG_MESH_KEY and `mesh-key`. Run `hg node stop`, or give this build its own HG_HOME. With sudo, use `-E`.',
   },
   'node-unsafe': {
     brief: 'outdated key or damaged block list',

@@ -117,6 +117,8 @@ export const isBuildSummary = fields({
   probesCached: added(number),
   /** The duration of the longest link with clang's full LTO. */
   serialLtoMs: added(number),
+  /** Whether the build runs programs that may come from the cache. */
+  runsResults: added(flag),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
   needsOptIn: added(flag),
   /** The machines that were lost while the build used them. */
@@ -237,6 +239,7 @@ export interface BuildTotals {
   readonly links?: number
   readonly linksCached?: number
   readonly serialLtoMs?: number
+  readonly runsResults?: boolean
   readonly needsOptIn?: boolean
   readonly probes: number
   readonly probesCached: number
@@ -272,6 +275,7 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(links > 0 && { links, linksCached }),
     ...(probes > 0 && { probes, probesCached }),
     ...(serialLtoMs !== undefined && { serialLtoMs }),
+    ...(totals.runsResults && { runsResults: true }),
     ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(compilesByPeer),
     localReasons: Object.fromEntries(compilesByReason),

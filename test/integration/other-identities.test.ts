@@ -46,6 +46,19 @@ test('root leaves nothing in the home of a user, whose builds go on through the 
   assert.equal(await run('find', '.', '-user', '0', '!', '-name', 'a.c', '!', '-name', '0.o'), '')
 })
 
+test('a sudo that keeps HOME opens no wider mesh than the user has', { skip }, async (t) => {
+  const run = homeOfUser(t)
+  const sudo = ['env', `SUDO_UID=${UID}`]
+  for (const words of [
+    ['mesh', 'key', 'new'],
+    ['node', 'start', '--detach'],
+  ])
+    await run(...USER, 'env', 'HG_MESH_KEY=own.key', HG, ...words)
+  assert.match(await run(...sudo, ...BUILD), /compiling locally .* last ran with a mesh key/)
+  await run(...USER, 'sh', '-c', 'echo damaged > .local/state/hybridgrid/distrusted-peers.cbor')
+  assert.match(await run(...sudo, 'HG_MESH_KEY=own.key', ...BUILD), /list of blocked machines/, 'it has the user’s list')
+})
+
 test('a build under fakeroot uses the node of its user, and starts one that outlives fakeroot', {
   skip: skip || (spawnSync('fakeroot', ['--version']).status !== 0 && 'fakeroot is not installed'),
 }, async (t) => {

@@ -24,6 +24,8 @@ process.once('exit', () => rmSync(SHARED, { recursive: true, force: true }))
 /** For every command. `test/lab/runner-environment.ts` passes some of them on to the nodes that tests start. */
 const VARIABLES = {
   HG_TEST_COMPILERS: SHARED,
+  // Under sudo, builds with the default state directory would stay local.
+  SUDO_UID: '',
   // This saves a fifth of each start.
   NODE_COMPILE_CACHE: join(SHARED, 'code'),
   // Other tests slow a worker down. Its compiles would be repeated locally, although tests assert where they run.

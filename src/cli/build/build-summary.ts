@@ -5,6 +5,7 @@ import { lostDuringBuild } from '../lost-notices.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
+import { cachedCodeLines } from './cached-code-notice.ts'
 import { checkResults } from './check-results.ts'
 import { compatibleLines } from './compatible-lines.ts'
 import { missedPeers } from './missed-peers.ts'
@@ -82,5 +83,6 @@ export async function printSummary(
     counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
   for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
+  for (const line of await cachedCodeLines(ask, counts ?? {})) report(line)
   return counts
 }

@@ -5,6 +5,7 @@ import type { Random } from '../../base/random.ts'
 import type { BuildLauncher, BuildStarter } from '../../scheduler/agent/build-launcher.ts'
 import { environmentOf } from '../../scheduler/calls/call.ts'
 import type { LauncherHello } from '../../scheduler/calls/launcher-connection.ts'
+import { markedBuildVariables } from '../../scheduler/privacy/marker.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
@@ -78,7 +79,8 @@ export class KnownBuilds implements BuildStarter {
     let exitCode: number | null = null
     try {
       const argv = await withNinjaJobs({ words, env, cwd }, slots)
-      const request = { argv, env: [...changes, `HG_BUILD=${build}`], maxBytes: 0 }
+      const marked = Object.entries(markedBuildVariables(cwd)).map((pair) => pair.join('='))
+      const request = { argv, env: [...changes, ...marked, `HG_BUILD=${build}`], maxBytes: 0 }
       const work = () => launcher.run({ ...request, stdout: 'inherit', stderr: 'inherit' })
       const line = { show: (text: string) => launcher.show(text), end: () => undefined }
       const isShown = launcher.hasScreen && showsProgress

@@ -36,7 +36,7 @@ export async function nodeForBuild(components: DetachComponents, init: BuildInit
 
 function whyOtherMesh({ meshKey }: NamedDestinations): string {
   if (meshKey === undefined)
-    return 'the node has the mesh key of another build; set HG_MESH_KEY, or run `hg node stop`, then `hg node start`'
+    return 'the node has the mesh key of another build, or not the one that config.toml names; set HG_MESH_KEY, or run `hg node stop`, then `hg node start`'
   if (meshKey.digest === undefined) return `the mesh key ${meshKey.file} cannot be read`
   return `the node runs with another mesh key than ${meshKey.file}; run \`hg node stop\`, or give this build its own HG_HOME`
 }

@@ -7,6 +7,8 @@ import { whyInvalid } from '../../cache/remote/storage-choice.ts'
 import { MADE_BY_PEERS } from '../../compiler/targets.ts'
 import { looksLikeCompiler } from '../../launcher/find-compiler.ts'
 import { newerDirectoryFormat } from '../../node/settings/stored-formats.ts'
+import { markedBuildVariables } from '../../scheduler/privacy/marker.ts'
+import { hasLostSettings, LOST_SETTINGS } from '../../scheduler/privacy/sudo.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { CommandError, printError } from '../command-error.ts'
@@ -104,7 +106,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   const unclear = unclearRemote(Object.entries(env))
   if (unclear !== undefined) report(`compiling locally because ${unclear}`)
   if (!allowsRemote(Object.entries(env))) env = { ...env, HG_REMOTE: 'off' } // Older nodes know only this spelling.
-  const obstacle = init.launcher === undefined ? 'the launcher is not built' : newerDirectoryFormat(init.stateDirectory)
+  const obstacle = whyNoNode(init)
   const node: BuildNode =
     obstacle !== undefined
       ? { kind: 'none', why: obstacle, late: false }
@@ -161,6 +163,11 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   const ending = await runPlaced(components, placed, call.command, node, report)
   if (ending.kind === 'not-run') terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n`)
   return ending
+}
+
+function whyNoNode({ launcher, env, stateDirectory }: HgbuildInit): string | undefined {
+  if (launcher === undefined) return 'the launcher is not built'
+  return hasLostSettings((name) => env[name]) ? LOST_SETTINGS : newerDirectoryFormat(stateDirectory)
 }
 
 interface PlacedInit extends HgbuildInit {
@@ -238,7 +245,7 @@ async function runBuild(
   const held = inner ? undefined : components.holdBuild(build)
   const work = async () => {
     const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
-    return run({ words, env: routed.env })
+    return run({ words, env: { ...routed.env, ...markedBuildVariables(cwd) } })
   }
   const isShown = !inner && init.screen !== undefined && showsProgress(command, env)
   const line = isShown ? new ProgressLine(init.screen) : undefined

@@ -36,10 +36,11 @@ export const LOCAL_REASONS = {
   'loads-macro': 'it loads a procedural macro, which other machines do not run',
   unobserved: 'it is not cached, because it runs code whose inputs cannot all be observed',
   'side-effect': 'it is not cached, because a macro or the linker did more than read files',
-  'private-variable': 'it is not cached, because its output may contain the value of one of your variables',
+  'private-variable': 'it may contain a secret from one of your variables or from a build script',
   // The mesh
   'remote-off': 'compiling on other machines is switched off',
   'local-only': 'it uses files of a project that is marked local-only',
+  'private-input': 'it reads the output of a compile that had to stay on this machine',
   'other-mesh': 'the node runs with another mesh key than the build',
   'node-unsafe': 'the node has an outdated mesh key, or cannot read its list of blocked machines',
   'other-files': 'it sees different files or a different compiler than the node does (a container or sandbox)',

@@ -22,33 +22,53 @@ export function isArchive(bytes: Buffer): boolean {
   return /^!<(?:arch|thin)>\n$/.test(bytes.toString('latin1', 0, MAGIC_BYTES))
 }
 
+/** Returns fewer bytes at the end of the file. */
+export type ReadRange = (start: number, end: number) => Buffer
+
+/** Where the parts of an archive are. */
+export interface ArchiveListing extends Pick<Archive, 'paths'> {
+  readonly members: readonly (Archive['times'][number] & { readonly start: number; readonly end: number })[]
+  readonly headers: readonly number[]
+}
+
 /** Returns undefined for a damaged archive, or a thin one that refers to members of other archives. */
 export function readArchive(bytes: Buffer): Archive | undefined {
-  if (!isArchive(bytes)) return undefined
-  const isThin = bytes.toString('latin1', 2, 6) === 'thin'
+  const listing = listArchive((start, end) => bytes.subarray(start, end), bytes.length)
+  return (
+    listing && {
+      members: listing.members.map(({ start, end }) => bytes.subarray(start, end)),
+      paths: listing.paths,
+      times: listing.members.map(({ name, seconds }) => ({ name, seconds })),
+      digest: () => digestWithoutMetadata(bytes, listing.headers),
+    }
+  )
+}
+
+/** Like `readArchive`, without reading the members. */
+export function listArchive(read: ReadRange, totalBytes: number): ArchiveListing | undefined {
+  const magic = read(0, MAGIC_BYTES)
+  if (!isArchive(magic)) return undefined
+  const isThin = magic.includes('thin')
   const headers: number[] = []
-  const members: Buffer[] = []
+  const members: ArchiveListing['members'][number][] = []
   const paths: string[] = []
-  const times: Archive['times'][number][] = []
-  let longNames = bytes.subarray(0, 0)
-  for (let at = MAGIC_BYTES; at < bytes.length; ) {
-    const [, name = '', date, digits] =
-      /^(.{16})(.{12}).{20}(\d+) *`\n$/s.exec(bytes.toString('latin1', at, at + HEADER_BYTES)) ?? []
+  let longNames = magic.subarray(0, 0)
+  for (let at = MAGIC_BYTES; at < totalBytes; ) {
+    const header = read(at, at + HEADER_BYTES)
+    const [, name = '', date, digits] = /^(.{16})(.{12}).{20}(\d+) *`\n$/s.exec(header.toString('latin1')) ?? []
     const isTable = /^\/(?:\/|SYM64\/)? *$/.test(name)
     const end = at + HEADER_BYTES + (isThin && !isTable ? 0 : Number(digits))
     // In the BSD format, `#1/LENGTH` stands for a name that precedes the contents.
     const start = at + HEADER_BYTES + Number(/^#1\/(\d+) *$/.exec(name)?.[1] ?? 0)
-    if (digits === undefined || end > bytes.length || start > end) return undefined
-    const contents = bytes.subarray(start, end)
-    if (name.startsWith('//')) longNames = contents
+    if (digits === undefined || end > totalBytes || start > end) return undefined
+    if (name.startsWith('//')) longNames = read(start, end)
     else if (!isTable && !isThin) {
-      const bsdName = bytes.toString('utf8', at + HEADER_BYTES, start).replace(/\0+$/, '')
-      const shortName = bytes.toString('utf8', at, at + METADATA.from).replace(/\/? *$/, '')
+      const bsdName = read(at + HEADER_BYTES, start)
+        .toString()
+        .replace(/\0+$/, '')
+      const shortName = header.toString('utf8', 0, METADATA.from).replace(/\/? *$/, '')
       const member = bsdName || (name.startsWith('/') ? longName(longNames, name) : shortName)
-      if (!member?.startsWith('__.SYMDEF')) {
-        members.push(contents)
-        times.push({ name: member, seconds: Number(date) })
-      }
+      if (!member?.startsWith('__.SYMDEF')) members.push({ name: member, seconds: Number(date), start, end })
     } else if (!isTable) {
       const path = longName(longNames, name)
       if (path === undefined) return undefined
@@ -57,7 +77,7 @@ export function readArchive(bytes: Buffer): Archive | undefined {
     headers.push(at)
     at = end + (end % 2)
   }
-  return { members, paths, times, digest: () => digestWithoutMetadata(bytes, headers) }
+  return { members, paths, headers }
 }
 
 /** Resolves `/OFFSET`. GNU ar may leave the slash of a short name in the field's last byte. */

@@ -9,8 +9,9 @@ import { GAVE_UP, type LauncherConnection } from '../calls/launcher-connection.t
 import type { Executor, Finished } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
+import { outputsByArgs } from '../execution/pending-outputs.ts'
 import type { Described, Planned, PlanningComponents, RunPart, Untouched } from '../planning/tool.ts'
-import { namedFolders } from '../privacy/named-paths.ts'
+import { namedFolders, namedInputs } from '../privacy/named-paths.ts'
 import type { BuildObserver } from './build-observer.ts'
 
 export type AgentComponents = ExecutorComponents &
@@ -99,6 +100,7 @@ async function runAndRecord(
   followed?: Finished,
 ): Promise<void> {
   const { jobs, privacy } = components
+  const outputsEnded = privacy.trackOutputs(call, outputsOf(call, planned))
   const running = {
     build: call.options.build,
     startedAt: call.began.wallTime,
@@ -115,11 +117,21 @@ async function runAndRecord(
   const ended = jobs.begin(running)
   try {
     const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
-    const provedPrivate = finished.place.at === 'local' && finished.place.reason === 'local-only'
+    const provedPrivate = outputsEnded()
     record(components, call, { ...planned, isPrivate: running.isPrivate || provedPrivate }, finished)
   } finally {
+    outputsEnded()
     ended()
   }
+}
+
+/** The files that a call may write, as far as they are known. Nothing is made from those of a configure test. */
+function outputsOf({ hello: { args } }: Call, planned: Planned | Untouched): readonly string[] {
+  if (planned.isProbe) return []
+  const ofAction = planned.kind === 'action' ? (planned.action.localOutputs ?? planned.action.command.outputs) : []
+  const isNamed = args.some((arg) => arg.startsWith('-o') || (ofAction.length === 0 && (arg === '-c' || arg === '-S')))
+  const inputs = new Set(namedInputs(args))
+  return [...new Set([...ofAction, ...(isNamed ? outputsByArgs(args).filter((name) => !inputs.has(name)) : [])])]
 }
 
 async function run(

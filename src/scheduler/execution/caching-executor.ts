@@ -214,13 +214,16 @@ function saverOf(
     const nameless = toNamelessForm(randomNames, made)
     if (nameless === undefined) return
     const stored = toStoredForm(site, withDiagnosticsIn(nameless, formatName(format)))
-    const result = job.policy.cache?.isPrivate ? { ...stored, isPrivate: true } : stored
+    const { cache, cacheRules, privacy } = components
+    const { inputList } = produced
+    // The run may have shown more inputs, and other keys.
+    const isPrivate = job.policy.cache?.isPrivate || privacy.ofJob(job) !== undefined
+    if (!isPrivate && produced.identity) privacy.noteResults([key, inputList?.key ?? []].flat(), job)
+    const result = isPrivate ? { ...stored, isPrivate } : stored
     if (job.caching?.store !== undefined) return job.caching.store(result, costMs)
-    const { cache, cacheRules } = components
     // No peer was asked, so one may have a different result, which must not take this one's place.
     if (result.isPrivate && step !== undefined) cacheRules.overrule(key, result, 'here')
     const { sharing } = job.policy.cache ?? {}
-    const { inputList } = produced
     if (inputList)
       await cache.store(
         inputList.key,

@@ -1,4 +1,4 @@
-import { nativePath } from '../privacy/privacy.ts'
+import { nativePath } from '../privacy/call-inputs.ts'
 import { isSourceName, type SourceRecords } from '../privacy/source-records.ts'
 import type { Executor, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'

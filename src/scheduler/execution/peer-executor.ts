@@ -19,6 +19,9 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       const action = remote.actionFor(job.action, peer)
       const inputs = action?.inputs
       if (action === undefined || inputs === undefined) return lost(peer, 'tree-refused')
+      // The job may have waited since it was checked, and its inputs may be known only now.
+      const reason = components.privacy.beforeSending({ call: job.call, action })
+      if (reason !== undefined) return { kind: 'declined', reason }
 
       const command = { ...action.command, ...PRIORITY_FIELDS[policy.priority] }
       const send = (until: AbortSignal) => compileOn(peer, command, inputs, until, action.outputs, remote.onEarlyOutput)

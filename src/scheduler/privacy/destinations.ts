@@ -8,6 +8,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { Call } from '../calls/call.ts'
 import { withAncestors } from './marker.ts'
 import { type NamedDestinations, namedDestinations, namedKey, withinBuild } from './named-destinations.ts'
+import { hasLostSettings } from './sudo.ts'
 
 /** Where the sources, keys and results of a job that is not private may go. */
 export interface Destinations extends Sharing {
@@ -25,8 +26,8 @@ export interface BuildDestinationsComponents {
 export interface BuildDestinationsInit {
   /** The key that the node runs with. */
   readonly meshKey: { readonly file: string; readonly digest: string } | undefined
-  /** Where the machine's own key would be. Set only if the node has its key from the build that started it. */
-  readonly ownersKeyFile: string | undefined
+  /** Where the machine's own key would be now. Undefined if that is where the node has its key from. */
+  readonly ownersKeyFile: () => string | undefined
   readonly ownersStorage: OwnersStorage
 }
 
@@ -81,7 +82,8 @@ export class BuildDestinations {
 
   /** Whether the node runs with the key that is named, or else with the owner's. */
   isInMesh({ meshKey: named }: Pick<NamedDestinations, 'meshKey'>): boolean {
-    const { meshKey, ownersKeyFile } = this.#init
+    const { meshKey } = this.#init
+    const ownersKeyFile = this.#init.ownersKeyFile()
     const wanted = named ?? (ownersKeyFile === undefined ? undefined : namedKey(ownersKeyFile, '/'))
     if (wanted === undefined) return true
     // The node's own key may have come from a pipe or a removable disk.
@@ -98,7 +100,7 @@ export class BuildDestinations {
     const { env, hello, launcher } = call
     const build = this.#buildOf(call)
     const named = build ? withinBuild(build, env, hello.cwd) : namedDestinations(Object.fromEntries(env), hello.cwd)
-    if (!this.isInMesh(named)) return 'other-mesh'
+    if (!this.isInMesh(named) || (build === undefined && hasLostSettings((name) => env.get(name)))) return 'other-mesh'
     if (build === undefined && launcher !== undefined) this.#calledAt = clock.now()
     const isRecipe = call.guess !== undefined && call.options.build === undefined
     const storage = isRecipe ? storages.recall(env.get(STORAGE_LABEL)) : this.storageOf(named)

@@ -61,6 +61,14 @@ export function markersOver(files: MarkerFiles, folder: string): readonly string
   })
 }
 
+/** Names the marked directory in which a build has started, also to a node that has not seen it begin. */
+export const MARKED_BUILD = 'HG_MARKED_BUILD'
+
+/** The variables to add for a build that starts in `cwd`. */
+export function markedBuildVariables(cwd: string): Readonly<Record<string, string>> {
+  return markersOver(systemMarkerFiles, cwd).length > 0 ? { [MARKED_BUILD]: cwd } : {}
+}
+
 /** The entries of a directory that were probably meant as markers. They count as markers. */
 export function misspeltMarkers(files: MarkerFiles, folder: string): readonly string[] {
   return files.namesIn(folder).filter((name) => name !== MARKER_NAME && resemblesMarker(name))

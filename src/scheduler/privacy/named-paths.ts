@@ -22,6 +22,22 @@ export function namedFolders(cwd: string, args: readonly string[]): readonly str
   return [...named].map((path) => resolve(cwd, path))
 }
 
+/** The files that a command line may read, including the static libraries that `-l` may find through `-L`. */
+export function namedInputs(args: readonly string[]): readonly string[] {
+  const words = args.flatMap((arg) => (arg.startsWith('-Wl,') ? arg.split(',') : arg))
+  const valuesOf = (option: string) =>
+    words.flatMap((word, at) => (word.startsWith(option) ? word.slice(option.length) || (words[at + 1] ?? []) : []))
+  // An output must not inherit from the file that it replaces.
+  const outputs = new Set(['-o', '-MF', '-MT', '-MQ'].flatMap(valuesOf))
+  const libraries = [...new Set(valuesOf('-l'))].map((name) => (name.startsWith(':') ? name.slice(1) : `lib${name}.a`))
+  return [
+    ...words.filter((word) => /^[^-][^=]*\.\w+$/.test(word) && !outputs.has(word)),
+    ...[...new Set(valuesOf('-L'))].flatMap((folder) =>
+      folder.includes('=') ? [] : libraries.map((name) => `${folder}/${name}`),
+    ),
+  ]
+}
+
 /** The names of the files that preprocessed source was made from, according to its line markers. */
 export function preprocessedFiles(text: Uint8Array): readonly string[] {
   return [...markedFiles(text).keys()]

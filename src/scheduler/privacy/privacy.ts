@@ -1,34 +1,34 @@
-import { dirname, resolve, sep } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { AgingMap } from '../../base/aging-map.ts'
-import { isAmongDrives } from '../../base/windows-path.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { InputTree } from '../../compiler/trees/input-tree.ts'
 import type { Call } from '../calls/call.ts'
-import type { RemoteRequest, Shipment, TreeShipment } from '../remote/shipment.ts'
+import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
+import { CallInputs } from './call-inputs.ts'
 import type { BuildDestinations, Destinations } from './destinations.ts'
-import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, projectRoot, withAncestors } from './marker.ts'
+import type { Lineage } from './lineage.ts'
+import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
+import { MarkerSearch } from './marker-search.ts'
 import type { NamedDestinations } from './named-destinations.ts'
 import { namedFolders } from './named-paths.ts'
+import type { OutputRecords, RunningOutputs } from './output-records.ts'
 import type { ResultFolders } from './result-folders.ts'
 import { fileFinder } from './scanned-files.ts'
 
-/** Why nothing about a call may leave this machine: `--no-remote`, a project's marker, the node's state, or its key. */
-export type PrivateReason = 'remote-off' | 'local-only' | 'node-unsafe' | 'other-mesh'
+/** Why nothing about a call may leave this machine: `--no-remote`, a marker, an input, the node's state, or its key. */
+export type PrivateReason = 'remote-off' | 'local-only' | 'private-input' | 'node-unsafe' | 'other-mesh'
 
 export interface PrivacyComponents {
   readonly files: MarkerFiles
   readonly destinations: BuildDestinations
   readonly resultFolders: Pick<ResultFolders, 'note'>
+  readonly outputs: Pick<OutputRecords, 'begin' | 'find'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
 }
 
-/** More directories than the command lines of one build name. */
-const LISTED_FOLDERS_MAX = 4_096
-/** A job asks about its input tree several times, so this is about the number of running jobs. */
-const TREES_MAX = 64
 /** A build whose end is never reported is dropped after this many others. */
-const PRIVATE_BUILDS_MAX = 256
+const BUILDS_MAX = 256
 
 /** The parts of an action that tell which files it reads. */
 interface ActionSources {
@@ -51,31 +51,39 @@ interface BuildFacts {
 type Files = Pick<InputTree, 'files' | 'links'>
 
 /**
- * Decides where a job may go. Only the places where a marker could be are cached, never the answer, so a new
- * marker holds from the next call on. A directory that the call's own scan has just checked is not searched again.
- * Finding a misspelt marker takes a listing, so it is searched once per build, in the directories that calls name.
+ * Decides where a job may go. What is made from private input is private: a call has the lineage of every output that it
+ * reads, and passes it on to its own outputs and results. Only the places where a marker could be are remembered, never the
+ * answer, so a new marker holds from the next question on.
  */
 export class Privacy {
   readonly #files: MarkerFiles
   readonly #destinations: BuildDestinations
   readonly #resultFolders: PrivacyComponents['resultFolders']
-  readonly #foldersOfTrees = new AgingMap<Files['files'], ReadonlySet<string>>(TREES_MAX)
+  readonly #outputs: PrivacyComponents['outputs']
+  /** A call is known by its `times`, which all copies of it share. */
+  readonly #inputsOfCalls = new WeakMap<Call['times'], CallInputs>()
+  readonly #outputsOfCalls = new WeakMap<Call['times'], RunningOutputs>()
+  /** The directory in which each build has started. */
+  readonly #buildFolders = new AgingMap<string, string>(BUILDS_MAX)
   readonly #isNodeUnsafe: () => boolean
   /** The directories of each running build with `--no-remote`. */
-  readonly #privateBuilds = new AgingMap<string, readonly string[]>(PRIVATE_BUILDS_MAX)
-  #hasMisspelt = new AgingMap<string, boolean>(LISTED_FOLDERS_MAX)
+  readonly #privateBuilds = new AgingMap<string, readonly string[]>(BUILDS_MAX)
+  #markers: MarkerSearch
   #hasMarkedBitcode = false
 
-  constructor({ files, destinations, resultFolders, isNodeUnsafe = () => false }: PrivacyComponents) {
+  constructor({ files, destinations, resultFolders, outputs, isNodeUnsafe = () => false }: PrivacyComponents) {
     this.#files = files
     this.#destinations = destinations
     this.#resultFolders = resultFolders
+    this.#outputs = outputs
+    this.#markers = new MarkerSearch(files)
     this.#isNodeUnsafe = isNodeUnsafe
   }
 
   /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
   buildBegins(build: string, keptLocal: readonly string[], facts?: BuildFacts): void {
-    this.#hasMisspelt = new AgingMap(LISTED_FOLDERS_MAX)
+    this.#markers = new MarkerSearch(this.#files)
+    if (facts?.cwd) this.#buildFolders.set(build, facts.cwd)
     // An argument such as `--prefix=/usr` names the root, which would take in every other build.
     const folders = keptLocal.map(this.#files.realPath).filter((folder) => dirname(folder) !== folder)
     if (folders.length > 0) this.#privateBuilds.set(build, folders)
@@ -94,9 +102,23 @@ export class Privacy {
     return this.#hasMarkedBitcode
   }
 
-  /** Where a job may go, or why it is private. */
+  /** Gives the files that a call may write its lineage. The returned function ends that, and tells whether they are private. */
+  trackOutputs(call: Call, names: readonly string[]): () => boolean {
+    const inputs = this.#inputsOf(call)
+    const paths = names.map((name) => inFolder(call.hello.cwd, name))
+    const real = paths.map((path) => join(this.#files.realPath(dirname(path)), basename(path)))
+    const outputs = this.#outputs.begin(inputs.lineage(), real)
+    this.#outputsOfCalls.set(call.times, outputs)
+    return () => outputs.end()
+  }
+
+  /** Where a job may go, or why it is private. Inputs that an earlier question about its call has named still count. */
   destinationsOf(job: JobSources): Destinations | PrivateReason {
-    return this.#whyPrivate(job) ?? this.#destinations.ofCall(job.call)
+    const allowed = this.#whyPrivate(job) ?? this.#destinations.ofCall(job.call)
+    if (typeof allowed !== 'string' || allowed === 'node-unsafe') return allowed
+    if (allowed !== 'local-only') this.#inputsOf(job.call).lineage().isPrivate = true
+    this.#outputsOfCalls.get(job.call.times)?.provedPrivate()
+    return allowed
   }
 
   /** Why a job is private, if it is. */
@@ -105,62 +127,84 @@ export class Privacy {
     return typeof allowed === 'string' ? allowed : undefined
   }
 
+  /** Like `ofJob`, but relies on nothing that the job's scan has seen. */
+  beforeSending(job: JobSources): PrivateReason | undefined {
+    this.#lineageOf(job)
+    return this.ofJob({ call: job.call })
+  }
+
   /** The variables that a call's recipe needs to keep its destinations. Undefined if it must not be compiled ahead. */
   recipeVariables(call: Call): readonly string[] | undefined {
     const allowed = this.#destinations.ofCall(call)
     return typeof allowed === 'string' || allowed.peer !== undefined ? undefined : allowed.variables
   }
 
-  /** Records the directories that a job runs in and reads from, for the results under these keys. */
-  noteResults(keys: readonly string[], { call: { hello }, action }: JobSources): void {
-    const { inputs, origins = [] } = action ?? {}
-    const folders = new Set([
-      hello.cwd,
-      ...(inputs?.kind === 'tree' ? this.#foldersOf(inputs.tree) : []),
-      ...origins.map((name) => dirname(resolve(hello.cwd, nativePath(name)))),
-    ])
-    const parents = new Set([...folders].map((folder) => dirname(folder)))
-    const innermost = [...folders].filter((folder) => folder === hello.cwd || !parents.has(folder)).sort()
-    for (const key of keys) this.#resultFolders.note(key, innermost)
+  /** Gives the results under these keys a job's lineage, which is checked again whenever one is about to leave. */
+  noteResults(keys: readonly string[], job: JobSources): void {
+    const folders = this.#lineageOf(job).innermostFolders()
+    for (const key of keys) this.#resultFolders.note(key, folders)
   }
 
-  /** A call is private if it runs in a marked project, names a path in one, or reads a file of one. */
-  #whyPrivate({ call, action }: JobSources): PrivateReason | undefined {
-    if (!call.options.remote) return 'remote-off'
-    const { cwd, args } = call.hello
-    const { inputs, command, origins } = action ?? {}
-    // The action's arguments include those from response files.
-    const named = namedFolders(cwd, command === undefined ? args : [...args, ...command.args])
-    const sent = inputs?.kind === 'project' ? inputs.files.map(({ path }) => path) : []
-    const around = withAncestors(named)
-    if (this.#isInPrivateBuild(around)) return 'remote-off'
-    // Only a tree has its symlinks resolved already.
-    const isMarked =
-      inputs?.kind === 'tree'
-        ? this.#marksTreeOrFolders(inputs, around) || this.#hasMisspeltMarker(around)
-        : this.marksFolders(named) || this.marksFiles(cwd, sent)
-    if (isMarked && (command?.args ?? args).includes('-flto=thin')) this.#hasMarkedBitcode = true
-    if (isMarked || (origins !== undefined && this.marksFiles(cwd, origins))) return 'local-only'
+  #whyPrivate(job: JobSources): PrivateReason | undefined {
+    const { options, hello } = job.call
+    const { inputs, command = hello } = job.action ?? {}
+    if (!options.remote || this.#isInPrivateBuild(() => namedFolders(hello.cwd, [...hello.args, ...command.args])))
+      return 'remote-off'
+    const { folders, isPrivate } = this.#lineageOf(job)
+    if (this.#markers.findsIn(folders, inputs?.kind === 'tree' ? inputs.lacked : undefined)) {
+      if (command.args.includes('-flto=thin')) this.#hasMarkedBitcode = true
+      return 'local-only'
+    }
+    if (isPrivate) return 'private-input'
     return this.#isNodeUnsafe() ? 'node-unsafe' : undefined
+  }
+
+  #lineageOf({ call, action }: JobSources): Lineage {
+    const known = this.#inputsOf(call)
+    const { inputs, command, origins = [] } = action ?? {}
+    // The action's arguments include those from response files.
+    for (const { args } of [call.hello, command ?? call.hello])
+      known.addCommand(args, inputs?.kind === 'tree' ? inputs.tree : undefined)
+    if (inputs?.kind === 'project') known.addFiles(inputs.files.map(({ path }) => path))
+    known.addFiles(origins)
+    return known.lineage()
+  }
+
+  #inputsOf({ times, hello, options, env }: Call): CallInputs {
+    const known = this.#inputsOfCalls.get(times)
+    if (known !== undefined) return known
+    const inputs = new CallInputs({ files: this.#files, outputs: this.#outputs }, hello.cwd)
+    inputs.addFolders(
+      [this.#buildFolders.get(options.build ?? ''), env.get(MARKED_BUILD)].flatMap((folder) => folder || []),
+    )
+    this.#inputsOfCalls.set(times, inputs)
+    return inputs
   }
 
   /** Whether the node may send work of its own accord for the project in this absolute directory. */
   allowsSendingFrom(folder: string): boolean {
-    return !this.#isNodeUnsafe() && !this.#isInPrivateBuild(withAncestors([folder])) && !this.marksFolders([folder])
+    return !this.#isNodeUnsafe() && !this.#isInPrivateBuild(() => [folder]) && !this.marksFolders([folder])
   }
 
-  /** Whether one of these files, or what it links to, belongs to a marked project. Those of `checked` do not. */
-  marksFiles(cwd: string, names: readonly string[], checked?: Files): boolean {
-    const find = checked && fileFinder(checked, { cwd, realPath: this.#files.realPath })
-    const paths = names.filter((name) => find?.(name) === undefined).map((name) => inFolder(cwd, nativePath(name)))
-    const folders = paths.flatMap((path) => [dirname(resolve(path)), dirname(this.#files.realPath(path))])
-    return this.#hasMarker(withAncestors(folders))
+  /** Why a call is private, now that it has turned out to read these files. Those of `checked` are known already. */
+  ofFilesRead(call: Call, names: readonly string[], checked?: Files): PrivateReason | undefined {
+    const find = checked && fileFinder(checked, { cwd: call.hello.cwd, realPath: this.#files.realPath })
+    this.#inputsOf(call).addFiles(names.filter((name) => find?.(name) === undefined))
+    return this.ofJob({ call })
+  }
+
+  /** Whether one of these files is private. For work that belongs to no call. */
+  marksFiles(cwd: string, names: readonly string[]): boolean {
+    const inputs = new CallInputs({ files: this.#files, outputs: this.#outputs }, cwd)
+    inputs.addFiles(names)
+    const { folders, isPrivate } = inputs.lineage()
+    return isPrivate || this.#markers.findsIn(folders)
   }
 
   /** Whether one of these absolute directories, or what it links to, belongs to a marked project. */
   marksFolders(folders: readonly string[]): boolean {
     const around = withAncestors(folders.flatMap((folder) => [folder, this.#files.realPath(folder)]))
-    return this.#hasMarker(around) || this.#hasMisspeltMarker(around)
+    return this.#markers.findsIn(around)
   }
 
   /** The directory that stands for the whole project of an absolute directory. */
@@ -168,43 +212,9 @@ export class Privacy {
     return projectRoot(this.#files, folder)
   }
 
-  #marksTreeOrFolders({ tree, lacked }: TreeShipment, named: ReadonlySet<string>): boolean {
-    const ofTree = this.#foldersOf(tree)
-    const all = [...ofTree, ...[...named].filter((folder) => !ofTree.has(folder))]
-    return this.#hasMarker(all, lacked)
+  #isInPrivateBuild(folders: () => readonly string[]): boolean {
+    const keptLocal = [...this.#privateBuilds.values()].flat()
+    const around = withAncestors(keptLocal.length > 0 ? folders() : [])
+    return keptLocal.some((folder) => around.has(folder))
   }
-
-  #isInPrivateBuild(folders: ReadonlySet<string>): boolean {
-    return [...this.#privateBuilds.values()].some((keptLocal) => keptLocal.some((folder) => folders.has(folder)))
-  }
-
-  #hasMisspeltMarker(folders: ReadonlySet<string>): boolean {
-    return [...folders].some((folder) => {
-      if (this.#hasMisspelt.get(folder) === false) return false
-      const isFound = misspeltMarkers(this.#files, folder).length > 0
-      this.#hasMisspelt.set(folder, isFound)
-      return isFound
-    })
-  }
-
-  #foldersOf({ files, links }: Files): ReadonlySet<string> {
-    const known = this.#foldersOfTrees.get(files)
-    if (known !== undefined) return known
-    const folders = withAncestors([...files, ...links].map(({ path }) => dirname(nativePath(path))))
-    this.#foldersOfTrees.set(files, folders)
-    return folders
-  }
-
-  #hasMarker(folders: Iterable<string>, lacked?: TreeShipment['lacked']): boolean {
-    for (const folder of folders) {
-      const prefix = folder.endsWith(sep) ? folder : folder + sep
-      if (MARKER_NAMES.some((name) => !lacked?.(folder, name) && this.#files.mayExist(prefix + name))) return true
-    }
-    return false
-  }
-}
-
-/** Input trees spell a Windows path as `/C:/code/x.c`. */
-export function nativePath(path: string): string {
-  return isAmongDrives(path) ? path.slice(1) : path
 }

@@ -6,7 +6,8 @@ import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
 import { openTables, type TablesKind } from '../../base/tables-file.ts'
-import { type MarkerFiles, markersOver } from './marker.ts'
+import { type MarkerFiles, withAncestors } from './marker.ts'
+import { MarkerSearch } from './marker-search.ts'
 
 const FILE = 'result-folders.sqlite'
 
@@ -23,6 +24,8 @@ const KIND: TablesKind = {
 const RESULTS_MAX = 500_000
 /** Writes are batched. A node that is killed loses this much. */
 const WRITE_AFTER_MS = 1_000
+/** How long a misspelt marker may go unnoticed. */
+const LISTINGS_VALID_MS = 10_000
 
 export interface ResultFoldersComponents {
   readonly clock: Clock
@@ -36,6 +39,7 @@ export class ResultFolders {
   readonly #file: string
   readonly #stopping = new AbortController()
   #opened: Tables | undefined
+  #markers: { readonly search: MarkerSearch; readonly since: number } | undefined
   #waiting: (readonly [key: string, paths: string])[] = []
 
   constructor(components: ResultFoldersComponents, { stateDirectory }: { readonly stateDirectory: string }) {
@@ -49,13 +53,29 @@ export class ResultFolders {
     void pause(this.#components.clock, WRITE_AFTER_MS, signal).then(() => this.#write())
   }
 
+  /** Whether a result was made from a directory which is marked now. */
+  isMarked(key: string): boolean {
+    const { clock, files } = this.#components
+    const query =
+      'SELECT CAST(paths AS BLOB) AS paths FROM results JOIN folders ON folders.id = results.folders WHERE key = ?'
+    const folders = [
+      ...this.#waiting.flatMap(([each, paths]) => (each === key ? paths.split('\0') : [])),
+      ...this.#tables.all(query, Buffer.from(key, 'hex')).flatMap(({ paths }) => nulSeparated(paths)),
+    ]
+    if (this.#markers === undefined || clock.now() - this.#markers.since > LISTINGS_VALID_MS)
+      this.#markers = { search: new MarkerSearch(files), since: clock.now() }
+    return this.#markers.search.findsIn(withAncestors(folders))
+  }
+
   /** The keys of the results that were made from a directory which is marked now. */
   markedKeys(): ReadonlySet<string> {
     this.#write()
     const rows = this.#tables.all('SELECT id, CAST(paths AS BLOB) AS paths FROM folders')
     const lists = rows.map(({ id, paths }) => ({ id: Number(id), folders: nulSeparated(paths) }))
     const all = new Set(lists.flatMap(({ folders }) => folders))
-    const marked = new Set([...all].filter((folder) => markersOver(this.#components.files, folder).length > 0))
+    const { files } = this.#components
+    const search = new MarkerSearch(files)
+    const marked = new Set([...all].filter((folder) => search.findsIn(withAncestors([folder, files.realPath(folder)]))))
     const results = lists
       .filter(({ folders }) => folders.some((folder) => marked.has(folder)))
       .flatMap(({ id }) => this.#tables.all('SELECT lower(hex(key)) AS key FROM results WHERE folders = ?', id))
@@ -72,6 +92,8 @@ export class ResultFolders {
     if (this.#opened !== undefined) return this.#opened
     this.#opened = openTables(this.#file, KIND, this.#components.log)
     this.#change((tables) => {
+      // Not a migration, so that 0.5.0 still opens the file.
+      tables.get('CREATE INDEX IF NOT EXISTS results_by_key ON results (key)').run()
       tables
         .get('DELETE FROM results WHERE id <= (SELECT id FROM results ORDER BY id DESC LIMIT 1 OFFSET ?)')
         .run(RESULTS_MAX)

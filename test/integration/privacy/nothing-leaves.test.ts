@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type TestContext, test } from 'node:test'
@@ -70,14 +70,17 @@ async function recordedNode(t: TestContext) {
       peer.requests.some((request) => request.kind === kind && request.text.includes(name)),
     )
 
+  const storedKeys = () =>
+    readdirSync(join(home, 'cache/results'), { recursive: true, encoding: 'utf8' })
+      .map((path) => path.replace('/', ''))
+      .filter(isSha256)
+
   /** Asserts that the peer was sent nothing, and gets nothing when it asks. An open project shows that it would notice. */
   async function assertNothingLeft(): Promise<void> {
     await stop() // This stores the deferred results.
     await start()
     assert.deepEqual(peer.requests, [])
-    const keys = readdirSync(join(home, 'cache/results'), { recursive: true, encoding: 'utf8' })
-      .map((path) => path.replace('/', ''))
-      .filter(isSha256)
+    const keys = storedKeys()
     assert.ok(keys.length >= 2, 'results are cached locally')
     for (const key of keys) assert.equal(await peer.find(key), 'unknown')
 
@@ -96,7 +99,7 @@ async function recordedNode(t: TestContext) {
     assert.doesNotMatch([activity, ...peer.announcements].join(), /secret/)
   }
 
-  return { peer, ask, run, build, write, start, stop, receives, assertNothingLeft }
+  return { folder, peer, ask, run, build, write, start, stop, receives, storedKeys, assertNothingLeft }
 }
 
 test('with --no-remote a peer learns nothing, and the local cache works', async (t) => {
@@ -116,6 +119,33 @@ test('a marked project stays on this machine however it is compiled', async (t) 
   for (const source of ['secret-user.c', 'secret-computed.c'])
     assert.match(await build('user', 'cc', '-c', source), /^\[local local-only\]/)
   await assertNothingLeft()
+})
+
+test('a result is no longer served once its project is marked', async (t) => {
+  const { peer, run, build, receives, storedKeys } = await recordedNode(t)
+  await build('user', 'gcc', '-c', 'secret-user.c')
+  await receives('store', '')
+  const answers = () => Promise.all(storedKeys().map(peer.find))
+  assert.deepEqual(await answers(), ['known'])
+  await run('secret', HG, 'local-only', 'on')
+  assert.deepEqual(await answers(), ['unknown'])
+})
+
+test('a build stays local under plain sudo, and when config.toml names a key that the node lacks', async (t) => {
+  const { folder, peer, run, build, write } = await recordedNode(t)
+  const sudo = await run('secret', 'env', '-u', 'HG_HOME', `HOME=${folder}`, 'SUDO_UID=54321', HGBUILD, 'make')
+  assert.match(sudo.stderr, /compiling locally .* sudo hides your settings/)
+  assert.deepEqual(
+    ['secret/secret1.o', '.local'].map((name) => existsSync(join(folder, name))),
+    [true, false],
+  )
+
+  write('new.key', '1'.repeat(64))
+  for (const config of ['mesh-key = "../new.key"', 'mesh-key = ../new.key']) {
+    write('state/config.toml', config)
+    assert.match(await build('secret', '--no-cache', 'cc', '-c', 'secret1.c'), /^\[local other-mesh\]/)
+  }
+  assert.deepEqual(peer.requests, [])
 })
 
 test('after a build with --no-remote that compiles nothing, no save is compiled ahead, even after a restart', async (t) => {

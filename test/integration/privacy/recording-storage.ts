@@ -7,11 +7,15 @@ import { awsEnvironment } from '../storage/minio.ts'
 export async function startRecordingStorage() {
   /** `METHOD BUCKET USER` of each request for a result that was not refused. */
   const requests: string[] = []
+  const bodies: Buffer[] = []
   const server = createServer((request, response) => {
     const fail = (status: number, code: string) => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`)
     const [, user] = /Credential=([^/]+)/.exec(request.headers.authorization ?? '') ?? []
     const [, bucket] = /^\/([^/]+)\/v1\/results\//.exec(request.url ?? '') ?? []
-    request.resume().on('end', () => {
+    const chunks: Buffer[] = []
+    request.on('data', (chunk: Buffer) => chunks.push(chunk))
+    request.on('end', () => {
+      bodies.push(Buffer.concat(chunks))
       if (user === 'expired') return fail(400, 'ExpiredToken')
       if (user === 'reader' && request.method === 'PUT') return fail(403, 'AccessDenied')
       if (bucket !== undefined) requests.push(`${request.method} ${bucket} ${user}`)
@@ -22,6 +26,7 @@ export async function startRecordingStorage() {
   const env = { ...awsEnvironment(`127.0.0.1:${(server.address() as AddressInfo).port}`), AWS_REGION: 'us-east-1' }
   return {
     requests,
+    bodies,
     uploads: () => requests.filter((request) => request.startsWith('PUT')).sort(),
     /** The variables of a job with this bucket and these credentials. */
     variables: (bucket: string, user: string) => ({

@@ -30,14 +30,14 @@ export async function expandSource(
   { command, inputs }: Action,
 ): Promise<ExpandedSource | LocalReason> {
   const { clock, privacy } = components
-  const { cwd } = call.hello
   const others = command.outputs.slice(1)
   const tree = inputs?.kind === 'tree' ? inputs.tree : undefined
   const run = await runPreprocessor(components, call, { invocation, argsFor: preprocessArgs, others })
   const { child, others: written } = run ?? {}
   if (child?.overflowed) return 'input-too-large'
   if (child?.exitCode !== 0) return 'preprocess-failed'
-  if (privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(child.stdout)], tree)) return 'local-only'
+  const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(child.stdout)], tree)
+  if (reason !== undefined) return reason
   const text = compatibleText(child.stdout)
   if (text.kind === 'local') return text.reason
   const shipment = await textShipment(textPath(invocation), text.bytes)

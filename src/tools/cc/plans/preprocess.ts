@@ -83,10 +83,10 @@ async function preprocessed(
   if (!canRunCompiler(call)) return 'preprocess-failed'
   const read = (name: string) => files.read(inFolder(cwd, name), INPUT_MAX_BYTES)
   // Without an input tree, this is the first time that the included files are known.
-  const checked = (bytes: Uint8Array): ShippableText =>
-    privacy.marksFiles(cwd, [invocation.source, ...preprocessedFiles(bytes)])
-      ? { kind: 'local', reason: 'local-only' }
-      : shippableText(invocation, bytes, { version, read })
+  const checked = (bytes: Uint8Array): ShippableText => {
+    const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(bytes)])
+    return reason === undefined ? shippableText(invocation, bytes, { version, read }) : { kind: 'local', reason }
+  }
   if (preprocessCommand(invocation) === undefined) {
     const bytes = read(invocation.source)
     const written = others.length === 0 ? new Map() : undefined

@@ -49,7 +49,7 @@ function node(keyFile: string) {
   const meshKey = { file: namedDestinations({ HG_MESH_KEY: keyFile }, '/').meshKey?.file ?? '', digest: keyFile }
   const destinations = new BuildDestinations(
     { clock, storages },
-    { meshKey, ownersKeyFile: undefined, ownersStorage: OWNERS },
+    { meshKey, ownersKeyFile: () => undefined, ownersStorage: OWNERS },
   )
   const call = (env: readonly string[]) => callOf({ cwd: '/job/sub', env } as LauncherHello, momentOf(clock))
   const ahead = (env: readonly string[]) => destinations.ofCall({ ...call(env), guess: { cancelled: NEVER } })

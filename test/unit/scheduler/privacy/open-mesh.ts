@@ -1,13 +1,22 @@
 import assert from 'node:assert/strict'
+import { silentLog } from '../../../../src/base/log.ts'
+import { tablesInMemory } from '../../../../src/base/tables-file.ts'
 import { BuildDestinations } from '../../../../src/scheduler/privacy/destinations.ts'
+import { OUTPUT_TABLES, OutputRecords } from '../../../../src/scheduler/privacy/output-records.ts'
 import type { PrivacyComponents } from '../../../../src/scheduler/privacy/privacy.ts'
+import { SimClock } from '../../../sim/clock.ts'
 
 /** What `Privacy` needs on a node without a mesh key and without storage. */
-export function openMesh(): Pick<PrivacyComponents, 'destinations' | 'resultFolders'> {
+export function openMesh(): Pick<PrivacyComponents, 'destinations' | 'resultFolders' | 'outputs'> {
   const storages = { of: () => assert.fail('no call names a bucket'), recall: () => undefined }
   const destinations = new BuildDestinations(
     { clock: { now: () => 0 }, storages },
-    { meshKey: undefined, ownersKeyFile: undefined, ownersStorage: { url: undefined, mode: 'read-write', env: {} } },
+    {
+      meshKey: undefined,
+      ownersKeyFile: () => undefined,
+      ownersStorage: { url: undefined, mode: 'read-write', env: {} },
+    },
   )
-  return { destinations, resultFolders: { note: () => undefined } }
+  const outputs = new OutputRecords({ clock: new SimClock(), log: silentLog, database: tablesInMemory(OUTPUT_TABLES) })
+  return { destinations, outputs, resultFolders: { note: () => undefined } }
 }

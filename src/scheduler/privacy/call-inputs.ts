@@ -1,0 +1,80 @@
+import { dirname, resolve } from 'node:path'
+import { isAmongDrives } from '../../base/windows-path.ts'
+import { inFolder } from '../../compiler/calls/file-name.ts'
+import type { InputTree } from '../../compiler/trees/input-tree.ts'
+import { Lineage } from './lineage.ts'
+import type { MarkerFiles } from './marker.ts'
+import { namedFolders, namedInputs } from './named-paths.ts'
+import type { OutputRecords, RecordedLineage } from './output-records.ts'
+
+export interface CallInputsComponents {
+  readonly files: Pick<MarkerFiles, 'realPath' | 'mayExist'>
+  readonly outputs: Pick<OutputRecords, 'find'>
+}
+
+/** A compile reads hundreds of headers, and they are no outputs of compilers. */
+const HEADER = /\.(?:h|hh|hpp|hxx|tcc|inc|def)$|\/include\/c\+\+\//
+
+/** Collects all that one call is known to read. Each input is examined once. */
+export class CallInputs {
+  readonly #components: CallInputsComponents
+  readonly #cwd: string
+  readonly #lineage = new Lineage()
+  readonly #inherited = new Set<RecordedLineage>()
+  /** Paths, and lists of arguments or files. */
+  readonly #seen = new Set<unknown>()
+
+  constructor(components: CallInputsComponents, cwd: string) {
+    this.#components = components
+    this.#cwd = cwd
+  }
+
+  /** The call that writes an input may still be running, and has then perhaps read more since the last time. */
+  lineage(): Lineage {
+    for (const { folders, isPrivate } of this.#inherited) {
+      this.#lineage.addFolders(folders)
+      this.#lineage.isPrivate ||= isPrivate
+    }
+    return this.#lineage
+  }
+
+  addFolders(folders: readonly string[]): void {
+    const added = folders.filter((folder) => this.#isNew(`${folder}/`))
+    this.#lineage.addFolders([...added, ...added.map(this.#components.files.realPath)])
+  }
+
+  /** A tree has all inputs of its command, with their symlinks resolved. */
+  addCommand(args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
+    if (tree !== undefined && this.#isNew(tree.files)) {
+      this.#lineage.addFolders([...tree.files, ...tree.links].map(({ path }) => dirname(nativePath(path))))
+      const paths = tree.files.flatMap(({ path }) => (HEADER.test(path) ? [] : resolve(nativePath(path))))
+      this.#inherit(paths.filter((path) => this.#isNew(path)))
+    }
+    if (!this.#isNew(args)) return
+    const folders = namedFolders(this.#cwd, args)
+    if (tree === undefined) this.addFolders(folders)
+    else this.#lineage.addFolders(folders)
+    // Even with a tree: the call may also link.
+    this.addFiles(namedInputs(args).filter((name) => this.#components.files.mayExist(inFolder(this.#cwd, name))))
+  }
+
+  addFiles(names: readonly string[]): void {
+    const paths = names.map((name) => inFolder(this.#cwd, nativePath(name))).filter((path) => this.#isNew(path))
+    const real = paths.map(this.#components.files.realPath)
+    this.#lineage.addFolders([...paths, ...real].map((path) => dirname(resolve(path))))
+    this.#inherit(real.filter((path) => !HEADER.test(path)))
+  }
+
+  #inherit(paths: readonly string[]): void {
+    if (paths.length > 0) for (const each of this.#components.outputs.find(new Set(paths))) this.#inherited.add(each)
+  }
+
+  #isNew(input: unknown): boolean {
+    return this.#seen.size < this.#seen.add(input).size
+  }
+}
+
+/** Input trees spell a Windows path as `/C:/code/x.c`. */
+export function nativePath(path: string): string {
+  return isAmongDrives(path) ? path.slice(1) : path
+}

@@ -1,0 +1,55 @@
+import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs'
+import { basename, dirname, resolve } from 'node:path'
+import { sha256 } from '../../base/digest.ts'
+import { ifThere } from '../../base/if-there.ts'
+import { listArchive, type ReadRange } from '../../compiler/formats/archive.ts'
+
+/** A whole file, or a member of the archive at `path`. */
+export interface FilePart {
+  readonly path: string
+  readonly name: string
+  readonly start: number
+  readonly bytes: number
+}
+
+/** Together with the size, this much tells files apart. A false match only keeps a result local. */
+const HASHED_BYTES = 64 * 1024
+
+/** Undefined unless it is a regular file. */
+export function fileStat(path: string): Stats | undefined {
+  const stat = ifThere(() => statSync(path, { throwIfNoEntry: false }))
+  return stat?.isFile() ? stat : undefined
+}
+
+export function wholeFile(path: string, bytes: number): FilePart {
+  return { path, name: basename(path), start: 0, bytes }
+}
+
+/** Reads only the headers. Any other file has no members. */
+export function archiveMembers({ path, bytes }: FilePart): readonly FilePart[] {
+  const { members = [], paths = [] } = reading(path, (read) => listArchive(read, bytes)) ?? {}
+  const outside = paths.map((name) => resolve(dirname(path), name))
+  return [
+    ...members.map(({ name = '', start, end }) => ({ path, name: basename(name), start, bytes: end - start })),
+    ...outside.map((each) => wholeFile(each, fileStat(each)?.size ?? 0)),
+  ]
+}
+
+/** The digest of a part's first bytes, if they can be read. */
+export function headDigest({ path, start, bytes }: FilePart): string | undefined {
+  return reading(path, (read) => sha256(read(start, start + Math.min(bytes, HASHED_BYTES))))
+}
+
+function reading<T>(path: string, work: (read: ReadRange) => T): T | undefined {
+  return ifThere(() => {
+    const descriptor = openSync(path, 'r')
+    try {
+      return work((start, end) => {
+        const buffer = Buffer.allocUnsafe(end - start)
+        return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, start))
+      })
+    } finally {
+      closeSync(descriptor)
+    }
+  })
+}
