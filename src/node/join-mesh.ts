@@ -16,8 +16,8 @@ import { identityFile } from './settings/state-owner.ts'
 
 /** Starts watching the networks that an open mesh is restricted to. Undefined with a mesh key, which holds anywhere. */
 export async function startTrust(basics: NodeBasics, starter: Starter): Promise<NetworkTrust | undefined> {
-  const { log, settings, stateDirectory, known, stops } = basics
-  keepMeshPrivate(log, { stateDirectory, known, hasKey: settings.meshKey !== undefined, starter })
+  const { log, settings, stateDirectory, settingsDirectory, stops } = basics
+  keepMeshPrivate(log, { stateDirectory, settingsDirectory, hasKey: settings.meshKey !== undefined, starter })
   if (settings.meshKey !== undefined) return undefined
   const trust = localTrust(basics, { stateDirectory, mdns: settings.mdns })
   stops.add(() => trust.stop())

@@ -120,10 +120,10 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
 }
 
 /** Root's node under `sudo -E` must not work with machines that the user has blocked. */
-function inheritBlockList({ known, stateDirectory }: NodeBasics): void {
+function inheritBlockList({ settingsDirectory, stateDirectory }: NodeBasics): void {
   const name: StateFileName = 'distrusted-peers.cbor'
-  if (process.env['SUDO_UID'] && known !== stateDirectory && existsSync(join(known, name)))
-    copyFileSync(join(known, name), join(stateDirectory, name))
+  if (process.env['SUDO_UID'] && settingsDirectory !== stateDirectory && existsSync(join(settingsDirectory, name)))
+    copyFileSync(join(settingsDirectory, name), join(stateDirectory, name))
 }
 
 /** The local store as all that sends results sees it: without those that have become private since they were stored. */

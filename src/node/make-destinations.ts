@@ -9,17 +9,17 @@ import { watchConfiguredKey } from './settings/configured-key.ts'
 
 /** Tells the owner's settings from those of a build that has started this node, and connects to the owner's storage. */
 export function makeDestinations(
-  { clock, settings, known }: NodeBasics,
+  { clock, settings, settingsDirectory }: NodeBasics,
   storages: Storages,
   meshKey: Uint8Array | undefined,
 ): { readonly destinations: BuildDestinations; readonly fitFor: (named: unknown) => NodeFit | null } {
   const { env } = process
   const isAutomatic = env[STARTED_BY_BUILD] !== undefined
-  const configuredKey = watchConfiguredKey(join(known, 'config.toml'))
+  const configuredKey = watchConfiguredKey(join(settingsDirectory, 'config.toml'))
   const configuredAtStart = configuredKey()
   const ownersKeyFile = () => {
     const configured = configuredKey()
-    if (isAutomatic && env.HG_MESH_KEY) return configured ?? join(known, 'mesh.key')
+    if (isAutomatic && env.HG_MESH_KEY) return configured ?? join(settingsDirectory, 'mesh.key')
     // An option or variable of `hg node start` overrides only what the file said then.
     return configured === configuredAtStart ? undefined : configured
   }

@@ -10,11 +10,11 @@ import { nodeSafety } from './node-safety.ts'
 
 /** Creates the part that decides what may leave this machine. `whyUnsafe` tells why nothing may. */
 export function makePrivacy(
-  { clock, log, settings, stateDirectory, known, stops }: NodeBasics,
+  { clock, log, settings, stateDirectory, settingsDirectory, stops }: NodeBasics,
   { provenance, destinations, resultFolders }: Pick<SharedCache, 'provenance' | 'destinations' | 'resultFolders'>,
   { meshKey }: Pick<Inviter, 'meshKey'>,
 ): { readonly privacy: Privacy; readonly whyUnsafe: () => string | undefined } {
-  const keyFile = settings.meshKey ?? join(known, 'mesh.key')
+  const keyFile = settings.meshKey ?? join(settingsDirectory, 'mesh.key')
   const whyUnsafe = nodeSafety(provenance.distrusted, { stateDirectory, keyFile, meshKey })
   const database = openTables(join(stateDirectory, 'outputs.sqlite'), OUTPUT_TABLES, log)
   const outputs = new OutputRecords({ clock, log, database })

@@ -14,6 +14,8 @@ export interface NodeBasics {
   readonly stateDirectory: string
   /** The configured state directory. It differs from `stateDirectory` only when a fallback is in use. */
   readonly known: string
+  /** Where config.toml and mesh.key are. Unlike `known`, it may be another user's, so it is only read. */
+  readonly settingsDirectory: string
   readonly version: string
   /** Each component registers its shutdown step here. */
   readonly stops: Stops

@@ -5,6 +5,7 @@ import { systemClock } from '../base/clock.ts'
 import { INPUTS_HELD_MEMORY_SHARE } from '../base/idle-limits.ts'
 import { INPUTS_HELD_MAX_BYTES } from '../base/limits.ts'
 import { systemRandom } from '../base/random.ts'
+import { settingsFolder } from '../base/settings-folder.ts'
 import { Slots } from '../base/slots.ts'
 import { systemSyncFiles } from '../compiler/includes/system-sync-files.ts'
 import { readTarget } from '../compiler/targets.ts'
@@ -61,7 +62,18 @@ const RENEWAL_IDLE_MS = 5_000
 export async function startNode(settings: Settings, init: NodeInit): Promise<RunningNode> {
   const { stateDirectory, known, log, version } = init
   const stops = new Stops()
-  const basics = { clock: systemClock, random: systemRandom, log, settings, stateDirectory, known, version, stops }
+  const settingsDirectory = settingsFolder(stateDirectory)
+  const basics = {
+    clock: systemClock,
+    random: systemRandom,
+    log,
+    settings,
+    stateDirectory,
+    known,
+    settingsDirectory,
+    version,
+    stops,
+  }
   try {
     return await startParts(basics, init)
   } catch (error) {

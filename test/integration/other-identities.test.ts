@@ -56,7 +56,11 @@ test('a sudo that keeps HOME opens no wider mesh than the user has', { skip }, a
     await run(...USER, 'env', 'HG_MESH_KEY=own.key', HG, ...words)
   assert.match(await run(...sudo, ...BUILD), /compiling locally .* last ran with a mesh key/)
   await run(...USER, 'sh', '-c', 'echo damaged > .local/state/hybridgrid/distrusted-peers.cbor')
-  assert.match(await run(...sudo, 'HG_MESH_KEY=own.key', ...BUILD), /list of blocked machines/, 'it has the user’s list')
+  assert.match(
+    await run(...sudo, 'HG_MESH_KEY=own.key', ...BUILD),
+    /list of blocked machines/,
+    'it has the user’s list',
+  )
 })
 
 test('a build under fakeroot uses the node of its user, and starts one that outlives fakeroot', {

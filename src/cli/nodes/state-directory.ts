@@ -1,4 +1,4 @@
-import { accessSync, constants, readlinkSync, statSync, symlinkSync } from 'node:fs'
+import { accessSync, constants, statSync, symlinkSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { errnoOf, messageOf } from '../../base/errors.ts'
@@ -6,6 +6,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { isBelow } from '../../base/is-below.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { makePrivateFolder, privateFolder } from '../../base/private-folder.ts'
+import { SETTINGS_LINK } from '../../base/settings-folder.ts'
 import { type StateFolderInputs, stateFolder, userHome } from '../../base/state-folder.ts'
 import { databaseHome } from '../../base/user-home.ts'
 import { CommandError } from '../command-error.ts'
@@ -57,17 +58,12 @@ export function makeStateDirectory(stateDirectory: string): void {
   }
 }
 
-/** The directory of config.toml and mesh.key: the state directory or, for a fallback, the one that it replaces. */
-export function settingsFolder(stateDirectory: string): string {
-  return ifThere(() => readlinkSync(join(stateDirectory, SETTINGS_LINK))) ?? stateDirectory
-}
+export { settingsFolder } from '../../base/settings-folder.ts'
 
 /** Whether this is a fallback state directory in /tmp, which may be backed by memory. */
 export function isInTmp(stateDirectory: string): boolean {
   return dirname(stateDirectory) === dirname(privateFolder(undefined))
 }
-
-const SETTINGS_LINK = 'settings'
 
 /**
  * Whether root is running with another user's environment, as with `sudo -E`. That user could not use files that root

@@ -12,7 +12,7 @@ const NAME = 'private-mesh'
 export interface PrivateMeshInit {
   readonly stateDirectory: string
   /** The directory of the settings. Under `sudo -E`, that is the state directory of the user's own node. */
-  readonly known: string
+  readonly settingsDirectory: string
   readonly hasKey: boolean
   readonly starter: Starter
 }
@@ -22,12 +22,15 @@ export interface PrivateMeshInit {
  * The key file may have been deleted, or a flag or variable that named it may be missing. Only the user, who reads the
  * node's banner, can open the mesh again.
  */
-export function keepMeshPrivate(log: Logger, { stateDirectory, known, hasKey, starter }: PrivateMeshInit): void {
+export function keepMeshPrivate(
+  log: Logger,
+  { stateDirectory, settingsDirectory, hasKey, starter }: PrivateMeshInit,
+): void {
   const file = join(stateDirectory, NAME)
-  if (!hasKey && starter === 'program' && [file, join(known, NAME)].some(isPresent)) {
+  if (!hasKey && starter === 'program' && [file, join(settingsDirectory, NAME)].some(isPresent)) {
     throw new MeshKeyError(
       { code: 'MESH_KEY_MISSING', file },
-      `the node last ran with a mesh key, and has none now\n  hint: restore the key as ${join(known, 'mesh.key')}, or run \`hg node start\` once to go on without one`,
+      `the node last ran with a mesh key, and has none now\n  hint: restore the key as ${join(settingsDirectory, 'mesh.key')}, or run \`hg node start\` once to go on without one`,
     )
   }
   if (hasKey === isPresent(file)) return

@@ -214,6 +214,7 @@ function record(
     ...(ahead && { ahead }),
     ...(probe && { probe }),
     ...(planned.isLink && { link: true }),
+    ...(planned.runsResults && { runsResults: true }),
     ...(planned.hasSerialLto && { serialLto: true }),
     ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) !== undefined && { needsOptIn: true }),
   }

@@ -96,6 +96,8 @@ export interface JobRecord {
   readonly link?: boolean
   /** Whether it links with clang's full LTO. */
   readonly serialLto?: boolean
+  /** Whether its build runs programs that may come from the cache. */
+  readonly runsResults?: boolean
   /** Whether it stayed local only because the setting `compatible` is off. */
   readonly needsOptIn?: boolean
   readonly place: JobPlace
@@ -128,6 +130,7 @@ export interface JobTotals {
   serialLtoMs?: number
   /** Whether that is true of any call. */
   needsOptIn?: boolean
+  runsResults?: boolean
   /** The part of `cached` that was made ahead. */
   ahead: number
   /** The part of `remote` and `cached` that compatible compilers made. */
@@ -240,7 +243,7 @@ function newTotals(): JobTotals {
 
 function count(
   totals: JobTotals,
-  { place, miss, compile, probe, link, serialLto, needsOptIn, ahead, phases }: JobRecord,
+  { place, miss, compile, probe, link, serialLto, needsOptIn, runsResults, ahead, phases }: JobRecord,
 ): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
@@ -248,6 +251,7 @@ function count(
   if (compile) totals.compiles += 1
   if (probe) totals.probes += 1
   if (link) totals.links += 1
+  if (runsResults) totals.runsResults = true
   if (place.at !== 'local' && place.compatible !== undefined) totals.compatible += 1
   if (place.at === 'peer') {
     totals.remote += 1

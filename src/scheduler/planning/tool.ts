@@ -37,6 +37,8 @@ export interface Described {
   readonly isLink?: boolean
   /** Whether it links with clang's full LTO. */
   readonly hasSerialLto?: boolean
+  /** Whether builds with this tool run some of its results, so that whoever can store a result can run code here. */
+  readonly runsResults?: boolean
   /** Called with the outcome. It may throw, to end the call by `giveUp`. */
   onOutcome?(outcome: Outcome): void
 }

@@ -122,10 +122,12 @@ function namesInOrder(path: string): readonly string[] {
 /** Follows the stored lists of inputs to the key under which this compile's result would be. */
 export async function findKey(components: RustcComponents, crate: Crate, signal: AbortSignal): Promise<CrateKey> {
   const { cache, privacy } = components
-  const allowed = privacy.destinationsOf(jobSources(crate, crate.origins))
-  const [where, sharing] = typeof allowed === 'string' ? (['here'] as const) : (['mesh', allowed] as const)
   let found = await keyOf(components, crate, [])
   for (let lists = 0; lists < LISTS_MAX && !cache.has(found.key); lists += 1) {
+    const allowed = privacy.destinationsOf(
+      jobSources(crate, [...crate.origins, ...namesOf(crate, found.inputs, 'file')]),
+    )
+    const [where, sharing] = typeof allowed === 'string' ? (['here'] as const) : (['mesh', allowed] as const)
     const hit = await cache.look(listKey(found), [LIST_NAME], where, signal, sharing)
     hit?.result.stored?.release()
     const inputs = decodeInputs(hit?.result.outputs.get(LIST_NAME))

@@ -11,7 +11,7 @@ import type { TreeFile } from '../../compiler/trees/input-tree.ts'
 import type { Produced } from '../../scheduler/execution/action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { jobSources, withoutTarget, withTarget } from './crate.ts'
+import { withoutTarget, withTarget } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
 import { CRATE_INPUTS_MAX, inputList, keyOf, namesOf } from './crate-key.ts'
 import type { DepInfo } from './dep-info.ts'
@@ -95,14 +95,8 @@ export async function placeInCache(
   const read = [...sources.map((path) => withTarget(crate, path)), ...paths.filter((path) => seen?.has(path))]
   if (!(await isUnchanged(components, crate, { inputs, read, sent }))) return { reason: 'inputs-changed' }
 
-  const job = jobSources(crate, [...crate.origins, ...paths])
-  const list = isCovered ? undefined : inputList(looked, identity)
-  if (privacy.ofJob(jobSources(crate, crate.origins)) === undefined) {
-    const reason = privacy.ofJob(job)
-    if (reason !== undefined) return { reason }
-    privacy.noteResults([identity.key, list?.key ?? []].flat(), job)
-  }
-  return { identity, inputList: list }
+  privacy.ofFilesRead(crate.call, paths)
+  return { identity, inputList: isCovered ? undefined : inputList(looked, identity) }
 }
 
 /** Watches the directories that are known before the compile. Most of them are written to during a build. */

@@ -8,6 +8,7 @@ import type { TreeFile } from '../../compiler/trees/input-tree.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { JobSources } from '../../scheduler/privacy/privacy.ts'
 import type { RustcComponents } from './components.ts'
+import { crateOrigins } from './crate-origins.ts'
 import type { DepInfo } from './dep-info.ts'
 import type { Dependencies } from './dependencies.ts'
 import { findDependencies } from './dependencies.ts'
@@ -27,7 +28,7 @@ export interface Crate {
   readonly targetFolder: string | undefined
   /** Its root source, its dependencies and, for another target than the host, the standard library. */
   readonly files: readonly TreeFile[]
-  /** The root sources of its dependencies. */
+  /** The files whose privacy it inherits. */
   readonly origins: readonly string[]
 }
 
@@ -37,7 +38,7 @@ export async function findCrate(
   call: Call,
   command: RustcCommand,
 ): Promise<Crate | Obstacle> {
-  const { toolchains, contents, depInfos, observerFolder } = components
+  const { toolchains, contents, observerFolder } = components
   const { hello, env } = call
   const variable = refusedVariable(env)
   if (variable !== undefined) return { reason: 'environment', cause: variable }
@@ -62,8 +63,7 @@ export async function findCrate(
   const files = await Promise.all(paths.map((path) => contents.of(path)))
   if (!files.every((file) => file !== undefined))
     return { reason: 'extra-input', cause: paths[files.indexOf(undefined)] }
-  const infos = await Promise.all(dependencies.depFiles.map((path) => depInfos.of(path)))
-  const origins = infos.flatMap((info) => info?.sources[0] ?? [])
+  const origins = await crateOrigins(components, call, command, dependencies)
   return {
     call,
     check: new InputCheck(components, call.began),

@@ -13,11 +13,12 @@ import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findAssemblerInput, outputPaths } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
+import { openedFiles } from './crate-origins.ts'
 import { listedInputs, messageFormat, placeInCache, storedForm } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { announcesMetadata, keepingTimeOf, quietCommand, withoutNotices } from './notices.ts'
-import { macroVariables, observedInputs, parseLog, recordsIn } from './observation.ts'
+import { type Access, macroVariables, observedInputs, parseLog, recordsIn } from './observation.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { clearOutputs, secretAmong, unobservedDependency } from './secrets.ts'
 
@@ -39,12 +40,12 @@ export async function compileCrate(
   crate: Crate,
   run: LocalCrateRun,
 ): Promise<CapturedEnd> {
-  const { random, temporaryFolder, treeFiles, compiling } = components
+  const { random, temporaryFolder, compiling } = components
   const log = `${temporaryFolder}/hg-${random.hex(8)}.log`
   // A dependent crate may end first. All macros have been expanded by the time that it starts.
   const metadata = `${crate.command.outDir}/${crate.command.earlyOutput}`
   compiling.set(metadata, () => {
-    const accesses = recordsIn(treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), crate.call.hello.cwd)
+    const accesses = accessesSoFar(components, crate, log)
     const isExpanded = accesses.some(({ kind, path }) => kind === 'w' && path === outputPaths(crate.command)[0])
     return isExpanded && secretAmong(components, crate, macroVariables(crate, accesses)) === undefined
   })
@@ -87,7 +88,11 @@ async function runObserved(
         const all = Buffer.concat([unfinishedLine, bytes])
         const lines = all.subarray(0, all.length > LINE_MAX_BYTES ? all.length : all.lastIndexOf('\n') + 1)
         unfinishedLine = all.subarray(lines.length)
-        if (announcesMetadata(lines)) quiet = quietCommand(launcher.hello, metadata)
+        if (announcesMetadata(lines)) {
+          quiet = quietCommand(launcher.hello, metadata)
+          // The crates that start now inherit what this one has read.
+          components.privacy.ofFilesRead(crate.call, openedFiles(command, accessesSoFar(components, crate, log)))
+        }
         launcher.print(stream, run.isAnnounced ? withoutNotices(lines) : lines)
       }
       launcher.flush?.(quiet)
@@ -114,6 +119,10 @@ async function runObserved(
   }
 }
 
+function accessesSoFar({ treeFiles }: RustcComponents, { call }: Crate, log: string): readonly Access[] {
+  return recordsIn(treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd)
+}
+
 interface Ended {
   readonly child: ChildResult
   readonly freshOutputs: ReturnType<typeof watchOutputs>
@@ -132,6 +141,8 @@ async function store(
   const info = parseDepInfo(outputs?.get(depFile) ?? new Uint8Array())
   if (outputs?.size !== command.outputs.length) return { reason: 'extra-output' }
   const accesses = parseLog(components.treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd)
+  // Its outputs inherit this even if they are not stored.
+  const reason = components.privacy.ofFilesRead(call, [...info.sources, ...openedFiles(command, accesses ?? [])])
   const listed = listedInputs(crate, info)
   const secret = secretAmong(components, crate, [...listed, ...macroVariables(crate, accesses ?? [])])
   components.secrets.delete(depFile)
@@ -152,7 +163,7 @@ async function store(
   const place = await placeInCache(components, crate, looked, { result, inputs: [...listed, ...found], seen })
   if ('reason' in place) return place
   await onResult?.({ ...place, result, exitCode: 0, format: messageFormat(command), readFrom: 'files' })
-  return undefined
+  return reason === 'local-only' || reason === 'private-input' ? { reason } : undefined
 }
 
 /** What a library without macros can have read besides its sources and dependencies, where nothing observes it. */

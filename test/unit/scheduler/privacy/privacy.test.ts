@@ -63,6 +63,13 @@ test('a marker holds from the next compile on, until it is removed', POSIX, asyn
   assert.deepEqual(places, ['peer', 'local-only', 'peer'])
 })
 
+test('a job that has waited is checked again, without relying on its scan', POSIX, async () => {
+  const shipment = { ...TREE.shipment, lacked: () => true }
+  const { serve, ended } = markedBench({ tree: { ...TREE, shipment } })
+  await serve(new FakeLauncher(COMPILE))
+  assert.deepEqual(ended[0]?.place, { at: 'local', reason: 'local-only' })
+})
+
 test('a scan vouches that a directory has no marker only while that is so', async () => {
   const { files, tree } = treeBench({ '/ws/a.c': '#include "sdk/x.h"\n', '/ws/sdk/x.h': '', '/other/y.h': '' })
   const vouches = async (folder: string) => (await tree('-c', 'a.c')).lacked?.(folder, MARKER_NAME)
