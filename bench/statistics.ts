@@ -22,3 +22,7 @@ export function pairedRatios(
     return value === undefined || other === undefined || other === 0 ? [] : [value / other]
   })
 }
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0)
+}

@@ -4,7 +4,7 @@ import type { Contender } from './contender.ts'
 import { startDistcc } from './distcc.ts'
 
 /** Read by Python when it starts; see there. */
-const REPAIR = join(import.meta.dirname, 'pump-repair')
+export const PUMP_REPAIR = join(import.meta.dirname, 'pump-repair')
 
 /** Sends sources and headers, so that the workers preprocess too. */
 export const distccPump: Contender = {
@@ -18,7 +18,7 @@ export const distccPump: Contender = {
   ],
   quietWhenIdle: true,
   start: async (field) => {
-    const mode = { option: ',cpp,lzo', wrap: inPump, env: { PYTHONPATH: REPAIR } }
+    const mode = { option: ',cpp,lzo', wrap: inPump, env: { PYTHONPATH: PUMP_REPAIR } }
     const deployed = await startDistcc(field, mode)
     // Some builds of its include server cannot analyse anything, and then it is distcc with a detour.
     const source = join(field.client.folder, 'pump-probe.c')

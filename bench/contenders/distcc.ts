@@ -7,7 +7,7 @@ import { distccComplaints, distccHomeJobs, distccJobs } from './distcc-log.ts'
 import { ownFolder, textOf } from './own-folder.ts'
 
 /** distccd's default is two more than the machine has processors; ours have a part of one. */
-const SPARE_JOBS = 2
+export const SPARE_JOBS = 2
 const LOG_SETTING =
   'with `localhost` it says in a verbose log what it did locally, which costs nothing that could be measured (1.32 s of CPU for 100 compiles of hello.c with and without)'
 
