@@ -9,6 +9,7 @@
 #include "ending.h"
 #include "files.h"
 #include "find-compiler.h"
+#include "local-slot.h"
 #include "prints.h"
 #include "received.h"
 #include "path-states.h"
@@ -18,6 +19,9 @@ static struct {
   enum operation operation;
   int error; /* 0: nothing did. */
 } failure;
+
+/* Whether a child has both of our streams, so that the call can end without the agent or a slot. */
+static bool has_last_step;
 
 static void fail(enum operation operation, int error) {
   failure.operation = operation;
@@ -33,7 +37,8 @@ void handle_agent_loss(void) {
   compile_locally(NODE_LOST);
 }
 
-void handle_agent_silence(void) {
+void handle_agent_silence(char *const *args) {
+  if (!has_last_step && !take_local_slot(args)) return;
   struct bytes frame = {0};
   begin_frame(&frame, GAVE_UP);
   end_frame(&frame);
@@ -66,6 +71,7 @@ static bool handle_run(struct fields *fields) {
   int error = failure.error != 0 ? failure.error : why_not_runnable(run.argv[0]);
   if (error == 0 && shows) flush_prints();
   if (error == 0) error = start_child(&run);
+  if (error == 0 && run.out == INHERIT && run.err == INHERIT) has_last_step = true;
   if (error == 0) return true;
   fail(FAILED_RUN, error);
   report_failure(FAILED_RUN, run.number);

@@ -13,7 +13,10 @@ bool handle_commands(void);
  */
 _Noreturn void handle_agent_loss(void);
 
-/* Leaves a message by which a silent agent can count the call later, and then handles it as lost. */
-_Noreturn void handle_agent_silence(void);
+/*
+ * Waits for a local slot, and returns if the agent is heard from first, so that the call goes on where it was. Otherwise
+ * it tells the agent that it gave up, and treats it as lost.
+ */
+void handle_agent_silence(char *const *args);
 
 #endif

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent-socket.h"
 #include "descriptors.h"
 #include "launcher-limits.h"
 #include "monotonic.h"
@@ -136,22 +137,31 @@ static bool needs_no_slot(char *const *args) {
   return !names_file;
 }
 
-void take_local_slot(char *const *args) {
-  int fd = needs_no_slot(args) ? -1 : open_slots();
-  if (fd < 0) return;
+/* Returns false if the agent is heard from first. */
+static bool wait_for_slot(int fd) {
   int count = usable_cores() + SLOTS_EXTRA;
   int stopped = 0;
   int64_t progress_at = now_ms();
   struct stat before, now;
-  if (fstat(fd, &before) < 0) return;
+  if (fstat(fd, &before) < 0) return true;
   for (int polls = 1; !lock_any(fd, count + stopped); polls++) {
-    wait_for(NULL, 0, POLL_MS);
+    struct pollfd agent = {.fd = agent_fd(), .events = POLLIN};
+    if (wait_for(&agent, agent.fd < 0 ? 0 : 1, POLL_MS) > 0) return false;
     if (polls % POLLS_PER_STOPPED_COUNT == 0) stopped = count_stopped(fd, count + stopped);
-    if (fstat(fd, &now) < 0) return;
+    if (fstat(fd, &now) < 0) break;
     if (memcmp(&now.st_mtim, &before.st_mtim, sizeof now.st_mtim) != 0) progress_at = now_ms();
     before = now;
     if (now_ms() - progress_at < LOCAL_PATIENCE_MS) continue;
     futimens(fd, NULL); /* Restarts the other waiters' timeouts, so that only one proceeds. */
-    return;
+    break;
   }
+  return true;
+}
+
+bool take_local_slot(char *const *args) {
+  static bool may_run;
+  int fd = may_run || needs_no_slot(args) ? -1 : open_slots();
+  may_run = fd < 0 || wait_for_slot(fd);
+  if (!may_run) close(fd);
+  return may_run;
 }

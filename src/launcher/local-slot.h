@@ -2,11 +2,14 @@
 #ifndef HG_LOCAL_SLOT_H
 #define HG_LOCAL_SLOT_H
 
+#include "platform.h"
+
 /*
  * Waits for a free slot as long as other compiles make progress. The slot is a file lock, held across exec until the
  * process exits: one byte of `hybridgrid-UID/slots` in TMPDIR or /tmp. If locking is impossible, or no compiler has
  * started for LOCAL_PATIENCE_MS, the compiler runs anyway. Preprocessing, queries and calls that read stdin never wait.
+ * Returns false, without a slot, if the agent is still connected and is heard from first.
  */
-void take_local_slot(char *const *args);
+bool take_local_slot(char *const *args);
 
 #endif

@@ -25,22 +25,32 @@ const POLL_MS = 100
 
 /**
  * Waits for a free slot as long as other compiles make progress. Without slots, the compiler runs anyway. Mirrors
- * local-slot.c, except that it cannot detect stopped compilers because a slot's owner is unknown.
+ * local-slot.c, except that it cannot detect stopped compilers because a slot's owner is unknown. Resolves to false,
+ * without a slot, once `isNeeded` returns false.
  */
-export async function takeLocalSlot(clock: Clock, args: readonly string[], pool: LocalSlots): Promise<void> {
-  if (needsNoSlot(args)) return
+export async function takeLocalSlot(
+  clock: Clock,
+  args: readonly string[],
+  pool: LocalSlots,
+  isNeeded = () => true,
+): Promise<boolean> {
+  if (needsNoSlot(args)) return true
   let takenAt = pool.takenAt()
   let movedAt = clock.now()
   while (clock.now() - movedAt < LOCAL_PATIENCE_MS) {
     for (let slot = 0; slot < pool.slots; slot++) {
       if (slot === 1 && pool.freeMemoryBytes() < LOCAL_MEMORY_MIN_BYTES) break // One compiler may always run.
-      if ((await pool.take(slot)) !== false) return pool.markTaken()
+      if ((await pool.take(slot)) === false) continue
+      pool.markTaken()
+      return true
     }
     await clock.sleep(POLL_MS)
+    if (!isNeeded()) return false
     if (pool.takenAt() !== takenAt) movedAt = clock.now()
     takenAt = pool.takenAt()
   }
   pool.markTaken()
+  return true
 }
 
 /** Queries and piped compiles need no slot: they could deadlock waiting for the compiler that feeds them. */

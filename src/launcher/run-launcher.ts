@@ -113,7 +113,7 @@ async function end(ending: Ending, call: CompileCall, env: NodeJS.ProcessEnv): P
     if (isOff(env['HG_FALLBACK'])) return fatal(EXIT.noFallback, error, hint)
     if (call.announcesPlace && env['HG_QUIET'] === undefined)
       printAll(2, Buffer.from(`[local ${ending.alone}] ${error}\n`))
-    await takeLocalSlot(systemClock, call.args, machineSlots())
+    if (!ending.hasSlot) await takeLocalSlot(systemClock, call.args, machineSlots())
     return execProgram([call.compiler, ...call.args], env)
   }
 }

@@ -9,6 +9,7 @@ import { AgentFrames, encodeFromLauncher } from '../protocols/launcher-codec.ts'
 import { type FromLauncher, LAUNCHER_PROTOCOL_VERSION } from '../protocols/launcher-messages.ts'
 import { ChildProcesses } from './child-processes.ts'
 import { HeldPrints } from './held-prints.ts'
+import { machineSlots, takeLocalSlot } from './local-slot.ts'
 import { PendingFiles } from './pending-files.ts'
 import type { CompileCall } from './read-call.ts'
 import { CommandRunner, type Ending } from './session.ts'
@@ -38,11 +39,23 @@ export async function serveAgent(
   })
   const over = new AbortController()
   const idleTimer = new IdleTimer(clock, silenceMs)
-  const giveUp = () => {
+  let hasSlot = false
+  const onSilence = async () => {
+    if (children.lastStep === undefined) {
+      hasSlot ||= await takeLocalSlot(
+        clock,
+        call.args,
+        machineSlots(),
+        () => idleTimer.isSilent && !over.signal.aborted,
+      )
+      if (!idleTimer.isSilent) return // The call goes on where it was.
+    }
+    over.signal.throwIfAborted()
+    over.abort()
     socket.write(encodeFromLauncher({ type: 'gave-up' }))
     socket.destroy()
   }
-  idleTimer.watch(over.signal, giveUp).catch(() => undefined) // Aborted when the call ends.
+  idleTimer.watch(over.signal, onSilence).catch(() => undefined) // Aborted when the call ends.
   socket.on('error', () => undefined) // The loop in `runCommands` sees the error.
   socket.setMaxListeners(0) // Every stream of every child may be waiting for 'drain'.
   await send(hello(call))
@@ -54,7 +67,7 @@ export async function serveAgent(
   stopListening()
   if ('becomes' in ending) socket.resume()
   else socket.destroy()
-  return ending
+  return 'alone' in ending ? { ...ending, hasSlot } : ending
 }
 
 /** Returns undefined if the agent disconnects, times out or violates the protocol. */
@@ -90,12 +103,17 @@ class IdleTimer {
     this.#receivedAt = this.#clock.now()
   }
 
-  async watch(signal: AbortSignal, onSilence: () => void): Promise<void> {
-    for (let left = this.#silenceMs; left > 0; left = this.#receivedAt + this.#silenceMs - this.#clock.now()) {
-      await this.#clock.sleep(left, signal)
+  get isSilent(): boolean {
+    return this.#clock.now() - this.#receivedAt >= this.#silenceMs
+  }
+
+  /** Calls `onSilence` for each silence, until `signal` is aborted. */
+  async watch(signal: AbortSignal, onSilence: () => Promise<void>): Promise<never> {
+    for (;;) {
+      await this.#clock.sleep(this.#receivedAt + this.#silenceMs - this.#clock.now(), signal)
       await this.#clock.sleep(0, signal) // If this process was suspended, read pending messages first.
+      if (this.isSilent) await onSilence()
     }
-    onSilence()
   }
 }
 

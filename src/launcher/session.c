@@ -17,7 +17,7 @@ void serve_agent(const struct call *call) {
     nfds_t count = 1 + poll_children(fds + 1);
     int64_t timeout = received_at + LAUNCHER_SILENCE_MS - now_ms();
     int ready = wait_for(fds, count, timeout > 0 ? (int)timeout : 0);
-    if (ready == 0) handle_agent_silence();
+    if (ready == 0) handle_agent_silence(call->args);
     if (ready > 0 && fds[0].revents != 0) {
       if (!receive_from_agent()) handle_agent_loss();
       received_at = now_ms();

@@ -10,7 +10,10 @@ import type { HeldPrints } from './held-prints.ts'
 import type { PendingFiles } from './pending-files.ts'
 
 /** How a launcher ends: with an exit status, by running another program, or by compiling without the agent. */
-export type Ending = ChildEnd | { readonly becomes: readonly string[] } | { readonly alone: 'no-node' | 'node-lost' }
+export type Ending =
+  | ChildEnd
+  | { readonly becomes: readonly string[] }
+  | { readonly alone: 'no-node' | 'node-lost'; readonly hasSlot?: boolean }
 
 export interface CommandRunnerComponents {
   readonly children: ChildProcesses

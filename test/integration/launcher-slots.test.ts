@@ -3,7 +3,9 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { after, before } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
 import { eventually } from '../lab/eventually.ts'
+import { SILENCE_MS } from './launcher-patience.ts'
 import { buildLauncher, type Finished, LauncherBench, type LauncherKind } from './launcher-rig.ts'
 
 // Without a node, launchers limit concurrent compilers to the machine's capacity, but none waits forever.
@@ -76,6 +78,19 @@ scenario('when an agent dies under many calls, they take turns on the cores', as
     most = Math.max(most, running)
   }
   assert.ok(most > 1 && most <= SLOTS, `${most} at once on ${SLOTS} slots`)
+})
+
+scenario('a call that waits for a slot goes on with a silent agent that answers again', async (bench) => {
+  const { release } = await occupy(bench)
+  const agent = await bench.agent(async (agent) => {
+    await agent.heard('hello')
+    await setTimeout(1.3 * SILENCE_MS)
+    agent.send({ type: 'exit', code: 7 })
+    await assert.rejects(agent.heard('gave-up'))
+  })
+  assert.deepEqual(await bench.call(COMPILE), { ...OK, code: 7 })
+  assert.equal(agent.launchers(), 1)
+  await release()
 })
 
 scenario('a killed compiler frees its slot', async (bench) => {

@@ -120,6 +120,8 @@ bool send_frame(const struct bytes *frame) {
   return true;
 }
 
+bool is_agent_connected(void) { return agent != INVALID_HANDLE_VALUE; }
+
 HANDLE agent_read_event(void) {
   if (is_reading) return reading.hEvent;
   size_t room;

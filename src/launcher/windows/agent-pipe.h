@@ -12,4 +12,6 @@
  */
 HANDLE agent_read_event(void);
 
+bool is_agent_connected(void);
+
 #endif

@@ -7,6 +7,7 @@
 
 #include "../launcher-limits.h"
 #include "../text.h"
+#include "agent-pipe.h"
 #include "wide.h"
 
 /* Mirrors LOCAL_SLOTS_EXTRA in src/node/node.ts. */
@@ -23,17 +24,22 @@ static bool needs_no_slot(char *const *args) {
 }
 
 /* A slot is a named mutex, which Windows releases when this process exits. */
-void take_local_slot(char *const *args) {
+bool take_local_slot(char *const *args) {
+  static bool may_run;
   HANDLE slots[MAXIMUM_WAIT_OBJECTS];
   SYSTEM_INFO machine;
   DWORD count = 0;
-  if (needs_no_slot(args)) return;
+  if (may_run || needs_no_slot(args)) return true;
   GetSystemInfo(&machine);
-  while (count < machine.dwNumberOfProcessors + SLOTS_EXTRA && count < MAXIMUM_WAIT_OBJECTS) {
+  while (count < machine.dwNumberOfProcessors + SLOTS_EXTRA && count < MAXIMUM_WAIT_OBJECTS - 1) {
     wchar_t *name = wide(text("Local\\hybridgrid-slot-%lu", (unsigned long)count));
     slots[count] = CreateMutexW(NULL, FALSE, name);
-    if (slots[count] == NULL) return;
+    if (slots[count] == NULL) return true;
     count++;
   }
-  WaitForMultipleObjects(count, slots, FALSE, LOCAL_PATIENCE_MS);
+  DWORD events = count;
+  if (is_agent_connected()) slots[events++] = agent_read_event();
+  may_run = WaitForMultipleObjects(events, slots, FALSE, LOCAL_PATIENCE_MS) != WAIT_OBJECT_0 + count;
+  while (!may_run && count > 0) CloseHandle(slots[--count]);
+  return may_run;
 }

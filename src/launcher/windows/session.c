@@ -17,7 +17,7 @@ void serve_agent(const struct call *call) {
     DWORD count = 2 + children_events(events + 2);
     ULONGLONG silence = GetTickCount64() - received_at;
     DWORD timeout = silence < LAUNCHER_SILENCE_MS ? (DWORD)(LAUNCHER_SILENCE_MS - silence) : 0;
-    if (WaitForMultipleObjects(count, events, FALSE, timeout) == WAIT_TIMEOUT) handle_agent_silence();
+    if (WaitForMultipleObjects(count, events, FALSE, timeout) == WAIT_TIMEOUT) handle_agent_silence(call->args);
     if (WaitForSingleObject(interrupted(), 0) == WAIT_OBJECT_0) exit_with_code(EXIT_INTERRUPTED);
     if (WaitForSingleObject(agent_read_event(), 0) == WAIT_OBJECT_0) {
       if (!receive_from_agent()) handle_agent_loss();

@@ -37,7 +37,7 @@ export class AgentServer {
   readonly #connections = new Map<Socket, SocketLauncher | undefined>()
   /** The IDs of the builds that `hgbuild` runs in Node.js, by its connection. */
   readonly #builds = new Map<Socket, unknown>()
-  readonly #arrivals = new Arrivals()
+  readonly #arrivals: Arrivals
   readonly #stopping = new AbortController()
   #server: Promise<Server> | undefined
   #keepAlive: Promise<void> | undefined
@@ -45,6 +45,7 @@ export class AgentServer {
   constructor(components: AgentServerComponents, init: AgentServerInit) {
     this.#components = components
     this.#init = init
+    this.#arrivals = new Arrivals(components)
   }
 
   /** The number of open connections. */
@@ -76,10 +77,10 @@ export class AgentServer {
   #accept(socket: Socket): void {
     const frames = new LauncherFrames()
     this.#connections.set(socket, undefined)
-    this.#arrivals.note()
+    const rank = this.#arrivals.note()
     socket.on('data', (chunk) => {
       try {
-        for (const message of frames.push(chunk)) this.#receive(socket, message)
+        for (const message of frames.push(chunk)) this.#receive(socket, rank, message)
       } catch (error) {
         this.#components.log.warn('a launcher sent an invalid message', { why: messageOf(error) })
         socket.destroy()
@@ -93,7 +94,7 @@ export class AgentServer {
     })
   }
 
-  #receive(socket: Socket, message: ReceivedFromLauncher): void {
+  #receive(socket: Socket, rank: number, message: ReceivedFromLauncher): void {
     const connection = this.#connections.get(socket)
     if (message.type === 'not-utf8') {
       socket.destroy() // Its arguments cannot be decoded, so it compiles by itself.
@@ -102,7 +103,11 @@ export class AgentServer {
     } else if (message.type === 'hello' || message.type === 'build') {
       const { clock, serveBuild } = this.#components
       const isBuild = message.type === 'build'
-      const fresh = new SocketLauncher({ clock, socket }, isBuild ? message : { hello: message, hasScreen: false })
+      const timeSlice = () => this.#arrivals.timeSlice(rank)
+      const fresh = new SocketLauncher(
+        { clock, socket, timeSlice },
+        isBuild ? message : { hello: message, hasScreen: false },
+      )
       this.#connections.set(socket, fresh)
       const served = isBuild ? serveBuild(fresh) : this.#serve(fresh)
       served

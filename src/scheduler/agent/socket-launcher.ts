@@ -22,6 +22,11 @@ import { LauncherChildren } from './launcher-children.ts'
 const PID = 'HG_LAUNCHER_PID='
 const GONE = new Error('the launcher is gone')
 
+export interface SocketLauncherComponents extends Pick<LauncherConnection, 'timeSlice'> {
+  readonly clock: Pick<Clock, 'now'>
+  readonly socket: Socket
+}
+
 /** One launcher at the other end of the local socket. */
 export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hello: LauncherHello
@@ -30,6 +35,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly abandoned: AbortSignal
   readonly suspension = new Suspension()
   readonly pid: number | undefined
+  readonly timeSlice: LauncherConnection['timeSlice']
   readonly #clock: Pick<Clock, 'now'>
   readonly #socket: Socket
   readonly #coalesce: () => void
@@ -42,7 +48,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   #writtenAt: number
 
   constructor(
-    { clock, socket }: { readonly clock: Pick<Clock, 'now'>; readonly socket: Socket },
+    { clock, socket, timeSlice }: SocketLauncherComponents,
     { hello, hasScreen }: Pick<BuildLauncher, 'hello' | 'hasScreen'>,
   ) {
     this.#clock = clock
@@ -55,6 +61,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     const last = hello.env.at(-1)
     this.pid = last?.startsWith(PID) ? Number(last.slice(PID.length)) : undefined
     this.hello = this.pid === undefined ? hello : { ...hello, env: hello.env.slice(0, -1) }
+    this.timeSlice = timeSlice && (() => untilAborted(timeSlice(), this.closed))
     this.hasScreen = hasScreen
     this.closed = this.#closing.signal
     this.abandoned = this.#abandoning.signal

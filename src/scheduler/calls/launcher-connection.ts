@@ -39,6 +39,8 @@ export interface LauncherConnection {
   readonly hello: LauncherHello
   /** Aborted when the launcher has exited, was interrupted, or has fallen back to the local compiler by itself. */
   readonly closed: AbortSignal
+  /** Waits for this call's turn on the main thread. It precedes long work that many calls may reach at once. */
+  readonly timeSlice?: (() => Promise<void>) | undefined
   /** Aborted just before `closed`, unless the launcher ended on command. */
   readonly abandoned?: AbortSignal | undefined
   /** Undefined for launchers up to 0.3.0, and on Windows. */
