@@ -1,10 +1,10 @@
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
-import { closeInherited } from '../build/descriptors.ts'
 import type { Command } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { askNetworks } from '../network-notices.ts'
 import { startDetached } from '../nodes/detach.ts'
+import { leaveStarter } from '../nodes/leave-starter.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'
 import { nodeSettings, SETTING_FLAGS, settingsWarnings } from '../nodes/node-settings.ts'
 import { refuseSecond, runNode } from '../nodes/start-node.ts'
@@ -34,10 +34,7 @@ export const nodeStart: Command = {
     for (const { problem, hint } of settingsWarnings(settings, context.stateDirectory)) {
       context.terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
     }
-    if (flags.background === true) {
-      closeInherited()
-      process.chdir(context.stateDirectory) // The original working directory may be deleted.
-    }
+    if (flags.background === true) leaveStarter(context.stateDirectory)
     const starter = starterOf(flags, ownOrigin(context.env))
     if (flags.detach !== true) return runNode(settings, context, starter, flags)
     await refuseSecond(context)

@@ -1,6 +1,7 @@
 import { systemClock } from '../../base/clock.ts'
 import { STATIC_PEERS_MAX } from '../../base/limits.ts'
 import { systemRandom } from '../../base/random.ts'
+import { temporaryFolder } from '../../base/temporary-folder.ts'
 import { openLog } from '../../node/logging.ts'
 import type { Starter } from '../../node/networks/network-trust.ts'
 import type { RunningNode } from '../../node/running-node.ts'
@@ -15,13 +16,14 @@ import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
+import { watchNodeFiles } from './node-files.ts'
 import { settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
 import { makeStateDirectory, settingsFolder } from './state-directory.ts'
 import { recordFileView } from './state-directory-owner.ts'
 import { tuneV8 } from './v8-settings.ts'
 
-/** Runs a node in this process until it is stopped. It restarts for a new identity or mesh key. */
+/** Runs a node in this process until it is stopped. It restarts for a new identity, mesh key or temporary directory. */
 export async function runNode(
   initial: Settings,
   context: Context,
@@ -89,12 +91,23 @@ export async function runNode(
       restart = Promise.withResolvers()
       return start(renewsIdentity)
     }
+    const temporary = temporaryFolder(stateDirectory)
     node = await withStartLock({ ...context, starts: startsNode, waiting }, stateDirectory, work, interrupted)
     terminal.err(nodeBanner(node.status(), settings, node.networks()))
     void node.rekeyed.then((peers) =>
       restartWith({ ...settings, peers: [...new Set([...settings.peers, ...peers])].slice(0, STATIC_PEERS_MAX) }),
     )
-    const ending = await Promise.race([node.idle, aborted(interrupted), restart.promise])
+    const watching = new AbortController()
+    const lost = watchNodeFiles(systemClock, { stateDirectory, temporary }, watching.signal)
+    const ending = await Promise.race([node.idle, aborted(interrupted), restart.promise, lost]).finally(() =>
+      watching.abort(),
+    )
+    if (ending === 'displaced') {
+      terminal.err(`the node ends, because its socket or ${stateDirectory} was removed\n`)
+      // An orderly stop would write to that directory and remove the socket, which may be another node's by now.
+      process.exit(EXIT.failed)
+    }
+    if (ending === 'restart') restartWith(settings)
     if (ending === 'done' || interrupted.aborted) break
     // Renew the identity only once: a man in the middle could otherwise fake a duplicate identity repeatedly.
     if (ending === 'renewed') renewsIdentity = false
