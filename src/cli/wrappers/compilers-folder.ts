@@ -6,7 +6,6 @@ import {
   realpathSync,
   renameSync,
   rmSync,
-  statSync,
   symlinkSync,
   unlinkSync,
   utimesSync,
@@ -19,9 +18,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { isBelow } from '../../base/is-below.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
-import { text } from '../../base/shape.ts'
 import { realName } from '../../base/wrapper-record.ts'
-import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
@@ -31,6 +28,7 @@ import { moduleScanners } from './module-scanners.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
 import { findProgram, isProgram, pathWithout } from './programs-in-path.ts'
 import { setTime, stampOf, WrapperFiles } from './wrapper-files.ts'
+import { RECORD, readRecord, type Wrappers, wrapperTrees } from './wrapper-trees.ts'
 
 export interface CompilersFolderComponents {
   readonly clock: Clock
@@ -48,9 +46,6 @@ export interface PreparedPath {
   readonly withNice?: boolean
 }
 
-/** Maps each wrapper's name to the compilers of that name, in PATH order. */
-type Wrappers = ReadonlyMap<string, readonly string[]>
-
 /**
  * Manages the trees of compiler wrappers. A `path-…` tree serves a build's PATH and mirrors each compiler's location:
  * `path-…/usr/bin/gcc` goes in PATH just before `/usr/bin`. An `abs-…` tree serves one compiler that is called by
@@ -61,8 +56,7 @@ type Wrappers = ReadonlyMap<string, readonly string[]>
  * There is one tree per set of compilers, because builds with different PATHs may run concurrently. Every build
  * refreshes all trees, in case the package has moved or a compiler was upgraded. Wrappers are replaced atomically.
  *
- * Build trees keep these paths for years, so a tree is removed only when none of its compilers exists and no build has
- * used it for a month (a disk may be unmounted for a while).
+ * Build trees keep these paths for years, so an obsolete tree becomes a link to a tree for its remaining compilers.
  */
 export class CompilersFolder {
   readonly #components: CompilersFolderComponents
@@ -165,23 +159,14 @@ export class CompilersFolder {
 
   /** Updates the trees of other builds to the current launcher and compilers. */
   #refresh(root: string, fresh: string): void {
-    const names = ifThere(() => readdirSync(root))
-    if (names === undefined) return
-    for (const name of names) {
-      const folder = join(root, name)
-      if (!/^(path|abs)-/.test(name) || folder === fresh) continue
+    for (const { top, wrappers, remaining } of wrapperTrees(root, this.#components.clock.wallTime())) {
       // A failure must not stop this build: the directory may belong to root.
-      ifThere(() => this.#refreshTree(folder))
+      if (top !== fresh) ifThere(() => (remaining ? this.#retire(top, remaining) : this.#refreshTree(top, wrappers)))
     }
     ifThere(() => this.#files?.sweep(root))
   }
 
-  #refreshTree(folder: string): void {
-    const wrappers = readRecord(folder)
-    if (this.#isObsolete(folder, wrappers)) {
-      rmSync(folder, { recursive: true, force: true })
-      return
-    }
+  #refreshTree(folder: string, wrappers: Wrappers): void {
     this.#installAll(folder, wrappers)
     for (const name of readdirSync(folder)) {
       const own = name.replace(/\.(?:cmd|exe)$/, '') // Such as `hgbuild`, and all wrappers of early versions.
@@ -191,24 +176,32 @@ export class CompilersFolder {
     }
   }
 
-  #isObsolete(folder: string, wrappers: Wrappers): boolean {
-    const compilers = [...wrappers].flatMap(([name, files]) => (isWrappedName(name) || isScanDeps(name) ? files : []))
-    if (compilers.length === 0 || compilers.some(isProgram)) return false
-    const lastUsed = ifThere(() => statSync(folder).mtimeMs)
-    return lastUsed !== undefined && this.#components.clock.wallTime() - lastUsed > OBSOLETE_AFTER_MS
+  #retire(top: string, remaining: Wrappers): void {
+    const mirrored = [...remaining].flatMap(([name, [file = '']]) =>
+      dirname(nameBelow(file)) === dirname(name) ? file : [],
+    )
+    const successor = remaining.size > 0 ? this.#make(join(dirname(top), 'path'), remaining, mirrored) : undefined
+    if (successor !== undefined) this.#install(join(successor, 'hgbuild'), [], [])
+    const aside = `${top}.${this.#components.random.hex(6)}`
+    renameSync(top, aside)
+    if (successor !== undefined) symlinkSync(successor, top, 'junction')
+    rmSync(aside, { recursive: true, force: true })
   }
 
   /** Makes the tree of wrappers for these programs and returns its top. Its name covers every directory in it, so no link is ever in their way. */
   #fill(kind: 'path' | 'abs', wrapped: Wrappers, others: Iterable<readonly [string, readonly string[]]>): string {
     const programs = new Map([...this.#relatedTo(wrapped), ...wrapped])
     const names = [...programs].map(([file, behind]) => [nameBelow(file.replace(/\.exe$/i, '')), behind] as const)
-    const wrappers = new Map([...names, ...others])
+    return this.#make(join(this.#open(), kind), new Map([...names, ...others]), [...programs.keys()])
+  }
+
+  #make(prefix: string, wrappers: Wrappers, mirrored: readonly string[]): string {
     const record = JSON.stringify([...wrappers])
-    const top = join(this.#open(), `${kind}-${shortDigest(record)}`)
-    makeFolder(top, 0o700)
+    const top = `${prefix}-${shortDigest(record)}`
+    makeOwnFolder(dirname(top), basename(top))
     this.#write(join(top, RECORD), record)
     this.#installAll(top, wrappers)
-    for (const real of new Set([...programs.keys()].map((file) => dirname(file)))) {
+    for (const real of new Set(mirrored.map((file) => dirname(file)))) {
       linkSurroundings({ top, mirror: join(top, nameBelow(real)), real })
     }
     const now = this.#components.clock.wallTime() / 1000
@@ -329,23 +322,7 @@ function nameBelow(path: string): string {
   return path.replace(/^([A-Za-z]):/, '$1').replace(/^[/\\]+/, '')
 }
 
-/** The file in each tree that lists its wrappers and their compilers. */
-const RECORD = '.compilers.json'
-
-/** Empty for a tree from an older version, whose wrappers are then linked to the launcher itself. */
-function readRecord(folder: string): Wrappers {
-  const record: unknown = ifThere(() => JSON.parse(readFileSync(join(folder, RECORD), 'utf8')))
-  return new Map(Array.isArray(record) ? record.filter(isEntry) : [])
-}
-
-function isEntry(value: unknown): value is readonly [string, readonly string[]] {
-  return Array.isArray(value) && text(value[0]) && Array.isArray(value[1]) && value[1].every(text)
-}
-
 /** Long enough to distinguish a few dozen trees. */
 function shortDigest(words: string): string {
   return sha256(words).slice(0, 8)
 }
-
-/** How long a tree without compilers is kept after its last use. */
-const OBSOLETE_AFTER_MS = 30 * 86_400_000

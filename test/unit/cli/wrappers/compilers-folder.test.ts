@@ -25,6 +25,7 @@ import { systemRandom } from '../../../../src/base/random.ts'
 import { isCompilerName } from '../../../../src/cli/wrappers/compiler-commands.ts'
 import { CompilersFolder } from '../../../../src/cli/wrappers/compilers-folder.ts'
 import { findProgram, isProgram } from '../../../../src/cli/wrappers/programs-in-path.ts'
+import { INCOMPLETE_TREES_MAX, wrapperTrees } from '../../../../src/cli/wrappers/wrapper-trees.ts'
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'hg-compilers-')))
 after(() => rmSync(scratch, { recursive: true }))
@@ -265,6 +266,23 @@ suite('the folder of compilers', () => {
     assert.deepEqual([kept, gone].map(existsSync), [true, false])
     inDays(3650)
     assert.ok(existsSync(kept), 'build trees may still use it')
+  })
+
+  test('of a past job goes, and the paths of its remaining wrappers keep working', () => {
+    const system = folderWith('jobs/system', ['gcc', 'cc', 'ar'])
+    const prepare = (job: number) => folder('home-jobs').prepare(folderWith(`jobs/${job}`, ['cc']) + delimiter + system)
+    const recorded = Array.from({ length: INCOMPLETE_TREES_MAX + 5 }, (_, job) => {
+      const path = prepare(job)
+      rmSync(join(scratch, `jobs/${job}`), { recursive: true })
+      return found('gcc', path)
+    })
+    const trees = () => wrapperTrees(join(scratch, 'home-jobs-compilers'), 0).length
+    assert.equal(trees(), INCOMPLETE_TREES_MAX + 2)
+    const current = found('gcc', folder('home-jobs', undefined, 31).prepare(system))
+    assert.equal(trees(), 1)
+    for (const wrapper of recorded) assert.equal(realpathSync(wrapper), current)
+    assert.match(readFileSync(found('cc', prepare(0)), 'utf8'), /^the launcher/, 'a directory may come back')
+    assert.equal(trees(), 2)
   })
 })
 
