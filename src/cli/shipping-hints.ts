@@ -28,6 +28,7 @@ const TEXTS: { readonly [State in GapState]: (group: Group) => readonly [problem
     lack,
     `with a mesh key it would be sent there, adding ${counted(slotsOf(gaps), 'slot')}: run \`hg mesh invite\``,
   ],
+  'too-old': ({ lack, peers }) => [lack, `upgrade hybridgrid on ${peers} to use it there`],
   'no-sandbox': ({ lack }) => [
     `${lack}, and a peer’s compiler runs only in a sandbox`,
     '`hg doctor` there shows how to enable the sandbox',
@@ -39,7 +40,7 @@ const TEXTS: { readonly [State in GapState]: (group: Group) => readonly [problem
 }
 
 /** The other states follow from somebody's settings, so no build repeats them. */
-const AFTER_BUILDS: readonly GapState[] = ['fetching', 'needs-key', 'no-sandbox', 'unshippable', 'pending']
+const AFTER_BUILDS: readonly GapState[] = ['fetching', 'too-old', 'needs-key', 'no-sandbox', 'unshippable', 'pending']
 const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-offered']
 
 /** The local reasons that more workers would have avoided. */

@@ -1,11 +1,14 @@
 import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { Announcement } from '../../protocols/announcement.ts'
+import { knowsToolOf } from '../../protocols/older-peers.ts'
 
 /** Why a peer does not have a compiler of this machine yet. */
 export type GapState =
   | 'fetching'
   /** It has not begun, or its last attempt failed. */
   | 'pending'
+  /** Its version does not know this kind of program. */
+  | 'too-old'
   | 'needs-key'
   | 'no-sandbox'
   /** It is of an earlier version, or is set to fetch nothing. */
@@ -54,6 +57,7 @@ function stateOf(
   compiler: AnyToolchain,
   { hasKey, mayShip, isUnshippable }: OwnCompilers,
 ): GapState {
+  if (peer.sandboxed && !knowsToolOf(peer, compiler.driver)) return 'too-old'
   if (!mayShip) return 'not-offered'
   if (!peer.fetchesToolchains) return peer.sandboxed ? 'does-not-fetch' : 'no-sandbox'
   if (!hasKey) return 'needs-key'
