@@ -1,3 +1,4 @@
+import { ARCHITECTURES } from '../src/base/compiler-name.ts'
 import { DEFAULT_TOOL } from '../src/base/tool-names.ts'
 import { TOOLS } from '../src/tools/registry.ts'
 
@@ -14,6 +15,6 @@ export function toolProgramFiles(): Readonly<Record<string, string>> {
   )
   return {
     'src/base/tool-programs.ts': `// ${NOTICE}\n// biome-ignore format: generated\nexport const TOOL_PROGRAMS = {\n${rows}}\n`,
-    'src/launcher/tool-programs.h': `/* ${NOTICE} */\n${macro('C_COMPILER_NAMES', TOOLS[DEFAULT_TOOL].programs.names)}${macro('OTHER_COMPILER_NAMES', others)}`,
+    'src/launcher/tool-programs.h': `/* ${NOTICE} */\n${macro('C_COMPILER_NAMES', TOOLS[DEFAULT_TOOL].programs.names)}${macro('OTHER_COMPILER_NAMES', others)}${macro('ARCHITECTURES', ARCHITECTURES)}`,
   }
 }

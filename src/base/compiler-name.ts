@@ -30,3 +30,18 @@ export function isAnyCompilerName(name: string): boolean {
   const { isCompiler, names } = TOOL_PROGRAMS[toolOf(name)]
   return NAME.test(name) || (isCompiler && names.includes(name))
 }
+
+/** Whether a compiler's prefix is a target triple: `armv7a-linux-`, but not `avr-` or `idl-to-`. Mirrored in compiler-name.c. */
+export function isTargetTriple(prefix: string): boolean {
+  return ARCHITECTURES.some((name) => prefix.startsWith(name) && REST_OF_TRIPLE.test(prefix.slice(name.length)))
+}
+
+/** Needed only for SDKs' wrappers: a driver of any architecture is recognized by its file. */
+export const ARCHITECTURES: readonly string[] =
+  `aarch64 alpha amd64 arc arm avr bpf csky hexagon hppa i386 i486 i586 i686
+  ia64 loongarch m68k microblaze mips msp430 nios2 or1k powerpc ppc riscv s390 s390x sh sparc thumb wasm x86_64 xtensa`.split(
+    /\s+/,
+  )
+
+/** An architecture may have a version or a byte order, and is followed by at least one more word. */
+const REST_OF_TRIPLE = /^(?:[\d_v][^-]*|e[bl]|le)?-.*-$/

@@ -41,9 +41,21 @@ bool is_other_compiler(const char *arg) { return is_among(OTHER_COMPILERS, base_
 
 bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL || is_other_compiler(arg); }
 
+/* An architecture may have a version or a byte order: armv7a, mipsel. */
+static bool starts_with_architecture(const char *name) {
+  static const char *const NAMES[] = ARCHITECTURES;
+  static const char *const BYTE_ORDERS[] = {"", "eb", "el", "le", NULL};
+  for (const char *const *each = NAMES; *each != NULL; each++) {
+    if (strncmp(name, *each, strlen(*each)) != 0) continue;
+    const char *rest = name + strlen(*each);
+    if (strspn(rest, "0123456789_v") > 0 || is_among(BYTE_ORDERS, rest, strcspn(rest, "-"))) return true;
+  }
+  return false;
+}
+
 bool has_target_triple(const char *arg) {
   const char *name = base_name(arg), *driver = find_driver(name);
-  return driver != NULL && driver > name && strchr(name, '-') + 1 < driver;
+  return driver != NULL && driver > name && strchr(name, '-') + 1 < driver && starts_with_architecture(name);
 }
 
 bool may_stay_relative(char *const *argv) {

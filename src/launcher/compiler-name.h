@@ -10,7 +10,7 @@ bool looks_like_compiler(const char *arg);
 /* Whether it is a compiler for another language than C and C++. */
 bool is_other_compiler(const char *arg);
 
-/* Whether a compiler's name has a prefix of several words: arm-linux-gcc, but not gen-cc. */
+/* Whether a compiler's name begins with a target triple: arm-linux-gcc, but not gen-cc or idl-to-c++. */
 bool has_target_triple(const char *arg);
 
 /* Whether a driver's relative path may show in its outputs: with -no-canonical-prefixes, which a response file may hold. */

@@ -169,7 +169,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const agent: AgentComponents = {
     ...components,
     executor: speculator ?? executor,
-    wrappers: canFollow ? new FollowedWrappers(components, { library }) : undefined,
+    wrappers: new FollowedWrappers(components, { library: canFollow ? library : undefined }),
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
     describe: describeCall,
   }

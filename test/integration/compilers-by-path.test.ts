@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { BuildFolder } from './build-folder.ts'
@@ -85,6 +86,20 @@ test('a program that is only named like a compiler runs once per call, as typed'
   const script = ['./cc -c one.c', 'ln -sf gen-cc cc', ...calls.map((call) => `${call} -c one.c`)]
   await project.hgbuild('sh', '-ec', script.join('\n'))
   assert.deepEqual(project.read('runs').trim().split('\n'), calls)
+})
+
+test('programs that are only named like compilers get no slot, and are not refused', { skip: missing() }, async (t) => {
+  const project = new BuildFolder(t, ONE)
+  const copies = 2 * availableParallelism() + 4
+  project.write('barrier', `echo >> arrived; until [ $(wc -l < arrived) = ${copies} ]; do sleep 0.1; done`)
+  await project.run('sh', '-ec', 'mkdir bin; cp /bin/sh bin/shell-to-c++; cp /bin/sh bin/armv7-test-c++')
+  const together = (call: string) => {
+    const script = `rm -f arrived; seq ${copies} | xargs -P 0 -I N ${call}`
+    return project.run('env', `PATH=${project.path}/bin:/usr/bin`, HGBUILD, '--no-fallback', 'sh', '-ec', script)
+  }
+  assert.doesNotMatch(await together('shell-to-c++ barrier one.c'), /unknown compiler/)
+  assert.match(await together('armv7-test-c++ barrier one.c'), new RegExp(`${copies} with an unknown compiler`))
+  await together('armv7-test-c++ barrier')
 })
 
 test('a cleared environment stays empty, and keeps the options of hgbuild', { skip: missing() }, async (t) => {

@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { isTargetTriple } from '../../base/compiler-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { realName, wrappedCompiler } from '../../base/wrapper-record.ts'
 import { hasDriverMarkerSync } from '../../tools/cc/toolchain/driver-marker.ts'
@@ -36,11 +37,12 @@ export function compilerAt(program: string, launcher: string | undefined): strin
 }
 
 /**
- * Whether a program is only named like a cross compiler. A prefix of one word may be a target, as in `avr-gcc`, so the
+ * Whether a program is only named like a cross compiler. A prefix that is no triple may be a target, as in `avr-gcc`, so the
  * file decides. Programs such as `c99-gcc` and `afl-clang` call a compiler, and so reach a wrapper anyway.
  */
 export function isOtherProgram(program: string): boolean {
-  return /^[^-]*-$/.test(targetPrefix(program) ?? '') && !hasDriverMarkerSync(program)
+  const prefix = targetPrefix(program)
+  return prefix !== undefined && !isTargetTriple(prefix) && !hasDriverMarkerSync(program)
 }
 
 /**

@@ -1,21 +1,21 @@
 import type { Clock } from '../../base/clock.ts'
+import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
-import type { Slots } from '../../base/slots.ts'
+import { isOtherTool } from '../../base/tool-names.ts'
 import { announcedReason } from '../../compiler/calls/local-reason.ts'
 import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
+import { stampFile } from '../../compiler/toolchain/toolchain-files.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { LauncherConnection } from '../../scheduler/calls/launcher-connection.ts'
-import { slotFor } from '../../scheduler/calls/suspension.ts'
 import type { Finished } from '../../scheduler/execution/action.ts'
-import { refuseFallback } from '../../scheduler/execution/local-executor.ts'
 import { outputsByArgs, type PendingOutputs } from '../../scheduler/execution/pending-outputs.ts'
 import { parseCommandLine } from './calls/command-line.ts'
+import { hasDriverMarker } from './toolchain/driver-marker.ts'
 import { wrapperCommand } from './toolchain/wrapper-command.ts'
 
 export interface FollowedWrappersComponents {
   readonly clock: Pick<Clock, 'now'>
   readonly random: Random
-  readonly localSlots: Slots
   readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
 }
 
@@ -24,7 +24,7 @@ interface Running {
   readonly announces: boolean
   /** How many wrappers it was started through. */
   readonly depth: number
-  /** Called when it has started a compiler, whose call then needs the slot and writes the outputs. */
+  /** Called when it has started a compiler, whose call then writes the outputs. */
   handOver(): void
 }
 
@@ -37,13 +37,17 @@ const DEPTH_MAX = 4
 /**
  * Runs programs that are no known compiler with a library (src/launcher/follow) that catches their start of one. That
  * arrives as a call of its own with the final command line, so nothing has to be assumed about the wrapper.
+ *
+ * Such a program may also be a test or a filter that waits for others, so it takes no slot and is never refused.
  */
 export class FollowedWrappers {
   readonly #components: FollowedWrappersComponents
-  readonly #library: string
+  readonly #library: string | undefined
+  /** Whether files are drivers, by their stamps. */
+  readonly #drivers = new Map<string, Promise<boolean>>()
   readonly #running = new Map<string, Running>()
 
-  constructor(components: FollowedWrappersComponents, { library }: { readonly library: string }) {
+  constructor(components: FollowedWrappersComponents, { library }: { readonly library: string | undefined }) {
     this.#components = components
     this.#library = library
   }
@@ -57,23 +61,21 @@ export class FollowedWrappers {
 
   /**
    * Runs a call and ends its launcher. `handed-over` if it started a compiler, whose call stands for it in the job log.
-   * Undefined if it cannot be followed; nothing has run then.
+   * Undefined for a real compiler that has not been identified; nothing has run then.
    */
   async follow(call: Call, launcher: LauncherConnection): Promise<Finished | 'handed-over' | undefined> {
-    const { clock, random, localSlots, pendingOutputs } = this.#components
+    const { clock, random, pendingOutputs } = this.#components
     const { hello, env, options, times } = call
+    if (isOtherTool(hello.compiler) || (await this.#isDriver(hello.compiler))) return undefined
     const depth = (this.#wrapperOf(call)?.depth ?? -1) + 1
     const command = depth < DEPTH_MAX ? this.#commandOf(call) : undefined
-    if (command === undefined) return undefined
     const begun = clock.now()
-    const slot = await slotFor(launcher, localSlots)
     const writing = pendingOutputs.begin(hello.cwd, outputsByArgs(hello.args))
     const token = random.hex(8)
     let isHandedOver = false
     const handOver = () => {
       if (!isHandedOver) writing.end()
       isHandedOver = true
-      slot.release()
     }
     this.#running.set(token, { announces: options.announces, depth, handOver })
     try {
@@ -83,22 +85,30 @@ export class FollowedWrappers {
         `${LIBRARY_VARIABLE}=${this.#library}`,
         `${CALL_VARIABLE}=${token}`,
       ]
-      const argv = [...command, ...hello.args]
-      const child = await launcher.run({ argv, env: variables, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 })
-      if (child === undefined) return undefined
-      const exitCode = child.exitCode ?? 128 + (child.signal ?? 0)
-      if (isHandedOver) {
-        await launcher.exit(exitCode)
-        return 'handed-over'
-      }
+      const argv = command && [...command, ...hello.args]
+      const child =
+        argv && (await launcher.run({ argv, env: variables, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 }))
+      const exitCode = child && (child.exitCode ?? 128 + (child.signal ?? 0))
+      if (options.announces && !isHandedOver) launcher.print('stderr', announcedReason(REASON))
+      await (exitCode === undefined ? launcher.become([hello.compiler, ...hello.args]) : launcher.exit(exitCode))
+      if (isHandedOver) return 'handed-over'
       times.localMs = clock.now() - begun
-      if (options.announces) launcher.print('stderr', announcedReason(REASON))
-      await (options.fallback ? launcher.exit(exitCode) : refuseFallback(launcher, REASON))
       return { kind: 'finished', place: { at: 'local', reason: REASON }, exitCode }
+    } catch (error) {
+      if (isHandedOver && launcher.closed.aborted) return 'handed-over' // It must not be counted twice.
+      throw error
     } finally {
       this.#running.delete(token)
       handOver()
     }
+  }
+
+  #isDriver(path: string): Promise<boolean> {
+    const stamp = JSON.stringify(stampFile(path) ?? path)
+    const isDriver = this.#drivers.get(stamp) ?? hasDriverMarker(path).catch(() => false) // It cannot be read.
+    if (this.#drivers.size >= TOOLCHAIN_PATHS_MAX) this.#drivers.clear()
+    this.#drivers.set(stamp, isDriver)
+    return isDriver
   }
 
   #wrapperOf({ env }: Call): Running | undefined {
@@ -109,7 +119,7 @@ export class FollowedWrappers {
   #commandOf({ hello: { compiler, args, cwd }, env }: Call): readonly string[] | undefined {
     const { sources, asks, readsStdin } = parseCommandLine('clang', args, false)
     const mayCompile = sources.length > 0 || args.some((arg) => arg.startsWith('@'))
-    if (!mayCompile || asks || readsStdin) return undefined
+    if (!mayCompile || asks || readsStdin || this.#library === undefined) return undefined
     return wrapperCommand(compiler, pathFolders(env.get('PATH'), cwd), this.#library)
   }
 }
