@@ -29,11 +29,6 @@ export function inertRanges(text: string): readonly InertRange[] | undefined {
 
 /** Whether `at` is in one of `ranges`. */
 export function isInert(ranges: readonly InertRange[], at: number): boolean {
-  return rangeStart(ranges, at) !== undefined
-}
-
-/** Where the range that contains `at` begins; undefined if none does. */
-export function rangeStart(ranges: readonly InertRange[], at: number): number | undefined {
   let [low, high] = [0, ranges.length]
   while (low < high) {
     const middle = (low + high) >> 1
@@ -41,7 +36,7 @@ export function rangeStart(ranges: readonly InertRange[], at: number): number | 
     else high = middle
   }
   const start = ranges[low]?.[0]
-  return start !== undefined && start <= at ? start : undefined
+  return start !== undefined && start <= at
 }
 
 /**
@@ -51,14 +46,15 @@ const UNSURE = /(?<!\w)(?:u8|[uUL])?R"|_Pragma|\/\/\*/
 
 const OPENING = /\/\*|\/\/|["']/g
 
-function commentEnd(text: string, from: number): number | undefined {
+/** Returns undefined for a block comment that is never closed. */
+export function commentEnd(text: string, from: number): number | undefined {
   if (text.startsWith('//', from)) return lineEnd(text, from)
   const end = text.indexOf('*/', from + 2)
   return end < 0 ? undefined : end + 2
 }
 
 /** Returns undefined for a literal that is not closed on its line, which compilers treat differently. */
-function literalEnd(text: string, from: number): number | undefined {
+export function literalEnd(text: string, from: number): number | undefined {
   const quote = text.charCodeAt(from)
   for (let at = from + 1; at < text.length; at += 1) {
     const code = text.charCodeAt(at)
@@ -71,14 +67,14 @@ function literalEnd(text: string, from: number): number | undefined {
 
 const BACKSLASH = 92
 
-function lineEnd(text: string, from: number): number {
+export function lineEnd(text: string, from: number): number {
   let at = from
   while (at < text.length && !isNewline(text.charCodeAt(at))) at += 1
   return at
 }
 
 /** Whether the quote at `at` is a digit separator (`1'000'000`). Undefined if the token starts too far back. */
-function isInNumber(text: string, at: number): boolean | undefined {
+export function isInNumber(text: string, at: number): boolean | undefined {
   const before = text.slice(Math.max(0, at - NUMBER_MAX_LENGTH), at)
   const [word = ''] = /[\w$.'\x80-\xff]*$/.exec(before) ?? []
   return word.length === NUMBER_MAX_LENGTH ? undefined : /^[.']*\d/.test(word)

@@ -24,7 +24,7 @@ export function scanAssembly(scanner: TextScanner, at: number): void {
   const before = scanner.lineBefore(at)
   const inString = before === undefined || before.includes('"')
   const giveUp = () => {
-    if (!scanner.isInBlockComment(at)) findings.opaque ??= 'assembler-include'
+    findings.opaque ??= 'assembler-include'
   }
   const [directive = ''] = DIRECTIVE.exec(text.slice(at, at + 8)) ?? []
   if (directive === '') {

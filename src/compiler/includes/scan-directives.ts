@@ -5,14 +5,20 @@ import { ScanFindings } from './scan-findings.ts'
 import { scanNeedles } from './scan-needles.ts'
 import { isDigit, readingsOf } from './source-text.ts'
 import { TextScanner } from './text-scanner.ts'
+import { readingsWithoutComments } from './without-comments.ts'
 
 /**
  * Finds a superset of the references from `bytes` to other files, ignoring `#if`. Runs in linear time and never throws.
- * It may report directives inside block comments, but never misses a real one.
+ * It may report files that only comments name, but nothing in a comment counts as an obstacle to caching.
  */
 export function scanDirectives(bytes: Uint8Array): DirectiveScan {
   const findings = new ScanFindings()
   for (const text of readingsOf(bytes)) scanText(new TextScanner(text, findings))
+  // Finding the comments costs more than the scan, and few files need it.
+  if (findings.hasObstacles) {
+    findings.forgetObstacles()
+    for (const text of readingsWithoutComments(bytes)) scanText(new TextScanner(text, findings))
+  }
   return findings.done()
 }
 

@@ -45,6 +45,22 @@ export class ScanFindings {
     else this.#clockMacros.set(`${tells} ${macro}`, { macro: ownString(macro), tells })
   }
 
+  /** Whether a finding may keep a compile out of the cache. */
+  get hasObstacles(): boolean {
+    const usesClock = this.usesDate || this.usesTime || this.usesTimestamp || this.#clockMacros.size > 0
+    return usesClock || this.usesModules || this.opaque !== undefined || this.#computed.size > 0
+  }
+
+  forgetObstacles(): void {
+    this.#computed.clear()
+    this.#clockMacros.clear()
+    this.opaque = undefined
+    this.usesDate = false
+    this.usesTime = false
+    this.usesTimestamp = false
+    this.usesModules = false
+  }
+
   done(): DirectiveScan {
     const { opaque, usesDate, usesTime, usesTimestamp, usesModules, namesFiles, marksSystem } = this
     const requests = [...this.#requests.values()]

@@ -1,5 +1,5 @@
 import { PATH_MAX_BYTES } from '../../base/limits.ts'
-import { inertRanges, isInert, rangeStart } from './inert-text.ts'
+import { inertRanges, isInert } from './inert-text.ts'
 import type { ScanFindings } from './scan-findings.ts'
 import { isBlank, isNewline, isWord } from './source-text.ts'
 
@@ -109,12 +109,6 @@ export class TextScanner {
   isInert(at: number): boolean {
     const ranges = this.#inertRanges()
     return ranges !== undefined && isInert(ranges, at)
-  }
-
-  /** Whether `at` is in a block comment that begins its line. That is a comment to an assembler too, whatever its target. */
-  isInBlockComment(at: number): boolean {
-    const start = rangeStart(this.#inertRanges() ?? [], at)
-    return start !== undefined && this.text.startsWith('/*', start) && this.lineBefore(start)?.trim() === ''
   }
 
   /** Whether `at` is certainly outside all comments and strings. */

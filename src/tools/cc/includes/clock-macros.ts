@@ -4,8 +4,9 @@ import { purposeAt } from '../../../compiler/includes/directive-line.ts'
 import type { ClockMacro } from '../../../compiler/includes/directive-scan.ts'
 import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
 import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
-import { isWord, readingsOf } from '../../../compiler/includes/source-text.ts'
+import { isWord } from '../../../compiler/includes/source-text.ts'
 import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
+import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
 
 /** How one file refers to a macro. */
 interface Mentions {
@@ -68,7 +69,7 @@ export class ClockMacros {
     if (cached !== undefined) return cached
     const bytes = this.#files.bytes(entry)
     if (digest === undefined || bytes === undefined) return USED
-    const mentions = mergeMentions(readingsOf(bytes).map((text) => mentionsIn(text, macro)))
+    const mentions = mergeMentions(readingsWithoutComments(bytes).map((text) => mentionsIn(text, macro)))
     this.#cache.set(key, mentions)
     return mentions
   }

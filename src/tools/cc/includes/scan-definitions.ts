@@ -1,8 +1,8 @@
 import { visitDirectives } from '../../../compiler/includes/directive-lines.ts'
 import { ownString } from '../../../compiler/includes/header-name.ts'
 import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
-import { readingsOf } from '../../../compiler/includes/source-text.ts'
 import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
+import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
 
 /** A `#define`, classified for resolving `#include NAME`. Names have one character per byte. */
 export type Definition =
@@ -20,7 +20,7 @@ export type Definitions = ReadonlyMap<string, readonly Definition[]>
 export function scanDefinitions(bytes: Uint8Array): Definitions | undefined {
   const found = new Map<string, Definition[]>()
   const findings = new ScanFindings()
-  for (const text of readingsOf(bytes)) {
+  for (const text of readingsWithoutComments(bytes)) {
     const scanner = new TextScanner(text, findings)
     visitDirectives(scanner, (word) => {
       if (!text.startsWith('define', word)) return

@@ -3,14 +3,19 @@ import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
 import { ONLY_NAMED } from '../../../compiler/includes/scan-probe.ts'
 import { isWord, readingsOf } from '../../../compiler/includes/source-text.ts'
 import { type HeaderName, TextScanner } from '../../../compiler/includes/text-scanner.ts'
+import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
 
 /**
  * Returns the headers passed in `bytes` to `macro`, which is defined as `macro(x) __has_include(x)`. Returns undefined
  * if an argument can be resolved only by a preprocessor.
  */
 export function probeCalls(bytes: Uint8Array, macro: string): readonly HeaderName[] | undefined {
+  return callsIn(readingsOf(bytes), macro) ?? callsIn(readingsWithoutComments(bytes), macro)
+}
+
+function callsIn(readings: readonly string[], macro: string): readonly HeaderName[] | undefined {
   const calls = new Map<string, HeaderName>()
-  for (const text of readingsOf(bytes)) {
+  for (const text of readings) {
     const scanner = new TextScanner(text, new ScanFindings())
     for (let at = text.indexOf(macro); at !== -1; at = text.indexOf(macro, at + macro.length)) {
       if (isWord(text.charCodeAt(at - 1)) || isWord(text.charCodeAt(at + macro.length))) continue

@@ -53,6 +53,8 @@ describe('__has_include and related operators test for presence', () => {
     for (const source of [
       '#define HAS(x) __has_include(x)\n',
       '#  define HAS( x )  ( __has_include( x ) && 1)\n',
+      '#/**/define HAS(x) __has_include(x)\n',
+      '#define HAS(x) /* over\n lines */ __has_include(x)\n',
       '/**/ #define HAS(x) \\\n __has_include(x)\n',
     ]) {
       const probes = scanOf(source).computed.filter(({ form }) => form === 'probe')
@@ -66,8 +68,6 @@ describe('__has_include and related operators test for presence', () => {
       '#define HAS(x, y) __has_include(x)\n',
       '#define HAS(x) __has_include(y)\n',
       '#define HAS(x) __has_include(x(1))\n',
-      '#/**/define HAS(x) __has_include(x)\n',
-      '#define HAS(x) /* over\n lines */ __has_include(x)\n',
       '#define HAS __has_include\n',
       '#if __has_include(<a.h MORE)\n',
       `#if ${'A || '.repeat(200)}__has_include(NAME)\n`,
@@ -151,10 +151,10 @@ describe('the clock is used', () => {
     const macros = (source: string) => scanOf(source).clockMacros.map(({ macro, tells }) => `${macro} ${tells}`)
     const version = '#define BUILT __DATE__ " " __TIME__\n# define  NOW( )  /* x */ \\\n __TIME__\n'
     assert.deepEqual([uses(version), macros(version)], [[], ['BUILT usesDate', 'BUILT usesTime', 'NOW usesTime']])
+    assert.deepEqual(macros('#define A /*\n*/ __TIME__'), ['A usesTime'])
     assert.deepEqual(macros(`${version}char *a = __TIME__;`), ['BUILT usesDate'])
     for (const source of [
       '/*\n#define A */ char *a = __TIME__;',
-      '#define A /*\n*/ __TIME__',
       'char *a = R"(\n#define A )" __TIME__;',
       '#define __TIME__ "now"\n',
       `#define A ${'x '.repeat(300)} __TIME__\n`,
@@ -302,9 +302,4 @@ describe('pragmas that read or rename files are unresolvable', () => {
     assert.equal(scanOf('#pragma include_alias("a.h", "b.h")\n').opaque, 'file-pragma')
     assert.equal(scanOf('#pragma GCC pch_preprocess "a.h.gch"\n').opaque, 'file-pragma')
   })
-})
-
-test('an assembler directive in a block comment is no obstacle, unless an assembler may see no comment there', () => {
-  assert.equal(scanOf('/*\n * Do not use asm(".include <asm/x.h>") here.\n */\n').opaque, undefined)
-  assert.equal(scanOf('nop # see /*\n.incbin NAME\n# */\n').opaque, 'assembler-include')
 })

@@ -32,6 +32,7 @@ describe('the definitions in a file', () => {
       '\t#\0define\fNAME "a.h"\n',
       `${long}#${long}define${long}NAME "a.h"\n`,
       '#def\\\nine NAME \\\n "a.h"\n',
+      '#define NAME /* over\nlines */ "a.h"',
       '%:define NAME "a.h"\n',
       '??=define NAME "a.h"',
       '#define NAME/* x */"a.h"/* y */\r\n',
@@ -44,18 +45,7 @@ describe('the definitions in a file', () => {
   })
 
   test('are unresolvable where the value is anything else', () => {
-    for (const value of [
-      '',
-      '"a" ".h"',
-      '<a .h>',
-      'F(x)',
-      '#x',
-      'A##B',
-      '12',
-      '/* over\nlines */ "a.h"',
-      'u8"a.h"',
-      '(A)',
-    ]) {
+    for (const value of ['', '"a" ".h"', '<a .h>', 'F(x)', '#x', 'A##B', '12', 'u8"a.h"', '(A)']) {
       assert.deepEqual(definitionsOf(`#define NAME ${value}\n`), [{ kind: 'other' }], value)
     }
     assert.deepEqual(definitionsOf(`#define NAME "${'x'.repeat(9_000)}"\n`), [{ kind: 'other' }])
@@ -69,7 +59,7 @@ describe('the definitions in a file', () => {
   })
 
   test('cannot be resolved from comments nested beyond the limit', () => {
-    assert.equal(definitionsOf('/*\n#/**/'.repeat(20_000)), undefined)
+    assert.equal(definitionsOf(`#error ${'/*\n#/**/'.repeat(20_000)}`), undefined)
   })
 })
 
