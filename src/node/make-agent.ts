@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { drainEvents } from '../base/clock.ts'
 import { fileView } from '../base/file-view.ts'
 import { systemStateFile } from '../base/saved-state.ts'
 import type { Slots } from '../base/slots.ts'
 import { temporaryFolder } from '../base/temporary-folder.ts'
+import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PrecompiledHeaders } from '../cache/precompiled-headers.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import { localFiles } from '../compiler/calls/local-files.ts'
@@ -73,6 +75,7 @@ import { qualificationAnswers, startQualification } from './make-qualification.t
 import { startVerification, verificationAnswers } from './make-verification.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { peerAnswers } from './peer-answers.ts'
+import { watchFolder } from './watch-folder.ts'
 
 export interface AgentParts {
   readonly mesh: Libp2pMesh
@@ -206,7 +209,11 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     stops.add(() => service.stop())
     await service.start()
   }
-  return { server, ahead, sampling: verification.totals, forget: () => trees.forget() }
+  const forget = () => {
+    trees.forget()
+    client.folderEvents?.clear()
+  }
+  return { server, ahead, sampling: verification.totals, forget }
 }
 
 /** A job's result is stored after its launcher has ended. This lets a flush of the cache wait for that. */
@@ -288,6 +295,7 @@ function clientComponents(
     temporaryFolder: temporaryFolder(stateDirectory),
     runInNode: startSpawners(basics, parts),
     treeFiles: files,
+    folderEvents: startFolderEvents(basics),
     pendingOutputs: new PendingOutputs({ files }),
     cache: shared.compiles,
     layouts: shared.layouts,
@@ -306,6 +314,14 @@ function clientComponents(
     precompiled,
     links: process.platform === 'win32' ? undefined : linkComponents({ clock, log, stateDirectory }, parts),
   }
+}
+
+/** inotify queues an event before the change returns. macOS reports later, and on Windows a watch locks the directories above it. */
+function startFolderEvents({ clock, stops }: NodeBasics): FolderEvents | undefined {
+  if (process.platform !== 'linux') return undefined
+  const events = new FolderEvents({ clock, watchFolder, drain: drainEvents })
+  stops.add(() => events.clear())
+  return events
 }
 
 /** Only the native launcher for POSIX systems can spawn programs for the node. */
