@@ -10,6 +10,9 @@ export const FORMAT_VERSIONS = {
   cache: 1,
   'settings file': 1,
   'mesh key': 1,
+  // Unmarked, so a later format needs another name: shell assignments, and empty files of which only the times count.
+  'service.env': 1,
+  'cache/imports': 1,
   // A field named `format`. A file that is a list has it in each entry, so that 0.3.0 can still read it.
   'cache-rules.cbor': 1,
   'cache-layouts.cbor': 1,

@@ -23,6 +23,9 @@ export const STORAGE_UPLOADS_MAX = 8
 export const STORAGE_KEYS_MAX = 50_000
 /** An upload is given up when it has failed this often while others succeeded. */
 export const STORAGE_UPLOAD_ATTEMPTS_MAX = 10
+/** Postponed uploads are kept for this many buckets, and for this long. Nobody seems to use the others any more. */
+export const UNSENT_LISTS_MAX = 32
+export const UNSENT_MAX_MS = 7 * 86_400_000
 
 /** One key in this many has a prefetch list. */
 export const PREFETCH_LIST_EVERY = 4

@@ -112,8 +112,8 @@ export class CompileCache {
     sharing = NOT_SHARED,
   ): Promise<CacheHit | undefined> {
     const cached = await this.#find(key, outputs)
-    if (where === 'here') return cached // The job may be private, so the storage must not learn of it.
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
+    if (where === 'here') return undefined
     const found = await this.#mesh(sharing)?.look(key, (result) => matchesOutputs(result, outputs), signal)
     if (found === undefined || isDamagedEntry(found.cacheEntry, outputs))
       return this.#findInStorage(key, outputs, signal, sharing)

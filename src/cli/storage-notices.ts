@@ -21,7 +21,7 @@ export function storageNotices(
     })
 }
 
-export function unfinishedUploads({ url, pending }: StorageStatus): string {
+export function unfinishedUploads({ url, pending }: Pick<StorageStatus, 'url' | 'pending'>): string {
   return `${counted(pending, 'upload')} to ${url} did not finish`
 }
 

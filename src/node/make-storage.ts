@@ -5,8 +5,7 @@ import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { parseBucketUrl } from '../cache/remote/bucket.ts'
 import { RemoteCache } from '../cache/remote/remote-cache.ts'
 import { openS3Bucket } from '../cache/remote/s3-bucket.ts'
-import type { StorageSettings } from '../cache/remote/storage-choice.ts'
-import { Storages } from '../cache/remote/storages.ts'
+import { Storages, type StoragesComponents } from '../cache/remote/storages.ts'
 import type { ResultRules } from '../cache/result-rules.ts'
 import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
 import { ResultFolders } from '../scheduler/privacy/result-folders.ts'
@@ -26,19 +25,23 @@ export interface StorageParts {
 export function openStorages(basics: NodeBasics, parts: StorageParts) {
   const { clock, log, stateDirectory, stops } = basics
   const { meshKey } = parts
-  const connect = ({ url, mode, env }: StorageSettings) => {
+  const isMarked = (key: string) => resultFolders.isMarked(key)
+  const connect: StoragesComponents['connect'] = ({ url, mode, ...access }, onSettled) => {
     const place = parseBucketUrl(url)
     assert(place !== undefined, 'only a valid URL is chosen')
     const isWritable = mode === 'read-write'
-    const open = () => openS3Bucket({ ...place, env, allowsAnonymous: !isWritable })
+    const open = () => openS3Bucket({ ...place, ...access, allowsAnonymous: !isWritable })
     // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
-    return new RemoteCache({ ...parts, clock, log, open, signatures: signatureChecks() }, { isWritable })
+    return new RemoteCache(
+      { ...parts, clock, log, open, isMarked, onSettled, signatures: signatureChecks() },
+      { isWritable },
+    )
   }
   const resultFolders = new ResultFolders({ clock, log, files: systemMarkerFiles }, { stateDirectory })
   stops.add(() => resultFolders.stop())
   const file = stateFile(log, stateDirectory, 'unsent-uploads.cbor')
   const storages = new Storages(
-    { clock, log, file, connect, markedKeys: () => resultFolders.markedKeys() },
+    { clock, log, file, connect, isMarked },
     { meshKeyDigest: meshKey && digestOfKey(meshKey) },
   )
   stops.add(async () => {

@@ -5,7 +5,12 @@ import { runArchiveTask } from '../cache/archive.ts'
 import { type Connection, isUploading } from '../cache/remote/storages.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
 import { isNamedDestinations } from '../scheduler/privacy/named-destinations.ts'
-import { type ArchiveProgress, isArchiveRequest, type StorageStatus } from '../status/storage-listing.ts'
+import {
+  type ArchiveProgress,
+  isArchiveRequest,
+  type PostponedUploads,
+  type StorageStatus,
+} from '../status/storage-listing.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
 import type { RuledCache, SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
@@ -38,15 +43,21 @@ export function storageAnswers(
 
   /** The connections that a query is about, the caller's own first. */
   function connectionsFor({ waitFor, build, named }: Shaped<typeof isStorageQuery>): readonly Connection[] {
-    const wanted = named && destinations.storageOf(named)
-    if (build === undefined) wanted?.prepare() // A private build never connects.
     const all = storages.connections()
-    const own = all.filter(({ storage }) => storage === wanted)
     if (named === undefined) return all
-    if (build !== undefined || waitFor !== 'uploads') return own
+    // A private build has never connected.
+    const used = build === undefined ? undefined : destinations.storagesOfBuild(build, named)
+    if (used !== undefined) return used.flatMap((label) => all.filter(({ storage }) => storage.label === label))
+    const own = destinations.storageOf(named)?.connect()
+    if (waitFor !== 'uploads') return own ? [own] : []
     // A job's last step may lack some of the variables of its build, or all.
-    if (wanted === undefined) return all.filter(({ storage }) => storage.isWritable)
-    return [...own, ...all.filter((each) => each.storage.settings.url === wanted.settings.url && isUploading(each))]
+    if (own === undefined) return all.filter(({ storage }) => storage.isWritable)
+    return [own, ...all.filter((each) => each.storage.settings.url === own.storage.settings.url && isUploading(each))]
+  }
+
+  /** A command that names a bucket retries that one's uploads itself, and those of other jobs are not its concern. */
+  function postponed(named: unknown): PostponedUploads {
+    return isNamedDestinations(named) && destinations.storageOf(named) !== undefined ? [] : storages.postponed()
   }
 
   const probes = new WeakMap<Connection, Promise<void>>()
@@ -62,13 +73,14 @@ export function storageAnswers(
       } else if (query.waitFor === 'uploads') {
         if (query.build !== undefined) await jobs.over(query.build)
         await compiles.flush()
-        await Promise.all(connections.map((each) => each.storage.prepare().flush()))
+        await Promise.all(connections.map((each) => storages.flush(each)))
       }
       return true
     }
     const isSettled = (await poll(work())) ?? false
     if (isSettled) probes.delete(first)
-    const shown = connections.find(isUploading) ?? first
+    const isWaiting = ({ remote }: Connection) => !remote.isRefused && remote.unsentKeys().length > 0
+    const shown = connections.find(isUploading) ?? connections.find(isWaiting) ?? first
     const { url, mode } = shown.storage.settings
     return { url, mode, ...shown.remote.status(), isSettled }
   }
@@ -109,6 +121,7 @@ export function storageAnswers(
   return [
     ['fit', fitFor],
     ['storage', storage],
+    ['postponed-uploads', postponed],
     ['cache-archive', archive],
   ]
 }

@@ -1,4 +1,5 @@
 import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
+import { UNSENT_LISTS_MAX } from '../base/storage-limits.ts'
 import { STORAGE_PROBLEMS } from '../cache/remote/watched-bucket.ts'
 
 const isProblem = fields({ code: word(...STORAGE_PROBLEMS), detail: text, isUpload: flag, agoMs: number })
@@ -17,6 +18,10 @@ export type StorageStatus = Shaped<typeof isConfigured>
 
 /** The state of a node's remote storage; null if it has none. */
 export const isStorageStatus = nullable(isConfigured)
+
+/** The uploads that wait for a command with their bucket's settings. The URL is empty if 0.5.0 has left them. */
+export const isPostponedUploads = list(fields({ url: text, count: number }), UNSENT_LISTS_MAX)
+export type PostponedUploads = Shaped<typeof isPostponedUploads>
 
 /** An export or import. While it runs, it has neither field. */
 export const isArchiveProgress = fields({

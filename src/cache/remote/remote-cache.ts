@@ -21,6 +21,7 @@ import {
 } from '../portable-entry.ts'
 import type { ResultRules } from '../result-rules.ts'
 import { WaitBudget } from '../wait-budget.ts'
+import type { ResolvedAccess } from './bucket.ts'
 import { decodePrefetchList, hasPrefetchList, PREFETCH_LIST_MAX_BYTES, PrefetchListWriter } from './prefetch-lists.ts'
 import { UploadQueue } from './upload-queue.ts'
 import { type StorageProblem, WatchedBucket, type WatchedBucketComponents } from './watched-bucket.ts'
@@ -31,6 +32,10 @@ export interface RemoteCacheComponents extends WatchedBucketComponents, EntryChe
   readonly self: string
   readonly localStore: LocalStore
   readonly rules: Pick<ResultRules, 'admit' | 'hasRule' | 'allowsProducer' | 'subscribe'>
+  /** Whether a result's project is marked local-only by now. */
+  readonly isMarked: (key: ActionKey) => boolean
+  /** Called when a result needs no upload any more. */
+  readonly onSettled: (key: ActionKey) => void
 }
 
 /** What has happened since the node started. */
@@ -66,14 +71,29 @@ export class RemoteCache {
   #isStopped = false
 
   constructor(components: RemoteCacheComponents, { isWritable }: { readonly isWritable: boolean }) {
-    const { clock, rules } = components
+    const { clock, rules, isMarked, onSettled } = components
     this.isWritable = isWritable
     this.#components = components
     this.#bucket = new WatchedBucket(components)
     this.#budget = new WaitBudget(clock)
-    this.#uploads = new UploadQueue({ clock, bucket: this.#bucket })
-    this.#lists = new PrefetchListWriter((key, list) => this.#uploads.add(listName(key), async () => list))
+    this.#uploads = new UploadQueue({
+      clock,
+      bucket: this.#bucket,
+      onEnded: (name) => resultKeys([name]).forEach(onSettled),
+    })
+    this.#lists = new PrefetchListWriter((key, list) =>
+      this.#uploads.add(listName(key), async () => (isMarked(key) ? undefined : list)),
+    )
     this.#unsubscribe = rules.subscribe(() => this.#withdrawDistrusted())
+  }
+
+  /** Asks for the credentials again. They may be another job's, so what was refused until now is given up. */
+  resolve(): Promise<ResolvedAccess | undefined> {
+    if (this.isRefused) {
+      this.#lists.flush()
+      this.#uploads.drop()
+    }
+    return this.#bucket.resolve()
   }
 
   /** Makes one request, which opens a connection and shows whether the storage works. Never rejects. */
@@ -124,6 +144,26 @@ export class RemoteCache {
     this.#lists.add(key, 'uploaded')
   }
 
+  /** Queues an earlier result for upload, unless the bucket has an object for it, which may be a newer one or a withdrawal. */
+  uploadIfMissing(key: ActionKey): void {
+    const name = resultName(key)
+    if (!this.isWritable || this.#uploads.has(name)) return
+    this.#uploads.add(name, async () => {
+      if (this.#ownResult(key) === undefined || this.#components.isMarked(key)) return undefined
+      const found = await this.#bucket.get(name, 0)
+      if (found === undefined) this.#lists.add(key, 'uploaded')
+      // Amazon S3 may refuse to report a miss. In an outage, the upload fails too, and both are repeated.
+      return found === undefined || found === 'failed' ? this.#ownEntry(key) : undefined
+    })
+  }
+
+  /** Queues an upload or a withdrawal that another connection has not finished. */
+  retry(key: ActionKey): void {
+    if (this.#uploads.has(resultName(key))) return
+    if (this.#components.rules.hasRule(key)) this.withdraw(key)
+    else this.uploadIfMissing(key)
+  }
+
   /** Overwrites the key's stored result, which may be wrong, with this node's own or with an empty object. */
   withdraw(key: ActionKey): void {
     if (this.isWritable) this.#uploads.add(resultName(key), async () => (await this.#ownEntry(key)) ?? WITHDRAWN)
@@ -135,20 +175,22 @@ export class RemoteCache {
     return this.#uploads.flush()
   }
 
-  /** The error's name while uploads fail. */
-  get uploadFailure(): string | undefined {
-    return this.#bucket.uploadFailure
+  get isFailing(): boolean {
+    return this.#bucket.isFailing
+  }
+
+  get isRefused(): boolean {
+    return this.#bucket.isRefused
   }
 
   /** The keys of the results that are still to be uploaded. */
   unsentKeys(): readonly ActionKey[] {
-    return this.#uploads
-      .names()
-      .flatMap((name) => (name.startsWith(RESULTS) ? (name.slice(RESULTS.length) as ActionKey) : []))
+    return resultKeys(this.#uploads.names())
   }
 
-  cancelUploads(): void {
-    this.#uploads.clear()
+  cancelUpload(key: ActionKey): void {
+    this.#uploads.cancel(resultName(key))
+    this.#uploads.cancel(listName(key))
   }
 
   status(): RemoteCacheStatus {
@@ -218,10 +260,16 @@ export class RemoteCache {
   }
 
   /** Others' results are never uploaded, so that a peer without write access cannot store one through this node. */
+  #ownResult(key: ActionKey): ActionResult | undefined {
+    const result = this.#components.localStore.results.find(key)
+    return result?.producer === this.#components.self && mayReplicate(result) ? result : undefined
+  }
+
+  /** Every attempt to upload a result gets its bytes here, so that a new marker stops one that has been waiting. */
   async #ownEntry(key: ActionKey): Promise<Uint8Array | undefined> {
-    const { self, localStore, meshKey } = this.#components
-    const result = localStore.results.find(key)
-    if (result?.producer !== self || !mayReplicate(result)) return undefined
+    const { localStore, meshKey, isMarked } = this.#components
+    const result = this.#ownResult(key)
+    if (result === undefined || isMarked(key)) return undefined
     this.#uploaded.set(key, [key, { ...result, outputs: [], stdout: WITHDRAWN, stderr: WITHDRAWN }])
     const cacheEntry = await openEntry(localStore, result)
     return cacheEntry && encodePortableEntry(meshKey, key, cacheEntry)
@@ -248,6 +296,10 @@ export const PROBE_NAME = `${VERSION}/probe`
 
 function resultName(key: ActionKey): string {
   return RESULTS + key
+}
+
+function resultKeys(names: readonly string[]): readonly ActionKey[] {
+  return names.flatMap((name) => (name.startsWith(RESULTS) ? (name.slice(RESULTS.length) as ActionKey) : []))
 }
 
 function listName(key: ActionKey): string {

@@ -1,15 +1,10 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { untilAborted } from '../../base/until-aborted.ts'
-import { type Bucket, StorageError } from './bucket.ts'
-import type { S3Place } from './s3/s3-client.ts'
+import { type Bucket, type ResolvedAccess, StorageError } from './bucket.ts'
+import type { S3BucketInit } from './s3/s3-client.ts'
 import type { Answer, Operation, Request } from './s3/s3-thread.ts'
-import { STORAGE_VARIABLES, type StorageEnvironment } from './storage-environment.ts'
-
-export interface S3BucketInit extends S3Place {
-  /** Takes the place of this process's own `STORAGE_VARIABLES`, also of those that it lacks. */
-  readonly env: StorageEnvironment
-}
+import { STORAGE_VARIABLES } from './storage-environment.ts'
 
 /**
  * Opens a bucket, which must be closed to free its thread. The AWS SDK reads `process.env` in many places, and only a
@@ -17,13 +12,14 @@ export interface S3BucketInit extends S3Place {
  */
 export async function openS3Bucket(init: S3BucketInit): Promise<Bucket> {
   let thread = new S3Thread(init)
-  const ask = (operation: Operation, signal: AbortSignal) => {
+  const ask = <T>(operation: Operation, signal: AbortSignal) => {
     if (thread.hasCrashed) thread = new S3Thread(init)
-    return thread.ask(operation, signal)
+    return thread.ask(operation, signal) as Promise<T>
   }
   return {
+    resolve: (signal) => ask<ResolvedAccess>('resolve', signal),
     get: (name, maxBytes, signal) => ask({ name, maxBytes }, signal),
-    put: async (name, bytes, signal) => void (await ask({ name, bytes }, signal)),
+    put: (name, bytes, signal) => ask({ name, bytes }, signal),
     close: () => thread.close(),
   }
 }
@@ -38,12 +34,12 @@ class S3Thread {
   readonly #ended = new AbortController()
   #lastId = 0
 
-  constructor({ env, bucket, prefix, allowsAnonymous }: S3BucketInit) {
+  constructor(init: S3BucketInit) {
     // A profile's credential_process needs PATH and the like.
     const others = Object.entries(process.env).filter(([name]) => !STORAGE_VARIABLES.includes(name.toUpperCase()))
     this.#worker = new Worker(PROGRAM, {
-      env: { ...Object.fromEntries(others), ...env },
-      workerData: { bucket, prefix, allowsAnonymous } satisfies S3Place,
+      env: { ...Object.fromEntries(others), ...init.env },
+      workerData: init,
     })
     this.#worker.on('message', (answer: Answer) => this.#waiting.get(answer.id)?.(answer))
     this.#worker.on('error', () => {
@@ -53,7 +49,7 @@ class S3Thread {
     this.#worker.unref()
   }
 
-  async ask(operation: Operation, signal: AbortSignal): ReturnType<Bucket['get']> {
+  async ask(operation: Operation, signal: AbortSignal): Promise<unknown> {
     signal.throwIfAborted()
     const id = ++this.#lastId
     const answered = new Promise<Answer>((resolve) => this.#waiting.set(id, resolve))

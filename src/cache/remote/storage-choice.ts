@@ -1,10 +1,20 @@
+import { devNull } from 'node:os'
+import { isAbsolute, join, resolve, sep } from 'node:path'
 import { parseBucketUrl } from './bucket.ts'
-import { CREDENTIAL_VARIABLES, type StorageEnvironment } from './storage-environment.ts'
+import {
+  CREDENTIAL_VARIABLES,
+  namesFile,
+  STORAGE_VARIABLES,
+  type StorageEnvironment,
+  storageEnvironment,
+} from './storage-environment.ts'
 
 export interface StorageSettings {
   readonly url: string
   readonly mode: 'read-write' | 'read-only'
   readonly env: StorageEnvironment
+  /** If set, only the variables and this file's default profile give credentials. Other profiles give only the server. */
+  readonly credentialsFile?: string
 }
 
 /** A build's variables, not yet validated. */
@@ -36,11 +46,53 @@ export function chooseStorage(named: NamedStorage, owners: OwnersStorage): Stora
   if (url === undefined || !isMode(mode) || whyInvalid(named) !== undefined) return undefined
   // A shell may have an endpoint or a profile for other work, so these count only together with a bucket.
   const namesServer = named.url !== undefined && SERVER_VARIABLES.some((name) => name in env)
-  if (owners.env === undefined || url !== owners.url || namesServer) return { url, mode, env }
+  if (owners.env === undefined || url !== owners.url || namesServer) return { url, mode, ...accessWith(env) }
+  const file = named.url === undefined ? undefined : env.AWS_SHARED_CREDENTIALS_FILE
+  const ownFile = file === owners.env.AWS_SHARED_CREDENTIALS_FILE ? undefined : file
+  const credentialsFile = hasKeys(env) || hasRole(env) ? devNull : ownFile
+  if (credentialsFile === undefined) return { url, mode, ...accessWith(owners.env) }
   const credentials = Object.entries(env).filter(isCredential)
-  if (credentials.length === 0) return { url, mode, env: owners.env }
   const server = Object.entries(owners.env).filter((variable) => !isCredential(variable))
-  return { url, mode, env: Object.fromEntries([...credentials, ...server]) }
+  return { url, mode, env: Object.fromEntries([...credentials, ...server]), credentialsFile }
+}
+
+/** Credentials in variables win over profiles. A named profile wins over a role, which it may use to assume another. */
+export function accessWith(env: StorageEnvironment): Pick<StorageSettings, 'env' | 'credentialsFile'> {
+  return hasKeys(env) || (hasRole(env) && !env.AWS_PROFILE) ? { env, credentialsFile: devNull } : { env }
+}
+
+function hasKeys(env: StorageEnvironment): boolean {
+  return Boolean(env.AWS_ACCESS_KEY_ID ?? env.AWS_SECRET_ACCESS_KEY ?? env.AWS_SESSION_TOKEN)
+}
+
+function hasRole(env: StorageEnvironment): boolean {
+  return Boolean(
+    env.AWS_WEB_IDENTITY_TOKEN_FILE ??
+      env.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI ??
+      env.AWS_CONTAINER_CREDENTIALS_FULL_URI,
+  )
+}
+
+/** A call has its build's storage, unless it names another bucket, or the same with AWS settings of its own. */
+export function storageWithinBuild(
+  build: NamedStorage,
+  variables: ReadonlyMap<string, string>,
+  cwd: string,
+): NamedStorage {
+  const url = variables.get('HG_CACHE_REMOTE') || undefined
+  const isChanged = (name: string) => {
+    const [value, outer] = [variables.get(name), build.env[name]]
+    if (!value || value === outer) return false
+    if (!namesFile(name)) return true
+    // An inherited relative path was meant for the build's directory.
+    return isAbsolute(value) ? resolve(value) !== outer : !outer?.endsWith(join(sep, value))
+  }
+  // Scripts change HOME and the proxy for other reasons.
+  const isOwn =
+    url === build.url ? STORAGE_VARIABLES.some((name) => name.startsWith('AWS_') && isChanged(name)) : url !== undefined
+  if (!isOwn) return build
+  const inherited = Object.entries(build.env).filter(([name]) => variables.get(name) && !isChanged(name))
+  return { url, env: storageEnvironment(Object.fromEntries([...variables, ...inherited]), cwd) }
 }
 
 /** It never repeats a value, which may contain a login. */

@@ -21,10 +21,12 @@ interface Upload {
 
 export interface UploadQueueComponents {
   readonly clock: Clock
-  readonly bucket: Pick<WatchedBucket, 'put' | 'isPaused' | 'resume'>
+  readonly bucket: Pick<WatchedBucket, 'put' | 'isPaused' | 'resume' | 'isRefused'>
+  /** Called when an upload has arrived, has become needless, or keeps failing while others succeed. */
+  readonly onEnded: (name: string) => void
 }
 
-/** Uploads objects in the background, and retries those that fail. Uploads of one name happen in order. */
+/** Uploads objects in the background, and retries after an outage. Uploads of one name happen in order. */
 export class UploadQueue {
   readonly #components: UploadQueueComponents
   /** By name, oldest first. */
@@ -51,8 +53,18 @@ export class UploadQueue {
     return [...this.#running, ...this.#waiting.keys()]
   }
 
-  /** Forgets the uploads that are waiting. */
-  clear(): void {
+  has(name: string): boolean {
+    return this.#waiting.has(name) || this.#running.has(name)
+  }
+
+  /** Forgets an upload that is waiting. */
+  cancel(name: string): void {
+    this.#waiting.delete(name)
+  }
+
+  /** Gives up the uploads that are waiting. */
+  drop(): void {
+    this.dropped += this.#waiting.size
     this.#waiting.clear()
   }
 
@@ -90,6 +102,7 @@ export class UploadQueue {
     if (this.#running.size > 0) return
     this.#idle?.resolve()
     this.#idle = undefined
+    if (this.#components.bucket.isRefused) return
     if (this.#waiting.size > 0 && !this.#isRetryScheduled && !this.#stopping.signal.aborted)
       this.#tasks.track(this.#retryLater())
   }
@@ -97,8 +110,8 @@ export class UploadQueue {
   async #send(name: string, { content, failures, failedAfter }: Upload): Promise<void> {
     const bytes = await content().catch(() => undefined) // Without the memory to compress it, it is left out.
     const isDone = bytes === undefined || (await this.#components.bucket.put(name, bytes))
-    if (isDone) this.#succeeded += 1
-    else if (!this.#waiting.has(name)) {
+    if (isDone && bytes !== undefined) this.#succeeded += 1
+    if (!isDone && !this.#waiting.has(name)) {
       // A failure during an outage says nothing about this object.
       const counted = failedAfter === this.#succeeded ? failures : failures + 1
       const again = { content, failures: counted, failedAfter: this.#succeeded }
@@ -106,6 +119,7 @@ export class UploadQueue {
       else this.dropped += 1
     }
     this.#running.delete(name)
+    if (!this.#waiting.has(name)) this.#components.onEnded(name)
     this.#next()
   }
 

@@ -11,7 +11,7 @@ import {
   STORAGE_UPLOAD_MIN_BYTES_PER_MS,
 } from '../../base/storage-limits.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
-import { type Bucket, STORAGE_FAILURES, StorageError } from './bucket.ts'
+import { type Bucket, isExpiry, type ResolvedAccess, STORAGE_FAILURES, StorageError } from './bucket.ts'
 
 export const STORAGE_PROBLEMS = [...STORAGE_FAILURES, 'silent', 'slow', 'damaged', 'other-key'] as const
 
@@ -45,6 +45,8 @@ interface Failures {
 
 /** Makes requests with a timeout, and records their failures instead of rejecting. */
 export class WatchedBucket {
+  /** Whether an upload has failed since the last success for a reason other than an outage or expired credentials. */
+  isRefused = false
   readonly #components: WatchedBucketComponents
   readonly #stopping = new AbortController()
   readonly #failures = new Map<Direction, Failures>()
@@ -66,6 +68,13 @@ export class WatchedBucket {
     this.#components = components
   }
 
+  /** Undefined if the settings are invalid, which every request reports. */
+  resolve(): Promise<ResolvedAccess | undefined> {
+    const signal = AbortSignal.any([this.#stopping.signal])
+    const work = async (deadline: AbortSignal) => (await this.#open(deadline)).resolve(deadline)
+    return withDeadline(this.#components.clock, STORAGE_REQUEST_MS, signal, work).catch(() => undefined)
+  }
+
   /** Resolves to `failed` if the request did. */
   get(name: string, maxBytes: number): Promise<Awaited<ReturnType<Bucket['get']>> | 'failed'> {
     return this.#request('download', 0, (bucket, signal) =>
@@ -83,6 +92,7 @@ export class WatchedBucket {
     const sendingMs = bytes.length / STORAGE_UPLOAD_MIN_BYTES_PER_MS
     const answer = await this.#request('upload', sendingMs, (bucket, signal) => bucket.put(name, bytes, signal))
     if (answer === 'failed') return false
+    this.isRefused = false
     this.#existing = name
     if (this.#failures.has('download')) await this.#checkReading()
     return true
@@ -138,9 +148,9 @@ export class WatchedBucket {
     return [...lasting, ...noted]
   }
 
-  /** The error's name if the last upload has failed. */
-  get uploadFailure(): string | undefined {
-    return this.#failures.get('upload')?.last.message
+  /** Whether the last upload has failed. */
+  get isFailing(): boolean {
+    return this.#failures.has('upload')
   }
 
   /** Aborts all requests. */
@@ -159,6 +169,12 @@ export class WatchedBucket {
 
   get #isReadable(): boolean {
     return this.#components.clock.now() - this.#lastHitAt < STORAGE_READABLE_MS
+  }
+
+  #open(signal: AbortSignal): Promise<Bucket> {
+    signal.throwIfAborted()
+    this.#opening ??= this.#components.open()
+    return untilAborted(this.#opening, signal)
   }
 
   async #read(bucket: Bucket, name: string, maxBytes: number, signal: AbortSignal): ReturnType<Bucket['get']> {
@@ -184,7 +200,7 @@ export class WatchedBucket {
     sendingMs: number,
     work: (bucket: Bucket, signal: AbortSignal) => Promise<T>,
   ): Promise<T | 'failed'> {
-    const { clock, open } = this.#components
+    const { clock } = this.#components
     // A signal of its own, because Node warns about many listeners on one.
     const signal = AbortSignal.any([this.#stopping.signal])
     if (this.#waitingSince === undefined || this.#isIdle) this.#waitingSince = clock.now()
@@ -193,10 +209,9 @@ export class WatchedBucket {
     this.#requests.add(request)
     let isAnswered = true
     try {
-      const answer = await withDeadline(clock, STORAGE_REQUEST_MS + sendingMs, signal, async (deadline) => {
-        this.#opening ??= open()
-        return work(await untilAborted(this.#opening, deadline), deadline)
-      })
+      const answer = await withDeadline(clock, STORAGE_REQUEST_MS + sendingMs, signal, async (deadline) =>
+        work(await this.#open(deadline), deadline),
+      )
       this.#hasAnswered = true
       this.#failures.delete(direction)
       return answer
@@ -216,12 +231,17 @@ export class WatchedBucket {
     const { clock, log } = this.#components
     const name = error instanceof DeadlineError ? 'timeout' : 'invalid AWS configuration'
     const last = error instanceof StorageError ? error : new StorageError({ code: 'failed' }, name)
+    this.isRefused ||= direction === 'upload' && !isTemporary(last)
     const before = this.#failures.get(direction)
     if (before?.last.message !== last.message) log.warn(`a storage ${direction} failed`, { why: last.message })
     // A pause after misses would lose the hits that follow them.
     const inRow = direction === 'download' && mayBeMiss(last) ? 0 : (before?.inRow ?? 0) + 1
     this.#failures.set(direction, { inRow, lastAt: clock.now(), seenAt: clock.now(), last })
   }
+}
+
+function isTemporary({ reason, message }: StorageError): boolean {
+  return reason.code === 'failed' || reason.code === 'throttled' || isExpiry(message)
 }
 
 /** Without the permission s3:ListBucket, Amazon S3 refuses to say that an object does not exist. */

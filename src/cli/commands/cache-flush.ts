@@ -1,10 +1,16 @@
+import { silentLog } from '../../base/log.ts'
+import { decodeUnsent } from '../../cache/remote/unsent-uploads.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
+import { stateFile } from '../../node/settings/state-files.ts'
 import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
-import type { Command } from '../command.ts'
+import { isPostponedUploads } from '../../status/storage-listing.ts'
+import type { Command, Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { flushStorage, isRefused } from '../flush-storage.ts'
+import { ensureNode } from '../nodes/ensure-node.ts'
 import { numberFlag } from '../number-flag.ts'
+import { packageVersion } from '../package-folder.ts'
 import { storageNotices, unfinishedUploads } from '../storage-notices.ts'
 import { counted } from '../terminal/wording.ts'
 
@@ -23,25 +29,42 @@ export const cacheFlush: Command = {
     },
   ],
   run: async ({ flags }, context) => {
-    const { terminal, interrupted } = context
+    const { ask, terminal, interrupted } = context
     const seconds = numberFlag('timeout', flags['timeout'], wholeNumber(1, 86_400)) ?? TIMEOUT_SECONDS
+    const named = namedDestinations(context.env, context.cwd)
+    await startNodeIfNeeded(context)
     const status = await flushStorage(context, {
-      named: namedDestinations(context.env, context.cwd),
+      named,
       timeoutMs: 1000 * seconds,
       givesUp: (now) => interrupted.aborted || isRefused(now),
     })
+    if (status?.mode === 'read-write' && (status.pending > 0 || !status.isSettled)) {
+      const [notice] = storageNotices(status, 0)
+      const problem = [unfinishedUploads(status), ...(notice ? [notice.problem] : [])].join(': ')
+      throw new CommandError(EXIT.failed, problem, notice?.hint ?? 'run it again, or raise --timeout')
+    }
+    // Older nodes lack this query.
+    const [left] = (await ask('postponed-uploads', isPostponedUploads, named).catch(() => undefined)) ?? []
+    if (left !== undefined) {
+      const problem = unfinishedUploads({ url: left.url || 'a bucket', pending: left.count })
+      throw new CommandError(EXIT.failed, problem, 'run this with the HG_CACHE_REMOTE and AWS settings of that build')
+    }
     if (!status || status.mode === 'read-only') {
       const why = status === undefined ? 'no node is running' : 'the node has no storage to write to'
       terminal.err(`nothing to upload: ${why}\n`)
       return EXIT.ok
     }
-    if (status.pending > 0 || !status.isSettled) {
-      const [notice] = storageNotices(status, 0)
-      const problem = [unfinishedUploads(status), ...(notice ? [notice.problem] : [])].join(': ')
-      throw new CommandError(EXIT.failed, problem, notice?.hint ?? 'run it again, or raise --timeout')
-    }
     const lost = status.dropped === 0 ? '' : `; ${counted(status.dropped, 'earlier one')} had failed`
     terminal.err(`all uploads to ${status.url} are done${lost}\n`)
     return EXIT.ok
   },
+}
+
+/** Only a node can retry the uploads that an earlier one has left. */
+async function startNodeIfNeeded(context: Context): Promise<void> {
+  const saved = stateFile(silentLog, context.stateDirectory, 'unsent-uploads.cbor').read()
+  if (decodeUnsent(saved, context.clock.wallTime()).length === 0) return
+  const node = await ensureNode(context, { ...context, version: packageVersion, waiting: () => undefined })
+  if (node.kind === 'none')
+    throw new CommandError(EXIT.failed, `uploads remain, and no node could be started: ${node.why}`, 'see `hg doctor`')
 }

@@ -4,6 +4,7 @@ import { STORAGE_NEXT_ANSWER_MS } from '../../base/storage-limits.ts'
 import { parseBucketUrl } from '../../cache/remote/bucket.ts'
 import { PROBE_NAME } from '../../cache/remote/remote-cache.ts'
 import { openS3Bucket } from '../../cache/remote/s3-bucket.ts'
+import { accessWith } from '../../cache/remote/storage-choice.ts'
 import { storageEnvironment } from '../../cache/remote/storage-environment.ts'
 import { WatchedBucket } from '../../cache/remote/watched-bucket.ts'
 import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
@@ -41,7 +42,7 @@ async function withoutNode({ clock, env, cwd, settings }: CheckContext): Promise
   const place = parseBucketUrl(url)
   if (place === undefined) return undefined
   const open = () =>
-    openS3Bucket({ ...place, env: storageEnvironment(env, cwd), allowsAnonymous: mode === 'read-only' })
+    openS3Bucket({ ...place, ...accessWith(storageEnvironment(env, cwd)), allowsAnonymous: mode === 'read-only' })
   const bucket = new WatchedBucket({ clock, log: silentLog, open })
   const probe = () => bucket.get(PROBE_NAME, 0)
   await withDeadline(clock, STORAGE_NEXT_ANSWER_MS, undefined, probe).catch(() => undefined) // Then it counts as hanging.

@@ -129,7 +129,7 @@ async function find(
   const outputs = lookupNames(site, action.command.outputs).map((name) => withPlaceholders(name, randomNames))
   if (policy.cache?.lookup === 'exclusive')
     return cache.lookUpAndClaim(key, outputs, signal, { ...options, sharing: policy.cache.sharing })
-  const local = await cache.look(key, outputs, 'here', signal)
+  const local = await cache.look(key, outputs, 'here', signal, policy.cache?.sharing)
   if (local !== undefined) return local
   const fallible = { key, outputs: action.command.outputs, randomNames }
   const failure = policy.cache?.isProbe ? await cachedFailure(components, call, fallible, signal) : undefined

@@ -2,7 +2,8 @@ import { dirname } from 'node:path'
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { chooseStorage, type OwnersStorage } from '../../cache/remote/storage-choice.ts'
-import type { Storages } from '../../cache/remote/storages.ts'
+import { readStorageFiles } from '../../cache/remote/storage-files.ts'
+import type { BuildStorage, Storages } from '../../cache/remote/storages.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Call } from '../calls/call.ts'
@@ -45,6 +46,8 @@ export class BuildDestinations {
   readonly #builds = new AgingMap<string, NamedDestinations>(BUILDS_MAX)
   readonly #running = new AgingMap<string, { readonly cwd: string; readonly named: NamedDestinations }>(BUILDS_MAX)
   readonly #ofCalls = new WeakMap<Call['env'], Destinations | 'other-mesh'>()
+  /** The storages that a build and its calls have named, by their settings. Each was resolved at its first use. */
+  readonly #resolved = new WeakMap<NamedDestinations, Map<string, BuildStorage>>()
   #expectedAt = Number.NEGATIVE_INFINITY
   #calledAt = Number.NEGATIVE_INFINITY
 
@@ -66,6 +69,8 @@ export class BuildDestinations {
   buildBegins(build: string, cwd: string, named: NamedDestinations): void {
     this.#expectedAt = Number.NEGATIVE_INFINITY
     this.#builds.set(build, named)
+    this.#resolved.set(named, new Map())
+    this.storageOf(named)
     this.#running.set(build, { cwd, named })
   }
 
@@ -90,9 +95,21 @@ export class BuildDestinations {
     return wanted.digest === undefined ? wanted.file === meshKey?.file : wanted.digest === meshKey?.digest
   }
 
-  storageOf({ storage }: NamedDestinations): ReturnType<Storages['of']> | undefined {
-    const settings = chooseStorage(storage, this.#init.ownersStorage)
-    return settings && this.#components.storages.of(settings)
+  /** Within a build, the same settings give the same storage, whatever happens to their files meanwhile. */
+  storageOf(named: NamedDestinations, build = named): BuildStorage | undefined {
+    const settings = chooseStorage(named.storage, this.#init.ownersStorage)
+    if (settings === undefined) return undefined
+    const [resolved, id] = [this.#resolved.get(build), JSON.stringify(settings)]
+    const storage =
+      resolved?.get(id) ?? this.#components.storages.of({ ...settings, files: readStorageFiles(settings) })
+    if (resolved !== undefined && resolved.size < BUILDS_MAX) resolved.set(id, storage)
+    return storage
+  }
+
+  /** The labels of a build's storages, its own first. `named` counts if the node has started after the build. */
+  storagesOfBuild(build: string, named: NamedDestinations): readonly string[] {
+    const storages = this.#resolved.get(this.#builds.get(build) ?? named)?.values() ?? [this.storageOf(named)]
+    return [...storages].flatMap((storage) => storage?.label ?? [])
   }
 
   #decide(call: Call): Destinations | 'other-mesh' {
@@ -103,7 +120,7 @@ export class BuildDestinations {
     if (!this.isInMesh(named) || (build === undefined && hasLostSettings((name) => env.get(name)))) return 'other-mesh'
     if (build === undefined && launcher !== undefined) this.#calledAt = clock.now()
     const isRecipe = call.guess !== undefined && call.options.build === undefined
-    const storage = isRecipe ? storages.recall(env.get(STORAGE_LABEL)) : this.storageOf(named)
+    const storage = isRecipe ? storages.recall(env.get(STORAGE_LABEL)) : this.storageOf(named, build)
     const variables = [
       ...(named.meshKey ? [`HG_MESH_KEY=${named.meshKey.file}`] : []),
       ...(storage ? [`${STORAGE_LABEL}=${storage.label}`] : []),

@@ -3,6 +3,7 @@ import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { added, fields, type Shaped, text } from '../../base/shape.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
+import { storageWithinBuild } from '../../cache/remote/storage-choice.ts'
 import { type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
 
 const isEnvironment = (value: unknown): value is StorageEnvironment =>
@@ -34,15 +35,14 @@ export function namedDestinations(env: Environment, cwd: string): NamedDestinati
   }
 }
 
-/** A call may name another key, peer or bucket than its build, or be read-only. Clearing a variable changes nothing. */
+/** A call may name another key, peer or storage than its build, or be read-only. Clearing a variable changes nothing. */
 export function withinBuild(
   build: NamedDestinations,
   env: ReadonlyMap<string, string>,
   cwd: string,
 ): NamedDestinations {
-  const [key, url, mode] = ['HG_MESH_KEY', 'HG_CACHE_REMOTE', 'HG_CACHE_REMOTE_MODE'].map((name) => env.get(name))
-  const storage =
-    url && url !== build.storage.url ? { url, env: storageEnvironment(Object.fromEntries(env), cwd) } : build.storage
+  const [key, mode] = ['HG_MESH_KEY', 'HG_CACHE_REMOTE_MODE'].map((name) => env.get(name))
+  const storage = storageWithinBuild(build.storage, env, cwd)
   return {
     meshKey: key && key !== build.meshKey?.name ? namedKey(key, cwd) : build.meshKey,
     peer: env.get('HG_PEER') || build.peer,

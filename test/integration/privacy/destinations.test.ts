@@ -186,3 +186,39 @@ test('jobs that share an automatic node', async (t) => {
     assert.deepEqual(storage.uploads(), ['PUT first ann', 'PUT first bob'])
   })
 })
+
+test('a build’s storage is what its settings resolve to when it begins', async (t) => {
+  const { folder, storage, job, hg } = await sharedRunner(t)
+  t.beforeEach(() => void storage.requests.splice(0))
+
+  await t.test('although the next job rewrites its credentials', async () => {
+    const file = join(folder, 'credentials')
+    const as = (user: string) => {
+      writeFileSync(file, `[default]\naws_access_key_id=${user}\naws_secret_access_key=secret\n`)
+      return job({ ...storage.variables('first', ''), AWS_SECRET_ACCESS_KEY: '', AWS_SHARED_CREDENTIALS_FILE: file })
+    }
+    const first = await as('ann').begin('make a.o')
+    await as('bob').build('make a.o b.o')
+    await first()
+    await hg('cache', 'flush')
+    assert.deepEqual(storage.uploads(), ['PUT first ann', 'PUT first bob', 'PUT first bob'])
+  })
+
+  await t.test('and an inner build has its own, which also gets its local hits', async (t) => {
+    const other = await startRecordingStorage()
+    undo(t, other.stop)
+    const inner = Object.entries(other.variables('first', 'bob')).map((variable) => variable.join('='))
+    await job(storage.variables('first', 'ann')).build(`make a.o; ${inner.join(' ')} '${HGBUILD}' make -B a.o b.o`)
+    await hg('cache', 'flush')
+    assert.deepEqual([storage.uploads(), other.uploads()], [['PUT first ann'], ['PUT first bob', 'PUT first bob']])
+  })
+
+  await t.test('and `hg cache flush` fails until a stopped node’s uploads have arrived there', async () => {
+    await job(storage.variables('first', 'expired')).build('make a.o')
+    await hg('node', 'stop')
+    for (const variables of [{}, storage.variables('first', 'reader')])
+      await assert.rejects(job(variables).run(HG, 'cache', 'flush'), /to s3:\/\/first did not finish/)
+    await job(storage.variables('first', 'ann')).run(HG, 'cache', 'flush')
+    assert.deepEqual(storage.uploads(), ['PUT first ann'])
+  })
+})

@@ -7,24 +7,47 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { openS3Bucket } from '../../../src/cache/remote/s3-bucket.ts'
+import { chooseStorage } from '../../../src/cache/remote/storage-choice.ts'
 import { NEVER } from '../../unit/cache/remote/runner.ts'
 import { awsEnvironment } from './minio.ts'
 
 const error = (code: string, more = '') => `<Error><Code>${code}</Code>${more}</Error>`
 
 /** A bucket on a server that answers as `serve` does. */
-async function bucketOn(t: TestContext, serve: RequestListener, more = (_address: string) => ({})) {
+async function bucketOn(
+  t: TestContext,
+  serve: RequestListener,
+  more = (_address: string) => ({}),
+  ofBuild = (_address: string) => ({}),
+) {
   const requests: IncomingMessage[] = []
   const server = createServer(serve).on('request', (request) => requests.push(request.resume()))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`
   const env = { ...awsEnvironment(address), ...more(address) }
-  const bucket = await openS3Bucket({ bucket: 'builds', prefix: '', allowsAnonymous: false, env })
+  const chosen = chooseStorage(
+    { url: 's3://builds', env: ofBuild(address) },
+    { url: 's3://builds', mode: 'read-write', env },
+  )
+  assert.ok(chosen)
+  const bucket = await openS3Bucket({ bucket: 'builds', prefix: '', allowsAnonymous: false, ...chosen })
   t.after(() => {
     bucket.close()
     server.close().closeAllConnections()
   })
-  return { requests, get: () => bucket.get('a', 100, NEVER), put: () => bucket.put('a', Uint8Array.of(1), NEVER) }
+  return {
+    requests,
+    resolve: () => bucket.resolve(NEVER),
+    get: () => bucket.get('a', 100, NEVER),
+    put: () => bucket.put('a', Uint8Array.of(1), NEVER),
+  }
+}
+
+function fileWith(t: TestContext, text: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'hg-profile-'))
+  t.after(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'file'), text)
+  return join(folder, 'file')
 }
 
 for (const [status, headers, body] of [
@@ -68,9 +91,7 @@ test('a sign-in page is neither a download nor a finished upload', async (t) => 
 })
 
 test('a profile’s credentials are read again after they have expired', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'hg-profile-'))
-  t.after(() => rmSync(folder, { recursive: true }))
-  const file = join(folder, 'credentials')
+  const file = fileWith(t, '')
   const save = (id: string) => writeFileSync(file, `[ci]\naws_access_key_id=${id}\naws_secret_access_key=secret\n`)
   save('old')
   const { put } = await bucketOn(
@@ -84,4 +105,40 @@ test('a profile’s credentials are read again after they have expired', async (
   await assert.rejects(put, { message: 'ExpiredToken, HTTP 400' })
   save('new')
   await put()
+})
+
+const keysOf = (user: string) => `aws_access_key_id=${user}\naws_secret_access_key=secret\n`
+const ROLE = { AccessKeyId: 'job', SecretAccessKey: 'secret', Token: 'token', Expiration: '2099-01-01T00:00:00Z' }
+
+for (const kind of ['keys', 'role', 'file'] as const) {
+  test(`a build signs with its own ${kind}, and takes only the region from the machine’s profile`, async (t) => {
+    const config = fileWith(t, `[default]\n${keysOf('machine')}[profile cache]\nregion=eu-west-1\n${keysOf('machine')}`)
+    const { requests, put } = await bucketOn(
+      t,
+      ({ url }, response) => response.end(url === '/role' ? JSON.stringify(ROLE) : ''),
+      () => ({ AWS_PROFILE: 'cache', AWS_CONFIG_FILE: config }),
+      (address) =>
+        ({
+          keys: { AWS_ACCESS_KEY_ID: 'job', AWS_SECRET_ACCESS_KEY: 'secret' },
+          role: { AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://${address}/role` },
+          file: { AWS_SHARED_CREDENTIALS_FILE: fileWith(t, `[default]\n${keysOf('job')}`) },
+        })[kind],
+    )
+    await put()
+    assert.match(requests.at(-1)?.headers.authorization ?? '', /=job\/\d+\/eu-west-1\//)
+  })
+}
+
+test('AWS_DEFAULT_REGION wins over a profile, whose later changes do not count', async (t) => {
+  const file = fileWith(t, `[default]\nregion=eu-west-1\n${keysOf('first')}`)
+  const { requests, resolve, put } = await bucketOn(
+    t,
+    (_request, response) => response.end(),
+    () => ({ AWS_CONFIG_FILE: file, AWS_ACCESS_KEY_ID: '', AWS_DEFAULT_REGION: 'eu-north-1' }),
+  )
+  await resolve()
+  writeFileSync(file, `[default]\n${keysOf('second')}`)
+  await resolve()
+  await put()
+  assert.match(requests[0]?.headers.authorization ?? '', /=first\/\d+\/eu-north-1\//)
 })

@@ -12,8 +12,11 @@ export interface Agents {
   readonly httpsAgent: HttpsAgent
 }
 
-/** Connection pools that use the environment's proxies, and trust its certificates beside Node's and the system's. */
-export function httpAgents(env: NodeJS.ProcessEnv): Agents {
+/** Node's own certificates, and those of the system, which can take ten seconds to read from a Mac's keychain. */
+export type CertificateStores = readonly ('bundled' | 'system')[]
+
+/** Connection pools that use the environment's proxies, and trust its certificates beside those of `stores`. */
+export function httpAgents(env: NodeJS.ProcessEnv, stores: CertificateStores): Agents {
   const proxyEnv = proxySettings(env)
   if ([proxyEnv.HTTP_PROXY, proxyEnv.HTTPS_PROXY].some((url) => url !== undefined && !URL.canParse(url)))
     throw new StorageError({ code: 'failed' }, 'InvalidProxy')
@@ -27,7 +30,7 @@ export function httpAgents(env: NodeJS.ProcessEnv): Agents {
   class TrustingAgent extends HttpsAgent {
     override createConnection(...[request, done]: Parameters<HttpsAgent['createConnection']>) {
       secureContext ??= createSecureContext({
-        ca: [...getCACertificates('bundled'), ...new Set(getCACertificates('system')), ...named],
+        ca: [...new Set(stores.flatMap((store) => getCACertificates(store))), ...named],
       })
       return super.createConnection(Object.assign({ secureContext }, request), done)
     }

@@ -1,30 +1,52 @@
 import { addAbortSignal, Readable } from 'node:stream'
 import { GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
-import { type Bucket, StorageError } from '../bucket.ts'
-import { findCredentials, findServer, type Server } from './s3-configuration.ts'
-import { isAboutCredentials, nameOf, regionNamedBy } from './s3-errors.ts'
+import { type Bucket, isExpiry, StorageError } from '../bucket.ts'
+import type { StorageSettings } from '../storage-choice.ts'
+import { readStorageFiles, type StorageFiles } from '../storage-files.ts'
+import type { CertificateStores } from './http-agents.ts'
+import { findCredentials, findServer, type Server, serverName, useFiles } from './s3-configuration.ts'
+import { isAboutCredentials, isUnknownAuthority, nameOf, regionNamedBy } from './s3-errors.ts'
 
-export interface S3Place {
+/** `env` takes the place of this process's own `STORAGE_VARIABLES`, also of those that it lacks. */
+export interface S3BucketInit extends Pick<StorageSettings, 'env' | 'credentialsFile'> {
   readonly bucket: string
   readonly prefix: string
   /** Whether to send unsigned requests if there are no credentials. */
   readonly allowsAnonymous: boolean
+  /** By default, they are read when the bucket is opened. */
+  readonly files?: StorageFiles
 }
 
+/** A request may be repeated with the system's certificates, and then in another region. */
+const REPEATS_MAX = 2
+
 /** Makes a bucket's requests with the settings in `process.env`. Rejects with the SDK's errors. */
-export function s3Client({ bucket, prefix, allowsAnonymous }: S3Place): Pick<Bucket, 'get' | 'put'> {
+export function s3Client(init: S3BucketInit): Omit<Bucket, 'close'> {
+  const { bucket, prefix, files = readStorageFiles(init) } = init
+  let stores: CertificateStores = ['bundled']
   let server: Server | undefined
   let current: Promise<S3Client> | undefined
+  let hasExpired = false
+  useFiles(files)
 
   async function connect(): Promise<S3Client> {
-    server ??= await findServer()
-    return refusingWebPages(new S3Client({ ...server, ...(await findCredentials(server, { allowsAnonymous })) }))
+    server ??= await findServer(stores)
+    const known = server
+    if (hasExpired) await readRenewedFiles(known)
+    return refusingWebPages(new S3Client({ ...known, ...(await findCredentials(known, init)) }))
+  }
+
+  /** The files may have renewed credentials by now, but those for another server are none of this build's. */
+  async function readRenewedFiles(known: Server): Promise<void> {
+    hasExpired = false
+    useFiles(readStorageFiles(init))
+    if ((await findServer(stores).then(serverName, () => undefined)) !== serverName(known)) useFiles(files)
   }
 
   /** The SDK can follow a redirect to another region too, but forgets that region after each request. */
-  async function send<T>(request: (client: S3Client) => Promise<T>, redirects = 0): Promise<T> {
+  async function send<T>(request: (client: S3Client) => Promise<T>, repeats = 0): Promise<T> {
     current ??= connect()
-    const used = current
+    const [used, usedStores] = [current, stores]
     let client: S3Client | undefined
     try {
       client = await used
@@ -33,21 +55,35 @@ export function s3Client({ bucket, prefix, allowsAnonymous }: S3Place): Pick<Buc
       const region = regionNamedBy(error)
       const hasMoved = region !== undefined && region !== (await client?.config.region())
       if (hasMoved && server !== undefined) server = { ...server, region }
-      // A new client reads the files again, which may have renewed credentials by then.
+      const needsSystemStore = isUnknownAuthority(error) && !usedStores.includes('system')
+      if (needsSystemStore && stores === usedStores) {
+        stores = ['bundled', 'system']
+        server = current = undefined
+      }
+      hasExpired ||= isExpiry(nameOf(error))
       if (current === used && (client === undefined || hasMoved || isAboutCredentials(error))) current = undefined
-      if (hasMoved && redirects === 0) return send(request, redirects + 1)
+      if ((hasMoved || needsSystemStore) && repeats < REPEATS_MAX) return send(request, repeats + 1)
       throw error
     }
   }
 
   return {
+    async resolve() {
+      current = undefined // A program, single sign-on or a role may give each build other credentials.
+      const hasCredentials = await send(async () => true).catch(() => false) // The next request reports why.
+      return { server: serverName(server ?? (await findServer(stores))), hasCredentials }
+    },
     async get(name, maxBytes, abortSignal) {
       try {
-        const object = { Bucket: bucket, Key: prefix + name }
+        // Breaking off a whole object would close the connection.
+        const object = { Bucket: bucket, Key: prefix + name, Range: maxBytes === 0 ? 'bytes=0-0' : undefined }
         const { Body } = await send((client) => client.send(new GetObjectCommand(object), { abortSignal }))
-        return Body instanceof Readable ? await readUpTo(addAbortSignal(abortSignal, Body), maxBytes) : undefined
+        if (!(Body instanceof Readable)) return undefined
+        const bytes = await readUpTo(addAbortSignal(abortSignal, Body), Math.max(1, maxBytes))
+        return bytes === 'too-large' || bytes.length > maxBytes ? 'too-large' : bytes
       } catch (error) {
         if (nameOf(error) === 'NoSuchKey') return undefined
+        if (nameOf(error) === 'InvalidRange') return new Uint8Array()
         throw error
       }
     },

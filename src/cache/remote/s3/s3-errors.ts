@@ -1,4 +1,4 @@
-import { errnoOf } from '../../../base/errors.ts'
+import { errnoOf, messageOf } from '../../../base/errors.ts'
 import { StorageError, type StorageFailure } from '../bucket.ts'
 import { proxySettings } from './proxy-settings.ts'
 
@@ -21,6 +21,11 @@ export function nameOf(error: unknown): string {
 /** Whether the credentials are missing or invalid, as opposed to lacking a permission. */
 export function isAboutCredentials(error: unknown): boolean {
   return ['no-credentials', 'denied'].includes(failureOf(error)) && nameOf(error) !== 'AccessDenied'
+}
+
+/** Whether no known authority has signed a server's certificate. Credential providers keep only the message of that error. */
+export function isUnknownAuthority(error: unknown): boolean {
+  return /self.signed certificate|unable to (?:get|verify) .*certificate/i.test(messageOf(error))
 }
 
 /** The bucket's region according to a redirect, or to the refusal of a signature for another region. */

@@ -1,11 +1,12 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import type { Bucket, StorageFailure } from '../bucket.ts'
+import type { StorageFailure } from '../bucket.ts'
 import { s3Client } from './s3-client.ts'
 import { storageError } from './s3-errors.ts'
 
 // Entry point of the thread that makes one bucket's requests. Its `process.env` has that bucket's settings.
 
 export type Operation =
+  | 'resolve'
   | { readonly name: string; readonly maxBytes: number }
   | { readonly name: string; readonly bytes: Uint8Array }
 
@@ -15,7 +16,7 @@ export interface Request {
 }
 
 export type Answer =
-  | { readonly id: number; readonly value: Awaited<ReturnType<Bucket['get']>> }
+  | { readonly id: number; readonly value: unknown }
   | { readonly id: number; readonly code: StorageFailure; readonly message: string }
 
 const client = s3Client(workerData)
@@ -31,6 +32,7 @@ async function answer(id: number, operation: Operation): Promise<Answer> {
   const { signal } = aborting
   running.set(id, aborting)
   try {
+    if (operation === 'resolve') return { id, value: await client.resolve(signal) }
     if ('maxBytes' in operation) return { id, value: await client.get(operation.name, operation.maxBytes, signal) }
     await client.put(operation.name, operation.bytes, signal)
     return { id, value: undefined }

@@ -8,7 +8,7 @@ import {
 import { PREFETCH_LIST_KEYS, STORAGE_PAUSE_MS } from '../../../../src/base/storage-limits.ts'
 import { type Bucket, parseBucketUrl, StorageError } from '../../../../src/cache/remote/bucket.ts'
 import { SimClock } from '../../../sim/clock.ts'
-import { COST_MS, keyOf, NEVER, objectOf, Runner, type RunnerInit } from './runner.ts'
+import { COST_MS, keyOf, NEVER, objectOf, PLAIN_BUCKET, Runner, type RunnerInit } from './runner.ts'
 
 const ROUND_TRIP_MS = 50
 const HOUR_MS = 3_600_000
@@ -32,7 +32,7 @@ function world() {
   const bucket: Bucket = {
     get: (name, _maxBytes, signal) => travel(`GET ${name}`, signal).then(() => storage.objects.get(name)),
     put: (name, bytes, signal) => travel(`PUT ${name}`, signal).then(() => void storage.objects.set(name, bytes)),
-    close: () => undefined,
+    ...PLAIN_BUCKET,
   }
   async function run<T>(work: Promise<T>): Promise<T> {
     let isDone = false

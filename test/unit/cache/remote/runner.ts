@@ -5,19 +5,26 @@ import { CompileCache } from '../../../../src/cache/compile-cache.ts'
 import type { CompileResult } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import type { Bucket } from '../../../../src/cache/remote/bucket.ts'
-import { RemoteCache } from '../../../../src/cache/remote/remote-cache.ts'
+import { RemoteCache, type RemoteCacheComponents } from '../../../../src/cache/remote/remote-cache.ts'
 import { allowedResults, ResultRules } from '../../../../src/cache/result-rules.ts'
 import type { Sharing } from '../../../../src/cache/sharing.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { fakeSignatures, MemoryStore } from '../memory-store.ts'
 
-export interface RunnerInit {
+export interface RunnerInit extends Partial<Pick<RemoteCacheComponents, 'isMarked' | 'onSettled'>> {
+  readonly store?: MemoryStore
   readonly meshKey?: Uint8Array
   readonly isWritable?: boolean
 }
 
 export const COST_MS = 400
 export const NEVER = new AbortController().signal
+
+/** What a bucket without settings or connections has. */
+export const PLAIN_BUCKET: Pick<Bucket, 'resolve' | 'close'> = {
+  resolve: async () => ({ server: 'memory', hasCredentials: true }),
+  close: () => undefined,
+}
 
 export function keyOf(source: string): ActionKey {
   return sha256(source) as ActionKey
@@ -38,15 +45,20 @@ export class Runner {
     clock: Clock,
     open: () => Promise<Bucket>,
     self: string,
-    { meshKey, isWritable = true }: RunnerInit = {},
+    {
+      meshKey,
+      isWritable = true,
+      store = new MemoryStore(),
+      isMarked = () => false,
+      onSettled = () => undefined,
+    }: RunnerInit = {},
   ) {
-    const store = new MemoryStore()
     const rules = new ResultRules({ clock, log: silentLog, file: store.stateFile('rules') })
     const localStore = { blobs: store.blobs, results: allowedResults(store.results, rules) }
     const parts = { clock, log: silentLog, localStore, rules, signatures: fakeSignatures(self) }
     const nothing = () => undefined
     this.rules = rules
-    this.remote = new RemoteCache({ ...parts, open, self, meshKey }, { isWritable })
+    this.remote = new RemoteCache({ ...parts, open, self, meshKey, isMarked, onSettled }, { isWritable })
     this.sharing = { replicas: true, storage: this.remote }
     this.cache = new CompileCache({
       ...parts,

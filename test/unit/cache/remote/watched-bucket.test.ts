@@ -5,6 +5,7 @@ import { STORAGE_FAILURES_MAX, STORAGE_READABLE_MS } from '../../../../src/base/
 import { type Bucket, StorageError } from '../../../../src/cache/remote/bucket.ts'
 import { WatchedBucket } from '../../../../src/cache/remote/watched-bucket.ts'
 import { SimClock } from '../../../sim/clock.ts'
+import { PLAIN_BUCKET } from './runner.ts'
 
 const HOUR_MS = 3_600_000
 const BYTES = Uint8Array.of(1)
@@ -13,7 +14,7 @@ const withoutListing: Bucket['get'] = async (name) => (name === 'stored' ? BYTES
 
 function world(get: Bucket['get']) {
   const clock = new SimClock()
-  const server: Bucket = { get, put: async () => undefined, close: () => undefined }
+  const server: Bucket = { get, put: async () => undefined, ...PLAIN_BUCKET }
   const bucket = new WatchedBucket({ clock, log: silentLog, open: async () => server })
   const current = () => bucket.problems().flatMap(({ code, agoMs }) => (agoMs === 0 ? code : []))
   return { clock, server, bucket, current }

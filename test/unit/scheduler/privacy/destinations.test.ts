@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { devNull } from 'node:os'
+import { resolve } from 'node:path'
 import { test } from 'node:test'
 import { silentLog } from '../../../../src/base/log.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
@@ -7,15 +9,16 @@ import { Storages } from '../../../../src/cache/remote/storages.ts'
 import { callOf } from '../../../../src/scheduler/calls/call.ts'
 import type { LauncherHello } from '../../../../src/scheduler/calls/launcher-connection.ts'
 import { BuildDestinations } from '../../../../src/scheduler/privacy/destinations.ts'
-import { namedDestinations } from '../../../../src/scheduler/privacy/named-destinations.ts'
+import { namedDestinations, withinBuild } from '../../../../src/scheduler/privacy/named-destinations.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { MemoryStore } from '../../cache/memory-store.ts'
-import { NEVER, Runner } from '../../cache/remote/runner.ts'
+import { NEVER, PLAIN_BUCKET, Runner } from '../../cache/remote/runner.ts'
 
 const SERVER = { AWS_ENDPOINT_URL: 'http://127.0.0.1:1' }
+const BUCKET = { url: 's3://owners', mode: 'read-write' } as const
 const OWNERS = {
-  url: 's3://owners',
-  mode: 'read-write',
+  ...BUCKET,
+  credentialsFile: devNull,
   env: { ...SERVER, AWS_ACCESS_KEY_ID: 'owner', AWS_SESSION_TOKEN: 'old' },
 } as const
 
@@ -27,9 +30,9 @@ for (const [what, variables, expected] of [
   [
     'that bucket with a profile',
     { HG_CACHE_REMOTE: OWNERS.url, AWS_PROFILE: 'job' },
-    { ...OWNERS, env: { AWS_PROFILE: 'job' } },
+    { ...BUCKET, env: { AWS_PROFILE: 'job' } },
   ],
-  ['another bucket', { HG_CACHE_REMOTE: 's3://job' }, { ...OWNERS, url: 's3://job', env: {} }],
+  ['another bucket', { HG_CACHE_REMOTE: 's3://job' }, { ...BUCKET, url: 's3://job', env: {} }],
   ['an invalid bucket', { HG_CACHE_REMOTE: 'job' }, undefined],
 ] as const) {
   test(`the storage of a build that names ${what}`, () => {
@@ -37,13 +40,26 @@ for (const [what, variables, expected] of [
   })
 }
 
+test('a call has its own storage only if it changes an AWS variable, and keeps inherited paths', () => {
+  const outer = { HG_CACHE_REMOTE: 's3://job', AWS_ACCESS_KEY_ID: 'outer', AWS_CA_BUNDLE: '../ca.pem' }
+  const build = namedDestinations(outer, '/job/top')
+  const envOf = (changes: object) =>
+    withinBuild(build, new Map(Object.entries({ ...outer, ...changes })), '/job/top/sub').storage.env
+  for (const changes of [{}, { HOME: '/nonexistent' }, { AWS_ACCESS_KEY_ID: '' }])
+    assert.equal(envOf(changes), build.storage.env)
+  assert.deepEqual(envOf({ AWS_ACCESS_KEY_ID: 'inner' }), {
+    AWS_ACCESS_KEY_ID: 'inner',
+    AWS_CA_BUNDLE: resolve('/job/ca.pem'),
+  })
+})
+
 function node(keyFile: string) {
   const clock = new SimClock()
-  const bucket = { get: async () => undefined, put: async () => undefined, close: () => undefined }
+  const bucket = { get: async () => undefined, put: async () => undefined, ...PLAIN_BUCKET }
   const connect = () => new Runner(clock, async () => bucket, 'self').remote
   const file = new MemoryStore().stateFile('unsent')
   const storages = new Storages(
-    { clock, log: silentLog, file, connect, markedKeys: () => new Set() },
+    { clock, log: silentLog, file, connect, isMarked: () => false },
     { meshKeyDigest: keyFile },
   )
   const meshKey = { file: namedDestinations({ HG_MESH_KEY: keyFile }, '/').meshKey?.file ?? '', digest: keyFile }
@@ -73,10 +89,10 @@ test('samples and compiles ahead keep the destinations of a build that has ended
 test('a new connection closes those that are unused, and they open again on demand', async () => {
   const { clock, storages } = node('/absent.key')
   const urls = () => storages.connections().map(({ storage }) => storage.settings.url)
-  const first = storages.of(OWNERS)
+  const first = storages.of({ ...OWNERS, files: {} })
   first.prepare()
   await clock.run(3_600_000)
-  storages.of({ ...OWNERS, url: 's3://job' }).prepare()
+  storages.of({ ...OWNERS, url: 's3://job', files: {} }).prepare()
   assert.deepEqual(urls(), ['s3://job'])
   first.prepare()
   assert.deepEqual(urls(), ['s3://owners', 's3://job'])
