@@ -161,7 +161,8 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
   'other-programs': {
     brief: 'other programs in PATH',
     counted: 'with other programs in PATH',
-    remedy: 'Remove directories that contain another `as` or `ld` from the front of PATH.',
+    remedy:
+      "Remove directories that contain another `as` or `ld` from the front of PATH, and those with other builds of the compiler's libraries from the library path.",
   },
   'no-peers': {
     brief: 'no other machine',

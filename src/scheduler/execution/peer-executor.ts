@@ -16,6 +16,9 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       const { lease, remote, policy } = job
       assert(lease !== undefined && remote !== undefined, 'the job has a lease and may run remotely')
       const { peer } = lease
+      // A hedged or a sampled attempt may be the first that goes to this kind of peer.
+      const obstacle = await remote.prepare?.(peer)
+      if (obstacle !== undefined) return { kind: 'declined', reason: obstacle }
       const action = remote.actionFor(job.action, peer)
       const inputs = action?.inputs
       if (action === undefined || inputs === undefined) return lost(peer, 'tree-refused')
