@@ -32,7 +32,8 @@ export function confirmedRuns({ clock, rulesOf }: ConfirmedRunsComponents): Work
     const markers = tree?.folders.flatMap(markersOf)
     const key = sha256(JSON.stringify([decision, args, toolchain.id, toolchain.driver, compiler, runner.view, markers]))
     if (clock.now() >= (confirmedUntil.get(key) ?? Number.NEGATIVE_INFINITY)) {
-      const dryRun = { ...request, args, outputs: [], format: undefined }
+      // Variables such as CPATH only add directories, and the client leaves them out too.
+      const dryRun = { ...request, args, env: [], outputs: [], format: undefined }
       const inputs = tree ? { compiler, tree, files } : { compiler, files: [] }
       const { stderr } = await rules.run(dryRun, runnable, inputs, signal)
       if (decisionIn(Buffer.from(stderr).toString()) !== decision) throw refused('inexact')
