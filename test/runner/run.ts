@@ -159,7 +159,9 @@ interface Ending {
 /** Runs a command to its end, with all that it prints. */
 function saidBy(command: readonly string[]): Promise<Ending> {
   const env = { ...process.env, ...VARIABLES }
-  const child = spawn('sh', ['-c', TIMED, 'sh', ...command], { stdio: ['ignore', 'pipe', 'pipe', 'pipe'], env })
+  // Windows has no `sh`, so CPU time is not measured there.
+  const [program = '', ...args] = process.platform === 'win32' ? command : ['sh', '-c', TIMED, 'sh', ...command]
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe', 'pipe'], env })
   const [said, times]: readonly [Buffer[], Buffer[]] = [[], []]
   for (const [at, chunks] of [undefined, said, said, times].entries()) {
     const stream = child.stdio[at]

@@ -48,9 +48,10 @@ export const LEVELS: readonly Level[] = [
       program('env', `XDG_CACHE_HOME=${resolve('node_modules/.cache')}`, 'biome', 'check', '.'),
       program('node', 'scripts/check-native.ts'),
     ],
+    obstacle: posixMissing,
   },
   { name: 'unit', what: 'one part at a time', commands: [inOneProcess('sim', 'contract'), inOneProcess('unit')] },
-  { name: 'smoke', what: 'real builds on two nodes', commands: filesOf('smoke') },
+  { name: 'smoke', what: 'real builds on two nodes', commands: filesOf('smoke'), obstacle: posixMissing },
   {
     name: 'integration',
     what: 'whole programs on this machine',
@@ -91,6 +92,10 @@ export function heaviestFirst<T extends Pick<Command, 'title'>>(commands: readon
     return title.startsWith('test/lan/') && !WAITING.includes(title) ? 0 : 1 + WAITING.indexOf(title) + 1
   }
   return [...commands].sort((one, other) => rank(one) - rank(other))
+}
+
+function posixMissing(): string | false {
+  return process.platform === 'win32' && 'it needs a POSIX system'
 }
 
 function program(...argv: readonly string[]): Command {
