@@ -10,6 +10,8 @@ export interface ToolchainKind {
   identify(components: ToolchainComponents, driver: string): Promise<IdentifiedToolchain<AnyToolchain> | undefined>
   /** Lists the drivers of a tool that is too costly to identify before a build or a peer uses it. */
   findOnDemand?(pathFolders: readonly string[]): readonly string[]
+  /** How long calls wait for an identification, if not TOOLCHAIN_PATIENCE_MS. */
+  readonly patienceMs?: number
   /** Shows that an installed toolchain works the same in the sandbox. */
   readonly probe: ToolchainProbe
   /** Shows that a shipped copy works like the original. Its messages are compared too. */

@@ -249,7 +249,8 @@ export class ToolchainRegistry {
     if (running !== undefined) return running
     const former = this.#entries.get(path)?.toolchain
     const done = this.#identifyNow(path).finally(() => this.#identifying.delete(path))
-    const soon = withDeadline(this.#clock, TOOLCHAIN_PATIENCE_MS, undefined, () => done).catch(() => undefined)
+    const { patienceMs = TOOLCHAIN_PATIENCE_MS } = this.#kindOf(path)
+    const soon = withDeadline(this.#clock, patienceMs, undefined, () => done).catch(() => undefined)
     this.#identifying.set(path, { former, done, soon })
     return { former, done, soon }
   }

@@ -19,7 +19,6 @@ export type AgentComponents = ExecutorComponents &
     readonly executor: Executor
     readonly quiet: Pick<QuietTimes, 'enter'>
     readonly jobs: JobLog
-    /** Undefined where wrappers cannot be followed. */
     readonly wrappers?: WrapperFollower | undefined
     readonly buildObserver: BuildObserver
     /** Describes a call by its command line alone. */

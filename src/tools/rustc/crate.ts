@@ -47,7 +47,7 @@ export async function findCrate(
   if (wrapper !== undefined) return { reason: 'unobserved', cause: wrapper }
   const program = behindRustup(hello.compiler, env)
   const toolchain = program === undefined ? undefined : await toolchains.ofProgram(program)
-  if (toolchain === undefined) return { reason: 'other-programs', cause: hello.compiler }
+  if (toolchain === undefined) return { reason: program ? 'unknown-compiler' : 'other-programs', cause: hello.compiler }
   if (toolchains.runsOtherPrograms({ ...hello, compiler: toolchain.driver, env }))
     return { reason: 'other-programs', cause: 'the library path' }
   // `extern crate` also searches these.

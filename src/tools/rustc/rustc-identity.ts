@@ -23,7 +23,14 @@ const PROBE: ToolchainProbe = {
   digest: sha256,
 }
 
-export const RUSTC_TOOLCHAINS: ToolchainKind = { identify, probe: PROBE, shippingProbe: PROBE, findOnDemand }
+export const RUSTC_TOOLCHAINS: ToolchainKind = {
+  // Hashing its libraries takes many seconds on a busy machine, and crates that do not wait are not cached.
+  patienceMs: 60_000,
+  identify,
+  probe: PROBE,
+  shippingProbe: PROBE,
+  findOnDemand,
+}
 
 /** The real rustc is a small program that loads the compiler as a library. */
 const DRIVER_MAX_BYTES = 16 * 1024 * 1024

@@ -24,6 +24,7 @@ import {
   hasText,
   stampFile,
 } from '../../../../src/compiler/toolchain/toolchain-files.ts'
+import type { ToolchainKind } from '../../../../src/compiler/toolchain/toolchain-kind.ts'
 import type { ToolchainProcesses } from '../../../../src/compiler/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../../src/compiler/toolchain/toolchain-registry.ts'
 import { condaFolders } from '../../../../src/tools/cc/toolchain/conda-folders.ts'
@@ -306,6 +307,29 @@ test('a call does not wait for a compiler that takes minutes to answer, which is
   answering.resolve()
   await registry.stop()
   assert.equal((await registry.byDriver(gcc))?.driver, gcc)
+})
+
+test('a call waits longer for a toolchain that is as costly to identify as rustc', async (context) => {
+  const { machine, clock, gcc, cacheFile } = machineWithGcc(context)
+  const [asked, answering] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const identify: ToolchainKind['identify'] = async (...args) => {
+    asked.resolve()
+    await answering.promise
+    return kindOf(gcc).identify(...args)
+  }
+  const components = {
+    clock,
+    log: silentLog,
+    processes: machine.processes,
+    kindOf: () => ({ ...kindOf('rustc'), identify }),
+  }
+  const registry = new ToolchainRegistry(components, { cacheFile, pathFolders: [] })
+  const found = registry.ofProgram(gcc)
+  await asked.promise
+  await clock.run(2 * TOOLCHAIN_PATIENCE_MS)
+  answering.resolve()
+  assert.equal((await found)?.driver, gcc)
+  await registry.stop()
 })
 
 test('compilers are identified where TMPDIR names a folder that is not there', async (context) => {
