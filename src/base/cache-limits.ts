@@ -40,6 +40,19 @@ export const ACTIONS_KNOWN_MAX = 4_000
 /** Precompiled header origins cached in memory, about 50 KiB each; a build has up to a dozen. More are on disk. */
 export const PRECOMPILED_KNOWN_MAX = 64
 
+// --- results in memory
+
+/** Results on their way at once: enough to keep a fast link and the disk busy. */
+export const RESULTS_IN_FLIGHT_MAX_BYTES = 64 * MIB
+export const RESULTS_IN_FLIGHT_MEMORY_SHARE = 1 / 16
+/** Smaller results never wait for room, so that most compiles do not queue behind a huge one. */
+export const RESULT_UNCOUNTED_MAX_BYTES = 512 * KIB
+/** A result that would take more of the machine's memory is neither read from the cache nor stored after a local run. */
+export const RESULT_MEMORY_SHARE_MAX = 1 / 3
+/** How long a result counts as in flight at most: a pause, and the time to move it over a slow link or disk. */
+export const RESULT_LEASE_MS = 2_000
+export const RESULT_LEASE_BYTES_PER_MS = 10_000
+
 // --- mesh cache
 
 /** Nodes that store each result, so that losing one node loses no hits. */
@@ -97,6 +110,10 @@ export const CACHE_GREET_OTHERS_MAX = 12
 export const CACHE_STORE_MS = 20_000
 /** Results queued for replication; any more are not replicated. A build produces at most a few hundred per second. */
 export const CACHE_SHARES_QUEUED_MAX = 2_048
+/** How long, and in how much memory, a worker keeps sent outputs for their replicas. After that, the client uploads them. */
+export const CACHE_RELAY_KEPT_MS = 20_000
+export const CACHE_RELAY_MAX_BYTES = 128 * MIB
+export const CACHE_RELAY_MEMORY_SHARE = 1 / 32
 /** Results being replicated concurrently. */
 export const CACHE_SHARES_AT_ONCE_MAX = 4
 /** Back-off for a replica that sent invalid data or let a wait for another node's compile time out. */

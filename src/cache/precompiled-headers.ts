@@ -9,8 +9,10 @@ import { isLanguage } from '../compiler/calls/source-language.ts'
 import type { PrecompiledSource } from '../compiler/includes/precompiled-sources.ts'
 import type { InputTree, TreeFile } from '../compiler/trees/input-tree.ts'
 import type { CompileCache } from './compile-cache.ts'
+import { outputsOf } from './compile-entry.ts'
 import type { CompileResult } from './compile-result.ts'
-import { type ActionKey, blobDigest } from './digest.ts'
+import type { ActionKey } from './digest.ts'
+import { withLargeDigests } from './large-outputs.ts'
 
 export interface PrecompiledHeadersComponents {
   readonly cache: Pick<CompileCache, 'look' | 'storeLocally'>
@@ -44,7 +46,8 @@ export class PrecompiledHeaders {
 
   /** Stores a compile whose first output is a precompiled header. Resolves when trees containing it can be marked. */
   async store(key: ActionKey, result: CompileResult, costMs: number, origin: PrecompiledOrigin): Promise<void> {
-    const digests = new Map([...result.outputs].map(([path, bytes]) => [path, blobDigest(bytes)]))
+    const outputs = outputsOf((await withLargeDigests(result)) ?? result)
+    const digests = new Map(outputs.map(({ path, digest }) => [path, digest]))
     const [header] = digests.values()
     if (header === undefined) return
     const known = await this.#originOf(header)

@@ -22,6 +22,7 @@ import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Executor } from '../scheduler/execution/action.ts'
 import { createExecutor } from '../scheduler/execution/executors.ts'
 import { LookupThrottle } from '../scheduler/execution/lookup-throttle.ts'
+import { memoryExecutor } from '../scheduler/execution/memory-executor.ts'
 import { PeerFailures } from '../scheduler/execution/peer-failures.ts'
 import { PeerRefusals } from '../scheduler/execution/peer-refusals.ts'
 import { PendingOutputs } from '../scheduler/execution/pending-outputs.ts'
@@ -154,7 +155,10 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   }
   const components = { ...client, compatible, toolFor: createTools({ ...client, compatible }) }
   const verification = startVerification(basics, parts, components)
-  const executor = expectingStores(parts.shared.compiles, createExecutor(components, verification))
+  const executor = expectingStores(
+    parts.shared.compiles,
+    memoryExecutor(parts.shared.memory, createExecutor(components, verification)),
+  )
   const ahead = startAhead(basics, {
     client: { ...components, executor },
     attention: parts.attention,

@@ -1,5 +1,6 @@
 import { chmodSync, copyFileSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { CACHE_RELAY_MAX_BYTES, CACHE_RELAY_MEMORY_SHARE } from '../base/cache-limits.ts'
 import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base/limits.ts'
 import { makeFolder } from '../base/make-folder.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
@@ -13,6 +14,8 @@ import { Claims } from '../cache/mesh/claims.ts'
 import { MeshCache } from '../cache/mesh/mesh-cache.ts'
 import { MeshEntries } from '../cache/mesh/mesh-entries.ts'
 import { serveCache } from '../cache/mesh/replica.ts'
+import { SentOutputs } from '../cache/mesh/sent-outputs.ts'
+import { ResultMemory } from '../cache/result-memory.ts'
 import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
 import { QuietTimes } from '../cache/store/quiet-times.ts'
 import { systemDisk } from '../cache/store/system-disk.ts'
@@ -23,6 +26,7 @@ import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
+import { ownHeap } from './machine/spare-memory.ts'
 import { openStorages } from './make-storage.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { type StateFileName, stateFile } from './settings/state-files.ts'
@@ -80,13 +84,18 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const outbound = outboundStore(cache, (key): boolean => outside.resultFolders.isMarked(key))
   const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey })
   const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
-  serveCache({ ...parts, mesh })
+  const memory = new ResultMemory({ clock, collectGarbage: ownHeap.shrink }, { memoryBytes: memoryBytes() })
   const meshCache = new MeshCache({
     ...parts,
     sessions,
+    memory,
     waitBudget: new WaitBudget(parts.clock),
     lookupGraceMs: settings.lookupGraceMs,
   })
+  const relayBytes = Math.min(CACHE_RELAY_MAX_BYTES, CACHE_RELAY_MEMORY_SHARE * memoryBytes())
+  const sent = new SentOutputs({ clock }, { maxBytes: relayBytes })
+  stops.add(() => sent.clear())
+  serveCache({ ...parts, mesh, relay: { sent, mesh: meshCache } })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
   const quiet = new QuietTimes({ clock })
@@ -96,6 +105,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
     log,
     quiet,
     laterMaxBytes,
+    memory,
     localStore: cache,
     mesh: meshCache,
     signatures,
@@ -116,7 +126,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
     look: async (key, ...rest) => (outside.resultFolders.isMarked(key) ? undefined : compiles.look(key, ...rest)),
     storeLocally: (...args) => compiles.storeLocally(...args),
   }
-  return { ...outside, compiles, forWorker, layouts, links, entries, quiet, members, claims, provenance }
+  return { ...outside, compiles, forWorker, layouts, links, entries, quiet, members, claims, memory, sent, provenance }
 }
 
 /** Root's node under `sudo -E` must not work with machines that the user has blocked. */

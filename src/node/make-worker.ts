@@ -88,7 +88,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
       return own?.id === id && own.driver === driver && (await fitness.objection(own)) !== 'toolchain-missing'
     },
   })
-  const { members, claims } = shared
+  const { members, claims, sent } = shared
   const compiles = compileRequests({
     rulesOf,
     clock,
@@ -117,7 +117,10 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     inputs,
   })
   const isBlocked = (peer: string) => shared.provenance.distrusted.isBlocked(peer)
-  const worker = new Worker({ clock, log, mesh, slots, clients, isBlocked, inputs, onPeakMemory }, [compiles, programs])
+  const worker = new Worker({ clock, log, mesh, slots, clients, isBlocked, inputs, sent, onPeakMemory }, [
+    compiles,
+    programs,
+  ])
   stops.add(async () => (await programRunner)?.stop())
   stops.add(() => Promise.all([worker.stop(), fitness.stop(), equivalents.stop()]))
   /** The toolchains to announce: installed, equivalent and shipped ones. */

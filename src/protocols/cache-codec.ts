@@ -1,6 +1,11 @@
 import { encode } from 'cborg'
 import { asBuffer } from '../base/bytes.ts'
-import { ACTION_RESULT_MAX_BYTES, CACHE_ENTRY_MAX_BYTES, CACHE_FRAME_MAX_BYTES } from '../base/cache-limits.ts'
+import {
+  ACTION_RESULT_MAX_BYTES,
+  CACHE_ENTRY_MAX_BYTES,
+  CACHE_FRAME_MAX_BYTES,
+  CACHE_REPLICAS,
+} from '../base/cache-limits.ts'
 import { isSha256, type Sha256Hex } from '../base/digest.ts'
 import { HybridgridError } from '../base/errors.ts'
 import { bytesUpTo, countUpTo, flag } from '../base/shape.ts'
@@ -15,7 +20,10 @@ export class CacheCodecError extends HybridgridError<CodecFailure<typeof CODES>>
 
 /** Encodes the first frame of a request. */
 export function encodeCacheRequest(request: CacheRequest): Uint8Array {
-  return encode({ ...request, key: Buffer.from(request.key, 'hex') })
+  const key = Buffer.from(request.key, 'hex')
+  // Versions before 0.6 end the session at an unknown request. They take this for the end of a claim that nobody has.
+  if (request.ask === 'relay') return encode({ ...request, ask: 'end', key: new Uint8Array(SHA256_BYTES), relay: key })
+  return encode({ ...request, key })
 }
 
 export function encodeCacheReply(reply: CacheReply): Uint8Array {
@@ -30,10 +38,14 @@ export function encodeOutputsHeader(sentBytes: number): Uint8Array {
 /** Decodes a request, ignoring unknown fields. Throws only `CacheCodecError`, whatever the input. */
 export function decodeCacheRequest(frame: Uint8Array): CacheRequest {
   const fields = parse(frame, 'frame')
-  const key = keyIn(fields)
+  const key = keyIn(fields, 'key')
   const ask = fields.get('ask')
   if (ask === 'find') return { ask, key, claim: field(fields, 'claim', flag) }
   if (ask === 'store') return { ask, key, result: field(fields, 'result', isResult) }
+  if (ask === 'end' && fields.get('relay') !== undefined) {
+    const result = field(fields, 'result', isResult)
+    return { ask: 'relay', key: keyIn(fields, 'relay'), result, to: field(fields, 'to', isReplicaList) }
+  }
   if (ask === 'end') return { ask, key }
   throw bad('ask')
 }
@@ -56,11 +68,15 @@ export function decodeOutputsHeader(frame: Uint8Array): number {
 
 const PLAIN_REPLIES = ['running', 'wanted', 'kept', 'refused', 'ended'] as const
 
-function keyIn(fields: Fields): Sha256Hex {
-  const bytes = field(fields, 'key', bytesUpTo(SHA256_BYTES))
+function keyIn(fields: Fields, name: string): Sha256Hex {
+  const bytes = field(fields, name, bytesUpTo(SHA256_BYTES))
   const hex = asBuffer(bytes).toString('hex')
-  if (!isSha256(hex)) throw bad('key')
+  if (!isSha256(hex)) throw bad(name)
   return hex
+}
+
+function isReplicaList(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.length <= CACHE_REPLICAS && value.every((id) => typeof id === 'string')
 }
 
 function sentBytesIn(fields: Fields): number {

@@ -13,6 +13,8 @@ export type CacheRequest =
     }
   /** Offers a result. Its outputs follow only if the replica wants them. */
   | { readonly ask: 'store'; readonly key: Sha256Hex; readonly result: Uint8Array }
+  /** Has the worker that sent the client this result's outputs offer it to replicas. `kept` means that all have it. */
+  | { readonly ask: 'relay'; readonly key: Sha256Hex; readonly result: Uint8Array; readonly to: readonly string[] }
   /** Releases a claim: the client's compile produced nothing to store. */
   | { readonly ask: 'end'; readonly key: Sha256Hex }
 
@@ -24,7 +26,7 @@ export type FindReply =
   /** Another client is compiling the action. A second reply follows when it finishes. */
   | { readonly status: 'running' }
 
-/** A reply to `store` or `end`. */
+/** A reply to `store`, `relay` or `end`. */
 export type StoreReply =
   /** The client sends the outputs: a header `{sentBytes}` and one zstd frame. Another reply follows. */
   | { readonly status: 'wanted' }

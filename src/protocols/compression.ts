@@ -13,9 +13,11 @@ export class CompressionError extends HybridgridError<CompressionFailure> {}
 /** Compresses bytes into one zstd frame at level 1 (350-550 MB/s; level 3 saves 5% at half the speed). */
 export async function compress(bytes: Uint8Array): Promise<Uint8Array> {
   if (bytes.length <= SYNC_MAX_BYTES) {
-    return zstdCompressSync(bytes, { ...COMPRESS_OPTIONS, chunkSize: pieceSizeFor(bytes.length / 2) })
+    return zstdCompressSync(bytes, { ...COMPRESS_OPTIONS, chunkSize: chunkSizeFor(bytes.length / 2) })
   }
-  return compressInThread(bytes, { ...COMPRESS_OPTIONS, chunkSize: chunkSizeFor(bytes.length / 2) })
+  // A frame that states its size is decompressed straight into its output, without a copy through zstd's window.
+  const options = { ...COMPRESS_OPTIONS, pledgedSrcSize: bytes.length, chunkSize: chunkSizeFor(bytes.length / 2) }
+  return compressInThread(bytes, options)
 }
 
 /**
@@ -24,12 +26,10 @@ export async function compress(bytes: Uint8Array): Promise<Uint8Array> {
  */
 export async function decompress(bytes: Uint8Array, maxBytes: number): Promise<Uint8Array> {
   // Node requires a limit of at least 1. The length check below covers an expected size of 0.
-  const options = { ...DECOMPRESS_OPTIONS, maxOutputLength: Math.max(1, maxBytes) }
+  const options = { ...DECOMPRESS_OPTIONS, maxOutputLength: Math.max(1, maxBytes), chunkSize: chunkSizeFor(maxBytes) }
   try {
     const plain =
-      maxBytes <= SYNC_MAX_BYTES
-        ? zstdDecompressSync(bytes, { ...options, chunkSize: pieceSizeFor(maxBytes) })
-        : await decompressInThread(bytes, { ...options, chunkSize: chunkSizeFor(maxBytes) })
+      maxBytes <= SYNC_MAX_BYTES ? zstdDecompressSync(bytes, options) : await decompressInThread(bytes, options)
     if (plain.length > maxBytes) throw tooLarge(maxBytes)
     if (plain.length < maxBytes)
       throw new CompressionError({ code: 'COMPRESSION_MALFORMED' }, 'fewer bytes than announced')
@@ -52,14 +52,8 @@ export function packedMaxBytes(bytes: number): number {
  */
 const SYNC_MAX_BYTES = 192 * 1024
 
-/**
- * Each output chunk is a trip to the thread pool. With Node's default of 16 KiB, decompression is four times slower.
- */
-const CHUNK_MIN_BYTES = 64 * 1024
-const CHUNK_MAX_BYTES = 1024 * 1024
-
 /** Node's minimum is 64 bytes, but chunks smaller than this save nothing. */
-const PIECE_MIN_BYTES = 1024
+const CHUNK_MIN_BYTES = 1024
 
 const COMPRESS_OPTIONS = { params: { [constants.ZSTD_c_compressionLevel]: 1 } }
 const DECOMPRESS_OPTIONS = { params: { [constants.ZSTD_d_windowLogMax]: DECOMPRESSION_WINDOW_LOG_MAX } }
@@ -67,17 +61,12 @@ const DECOMPRESS_OPTIONS = { params: { [constants.ZSTD_d_windowLogMax]: DECOMPRE
 const compressInThread = promisify(zstdCompress)
 const decompressInThread = promisify(zstdDecompress)
 
+/**
+ * Fits the expected output in one chunk: each further one is a trip to the thread pool, and all are copied to join them.
+ * Its memory is used only as it is written. The extra byte avoids a second chunk just to detect the end.
+ */
 function chunkSizeFor(expectedBytes: number): number {
-  return Math.min(CHUNK_MAX_BYTES, Math.max(CHUNK_MIN_BYTES, roomFor(expectedBytes)))
-}
-
-function pieceSizeFor(expectedBytes: number): number {
-  return Math.max(PIECE_MIN_BYTES, roomFor(expectedBytes))
-}
-
-/** Fits the expected output in one chunk. The extra byte avoids a second chunk just to detect the end. */
-function roomFor(expectedBytes: number): number {
-  return Math.ceil(expectedBytes) + 1
+  return Math.max(CHUNK_MIN_BYTES, Math.ceil(expectedBytes) + 1)
 }
 
 function tooLarge(maxBytes: number, cause?: unknown): CompressionError {

@@ -1,10 +1,11 @@
 import { CACHE_ENTRY_MAX_BYTES } from '../../base/cache-limits.ts'
+import { checksums } from '../../base/checksums.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { compress, decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import { receiveBytes } from '../../protocols/transfer.ts'
 import type { ActionResult, ActionResults } from '../action-result.ts'
-import { type ActionKey, blobDigest } from '../digest.ts'
+import type { ActionKey } from '../digest.ts'
 import type { BlobStore } from '../store/blob-store.ts'
 
 /** A result together with the contents of all its outputs. */
@@ -68,7 +69,8 @@ export function totalBytes({ outputs }: ActionResult): number {
 
 /** Compresses all outputs into one frame, since they are always needed together. */
 export function packOutputs({ contents }: CacheEntry): Promise<Uint8Array> {
-  return compress(Buffer.concat(contents))
+  const [only] = contents
+  return compress(only && contents.length === 1 ? only : Buffer.concat(contents))
 }
 
 /** Receives a result's outputs from a peer. Rejects unless each matches its digest. */
@@ -86,13 +88,13 @@ export async function receiveOutputs(
 export async function unpackOutputs(result: ActionResult, packed: Uint8Array): Promise<CacheEntry> {
   const all = await decompress(packed, totalBytes(result))
   let end = 0
-  const contents = result.outputs.map(({ digest, bytes }) => {
+  const contents = result.outputs.map(async ({ digest, bytes }) => {
     end += bytes
     const content = all.subarray(end - bytes, end)
-    if (blobDigest(content) !== digest) throw damaged('an output does not match its digest')
+    if ((await checksums(content)).digest !== digest) throw damaged('an output does not match its digest')
     return content
   })
-  return { result, contents }
+  return { result, contents: await Promise.all(contents) }
 }
 
 function damaged(message: string): DamagedEntryError {

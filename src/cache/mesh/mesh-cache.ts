@@ -18,13 +18,15 @@ import type { MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { SessionPool } from '../../protocols/session-pool.ts'
 import type { ActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
+import type { ResultMemory } from '../result-memory.ts'
 import type { ResultRules } from '../result-rules.ts'
 import type { WaitBudget } from '../wait-budget.ts'
-import { type CacheEntry, type LocalStore, mayReplicate, openEntry } from './cache-entry.ts'
+import { type CacheEntry, type LocalStore, mayReplicate, openEntry, totalBytes } from './cache-entry.ts'
 import type { Claims } from './claims.ts'
 import { type Member, replicas } from './rendezvous.ts'
-import { type Answer, askReplica, Offer, offerTo, sendEnd } from './replica-calls.ts'
+import { type Answer, askReplica, askToRelay, Offer, offerTo, sendEnd } from './replica-calls.ts'
 import { ReplicaHealth } from './replica-health.ts'
+import { isRelayed } from './sent-outputs.ts'
 import { ShareQueue } from './share-queue.ts'
 import { isSigned, type Signatures } from './signatures.ts'
 
@@ -44,6 +46,7 @@ export interface MeshCacheComponents {
   readonly waitBudget: Pick<WaitBudget, 'allowedMs' | 'add'>
   /** Added to the timeout for a replica's first reply. */
   readonly lookupGraceMs?: number
+  readonly memory?: Pick<ResultMemory, 'reserve'>
 }
 
 /** The outcome of a mesh lookup after a local miss. */
@@ -189,6 +192,7 @@ export class MeshCache {
     const question = {
       key,
       claim,
+      memory: this.#components.memory,
       onFirstReply: lookup.onFirstReply,
       accepts: async (result: ActionResult) => accepts(result) && (await isSigned(signatures, key, result)),
     }
@@ -253,19 +257,48 @@ export class MeshCache {
       (replica) => replica !== self && replica !== from && !this.#health.distrusted(replica),
     )
     const found = targets.length > 0 ? localStore.results.find(key) : undefined
-    const cacheEntry = found !== undefined && mayReplicate(found) ? await openEntry(localStore, found) : undefined
-    if (cacheEntry !== undefined) {
-      const offer = new Offer(cacheEntry)
-      for (const replica of targets) await this.#offer(replica, key, offer, signal)
+    if (found !== undefined && mayReplicate(found) && !(await this.#relay(key, found, targets, signal))) {
+      const cacheEntry = await openEntry(localStore, found)
+      if (cacheEntry !== undefined) await this.offer(key, cacheEntry, targets, signal)
     }
     this.#sendEnd(key)
   }
 
-  async #offer(replica: PeerId, key: ActionKey, offer: Offer, signal: AbortSignal): Promise<void> {
+  /** Leaves the upload to the worker that compiled a result for this node. Resolves to whether that worked. */
+  async #relay(key: ActionKey, result: ActionResult, to: readonly PeerId[], signal: AbortSignal): Promise<boolean> {
+    const { self, members } = this.#components
+    const worker = members().find(({ id }) => id !== self && id === result.origin?.id)?.id
+    if (worker === undefined || result.producer !== self || !isRelayed(totalBytes(result))) return false
+    const stored = await this.#store(
+      worker,
+      (session, until) => askToRelay(session, { key, result, to }, until),
+      signal,
+    )
+    if (stored) for (const replica of to) this.#unmark(key, replica)
+    return stored
+  }
+
+  /** Sends an entry to peers. Resolves to whether all of them now have it. */
+  async offer(key: ActionKey, cacheEntry: CacheEntry, to: readonly PeerId[], signal: AbortSignal): Promise<boolean> {
+    const offer = new Offer(cacheEntry)
+    let isEverywhere = true
+    for (const replica of to) {
+      if (await this.#store(replica, (session, until) => offerTo(session, key, offer, until), signal))
+        this.#unmark(key, replica)
+      else isEverywhere = false
+    }
+    return isEverywhere
+  }
+
+  async #store(
+    peer: PeerId,
+    work: (session: MeshSession, signal: AbortSignal) => Promise<boolean>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const stored = await withDeadline(this.#components.clock, CACHE_STORE_MS, signal, (deadline) =>
-      this.#call(replica, (session) => offerTo(session, key, offer, deadline), deadline),
+      this.#call(peer, (session) => work(session, deadline), deadline),
     ).catch(() => false) // Timed out, or this node is stopping.
-    if (stored) this.#unmark(key, replica)
+    return stored === true
   }
 
   /** Releases this node's claims on a key at every replica. A claim that is not released expires. */

@@ -1,4 +1,5 @@
 import {
+  CACHE_ENTRY_MAX_BYTES,
   CACHE_FRAME_MAX_BYTES,
   CACHE_TRANSFER_MAX_MS,
   CACHE_TRANSFER_MS,
@@ -13,7 +14,8 @@ import { sendBytes } from '../../protocols/transfer.ts'
 import type { ActionResult } from '../action-result.ts'
 import { decodeActionResult, encodeActionResult } from '../action-result-codec.ts'
 import type { ActionKey } from '../digest.ts'
-import { type CacheEntry, packOutputs, receiveOutputs } from './cache-entry.ts'
+import type { ResultMemory } from '../result-memory.ts'
+import { type CacheEntry, packOutputs, receiveOutputs, totalBytes } from './cache-entry.ts'
 
 export type ReplicaFailure =
   /** The reply violates the protocol. */
@@ -37,6 +39,7 @@ export interface Question {
   readonly onFirstReply: () => void
   /** Validates a result before its outputs are received. */
   readonly accepts: (result: ActionResult) => Promise<boolean>
+  readonly memory?: Pick<ResultMemory, 'reserve'> | undefined
 }
 
 /**
@@ -45,7 +48,7 @@ export interface Question {
  */
 export async function askReplica(
   session: MeshSession,
-  { key, claim, onFirstReply, accepts }: Question,
+  { key, claim, onFirstReply, accepts, memory }: Question,
   patience: ResettableTimeout,
 ): Promise<Answer> {
   const { signal } = patience
@@ -63,8 +66,10 @@ export async function askReplica(
   if (result === undefined) throw malformed()
   if (!(await accepts(result)))
     throw new ReplicaError({ code: 'HOME_UNTRUE' }, 'the peer sent an invalid or mismatched result')
+  patience.allow(CACHE_WAIT_MS)
+  const release = await memory?.reserve(Math.min(totalBytes(result), CACHE_ENTRY_MAX_BYTES), signal)
   patience.allow(Math.min(CACHE_TRANSFER_MS + result.costMs, CACHE_TRANSFER_MAX_MS))
-  return { kind: 'hit', cacheEntry: await receiveOutputs(session, result, reply.sentBytes, signal) }
+  return { kind: 'hit', cacheEntry: await receiveOutputs(session, result, reply.sentBytes, signal).finally(release) }
 }
 
 /** An entry to replicate. Its outputs are compressed at most once, and only if a replica wants them. */
@@ -99,6 +104,18 @@ export async function offerTo(
   await session.write(encodeOutputsHeader(packed.length), signal)
   await sendBytes(session, packed, signal)
   return isStored(await nextReply(session, signal))
+}
+
+/** Has a result's worker send it to replicas. Resolves to whether all of them now have it. */
+export async function askToRelay(
+  session: MeshSession,
+  request: { readonly key: ActionKey; readonly result: ActionResult; readonly to: readonly string[] },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const result = encodeActionResult(request.result)
+  return (
+    result !== undefined && (await exchange(session, { ...request, ask: 'relay', result }, signal)).status === 'kept'
+  )
 }
 
 /** Releases this node's claim on a key at one replica. */

@@ -27,7 +27,9 @@ import {
   totalBytes,
 } from './cache-entry.ts'
 import type { Claims } from './claims.ts'
+import type { MeshCache } from './mesh-cache.ts'
 import { type Member, replicas } from './rendezvous.ts'
+import type { SentOutputs } from './sent-outputs.ts'
 import { isSigned, type Signatures } from './signatures.ts'
 import { StoreQuota } from './store-quota.ts'
 
@@ -40,6 +42,8 @@ export interface CacheReplicaComponents {
   readonly rules: Pick<ResultRules, 'admit'>
   /** All members of the mesh, including this node. */
   readonly members: () => readonly Member<PeerId>[]
+  /** Lets this node, as a worker, send its clients' results to their replicas. */
+  readonly relay?: { readonly sent: Pick<SentOutputs, 'take'>; readonly mesh: Pick<MeshCache, 'offer'> }
 }
 
 /** Serves peers' lookups and stores over CACHE_PROTOCOL. Spec: docs/protocols/cache.md */
@@ -84,6 +88,11 @@ class CacheReplica {
     } else if (request.ask === 'store') {
       const result = decodeActionResult(request.result)
       await within(CACHE_STORE_MS, (signal) => this.#store(session, key, result, signal))
+    } else if (request.ask === 'relay') {
+      await within(CACHE_STORE_MS, async (signal) => {
+        const isKept = await this.#relay(session.peer, request, signal)
+        await sendReply(session, { status: isKept ? 'kept' : 'refused' }, signal)
+      })
     } else {
       claims.end(key, session.peer)
       await within(CACHE_TRANSFER_MAX_MS, (signal) => sendReply(session, { status: 'ended' }, signal))
@@ -151,6 +160,28 @@ class CacheReplica {
     } finally {
       release()
     }
+  }
+
+  /** Sends only what this client got from here, and only to the members that it names. Each checks it like any offer. */
+  async #relay(
+    client: PeerId,
+    request: Extract<CacheRequest, { ask: 'relay' }>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { relay, mesh, members, localStore, claims } = this.#components
+    const key = request.key as ActionKey
+    const result = decodeActionResult(request.result)
+    const to = members().flatMap(({ id }) => (request.to.includes(id) ? [id] : []))
+    if (!relay || !result || !mayReplicate(result) || to.length < request.to.length) return false
+    const cacheEntry = await relay.sent.take(client, result)
+    if (cacheEntry === undefined) return false
+    if (to.includes(mesh.self)) {
+      const release = await this.#admit(client, key, result)
+      if (!release || !(await storeEntry(localStore, key, cacheEntry).finally(release))) return false
+      claims.settle(key)
+    }
+    const others = to.filter((id) => id !== mesh.self)
+    return relay.mesh.offer(key, cacheEntry, others, signal)
   }
 
   /** Checks and reserves room for an offered result. Returns a release function, or undefined to refuse the result. */

@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { BLOB_READ_NOW_MAX_BYTES, BLOB_RECENT_MAX_BYTES, BLOBS_RECENT_MAX_BYTES } from '../../base/cache-limits.ts'
+import { checksums } from '../../base/checksums.ts'
 import { type BlobDigest, blobDigest } from '../digest.ts'
 import { type CacheFile, pathOf } from './cache-file.ts'
 import type { CacheFiles } from './cache-files.ts'
@@ -25,8 +26,9 @@ export interface BlobStore {
   file(digest: BlobDigest): string | undefined
   /**
    * The blob's file and checksum, for readers that verify it themselves. The file exists as long as the blob is held.
+   * A `crc` that was computed together with the digest saves reading the file.
    */
-  checkable(digest: BlobDigest): CheckableFile | undefined
+  checkable(digest: BlobDigest, crc?: number): CheckableFile | undefined
   /** Verifies a blob that a reader found corrupt, and drops it if so. */
   recheck(digest: BlobDigest): void
   /** Removes a blob, unless it is held. */
@@ -73,7 +75,7 @@ export class DiskBlobs implements BlobStore {
     const recent = this.#recent.get(digest)
     if (recent !== undefined) return recent
     const isSmall = file.bytes <= BLOB_READ_NOW_MAX_BYTES
-    const bytes = this.#checked(file, isSmall ? this.#files.readNow(file) : await this.#files.read(file))
+    const bytes = isSmall ? this.#readNow(file) : await this.#read(file)
     if (bytes !== undefined) this.#recent.add(digest, bytes)
     return bytes
   }
@@ -88,21 +90,24 @@ export class DiskBlobs implements BlobStore {
     const file = this.#files.get('blobs', digest)
     if (file === undefined) return undefined
     this.#files.use(file)
-    if (!this.#files.isUnchanged(file) && this.#checked(file, this.#files.readNow(file)) === undefined) return undefined
+    if (!this.#files.isUnchanged(file) && this.#readNow(file) === undefined) return undefined
     return pathOf('blobs', digest)
   }
 
-  checkable(digest: BlobDigest): CheckableFile | undefined {
+  checkable(digest: BlobDigest, known?: number): CheckableFile | undefined {
     const file = this.#files.get('blobs', digest)
     if (file === undefined) return undefined
     this.#files.use(file)
+    file.crc32 ??= known
     const crc = file.crc32 ?? this.#checksum(file)
     return crc === undefined ? undefined : { path: `${this.folder}/${pathOf('blobs', digest)}`, crc32: crc }
   }
 
   recheck(digest: BlobDigest): void {
     const file = this.#files.get('blobs', digest)
-    if (file !== undefined) this.#checked(file, this.#files.readNow(file))
+    if (file === undefined) return
+    if (file.bytes <= BLOB_READ_NOW_MAX_BYTES) this.#readNow(file)
+    else void this.#read(file)
   }
 
   discard(digest: BlobDigest): void {
@@ -117,23 +122,33 @@ export class DiskBlobs implements BlobStore {
   /** Computes and caches the checksum of a blob's verified content. */
   #checksum(file: CacheFile): number | undefined {
     const digest = file.name as BlobDigest
-    const bytes = this.#recent.get(digest) ?? this.#checked(file, this.#files.readNow(file))
+    const bytes = this.#recent.get(digest) ?? this.#readNow(file)
     if (bytes !== undefined) file.crc32 = crc32(bytes)
     return file.crc32
   }
 
   /** Rereads a blob from disk, and drops it if it is corrupt. */
   async verify(file: CacheFile): Promise<boolean> {
-    return this.#checked(file, await this.#files.read(file)) !== undefined
+    return (await this.#read(file)) !== undefined
   }
 
-  #checked(file: CacheFile, bytes: Uint8Array | undefined): Uint8Array | undefined {
-    const { name } = file
-    if (bytes !== undefined && blobDigest(bytes) === name) {
-      this.#files.setChecked(file)
-      return bytes
-    }
-    this.#files.drop(file)
-    return undefined
+  #readNow(file: CacheFile): Uint8Array | undefined {
+    const bytes = this.#files.readNow(file)
+    return this.#check(file, bytes && blobDigest(bytes)) ? bytes : undefined
+  }
+
+  async #read(file: CacheFile): Promise<Uint8Array | undefined> {
+    const bytes = await this.#files.read(file)
+    const sums = bytes && (await checksums(bytes))
+    if (!this.#check(file, sums?.digest)) return undefined
+    file.crc32 = sums?.crc32
+    return bytes
+  }
+
+  /** Whether a file has the digest of its name. It is dropped otherwise. */
+  #check(file: CacheFile, digest: string | undefined): boolean {
+    if (digest === file.name) this.#files.setChecked(file)
+    else this.#files.drop(file)
+    return digest === file.name
   }
 }

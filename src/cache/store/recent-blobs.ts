@@ -29,8 +29,8 @@ export class RecentBlobs {
   /** Caches bytes that have just been verified against their digest. */
   add(digest: BlobDigest, bytes: Uint8Array): void {
     if (bytes.length > this.#init.blobMaxBytes || this.#blobs.has(digest)) return
-    // A view would keep its whole underlying buffer alive.
-    const own = bytes.length === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
+    // A view would keep its whole underlying buffer alive. Decompression leaves one spare byte.
+    const own = bytes.length + 1 >= bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
     this.#blobs.set(digest, own)
     this.#bytes += own.length
     for (const [oldest, { length }] of this.#blobs) {

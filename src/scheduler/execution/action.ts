@@ -20,7 +20,7 @@ import type { JobPlace, MadeBy } from '../calls/job-log.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { DispatchJob, Lease } from '../placing/dispatcher.ts'
 import type { CompileSize } from '../placing/job-costs.ts'
-import type { RemoteResult } from '../remote/remote-result.ts'
+import type { RemoteResult, ReserveMemory } from '../remote/remote-result.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
 import type { Writing } from './pending-outputs.ts'
 
@@ -222,6 +222,8 @@ export interface Job extends Plan {
   readonly onAttempt?: (attempt: Attempt) => void
   /** Called before anything else happens if the job is not private, so that other machines may learn of it. */
   readonly onShareable?: (() => void) | undefined
+  /** Asked before a new result is read into memory. */
+  readonly resultMemory?: { fits(bytes: number): boolean; readonly reserve: ReserveMemory }
   /** Called after a cache miss. */
   readonly onMiss?: () => void
   /** Called with a new result before it is delivered. Resolves to the result to deliver. */

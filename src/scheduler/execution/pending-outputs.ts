@@ -3,6 +3,7 @@ import { OUTPUT_MAX_BYTES } from '../../base/limits.ts'
 import { baseName, inFolder, STDOUT_NAME, withSuffix } from '../../compiler/calls/file-name.ts'
 import { isSettled, TIMESTAMP_GRANULE_MS } from '../../compiler/includes/settled.ts'
 import { type FileStat, isSameFile, type SyncFiles } from '../../compiler/includes/sync-files.ts'
+import type { Job } from './action.ts'
 
 /** A call's claim on its outputs, from before it writes them until it has ended. */
 export interface Writing {
@@ -115,6 +116,22 @@ export function watchOutputs(
     }
     return written
   }
+}
+
+/** Waits for the memory to read a finished call's outputs. False if they are too large, or have changed meanwhile. */
+export async function reserveForOutputs(
+  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: Job['resultMemory'] },
+  cwd: string,
+  outputs: readonly string[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (memory === undefined) return true
+  const stats = () => outputs.map((name) => files.stat(inFolder(cwd, name)))
+  const before = stats()
+  const bytes = before.filter(isFile).reduce((sum, { size }) => sum + size, 0)
+  if (!memory.fits(bytes)) return false
+  await memory.reserve(bytes, signal)
+  return stats().every((after, at) => after === before[at] || isUnchanged(before[at], after))
 }
 
 function fateOf(before: Found, after: Found, wallTime: number): 'written' | 'untouched' | 'unclear' {

@@ -8,7 +8,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
 import type { SessionPool } from '../../protocols/session-pool.ts'
 import { TreeEncoder } from '../../protocols/tree-dictionary.ts'
-import { checked, RemoteError, type RemoteResult, receiveResult } from './remote-result.ts'
+import { checked, RemoteError, type RemoteResult, type ReserveMemory, receiveResult } from './remote-result.ts'
 import { type RemoteRequest, type Shipment, sendProject, sendText, sendTree } from './shipment.ts'
 
 /** Has one peer run one command, and checks its outputs. Rejects with `RemoteError` or `MeshError`; `signal` cancels the run. */
@@ -19,6 +19,7 @@ export type RemoteCompile = (
   signal: AbortSignal,
   expected?: readonly ExpectedOutput[],
   onEarlyOutput?: OnEarlyOutput,
+  reserve?: ReserveMemory,
 ) => Promise<RemoteResult>
 
 export interface RemoteCompileComponents {
@@ -37,7 +38,7 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
     encoders.set(identity, known)
     return known
   }
-  return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined) => {
+  return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined, reserve = undefined) => {
     const reply = await withDeadline(clock, REMOTE_MAX_MS, signal, (deadline) =>
       sessions.use(
         peer,
@@ -49,7 +50,7 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
               : shipment.kind === 'project'
                 ? await sendProject(session, request, shipment, deadline)
                 : await sendTree(session, encoderFor(identity), request, shipment, deadline, onEarlyOutput)
-          return end.status === 'refused' ? end : await receiveResult(session, request.outputs, end, deadline)
+          return end.status === 'refused' ? end : await receiveResult(session, request.outputs, end, deadline, reserve)
         },
         deadline,
       ),

@@ -36,6 +36,9 @@ export interface RemoteResult {
   readonly kept: boolean
 }
 
+/** Waits until a result of this size may be read into memory. */
+export type ReserveMemory = (bytes: number, signal: AbortSignal) => Promise<void>
+
 /** Reads the worker's next reply. */
 export async function nextReply(session: MeshSession, signal: AbortSignal): Promise<CompileReply> {
   const frame = await session.read(COMPILE_HEADER_MAX_BYTES, signal)
@@ -49,13 +52,14 @@ export async function receiveResult(
   wanted: readonly string[],
   reply: Extract<CompileEnd, { status: 'done' }>,
   signal: AbortSignal,
+  reserve?: ReserveMemory,
 ): Promise<RemoteResult> {
   const outputs = new Map<string, Uint8Array>()
-  let total = 0
+  const total = reply.outputs.reduce((sum, { bytes }) => sum + bytes, 0)
+  if (total > OUTPUT_MAX_BYTES) throw malformed('the peer sent more than the bound')
+  await reserve?.(total, signal) // Until then, flow control keeps the outputs at the worker.
   for (const { path, bytes, sentBytes, content } of reply.outputs) {
-    total += bytes
     if (!wanted.includes(path) || outputs.has(path)) throw malformed('the peer sent a file that nobody asked for')
-    if (total > OUTPUT_MAX_BYTES) throw malformed('the peer sent more than the bound')
     outputs.set(path, content ?? (await decompress(await receiveBytes(session, sentBytes, signal), bytes)))
   }
   const { exitCode, signal: endedBy, stdout, stderr, usage, queuedMs, sandboxMs, cached, kept, producer } = reply

@@ -14,6 +14,7 @@ import {
 import type { Logger } from '../../base/log.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
 import type { Slot } from '../../base/slots.ts'
+import type { SentOutputs } from '../../cache/mesh/sent-outputs.ts'
 import type { RunResult } from '../../compiler/runner.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import { encodeCompileReply } from '../../protocols/compile-codec.ts'
@@ -33,6 +34,7 @@ export interface WorkerComponents {
   readonly clients: Pick<RecentClients, 'began' | 'ended'>
   /** Memory for the inputs of jobs that wait or run. */
   readonly inputs: ByteBudget
+  readonly sent?: Pick<SentOutputs, 'add'>
   /** Whether the user has blocked a client. */
   readonly isBlocked?: (peer: PeerId) => boolean
   /** Receives the peak memory of each action, before its slot goes to the next one. */
@@ -99,12 +101,14 @@ export class Worker {
   }
 
   async #answer(session: MeshSession, request: WorkRequest, over: AbortSignal): Promise<void> {
-    const { clock, log, clients } = this.#components
+    const { clock, log, clients, sent } = this.#components
     const { cache } = request
     clients.began(session.peer)
     try {
       const done = await this.#run(session, request, over)
       const kept = done.cached || cache?.mayStore(done.result) === true
+      const contents = done.result.outputs.map(({ bytes }) => bytes)
+      sent?.add(session.peer, contents)
       await withDeadline(clock, COMPILE_TRANSFER_MAX_MS, over, (signal) => sendResult(session, done, kept, signal))
       if (kept && !done.cached) cache?.store(done.result)
     } catch (error) {

@@ -29,6 +29,7 @@ const NO_KEY = /^0+$/
 const CACHE_REPLIES = {
   find: { status: 'unknown', claimed: false },
   store: { status: 'refused' },
+  relay: { status: 'refused' },
   end: { status: 'ended' },
 } as const
 

@@ -6,6 +6,7 @@ import { Claims } from '../../../src/cache/mesh/claims.ts'
 import { MeshCache } from '../../../src/cache/mesh/mesh-cache.ts'
 import { type Member, replicas } from '../../../src/cache/mesh/rendezvous.ts'
 import { serveCache } from '../../../src/cache/mesh/replica.ts'
+import { SentOutputs } from '../../../src/cache/mesh/sent-outputs.ts'
 import { WaitBudget } from '../../../src/cache/wait-budget.ts'
 import { MeshError, type MeshListener, type MeshSession, type PeerId } from '../../../src/protocols/mesh.ts'
 import { SessionPool } from '../../../src/protocols/session-pool.ts'
@@ -22,6 +23,7 @@ export interface BenchNode {
   readonly localStore: MemoryStore
   readonly claims: Claims
   readonly cache: MeshCache
+  readonly sent: SentOutputs
   /** How it serves others; a test may put a liar in its place. */
   serve: Serve
   /** Sessions that others opened with it. */
@@ -121,15 +123,18 @@ export class MeshCacheBench {
     }
     const handlers: Serve[] = []
     const handle = (_protocol: string, serve: Serve) => handlers.push(serve)
-    serveCache({ ...parts, mesh: { self: id, handle, subscribe } })
     const serve: Serve = async (session) => handlers[0]?.(session)
     const budget = new WaitBudget(clock)
     const waitBudget = { allowedMs: () => (this.hasWaitBudget ? budget.allowedMs() : 0), add: budget.add.bind(budget) }
+    const cache = new MeshCache({ ...parts, sessions, waitBudget })
+    const sent = new SentOutputs({ clock }, { maxBytes: 100_000 })
+    serveCache({ ...parts, mesh: { self: id, handle, subscribe }, relay: { sent, mesh: cache } })
     return {
       id,
       localStore,
       claims,
-      cache: new MeshCache({ ...parts, sessions, waitBudget }),
+      cache,
+      sent,
       serve,
       opened: 0,
       listeners,

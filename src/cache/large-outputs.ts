@@ -1,0 +1,85 @@
+import { checksums, HASH_NOW_MAX_BYTES } from '../base/checksums.ts'
+import { LAUNCHER_COPY_MIN_BYTES } from '../base/limits.ts'
+import type { ActionResult } from './action-result.ts'
+import { isDamagedEntry, resultOf } from './compile-entry.ts'
+import type { CompileResult, StoredOutputs } from './compile-result.ts'
+import { asBlobDigest, type BlobDigest } from './digest.ts'
+import { type LocalStore, openEntry, totalBytes } from './mesh/cache-entry.ts'
+import type { ResultMemory } from './result-memory.ts'
+import type { CheckableFile } from './store/blob-store.ts'
+
+export interface LargeOutputsComponents {
+  readonly localStore: LocalStore
+  readonly memory?: Pick<ResultMemory, 'fits' | 'reserve'>
+}
+
+/**
+ * Reads and verifies a stored result, once there is memory for it. Undefined if an output is missing or corrupt, or if
+ * this machine is too small. `outputs` are the files that the compile may write.
+ */
+export async function openResult(
+  { localStore, memory }: LargeOutputsComponents,
+  found: ActionResult,
+  outputs: readonly string[],
+  signal: AbortSignal,
+): Promise<CompileResult | 'damaged' | undefined> {
+  if (memory?.fits(totalBytes(found)) === false) return undefined
+  const releaseMemory = await memory?.reserve(totalBytes(found), signal)
+  const large = found.outputs.filter(({ bytes }) => bytes >= LAUNCHER_COPY_MIN_BYTES)
+  const releaseFiles = localStore.blobs.hold(large.map(({ digest }) => digest))
+  const release = () => {
+    releaseMemory?.()
+    releaseFiles()
+  }
+  const opened = await openEntry(localStore, found)
+  const result = opened && (isDamagedEntry(opened, outputs) ? 'damaged' : resultOf(opened))
+  if (typeof result === 'object' && large.length > 0) return { ...result, stored: stored(localStore, large, release) }
+  release()
+  return result
+}
+
+/** Writes a result's large outputs to the blob store, and returns it with their digests and files. */
+export async function withLargeStored(localStore: LocalStore, result: CompileResult): Promise<CompileResult> {
+  const large = await hashed([...result.outputs].filter(([, { length }]) => length >= LAUNCHER_COPY_MIN_BYTES))
+  if (large.length === 0) return result
+  const digests = new Map(large.map(({ path, digest }) => [path, digest]))
+  const release = localStore.blobs.hold(digests.values())
+  await Promise.all(large.map(({ digest, content }) => localStore.blobs.write(digest, content, 'recent')))
+  return { ...result, digests, stored: stored(localStore, large, release) }
+}
+
+/** Adds the digests that are too costly for the main thread. Undefined if there are none to wait for. */
+export function withLargeDigests(result: CompileResult): Promise<CompileResult> | undefined {
+  const digests = new Map(result.digests)
+  const unknown = [...result.outputs].filter(([path, { length }]) => length > HASH_NOW_MAX_BYTES && !digests.has(path))
+  if (unknown.length === 0) return undefined
+  return hashed(unknown).then((outputs) => {
+    for (const { path, digest } of outputs) digests.set(path, digest)
+    return { ...result, digests }
+  })
+}
+
+function hashed(outputs: readonly (readonly [string, Uint8Array])[]) {
+  const hashing = outputs.map(async ([path, content]) => {
+    const { digest, crc32 } = await checksums(content)
+    return { path, content, digest: asBlobDigest(digest), crc32 }
+  })
+  return Promise.all(hashing)
+}
+
+/** Describes the files of held blobs, for launchers to copy. */
+function stored(
+  { blobs }: LocalStore,
+  outputs: readonly { readonly path: string; readonly digest: BlobDigest; readonly crc32?: number }[],
+  release: () => void,
+): StoredOutputs {
+  const files = new Map<string, CheckableFile>()
+  for (const { path, digest, crc32 } of outputs) {
+    const file = blobs.checkable(digest, crc32)
+    if (file !== undefined) files.set(path, file)
+  }
+  const doubt = () => {
+    for (const { digest } of outputs) blobs.recheck(digest)
+  }
+  return { files, doubt, release }
+}
