@@ -1,7 +1,6 @@
 import type { Clock } from '../base/clock.ts'
 import type { Sha256Hex } from '../base/digest.ts'
 import { messageOf } from '../base/errors.ts'
-import { LAUNCHER_COPY_MIN_BYTES } from '../base/limits.ts'
 import type { Logger } from '../base/log.ts'
 import { RunningTasks } from '../base/running-tasks.ts'
 import type { PeerId } from '../protocols/mesh.ts'
@@ -9,18 +8,18 @@ import type { KeyRule } from '../protocols/notices.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { Origin } from './action-result.ts'
 import { digestOf, isDamagedEntry, matchesOutputs, outputsOf, resultOf } from './compile-entry.ts'
-import type { CompileResult, StoredOutputs } from './compile-result.ts'
+import type { CompileResult } from './compile-result.ts'
 import { DeferredStores } from './deferred-stores.ts'
-import { type ActionKey, asBlobDigest, type BlobDigest, blobDigest } from './digest.ts'
+import { type ActionKey, asBlobDigest } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'
+import { type LargeOutputsComponents, openResult, withLargeDigests, withLargeStored } from './large-outputs.ts'
 import { LocalClaims } from './local-claims.ts'
-import { type CacheEntry, type LocalStore, openEntry, storeEntry } from './mesh/cache-entry.ts'
+import { type CacheEntry, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import type { MeshCache } from './mesh/mesh-cache.ts'
 import { type Signatures, signedResult } from './mesh/signatures.ts'
 import { diagnosticsFor } from './relocated-result.ts'
 import type { ResultRules } from './result-rules.ts'
 import { NOT_SHARED, type Sharing, WITH_REPLICAS } from './sharing.ts'
-import type { CheckableFile } from './store/blob-store.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 import { diagnosticsPath, mergedDiagnostics } from './stored-diagnostics.ts'
 
@@ -32,10 +31,9 @@ export interface LookupOptions {
   readonly sharing?: Sharing | undefined
 }
 
-export interface CompileCacheComponents {
+export interface CompileCacheComponents extends LargeOutputsComponents {
   readonly clock: Clock
   readonly log: Logger
-  readonly localStore: LocalStore
   readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'end' | 'soleReplica'>
   readonly signatures: Pick<Signatures, 'sign'>
   readonly quiet: Pick<QuietTimes, 'wait'>
@@ -93,14 +91,14 @@ export class CompileCache {
     signal: AbortSignal,
     { where = 'mesh', spares, sharing = NOT_SHARED }: LookupOptions = {},
   ): Promise<CacheLookup> {
-    const cached = await this.#find(key, outputs)
+    const cached = await this.#find(key, outputs, signal)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
     const isRunning = this.#claims.has(key)
     if (!isRunning && where === 'here') return { kind: 'miss', end: this.#claims.claim(key) }
     if (!isRunning) return this.#lookUpInMesh(key, outputs, signal, { spares, sharing })
     await this.#claims.wait(key, signal)
     // The other compile may have failed, hung or been uncacheable. Its waiters then proceed in parallel.
-    return (await this.#find(key, outputs)) ?? { kind: 'miss', end: () => undefined }
+    return (await this.#find(key, outputs, signal)) ?? { kind: 'miss', end: () => undefined }
   }
 
   /** Looks up a result without claiming the key or waiting, for cheap actions. `where` limits the search. */
@@ -111,7 +109,7 @@ export class CompileCache {
     signal: AbortSignal,
     sharing = NOT_SHARED,
   ): Promise<CacheHit | undefined> {
-    const cached = await this.#find(key, outputs)
+    const cached = await this.#find(key, outputs, signal)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
     if (where === 'here') return undefined
     const found = await this.#mesh(sharing)?.look(key, (result) => matchesOutputs(result, outputs), signal)
@@ -125,20 +123,15 @@ export class CompileCache {
    * Writes a result's large outputs to the blob store early, so that launchers can copy them instead of receiving them
    * over the socket. An output that cannot be written is sent as usual.
    */
-  async storeLarge(result: CompileResult): Promise<CompileResult> {
-    const { blobs } = this.#components.localStore
-    const large = [...result.outputs].filter(([, bytes]) => bytes.length >= LAUNCHER_COPY_MIN_BYTES)
-    if (large.length === 0) return result
-    const digests = new Map(large.map(([path, bytes]) => [path, blobDigest(bytes)]))
-    const release = blobs.hold(digests.values())
-    await Promise.all(large.map(([path, bytes]) => blobs.write(digestOf({ digests }, path, bytes), bytes, 'recent')))
-    return { ...result, digests, stored: this.#stored(digests, release) }
+  storeLarge(result: CompileResult): Promise<CompileResult> {
+    return withLargeStored(this.#components.localStore, result)
   }
 
   /** Stores a result locally and queues it for the storage and its replicas, except `from`. Resolves when it can be found locally. */
   store(key: ActionKey, result: CompileResult, costMs: number, from?: PeerId, sharing = NOT_SHARED): Promise<void> {
     return this.#trackStore(async () => {
-      if (!(await this.#store(key, this.#prevailing(key, result), costMs))) return
+      const hashing = withLargeDigests(result)
+      if (!(await this.#store(key, this.#prevailing(key, hashing ? await hashing : result), costMs))) return
       this.#mesh(sharing)?.share(key, from)
       if (!result.isPrivate) sharing.storage?.upload(key)
     })
@@ -147,7 +140,8 @@ export class CompileCache {
   /** Stores a result without replicating it. */
   storeLocally(key: ActionKey, result: CompileResult, costMs: number): Promise<void> {
     return this.#trackStore(async () => {
-      await this.#store(key, result, costMs)
+      const hashing = withLargeDigests(result)
+      await this.#store(key, hashing ? await hashing : result, costMs)
     })
   }
 
@@ -240,7 +234,7 @@ export class CompileCache {
         return this.#hit(resultOf(cacheEntry), from)
       }
       const hit = await (found?.kind === 'here'
-        ? this.#find(key, outputs)
+        ? this.#find(key, outputs, signal)
         : this.#findInStorage(key, outputs, signal, sharing))
       if (hit === undefined) return { kind: 'miss', end }
       end()
@@ -257,7 +251,7 @@ export class CompileCache {
     signal: AbortSignal,
     sharing: Sharing,
   ): Promise<CacheHit | undefined> {
-    const hit = (await sharing.storage?.fetch(key, signal)) ? await this.#find(key, outputs) : undefined
+    const hit = (await sharing.storage?.fetch(key, signal)) ? await this.#find(key, outputs, signal) : undefined
     return hit && this.#fromStorage(key, hit, sharing)
   }
 
@@ -271,43 +265,21 @@ export class CompileCache {
     return { ...hit, from: FROM_STORAGE }
   }
 
-  async #find(key: ActionKey, outputs: readonly string[]): Promise<CacheHit | undefined> {
+  async #find(key: ActionKey, outputs: readonly string[], signal: AbortSignal): Promise<CacheHit | undefined> {
     const later = this.#deferred.find(key)
     if (later !== undefined) return this.#hit({ ...later, producer: this.#producerOf(later) })
     const { localStore } = this.#components
     const found = localStore.results.find(key)
     // A result that a peer stored on this node has not been checked against a command line yet.
     if (found === undefined || !matchesOutputs(found, outputs)) return undefined
-    const large = found.outputs.filter(({ bytes }) => bytes >= LAUNCHER_COPY_MIN_BYTES)
-    const release = localStore.blobs.hold(large.map(({ digest }) => digest))
-    const opened = await openEntry(localStore, found)
-    const cacheEntry = opened && !isDamagedEntry(opened, outputs) ? opened : undefined
-    if (opened !== cacheEntry) localStore.results.discard(key)
-    if (cacheEntry === undefined || large.length === 0) {
-      release()
-      return cacheEntry && this.#hit(resultOf(cacheEntry))
-    }
-    const digests = new Map(large.map(({ path, digest }) => [path, digest]))
-    return this.#hit({ ...resultOf(cacheEntry), stored: this.#stored(digests, release) })
+    const result = await openResult(this.#components, found, outputs, signal)
+    if (result === 'damaged') localStore.results.discard(key)
+    return typeof result === 'object' ? this.#hit(result) : undefined
   }
 
   #hit(result: CompileResult, from?: PeerId): CacheHit {
     if (result.producer !== undefined) this.#components.provenance.noteProducer(result.producer)
     return { kind: 'hit', result, from }
-  }
-
-  /** Describes the files of held blobs, for launchers to copy. */
-  #stored(digests: ReadonlyMap<string, BlobDigest>, release: () => void): StoredOutputs {
-    const { blobs } = this.#components.localStore
-    const files = new Map<string, CheckableFile>()
-    for (const [path, digest] of digests) {
-      const file = blobs.checkable(digest)
-      if (file !== undefined) files.set(path, file)
-    }
-    const doubt = () => {
-      for (const digest of digests.values()) blobs.recheck(digest)
-    }
-    return { files, doubt, release }
   }
 
   /** Lets a result that a build here has just used overrule a different one. Returns it with its digests. */

@@ -44,6 +44,7 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   try {
     if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
     launcher.closed.throwIfAborted()
+    await launcher.timeSlice?.()
     await serve(components, call, await untilAbandoned(call, tool.plan(call)))
   } catch (error) {
     if (launcher.abandoned?.reason === GAVE_UP) recordGivenUp(components, call)

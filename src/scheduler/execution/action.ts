@@ -20,9 +20,9 @@ import type { JobPlace, MadeBy } from '../calls/job-log.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { DispatchJob, Lease } from '../placing/dispatcher.ts'
 import type { CompileSize } from '../placing/job-costs.ts'
-import type { RemoteResult, ReserveMemory } from '../remote/remote-result.ts'
+import type { RemoteResult } from '../remote/remote-result.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
-import type { Writing } from './pending-outputs.ts'
+import type { JobMemory, Writing } from './pending-outputs.ts'
 
 /** A command with its inputs, outputs and toolchain. It is data: nothing in it refers to a launcher. */
 export interface Action {
@@ -223,7 +223,7 @@ export interface Job extends Plan {
   /** Called before anything else happens if the job is not private, so that other machines may learn of it. */
   readonly onShareable?: (() => void) | undefined
   /** Asked before a new result is read into memory. */
-  readonly resultMemory?: { fits(bytes: number): boolean; readonly reserve: ReserveMemory }
+  readonly resultMemory?: JobMemory
   /** Called after a cache miss. */
   readonly onMiss?: () => void
   /** Called with a new result before it is delivered. Resolves to the result to deliver. */

@@ -27,7 +27,8 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       if (reason !== undefined) return { kind: 'declined', reason }
 
       const command = { ...action.command, ...PRIORITY_FIELDS[policy.priority] }
-      const send = (until: AbortSignal) => compileOn(peer, command, inputs, until, action.outputs, remote.onEarlyOutput)
+      const send = (until: AbortSignal) =>
+        compileOn(peer, command, inputs, until, action.outputs, remote.onEarlyOutput, job.resultMemory?.reserve)
       const since = clock.now()
       let answer: RemoteResult
       try {

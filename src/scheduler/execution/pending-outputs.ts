@@ -3,7 +3,7 @@ import { OUTPUT_MAX_BYTES } from '../../base/limits.ts'
 import { baseName, inFolder, STDOUT_NAME, withSuffix } from '../../compiler/calls/file-name.ts'
 import { isSettled, TIMESTAMP_GRANULE_MS } from '../../compiler/includes/settled.ts'
 import { type FileStat, isSameFile, type SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { Job } from './action.ts'
+import type { ReserveMemory } from '../remote/remote-result.ts'
 
 /** A call's claim on its outputs, from before it writes them until it has ended. */
 export interface Writing {
@@ -118,9 +118,15 @@ export function watchOutputs(
   }
 }
 
+/** A job's access to the node's memory for results. */
+export interface JobMemory {
+  fits(bytes: number): boolean
+  readonly reserve: ReserveMemory
+}
+
 /** Waits for the memory to read a finished call's outputs. False if they are too large, or have changed meanwhile. */
 export async function reserveForOutputs(
-  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: Job['resultMemory'] },
+  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: JobMemory | undefined },
   cwd: string,
   outputs: readonly string[],
   signal: AbortSignal,

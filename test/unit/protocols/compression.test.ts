@@ -41,7 +41,12 @@ suite('unpacking bytes from outside', () => {
   })
 
   test('a frame that wants a larger window than ours is refused', async () => {
-    const params = { [constants.ZSTD_c_windowLog]: 24, [constants.ZSTD_c_enableLongDistanceMatching]: 1 }
+    // One that states its size needs no window.
+    const params = {
+      [constants.ZSTD_c_contentSizeFlag]: 0,
+      [constants.ZSTD_c_windowLog]: 24,
+      [constants.ZSTD_c_enableLongDistanceMatching]: 1,
+    }
     const greedy = zstdCompressSync(seededBuffer(1, 12 * KIB * KIB), { params })
     await assert.rejects(decompress(greedy, 12 * KIB * KIB), code('COMPRESSION_MALFORMED'))
   })
