@@ -8,6 +8,8 @@ import type { FileStat, SyncFiles } from './sync-files.ts'
 /** The cached state of the directory at a path. */
 export interface Folder {
   readonly path: string
+  /** Whether the path leads through one of Apple's framework bundles. */
+  readonly isInFramework: boolean
   /** `absent` if there is no such directory; `blocked` if it is inaccessible. */
   state: FileStat | 'absent' | 'blocked'
   /** Device and inode; undefined if there is no directory. */
@@ -61,6 +63,7 @@ export class FolderCache {
       path === '/' || name === '' || name === '.' || name === '..' ? undefined : this.folder(folderOf(path))
     const folder: Folder = {
       path,
+      isInFramework: `${path}/`.includes('.framework/'),
       state: 'absent',
       identity: undefined,
       turns: 0,
@@ -89,8 +92,8 @@ export class FolderCache {
       folder.names = undefined
       folder.lookups = 0
       folder.identity = typeof state === 'string' ? undefined : `${state.dev}:${state.ino}`
+      folder.state = state
     }
-    folder.state = state
     return folder
   }
 

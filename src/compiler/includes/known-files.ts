@@ -114,7 +114,7 @@ export class KnownFiles {
     if (entry.epoch >= epoch) return entry
     entry.epoch = epoch
     if (entry.listedAt === this.#folders.refresh(entry.folder, epoch).changes) return entry
-    if (this.#folders.lacks(entry.folder, entry.name, epoch)) {
+    if (entry.state !== 'file' && this.#folders.lacks(entry.folder, entry.name, epoch)) {
       entry.listedAt = entry.folder.changes
       change(entry, 'absent', undefined)
       return entry

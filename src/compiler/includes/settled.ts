@@ -20,7 +20,12 @@ export function isLargeSettled(
   { size, ctimeMs }: { readonly size: number; readonly ctimeMs: number },
   now: number,
 ): boolean {
-  return size >= LARGE_BYTES && ctimeMs % 1_000 !== 0 && ctimeMs < now - FINE_GRANULE_MS
+  return size >= LARGE_BYTES && ctimeMs % 1_000 !== 0 && isUnchangedSince({ ctimeMs }, now)
+}
+
+/** Whether a file's last change was certainly before `time`. */
+export function isUnchangedSince({ ctimeMs }: { readonly ctimeMs: number }, time: number): boolean {
+  return ctimeMs < time - (ctimeMs % 1_000 === 0 ? TIMESTAMP_GRANULE_MS : FINE_GRANULE_MS)
 }
 
 /** Smaller files take less than a millisecond to hash. */

@@ -44,7 +44,8 @@ function nameAmongDrives(cwd: string, name: string): string {
 
 /** Returns the part of the including file's context that affects a search, so that equal searches are shared. */
 export function includerKey({ folder, index, cwd }: Includer, start: SearchStart): string {
-  if (start === 'quote' || start === 'embed-quote') return `${start} ${folder}`
+  if (start === 'quote') return folder
+  if (start === 'embed-quote') return `${start} ${folder}`
   if (start === 'next') return index === -1 ? `${start} ${folder}` : `${start} ${index}`
   return start === 'assembler' || start === 'marker' ? `${start} ${cwd}` : start
 }

@@ -3,7 +3,6 @@ import { FAMILIES } from '../../../compiler/families/families.ts'
 import type { ClockMacro, ComputedRequest, IncludeRequest } from '../../../compiler/includes/directive-scan.ts'
 import { absolutePath } from '../../../compiler/includes/header-name.ts'
 import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
-import { isStandardHeader, isSystemHeader } from '../../../compiler/includes/system-headers.ts'
 import type { Includer } from './candidates.ts'
 import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
 import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
@@ -11,9 +10,6 @@ import type { IncludeGraph, IncludeNode, Resolution } from './include-graph.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
 const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }
-
-/** Absolute names outside the system's headers. */
-const MAY_MOVE = /^(?:\/(?!usr\/include\/)|[A-Za-z]:)/
 
 export interface ClosureWalkComponents {
   readonly files: KnownFiles
@@ -38,8 +34,7 @@ export class ClosureWalk {
   readonly #missing: FileEntry[] = []
   readonly #precompiled: FileEntry[] = []
   readonly #stack: IncludeNode[] = []
-  /** Files already followed, by directory identity and name: `a/../b/x.h` and `b/x.h` have the same includes. */
-  readonly #followed = new Set<string>()
+  readonly #reported: string[] = []
   /** Framework bundles that contain a found file and have not been examined yet. */
   readonly #newBundles: string[] = []
   readonly #bundles = new Set<string>()
@@ -116,22 +111,41 @@ export class ClosureWalk {
   }
 
   /**
-   * Adds a file that the compiler reported opening, with everything that it includes. The name that it was included by
-   * is unknown, so the failed lookups of every possible name are recorded.
+   * Adds the files that the compiler reported opening, with everything that they include. It is not known by which names
+   * or from where they were included, so all possible failed lookups are recorded.
    */
-  followReported(path: string): void {
+  followReported(paths: readonly string[]): void {
+    const { cwd, epoch } = this.#request
+    const names = paths.flatMap((path) => this.#followReported(path))
+    const byFirstPart = Map.groupBy(names, (name) => name.split('/', 1).join())
+    for (const folder of new Set(this.computed.map(({ includer }) => includer.folder))) {
+      for (const [first, group] of byFirstPart) {
+        const entry = this.#files.lookup(absolutePath(folder, first), epoch)
+        if (entry.state === 'absent') this.#addMissing(entry)
+        else
+          for (const name of group) this.follow({ folder, index: -1, cwd }, { start: 'quote', purpose: 'text', name })
+      }
+    }
+  }
+
+  /** Returns the names that a new file has on the search path. */
+  #followReported(path: string): readonly string[] {
     const { cwd, searchPath, epoch } = this.#request
     const absolute = absolutePath(cwd, path)
     const entry = this.#files.lookup(absolute, epoch)
     if (entry.state !== 'file') this.giveUp('unreadable')
-    if (entry.mark === this.#mark) return
+    if (entry.mark === this.#mark) return []
+    this.#reported.push(path)
     const includer: Includer = { folder: cwd, index: -1, cwd }
-    searchPath.folders.forEach((folder, index) => {
-      if (!absolute.startsWith(`${folder.path}/`)) return
+    const names = searchPath.folders.flatMap((folder, index) => {
+      if (!absolute.startsWith(`${folder.path}/`)) return []
       const start = index < searchPath.bracketStart ? 'quote' : 'angle'
-      this.follow(includer, { start, purpose: 'text', name: absolute.slice(folder.path.length + 1) })
+      const name = absolute.slice(folder.path.length + 1)
+      this.follow(includer, { start, purpose: 'text', name })
+      return name
     })
     this.follow(includer, { start: 'quote', purpose: 'text', name: absolute })
+    return names
   }
 
   giveUp(reason: UnresolvedReason): void {
@@ -157,6 +171,7 @@ export class ClosureWalk {
       files: this.#found,
       missing: this.#missing,
       absoluteLookups: [...this.#absoluteLookups].sort(),
+      reported: this.#reported,
       unresolved: this.#unresolved,
       precompiled: this.#precompiled,
       blocked: this.#blocked,
@@ -227,9 +242,9 @@ export class ClosureWalk {
     for (let node = this.#stack.pop(); node !== undefined && this.resolved; node = this.#stack.pop()) {
       // Headers that include each other through `..` have infinitely many paths, but each is followed only once.
       const location = this.#graph.location(node)
-      if (this.#followed.has(location)) continue
-      this.#followed.add(location)
-      const { scan, resolutions, entry, index } = this.#graph.open(node, cwd)
+      if (location.mark === this.#mark) continue
+      location.mark = this.#mark
+      const { scan, resolutions, entry, index, namesFiles, marksSystem } = this.#graph.open(node, cwd)
       if (scan === undefined) {
         this.giveUp('unreadable')
         continue
@@ -239,10 +254,10 @@ export class ClosureWalk {
       if (scan.usesDate) this.#usesDate = true
       if (scan.usesTime) this.#usesTime = true
       if (scan.usesTimestamp) this.#usesTimestamp = true
-      this.clockMacros.push(...scan.clockMacros)
+      if (scan.clockMacros.length > 0) this.clockMacros.push(...scan.clockMacros)
       if (scan.usesModules) this.#usesModules = true
-      if (scan.namesFiles && !isStandardHeader(entry.path)) this.#namesFiles = true
-      if (scan.marksSystem && !isSystemHeader(entry.path)) this.#marksSystem = true
+      if (namesFiles) this.#namesFiles = true
+      if (marksSystem) this.#marksSystem = true
       for (const request of scan.computed) {
         this.computed.push({ includer: { folder: entry.folder.path, index, cwd }, request })
       }
@@ -254,9 +269,9 @@ export class ClosureWalk {
   }
 
   /** An `#include` that finds its file needs no note, since a compile that succeeded without the file has skipped it. */
-  #noteAbsolute({ request: { name, start }, nodes, present }: Resolution): void {
-    if (nodes.length > 0 || start === 'marker' || !MAY_MOVE.test(name)) return
-    this.#absoluteLookups.add(`${present.length > 0 ? 'found' : 'missing'} ${name}`)
+  #noteAbsolute({ mayMove, request, nodes, present }: Resolution): void {
+    if (mayMove && nodes.length === 0)
+      this.#absoluteLookups.add(`${present.length > 0 ? 'found' : 'missing'} ${request.name}`)
   }
 
   #take(resolution: Resolution): void {
@@ -276,6 +291,7 @@ export class ClosureWalk {
     if (entry.mark === this.#mark) return
     entry.mark = this.#mark
     this.#found.push(entry)
+    if (!entry.folder.isInFramework) return
     for (const bundle of bundlesAround(entry.path)) {
       if (!this.#bundles.has(bundle)) this.#newBundles.push(bundle)
       this.#bundles.add(bundle)

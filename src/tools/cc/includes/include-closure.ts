@@ -63,10 +63,12 @@ export type UnresolvedReason =
 export interface IncludeClosure {
   /** The source comes first. Paths are as the compiler opens them, so callers must preserve symlinks and `..`. */
   readonly files: readonly FileEntry[]
-  /** Failed lookups: paths that are absent or are directories. A file at one of them would change the closure. */
+  /** Failed lookups: paths that are absent or are directories. An absent directory stands for all paths in it. */
   readonly missing: readonly FileEntry[]
   /** Which of the headers that sources name by absolute paths exist. Such a name does not move with its directory. */
   readonly absoluteLookups: readonly string[]
+  /** The paths of the request's `told` that added something. They alone give the same closure. */
+  readonly reported: readonly string[]
   readonly unresolved: UnresolvedReason | undefined
   /** Precompiled headers that the compiler may use; they are also in `files`. */
   readonly precompiled: readonly FileEntry[]

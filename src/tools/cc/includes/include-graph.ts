@@ -1,8 +1,10 @@
+import { PairMap } from '../../../base/pair-map.ts'
 import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
 import type { DirectiveScan, IncludeRequest } from '../../../compiler/includes/directive-scan.ts'
 import { joinedPath } from '../../../compiler/includes/header-name.ts'
 import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { isStandardHeader, isSystemHeader } from '../../../compiler/includes/system-headers.ts'
 import { candidatesFor, type Includer, includerKey } from './candidates.ts'
 import type { SearchPath } from './search-path.ts'
 
@@ -13,6 +15,9 @@ export interface IncludeNode {
   readonly index: number
   readonly scan: DirectiveScan | undefined
   readonly resolutions: readonly Resolution[]
+  /** As in `IncludeClosure`. */
+  readonly namesFiles: boolean
+  readonly marksSystem: boolean
   /** The last traversal that visited this node. */
   mark: number
 }
@@ -29,12 +34,22 @@ export interface Resolution {
   readonly blocked: FileEntry | undefined
   /** Whether the request is an assembler `.include`. */
   readonly assembled: boolean
+  /** Whether the name is absolute and outside the system's headers. */
+  readonly mayMove: boolean
   /** The last traversal that visited this resolution. */
   mark: number
 }
 
+/** Shared by nodes with the same includes, such as `a/../b/x.h` and `b/x.h`. */
+interface Location {
+  /** The last traversal that followed those includes. */
+  mark: number
+}
+
 interface Node extends IncludeNode {
-  location: string
+  namesFiles: boolean
+  marksSystem: boolean
+  location: Location | undefined
   placedIn: string | undefined
   version: number
   scan: DirectiveScan | undefined
@@ -43,9 +58,11 @@ interface Node extends IncludeNode {
 
 interface Search extends Resolution {
   readonly includer: Includer
-  absent: FileEntry[]
-  nodes: Node[]
-  present: FileEntry[]
+  /** The first directories of the name in which the rest of it was not found. */
+  entered: readonly FileEntry[]
+  absent: readonly FileEntry[]
+  nodes: readonly Node[]
+  present: readonly FileEntry[]
   blocked: FileEntry | undefined
   /** Precompiled headers that may be used instead; computed on demand. */
   precompiled: readonly FileEntry[] | undefined
@@ -65,8 +82,11 @@ export class IncludeGraph {
   readonly #files: KnownFiles
   readonly #searchPath: SearchPath
   readonly #family: CompilerFamily
-  readonly #nodes = new Map<string, Node>()
-  readonly #searches = new Map<string, Search>()
+  readonly #nodes = new PairMap<number, string, Node>()
+  readonly #searches = new PairMap<string, string, Search>()
+  readonly #locations = new PairMap<string, string, Location>()
+  /** By directory and relative name. */
+  readonly #entries = new PairMap<string, string, FileEntry>()
 
   constructor({ files }: { readonly files: KnownFiles }, { searchPath, family }: IncludeGraphInit) {
     this.#files = files
@@ -83,30 +103,32 @@ export class IncludeGraph {
   }
 
   #node(entry: FileEntry, index: number): Node {
-    const key = `${index} ${entry.path}`
-    const cached = this.#nodes.get(key)
+    const cached = this.#nodes.get(index, entry.path)
     if (cached !== undefined) return cached
     const node: Node = {
       entry,
       index,
-      location: '',
+      namesFiles: false,
+      marksSystem: false,
+      location: undefined,
       placedIn: undefined,
       version: -1,
       scan: undefined,
-      resolutions: [],
+      resolutions: NONE,
       mark: -1,
     }
-    this.#nodes.set(key, node)
+    this.#nodes.set(index, entry.path, node)
     return node
   }
 
-  /** Returns a key that is equal for nodes with the same includes, whatever their paths. The entry must be fresh. */
-  location(given: IncludeNode): string {
+  /** The entry must be fresh. */
+  location(given: IncludeNode): Location {
     const node = given as Node // All nodes are made by `node`.
     const { folder, name } = node.entry
-    if (node.placedIn === undefined || node.placedIn !== folder.identity) {
+    if (node.location === undefined || node.placedIn !== folder.identity) {
       node.placedIn = folder.identity
-      node.location = `${node.index} ${folder.identity ?? folder.path}/${name}`
+      const place = `${node.index} ${folder.identity ?? folder.path}`
+      node.location = this.#locations.get(place, name) ?? this.#locations.set(place, name, { mark: -1 })
     }
     return node.location
   }
@@ -119,6 +141,8 @@ export class IncludeGraph {
     const includer = { folder: node.entry.folder.path, index: node.index, cwd }
     node.version = node.entry.version
     node.scan = scan
+    node.namesFiles = scan?.namesFiles === true && !isStandardHeader(node.entry.path)
+    node.marksSystem = scan?.marksSystem === true && !isSystemHeader(node.entry.path)
     const requests = scan?.requests.filter((request) => this.#isFollowed(request)) ?? []
     node.resolutions = requests.map((request) => this.#search(includer, request))
     return node
@@ -148,60 +172,92 @@ export class IncludeGraph {
    */
   precompiledFor(given: Resolution, family: CompilerFamily): readonly FileEntry[] {
     const search = given as Search
-    search.precompiled ??= [...search.absent, ...search.nodes.map(({ entry }) => entry)].flatMap(({ path }) =>
-      FAMILIES[family].precompiled.suffixes.map((suffix) => this.#files.entry(path + suffix)),
-    )
+    search.precompiled ??= [...search.absent, ...search.nodes.map(({ entry }) => entry)]
+      .filter(({ name }) => search.request.name.endsWith(name))
+      .flatMap(({ path }) => FAMILIES[family].precompiled.suffixes.map((suffix) => this.#files.entry(path + suffix)))
     return search.precompiled
   }
 
   #search(includer: Includer, request: IncludeRequest): Search {
-    const key = `${request.purpose} ${includerKey(includer, request.start)}\0${request.name}`
-    const cached = this.#searches.get(key)
+    const from = includerKey(includer, request.start)
+    const key = request.purpose === 'text' ? from : `presence ${from}`
+    const cached = this.#searches.get(key, request.name)
     if (cached !== undefined) return cached
     const search: Search = {
       includer,
       request,
-      absent: [],
-      nodes: [],
-      present: [],
+entered: NONE,
+      absent: NONE,
+      nodes: NONE,
+      present: NONE,
+      mayMove: request.start !== 'marker' && MAY_MOVE.test(request.name),
       blocked: undefined,
       assembled: request.start === 'assembler' && request.purpose === 'text',
       precompiled: undefined,
       epoch: -1,
       mark: -1,
     }
-    this.#searches.set(key, search)
+    this.#searches.set(key, request.name, search)
     return search
   }
 
-  #isValid({ absent, nodes, present, blocked }: Search, epoch: number): boolean {
-    for (const entry of absent) if (!isSkipped(this.#files.refresh(entry, epoch))) return false
+  #isValid({ entered, absent, nodes, present, blocked }: Search, epoch: number): boolean {
+    for (const entry of entered) if (this.#files.refresh(entry, epoch).state === 'absent') return false
+    for (const entry of absent) if (this.#files.refresh(entry, epoch).state !== 'absent') return false
     for (const { entry } of nodes) if (this.#files.refresh(entry, epoch).state !== 'file') return false
     for (const entry of present) if (this.#files.refresh(entry, epoch).state !== 'file') return false
     return blocked === undefined
   }
 
   #runSearch(search: Search, epoch: number): void {
-    search.absent = []
-    search.nodes = []
-    search.present = []
+    const entered: FileEntry[] = []
+    const absent: FileEntry[] = []
+    const nodes: Node[] = []
+    const present: FileEntry[] = []
     search.blocked = undefined
     search.precompiled = undefined
     const { includer, request } = search
     const { candidates, takesAll } = candidatesFor(this.#searchPath, includer, request.start, request.name)
+    const first = firstFolderOf(request.name)
     for (const { folder, name, index } of candidates) {
-      const entry = this.#files.lookup(joinedPath(folder, name), epoch)
+      // One absent `llvm` stands for hundreds of failed lookups of `llvm/…`.
+      const top = first !== undefined && name === request.name ? this.#lookup(folder, first, epoch) : undefined
+      const entry = top?.state === 'absent' ? top : this.#lookup(folder, name, epoch)
       if (isSkipped(entry)) {
-        search.absent.push(entry)
+        if (top !== undefined && top !== entry) entered.push(top)
+        absent.push(entry)
         continue
       }
-      if (entry.state === 'blocked' && request.start === 'marker') return // gcc just quotes no source line.
+      if (entry.state === 'blocked' && request.start === 'marker') break // gcc just quotes no source line.
       if (entry.state === 'blocked') search.blocked = entry
-      else if (request.purpose === 'text') search.nodes.push(this.#node(entry, index))
-      else search.present.push(entry)
-      if (!takesAll || search.blocked !== undefined) return
+      else if (request.purpose === 'text') nodes.push(this.#node(entry, index))
+      else present.push(entry)
+      if (!takesAll || search.blocked !== undefined) break
     }
+    search.entered = compact(entered)
+    search.absent = compact(absent)
+    search.nodes = compact(nodes)
+    search.present = compact(present)
   }
+
+  #lookup(folder: string, name: string, epoch: number): FileEntry {
+    const entry =
+      this.#entries.get(folder, name) ?? this.#entries.set(folder, name, this.#files.entry(joinedPath(folder, name)))
+    return this.#files.refresh(entry, epoch)
+  }
+}
+
+const MAY_MOVE = /^(?:\/(?!usr\/include\/)|[A-Za-z]:)/
+const NONE: readonly never[] = []
+
+/** The directory without which `name` leads nowhere. Unusual names have none: Windows resolves `..` without looking. */
+function firstFolderOf(name: string): string | undefined {
+  return name.includes('./') ? undefined : /^[\w+-]+(?=\/[\w+./-]{1,128}$)/.exec(name)?.[0]
+}
+
+/** `push` reserves room for 16 more elements, which a copy lacks. */
+function compact<T>(list: readonly T[]): readonly T[] {
+  return list.length === 0 ? NONE : list.slice()
 }
 
 /** A search skips a directory that has the header's name. */

@@ -29,7 +29,7 @@ export class IncludeScanner {
     this.#mark += 1
     const walk = new ClosureWalk({ files: this.#files, graph: this.#graph(request) }, request, this.#mark)
     walk.begin()
-    for (const path of request.told ?? []) walk.followReported(path)
+    if (request.told !== undefined) walk.followReported(request.told)
     this.#resolveComputed(walk, request)
     const assembled = request.assembled || walk.includesAssembly
     if (assembled && walk.texts().some((entry) => this.#assembly.mayCompose(entry))) walk.giveUp('assembler-include')

@@ -4,7 +4,7 @@ import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-fil
 import type { InputTree } from '../../../compiler/trees/input-tree.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
 import type { SearchPath } from '../includes/search-path.ts'
-import { FileRoutes } from './file-routes.ts'
+import { type FileRoute, FileRoutes } from './file-routes.ts'
 import { type FolderRoute, FolderRoutes, inside } from './folder-routes.ts'
 import { GatheredTree } from './gathered-tree.ts'
 
@@ -25,11 +25,17 @@ export interface TreeParts {
   readonly epoch: number
 }
 
-/** A tree and the files and directories it was derived from. The tree stays valid while these are unchanged. */
+/** The paths that a tree was derived from. It stays valid while these are unchanged. */
+export interface ExaminedPaths {
+  readonly files: readonly FileEntry[]
+  /** Failed lookups. */
+  readonly probed: readonly FileEntry[]
+  readonly folders: readonly Readonly<Folder>[]
+}
+
 export interface FoundTree {
   readonly tree: InputTree
-  readonly entries: readonly FileEntry[]
-  readonly folders: readonly Readonly<Folder>[]
+  readonly examined: ExaminedPaths
 }
 
 export interface ClosureTreesComponents {
@@ -66,9 +72,12 @@ export class ClosureTrees {
     for (const entry of closure.files) {
       const route = this.#files.route(entry, epoch)
       if (route === undefined) return undefined
-      entries.push(...route.entries)
-      for (const folder of route.folders) gathered.pass(folder)
-      for (const link of route.links) gathered.addLink(link)
+      for (let step: FileRoute | undefined = route; step !== undefined; step = step.next) {
+        entries.push(step.entry)
+        gathered.pass(step.folder)
+      }
+      for (let step: FileRoute | undefined = route; step?.link !== undefined; step = step.next)
+        gathered.addLink(step.link)
       gathered.addFile(route.file)
     }
     for (const folder of [cwd, ...outputs.map((path) => folderOf(absolutePath(cwd, path)))]) {
@@ -87,8 +96,11 @@ export class ClosureTrees {
       if (this.#mayBeShown(route.real, compiler)) gathered.addAbsent(route.real)
     }
     this.#addMissing(gathered, closure.missing, compiler, epoch)
-    entries.push(...closure.missing)
-    return { tree: gathered.done(), entries, folders: gathered.folders() }
+    // A copy has no spare capacity.
+    return {
+      tree: gathered.done(),
+      examined: { files: entries.slice(), probed: closure.missing, folders: gathered.folders() },
+    }
   }
 
   /** A file's path with symlinks resolved. */

@@ -7,18 +7,15 @@ import { type FolderRoute, type FolderRoutes, inside } from './folder-routes.ts'
 
 /** How a path resolves to a file. Immutable: it is replaced when the file or any step towards it changes. */
 export interface FileRoute {
-  /** The path itself and each symlink target in turn, ending with the real file. */
-  readonly entries: readonly FileEntry[]
-  /** The route to the directory of each entry. */
-  readonly folders: readonly FolderRoute[]
-  /** The chain of symlinks that leads to the file. */
-  readonly links: readonly TreeLink[]
+  readonly entry: FileEntry
+  /** The entry's version when the route was resolved. */
+  readonly version: number
+  /** The route to the entry's directory. */
+  readonly folder: FolderRoute
+  /** If the entry is a symlink: the symlink, and in `next` the route from its target. */
+  readonly link: TreeLink | undefined
+  readonly next: FileRoute | undefined
   readonly file: TreeFile
-}
-
-interface CachedRoute extends FileRoute {
-  /** The version of each entry when the route was resolved. */
-  readonly versions: readonly number[]
 }
 
 /** The number of symlinks that Linux follows. */
@@ -33,7 +30,7 @@ export interface FileRoutesComponents {
 export class FileRoutes {
   readonly #files: FileRoutesComponents['files']
   readonly #folders: FolderRoutes
-  readonly #cache = new WeakMap<FileEntry, CachedRoute>()
+  readonly #cache = new WeakMap<FileEntry, FileRoute>()
   /** Keyed by real path, so that all paths to one file share a `TreeFile`. */
   readonly #described = new AgingMap<string, TreeFile>(TREE_FILES_KNOWN_MAX / 2)
 
@@ -46,44 +43,31 @@ export class FileRoutes {
   route(entry: FileEntry, epoch: number): FileRoute | undefined {
     const cached = this.#cache.get(entry)
     if (cached !== undefined && this.#isValid(cached, epoch)) return cached
-    const found = this.#resolve(entry, epoch)
+    const found = this.#resolve(entry, epoch, LINKS_MAX)
     if (found !== undefined) this.#cache.set(entry, found)
     return found
   }
 
-  #isValid({ entries, versions, folders }: CachedRoute, epoch: number): boolean {
-    for (const [index, entry] of entries.entries()) {
-      if (this.#files.refresh(entry, epoch).version !== versions[index]) return false
-      if (this.#folders.routeTo(entry.folder, epoch) !== folders[index]) return false
-    }
-    return true
+  #isValid({ entry, version, folder, next }: FileRoute, epoch: number): boolean {
+    if (this.#files.refresh(entry, epoch).version !== version) return false
+    return this.#folders.routeTo(entry.folder, epoch) === folder && (next === undefined || this.#isValid(next, epoch))
   }
 
-  #resolve(from: FileEntry, epoch: number): CachedRoute | undefined {
-    const entries: FileEntry[] = []
-    const folders: FolderRoute[] = []
-    const links: TreeLink[] = []
-    let entry = from
-    while (entries.length <= LINKS_MAX) {
-      const content = this.#files.content(entry)
-      const { stat, path } = entry
-      if (content === undefined || stat === undefined) return undefined
-      const folder = this.#folders.routeTo(entry.folder, epoch)
-      if (folder.end !== 'folder') return undefined
-      entries.push(entry)
-      folders.push(folder)
-      const real = inside(folder.real, path.slice(path.lastIndexOf('/') + 1))
-      if (stat.link === undefined) {
-        const { digest, bytes } = content
-        const file = this.#describe({ path: real, digest, bytes, mtimeSeconds: Math.floor(stat.mtimeMs / 1000) })
-        const versions = entries.map(({ version }) => version)
-        // Copies are smaller, because `push` reserves room for 16 more elements.
-        return { folders: folders.slice(), links, file, entries: entries.slice(), versions }
-      }
-      links.push({ path: real, target: stat.link })
-      entry = this.#files.lookup(absolutePath(folder.real, stat.link), epoch)
+  #resolve(entry: FileEntry, epoch: number, linksLeft: number): FileRoute | undefined {
+    const content = this.#files.content(entry)
+    const { stat, name, version } = entry
+    if (content === undefined || stat === undefined || linksLeft < 0) return undefined
+    const folder = this.#folders.routeTo(entry.folder, epoch)
+    if (folder.end !== 'folder') return undefined
+    const real = inside(folder.real, name)
+    const path = real === entry.path ? entry.path : real // One string serves both.
+    if (stat.link === undefined) {
+      const { digest, bytes } = content
+      const file = this.#describe({ path, digest, bytes, mtimeSeconds: Math.floor(stat.mtimeMs / 1000) })
+      return { entry, version, folder, link: undefined, next: undefined, file }
     }
-    return undefined
+    const next = this.#resolve(this.#files.lookup(absolutePath(folder.real, stat.link), epoch), epoch, linksLeft - 1)
+    return next && { entry, version, folder, link: { path, target: stat.link }, next, file: next.file }
   }
 
   #describe(file: TreeFile): TreeFile {

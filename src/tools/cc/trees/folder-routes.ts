@@ -69,7 +69,10 @@ export class FolderRoutes {
     if (folder.path === '/' || folder.path === '') return ROOT
     const cached = this.#cache.get(folder)
     if (cached !== undefined && cached.epoch >= epoch) return cached.route
-    const route = this.#resolve(folder, epoch, linksLeft)
+    const route =
+      cached && this.#isPlainAsBefore(folder, cached.route, epoch, linksLeft)
+        ? cached.route
+        : this.#resolve(folder, epoch, linksLeft)
     if (cached === undefined) {
       this.#cache.set(folder, { route, epoch })
       return route
@@ -77,6 +80,14 @@ export class FolderRoutes {
     if (!isSameRoute(cached.route, route)) cached.route = route
     cached.epoch = epoch
     return cached.route
+  }
+
+  /** A shortcut for nearly all directories, which allocates nothing. */
+  #isPlainAsBefore(folder: Readonly<Folder>, route: FolderRoute, epoch: number, linksLeft: number): boolean {
+    if (folder.parent === undefined || route.end !== 'folder' || route.link !== undefined) return false
+    if (this.#follow(folder.parent, epoch, linksLeft) !== route.parent) return false
+    const { state } = this.#files.refreshFolder(folder, epoch)
+    return typeof state === 'object' && state.link === undefined
   }
 
   #resolve(folder: Readonly<Folder>, epoch: number, linksLeft: number): FolderRoute {

@@ -1,7 +1,5 @@
 import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
-import type { PathState } from '../../../base/path-states.ts'
-import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../../../compiler/calls/source-language.ts'
 import { FAMILIES } from '../../../compiler/families/families.ts'
@@ -12,6 +10,7 @@ import { ModuleInputs, STANDARD_HEADER_UNIT } from '../../../compiler/includes/m
 import { type PrecompiledSource, PrecompiledSources } from '../../../compiler/includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../../../compiler/includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../../../compiler/includes/saved-memory.ts'
+import { isUnchangedSince } from '../../../compiler/includes/settled.ts'
 import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
 import type { FileNaming } from '../../../compiler/movable.ts'
 import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
@@ -23,10 +22,11 @@ import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { type LinkClosure, LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-question.ts'
-import { ClosureTrees, type ClosureTreesComponents, type FoundTree } from './closure-tree.ts'
-import { foundPathStates } from './found-path-states.ts'
+import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths } from './closure-tree.ts'
 import { type Frontend, pathsAbove } from './frontend.ts'
+import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { RememberedTrees } from './remembered-trees.ts'
+import { type TreeAccessors, treeAccessors } from './tree-accessors.ts'
 
 export interface TreeBuilderComponents {
   readonly files: SyncFiles
@@ -35,6 +35,7 @@ export interface TreeBuilderComponents {
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
+  readonly reports?: IncludeReports | undefined
 }
 
 /** Lets several trees share one check of the file system. */
@@ -70,14 +71,6 @@ export type BuiltTree =
   | ({
       readonly kind: 'tree'
       readonly tree: InputTree
-      /** The content of `tree.files[index]`; undefined if it no longer matches its digest. */
-      bytes(index: number): Uint8Array | undefined
-      /** The paths that a compiler opens or tries. */
-      inputs(): InputPaths
-      /** The last observed state of every path that the tree was derived from. */
-      pathStates(): readonly PathState[]
-      /** The paths by which the compiler may open the files, including `..` and symlinks. */
-      readonly openedPaths?: () => readonly string[]
       /** Whether this build of the tree found a directory without that entry. It spares a `stat`, and is false if unsure. */
       lacked?(folder: string, name: string): boolean
       readonly decision?: TargetDecision | undefined
@@ -86,7 +79,8 @@ export type BuiltTree =
       readonly usesDate: boolean
       readonly usesTime: boolean
       readonly usesTimestamp: boolean
-    } & FileNaming)
+    } & FileNaming &
+      TreeAccessors)
   /** The inputs cannot be determined without running the preprocessor. */
   | { readonly kind: 'unfit'; readonly why: UnresolvedReason | 'link' }
 
@@ -107,11 +101,7 @@ export interface TreeMemory {
   forget(): void
 }
 
-/**
- * Builds input trees on the client. It caches this machine's files and notices when they change. Sharing the closures
- * of common headers would save only 1 % of the CPU: most of the time goes into `lstat`, without which edits would be
- * missed.
- */
+/** Builds input trees on the client. It caches this machine's files and notices when they change. */
 export function createTreeBuilder({ saved, ...components }: TreeBuilderComponents): TreeBuilder & TreeMemory {
   let trees = new RememberingTreeBuilder({ ...components, ...(saved && { saved }) })
   return {
@@ -135,6 +125,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #precompiled: PrecompiledInputs
   readonly #modules: ModuleInputs
   readonly #reportedIncludes: ReportedIncludes
+  readonly #reports: IncludeReports | undefined
   readonly #links: LinkClosures
   readonly #trees: ClosureTrees
   readonly #remembered: RememberedTrees<BuiltTree>
@@ -143,7 +134,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   #epoch = 0
   #epochBegan = Number.NEGATIVE_INFINITY
 
-  constructor({ files, clock, processes, mayBeShown, saved = NOTHING_SAVED }: TreeBuilderComponents) {
+  constructor({ files, clock, processes, mayBeShown, reports, saved = NOTHING_SAVED }: TreeBuilderComponents) {
     this.#files = files
     this.#clock = clock
     this.#view = new KnownFiles({ files, clock, saved: saved.files })
@@ -153,6 +144,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     this.#precompiledSources = new PrecompiledSources({ files: this.#view, disk: files })
     this.#modules = new ModuleInputs({ files: this.#view })
     this.#reportedIncludes = new ReportedIncludes({ processes })
+    this.#reports = reports
     this.#links = new LinkClosures({ files: this.#view, disk: files, processes, clock })
     this.#trees = new ClosureTrees({ files: this.#view, mayBeShown })
     this.#remembered = new RememberedTrees({ files: this.#view })
@@ -207,7 +199,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
     const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
     const ofDriver = [answer.decision?.digest, answer.decision?.gcc?.installation, ...answer.implicitInputs]
-    const key = [answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0')
+    const key = sha256([answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0'))
     const cached = this.#remembered.find(key, epoch)
     if (cached !== undefined) return cached
     return after(this.#precompiledInputs(invocation, context, epoch), (precompiled) => {
@@ -216,25 +208,42 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       return after(linked, (links) => {
         if (links === undefined) return unfit('link')
         const asked = { answer, precompiled, linked: links, told: undefined }
-        const finish = ({ built, found }: Found) => {
-          if (found !== undefined) this.#remembered.remember(key, found, built)
-          return built
-        }
-        const first = this.#find(invocation, context, asked, epoch)
+        const first =
+          this.#findAsReported(key, invocation, context, asked, epoch) ?? this.#find(invocation, context, asked, epoch)
         if (first.orphan !== undefined)
           return this.#learnSource(first.orphan, context).then((known) =>
             known ? this.build(invocation, context) : first.built,
           )
-        if (first.built.kind === 'tree' || first.built.why !== 'computed-include') return finish(first)
-        return this.#reportedIncludes
-          .find({ invocation, ...context, processes: context.frontend?.processes })
-          .then((told) => {
-            if (told === undefined) return first.built
-            this.#epoch += 1 // Files may have changed while the compiler read them.
-            return finish(this.#find(invocation, context, { ...asked, told }, this.#epoch))
-          })
+        const needsCompiler = first.built.kind === 'unfit' && first.built.why === 'computed-include'
+        return needsCompiler ? this.#askCompiler(key, invocation, context, asked) : this.#remember(key, first)
       })
     })
+  }
+
+  #remember(key: string, { built, examined }: Found): BuiltTree {
+    if (examined !== undefined) this.#remembered.remember(key, examined, built)
+    return built
+  }
+
+  /** Uses the compiler's earlier answer, if that leads to the very files that the compiler read then. */
+  #findAsReported(key: string, invocation: CompileInvocation, context: TreeContext, asked: Asked, epoch: number) {
+    const report = this.#reports?.get(key)
+    if (report === undefined) return undefined
+    const found = this.#find(invocation, context, { ...asked, told: report.paths }, epoch)
+    return found.built.kind === 'tree' && reportDigest(found.built.tree) === report.digest ? found : undefined
+  }
+
+  async #askCompiler(key: string, invocation: CompileInvocation, context: TreeContext, asked: Asked) {
+    const began = this.#clock.wallTime()
+    const told = await this.#reportedIncludes.find({ invocation, ...context, processes: context.frontend?.processes })
+    if (told === undefined) return unfit('computed-include')
+    this.#epoch += 1 // Files may have changed while the compiler read them. Its answer is then not kept.
+    const found = this.#find(invocation, context, { ...asked, told }, this.#epoch)
+    const { built, examined, reported = [] } = found
+    if (built.kind === 'unfit' || !examined?.files.every(({ stat }) => stat && isUnchangedSince(stat, began)))
+      return built
+    this.#reports?.set(key, { paths: reported, digest: reportDigest(built.tree) })
+    return this.#remember(key, found)
   }
 
   async #learnSource(precompiled: FileEntry, { sourceOfPrecompiled }: TreeContext): Promise<boolean> {
@@ -309,22 +318,16 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const gcc = decision?.gcc?.installation
     const found = this.#trees.tree({ closure: all, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch })
     if (found === undefined) return { built: unfit('unreadable') }
-    const { tree, folders } = found
-    const files = found.entries.filter(({ state }) => state === 'file')
+    const { tree } = found
+    const { files, probed, folders } = found.examined
     if (identifiesFilesByInode && filesAmong(files) < tree.files.length) return { built: unfit('several-names') }
     const { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem, absoluteLookups } = closure
     const uses = { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem, absoluteLookups, decision }
-    const bytes = (index: number) => this.#bytes(tree, index)
-    const from = { entries: [...found.entries, ...notThere, ...linked.absentLinkers], folders }
+    const examined = { files, probed: probed.concat(notThere, linked.absentLinkers), folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
-    const pathStates = () => foundPathStates({ ...from, folders: [...folders, ...searched] })
-    const inputs = () => {
-      const read = new Set(files)
-      return { files, probed: from.entries.filter((entry) => !read.has(entry)) }
-    }
-    const openedPaths = () => included.files.map(({ path }) => path)
-    const built = { kind: 'tree', tree, bytes, inputs, pathStates, openedPaths, ...uses } as const
-    return closure.listsFolder ? { built } : { built, found: from }
+    const accessors = treeAccessors(this.#files, { tree, examined, searched, included: included.files })
+    const built = { kind: 'tree', tree, ...accessors, ...uses } as const
+    return closure.listsFolder ? { built } : { built, examined, reported: included.reported }
   }
 
   /** Adds optional inputs that are read rather than included, such as profiles and ignore lists. */
@@ -337,13 +340,6 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       ? closure.unresolved
       : 'unreadable'
     return { ...closure, unresolved, files: [...closure.files, ...there], missing: [...closure.missing, ...rest] }
-  }
-
-  #bytes({ files }: InputTree, index: number): Uint8Array | undefined {
-    const file = files[index]
-    if (file === undefined) return undefined
-    const bytes = this.#files.read(file.path, file.bytes)
-    return bytes !== undefined && sha256(bytes) === file.digest ? bytes : undefined
   }
 }
 
@@ -360,7 +356,8 @@ interface Asked {
 interface Found {
   readonly built: BuiltTree
   /** What the tree was derived from; undefined if it cannot be cached. */
-  readonly found?: Omit<FoundTree, 'tree'>
+  readonly examined?: ExaminedPaths
+  readonly reported?: IncludeClosure['reported']
   /** A precompiled header whose source is needed. */
   readonly orphan?: FileEntry | undefined
 }
@@ -372,6 +369,7 @@ function after<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>):
 
 /** The number of distinct files among the entries, counting hard links once. */
 function filesAmong(entries: readonly FileEntry[]): number {
+  if (new Set(entries.map(({ stat }) => stat?.ino)).size === entries.length) return entries.length
   return new Set(entries.map(({ stat }) => `${stat?.dev}:${stat?.ino}`)).size
 }
 

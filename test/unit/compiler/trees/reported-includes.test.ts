@@ -20,7 +20,7 @@ describe('an include that only the preprocessor can resolve', () => {
     const { tree } = await bench.tree('-c', 'a.c', '-Iinc', '-DX', '-o', 'a.o')
     const paths = tree.files.map(({ path }) => path).sort()
     assert.deepEqual(paths, ['/usr/include/deep/x.h', '/usr/include/deep/y.h', '/ws/a.c'])
-    assert.ok(tree.absent.includes('/ws/inc/deep/x.h'), JSON.stringify(tree.absent))
+    assert.ok(tree.absent.includes('/ws/inc/deep'), JSON.stringify(tree.absent))
     const asked = bench.questions.filter((argv) => argv.includes('-M')).map((argv) => argv.slice(1).join(' '))
     assert.deepEqual(asked, ['-Iinc -DX -M -MT told -x c a.c'])
   })

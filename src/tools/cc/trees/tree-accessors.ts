@@ -1,0 +1,47 @@
+import { sha256 } from '../../../base/digest.ts'
+import type { PathState } from '../../../base/path-states.ts'
+import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import type { Folder } from '../../../compiler/includes/folder-cache.ts'
+import type { FileEntry } from '../../../compiler/includes/known-files.ts'
+import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { FoundTree } from './closure-tree.ts'
+import { foundPathStates } from './found-path-states.ts'
+
+/** What can be asked about a built tree. */
+export interface TreeAccessors {
+  /** The content of `tree.files[index]`; undefined if it no longer matches its digest. */
+  bytes(index: number): Uint8Array | undefined
+  /** The paths that a compiler opens or tries. */
+  inputs(): InputPaths
+  /** The last observed state of every path that the tree was derived from. */
+  pathStates(): readonly PathState[]
+  /** The paths by which the compiler may open the files, including `..` and symlinks. */
+  readonly openedPaths?: () => readonly string[]
+}
+
+interface TreeAccessorsInit extends FoundTree {
+  /** The source and its headers. */
+  readonly included: readonly FileEntry[]
+  /** All candidates for the search path. */
+  readonly searched: readonly Readonly<Folder>[]
+}
+
+/** Thousands of trees stay in memory, so these functions are made where they can capture nothing else. */
+export function treeAccessors(disk: SyncFiles, init: TreeAccessorsInit): TreeAccessors {
+  const { tree, examined, searched } = init
+  const opened = isEqual(init.included, examined.files) ? examined.files : init.included.slice()
+  return {
+    bytes(index) {
+      const file = tree.files[index]
+      const bytes = file && disk.read(file.path, file.bytes)
+      return bytes !== undefined && sha256(bytes) === file?.digest ? bytes : undefined
+    },
+    inputs: () => examined,
+    pathStates: () => foundPathStates({ ...examined, folders: [...examined.folders, ...searched] }),
+    openedPaths: () => opened.map(({ path }) => path),
+  }
+}
+
+function isEqual(a: readonly FileEntry[], b: readonly FileEntry[]): boolean {
+  return a.length === b.length && a.every((entry, index) => entry === b[index])
+}
