@@ -9,6 +9,8 @@ const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.
 const BUILDER = 'scripts/build-copy.ts'
 /** Started by src/cache/remote/s3-bucket.ts. */
 const S3_THREAD = 'src/cache/remote/s3/s3-thread.ts'
+/** Started by src/compiler/includes/large-scans.ts. */
+const SCAN_THREAD = 'src/compiler/includes/scan-thread.ts'
 
 /**
  * Bundles each program to `NAME.js` in `folder`. What `hg` loads late goes to `pieces/`: `hg peers` does not read libp2p. The
@@ -17,7 +19,7 @@ const S3_THREAD = 'src/cache/remote/s3/s3-thread.ts'
  */
 export async function bundlePrograms(packageFolder: string, folder: string): Promise<boolean> {
   const bundled = Promise.all(
-    [...PROGRAMS, BUILDER, S3_THREAD].map((program) => bundle(packageFolder, program, folder)),
+    [...PROGRAMS, BUILDER, S3_THREAD, SCAN_THREAD].map((program) => bundle(packageFolder, program, folder)),
   )
   const fits = await bundled.then(
     () => true,

@@ -89,6 +89,7 @@ const STATE = new Set([
 
 function isState(name: string): boolean {
   return (
-    STATE.has(name) || /^(identity(-\w+)?\.key|(history|includes|outputs|recipes|result-folders|sources)\.sqlite.*)$/.test(name)
+    STATE.has(name) ||
+    /^(identity(-\w+)?\.key|(history|includes|outputs|recipes|result-folders|sources)\.sqlite.*)$/.test(name)
   )
 }

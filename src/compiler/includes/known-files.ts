@@ -5,9 +5,10 @@ import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX, INCLUDE_SCANS_MAX } from '..
 import type { DirectiveScan } from './directive-scan.ts'
 import { type Folder, FolderCache } from './folder-cache.ts'
 import { folderOf } from './header-name.ts'
+import { LARGE_SCAN_MIN_BYTES, type ScanLarge } from './large-scans.ts'
 import type { SavedFile } from './saved-memory.ts'
 import { scanDirectives } from './scan-directives.ts'
-import { isLargeSettled, isSettled } from './settled.ts'
+import { FINE_GRANULE_MS, isLargeSettled, isSettled } from './settled.ts'
 import { type FileStat, isSameFile, type SyncFiles } from './sync-files.ts'
 
 /** The digest and size of a file when it was read. */
@@ -58,6 +59,7 @@ export interface KnownFilesComponents {
   readonly clock: Clock
   /** Entries saved before the last restart, by path. Each is valid while the file's `stat` is unchanged. */
   readonly saved?: ReadonlyMap<string, SavedFile>
+  readonly scanLarge?: ScanLarge | undefined
 }
 
 /**
@@ -73,8 +75,12 @@ export class KnownFiles {
   readonly #saved: Map<string, SavedFile>
   #reads = 0
   readonly #scans = new AgingMap<Sha256Hex, DirectiveScan>(INCLUDE_SCANS_MAX / 2)
+  readonly #scanLarge: ScanLarge | undefined
+  /** `failed` leaves the next scan to the main thread, so that a file that keeps changing holds nobody up. */
+  readonly #largeScans = new WeakMap<Entry, Promise<void> | 'failed'>()
 
-  constructor({ files, clock, saved }: KnownFilesComponents) {
+  constructor({ files, clock, saved, scanLarge }: KnownFilesComponents) {
+    this.#scanLarge = scanLarge
     this.#saved = new Map(saved)
     this.#files = files
     this.#clock = clock
@@ -166,6 +172,34 @@ export class KnownFiles {
     return entry.scan
   }
 
+  /** If `scan` would take long, does its work in another thread and returns what to wait for. */
+  pendingScan(given: FileEntry): Promise<void> | undefined {
+    const entry = given as Entry
+    const { stat } = entry
+    if (entry.scan !== undefined || stat === undefined || stat.size < LARGE_SCAN_MIN_BYTES) return undefined
+    const content = this.#cachedContent(entry)
+    if (this.#scanLarge === undefined || (content && this.#scans.get(content.digest))) return undefined
+    const pending = this.#largeScans.get(entry) ?? this.#readLarge(entry, stat, this.#scanLarge)
+    if (pending === 'failed') return undefined
+    this.#largeScans.set(entry, pending)
+    return pending
+  }
+
+  async #readLarge(entry: Entry, stat: FileStat, scanLarge: ScanLarge): Promise<void> {
+    // A source that was just generated would have to be read twice.
+    if (!isLargeSettled(stat, this.#clock.wallTime())) await this.#clock.sleep(2 * FINE_GRANULE_MS)
+    const begun = this.#clock.wallTime()
+    const scanned = await scanLarge(entry.path)
+    const now = this.#files.stat(entry.path)
+    if (scanned === undefined || entry.stat !== stat || typeof now !== 'object' || !isSameFile(stat, now)) {
+      this.#largeScans.set(entry, 'failed')
+      return
+    }
+    const { digest, bytes, scan } = scanned
+    this.#scans.set(digest, scan)
+    this.#record(entry, { digest, bytes }, scan, begun)
+  }
+
   /** Reads a file, returning undefined unless it still matches the cached digest. */
   bytes(entry: FileEntry): Uint8Array | undefined {
     const bytes = this.#files.read(entry.path, INCLUDE_FILE_MAX_BYTES)
@@ -209,11 +243,22 @@ export class KnownFiles {
       change(entry, 'blocked', undefined)
       return
     }
-    const before = entry.content?.digest
     const digest = sha256(bytes)
-    entry.content = { digest, bytes: bytes.length }
-    entry.scan = aim === 'scan' ? this.#scanOf(digest, bytes) : undefined
-    if (before !== undefined && before !== digest) entry.version += 1
+    this.#record(
+      entry,
+      { digest, bytes: bytes.length },
+      aim === 'scan' ? this.#scanOf(digest, bytes) : undefined,
+      begun,
+    )
+  }
+
+  /** Records the outcome of a read that began at the wall time `begun`. */
+  #record(entry: Entry, content: FileContent, scan: DirectiveScan | undefined, begun: number): void {
+    const before = entry.content?.digest
+    entry.content = content
+    entry.scan = scan
+    if (scan !== undefined) this.#largeScans.delete(entry)
+    if (before !== undefined && before !== content.digest) entry.version += 1
     const stat = this.#isUnchanged(entry) ? entry.stat : undefined
     entry.settled = stat !== undefined && (isSettled(stat, begun) || isLargeSettled(stat, begun))
     if (entry.settled) this.#reads += 1

@@ -31,4 +31,4 @@ export function isUnchangedSince({ ctimeMs }: { readonly ctimeMs: number }, time
 /** Smaller files take less than a millisecond to hash. */
 const LARGE_BYTES = 1024 * 1024
 /** A few kernel ticks; the kernel stamps files with the time of the last tick. */
-const FINE_GRANULE_MS = 50
+export const FINE_GRANULE_MS = 50

@@ -32,6 +32,8 @@ export class ClosureWalk {
   readonly #found: FileEntry[] = []
   readonly #texts: FileEntry[] = []
   readonly #missing: FileEntry[] = []
+  /** Files at which a lookup needed a directory. They get no mark, because they may be headers too. */
+  readonly #nonFolders = new Set<FileEntry>()
   readonly #precompiled: FileEntry[] = []
   readonly #stack: IncludeNode[] = []
   readonly #reported: string[] = []
@@ -51,6 +53,7 @@ export class ClosureWalk {
   #unresolved: UnresolvedReason | undefined
   #orphan: FileEntry | undefined
   #blocked: FileEntry | undefined
+  #pending: Promise<void> | undefined
   #listsFolder = false
   #usesDate = false
   #usesTime = false
@@ -169,12 +172,13 @@ export class ClosureWalk {
   done(): IncludeClosure {
     return {
       files: this.#found,
-      missing: this.#missing,
+      missing: [...this.#missing, ...this.#nonFolders],
       absoluteLookups: [...this.#absoluteLookups].sort(),
       reported: this.#reported,
       unresolved: this.#unresolved,
       precompiled: this.#precompiled,
       blocked: this.#blocked,
+      pending: this.#pending,
       orphan: this.#orphan,
       listsFolder: this.#listsFolder,
       usesDate: this.#usesDate,
@@ -244,6 +248,11 @@ export class ClosureWalk {
       const location = this.#graph.location(node)
       if (location.mark === this.#mark) continue
       location.mark = this.#mark
+      this.#pending = this.#files.pendingScan(node.entry)
+      if (this.#pending !== undefined) {
+        this.giveUp('unreadable')
+        continue
+      }
       const { scan, resolutions, entry, index, namesFiles, marksSystem } = this.#graph.open(node, cwd)
       if (scan === undefined) {
         this.giveUp('unreadable')
@@ -277,6 +286,7 @@ export class ClosureWalk {
   #take(resolution: Resolution): void {
     resolution.mark = this.#mark
     for (const entry of resolution.absent) this.#addMissing(entry)
+    for (const entry of resolution.entered) if (entry.state !== 'folder') this.#nonFolders.add(entry)
     if (this.#missing.length > INCLUDE_CLOSURE_MISSING_MAX) this.giveUp('too-many-files')
     for (const entry of resolution.present) this.#addFound(entry)
     for (const node of resolution.nodes) this.#enter(node)

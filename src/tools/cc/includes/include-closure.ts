@@ -63,7 +63,7 @@ export type UnresolvedReason =
 export interface IncludeClosure {
   /** The source comes first. Paths are as the compiler opens them, so callers must preserve symlinks and `..`. */
   readonly files: readonly FileEntry[]
-  /** Failed lookups: paths that are absent or are directories. An absent directory stands for all paths in it. */
+  /** Failed lookups: paths that are absent or of the wrong kind. An absent directory stands for all paths in it. */
   readonly missing: readonly FileEntry[]
   /** Which of the headers that sources name by absolute paths exist. Such a name does not move with its directory. */
   readonly absoluteLookups: readonly string[]
@@ -76,6 +76,8 @@ export interface IncludeClosure {
   readonly blocked?: FileEntry | undefined
   /** A precompiled header that left the closure unresolved because its source is not known. */
   readonly orphan?: FileEntry | undefined
+  /** The scan of a large file, which left the closure unresolved. Ask again when it has ended. */
+  readonly pending?: Promise<void> | undefined
   /** Whether the closure depends on the listing of a directory, which `files` and `missing` do not cover. */
   readonly listsFolder?: boolean
   readonly usesDate: boolean

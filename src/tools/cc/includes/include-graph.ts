@@ -26,6 +26,8 @@ export interface IncludeNode {
 export interface Resolution {
   readonly request: IncludeRequest
   readonly absent: readonly FileEntry[]
+  /** What exists under the name's first component but lacks the rest. It need not be a directory. */
+  readonly entered: readonly FileEntry[]
   /** The source files found, whose includes must be followed. */
   readonly nodes: readonly IncludeNode[]
   /** The files found of which only the bytes or the existence matter. */
@@ -58,7 +60,6 @@ interface Node extends IncludeNode {
 
 interface Search extends Resolution {
   readonly includer: Includer
-  /** The first directories of the name in which the rest of it was not found. */
   entered: readonly FileEntry[]
   absent: readonly FileEntry[]
   nodes: readonly Node[]
@@ -186,7 +187,7 @@ export class IncludeGraph {
     const search: Search = {
       includer,
       request,
-entered: NONE,
+      entered: NONE,
       absent: NONE,
       nodes: NONE,
       present: NONE,

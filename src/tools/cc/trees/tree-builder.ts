@@ -6,6 +6,7 @@ import { FAMILIES } from '../../../compiler/families/families.ts'
 import type { TargetDecision } from '../../../compiler/includes/default-search-path.ts'
 import { absolutePath } from '../../../compiler/includes/header-name.ts'
 import { type FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { ScanLarge } from '../../../compiler/includes/large-scans.ts'
 import { ModuleInputs, STANDARD_HEADER_UNIT } from '../../../compiler/includes/module-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../../../compiler/includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../../../compiler/includes/reported-includes.ts'
@@ -22,7 +23,7 @@ import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { type LinkClosure, LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-question.ts'
-import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths } from './closure-tree.ts'
+import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths, filesAmong } from './closure-tree.ts'
 import { type Frontend, pathsAbove } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { RememberedTrees } from './remembered-trees.ts'
@@ -35,6 +36,7 @@ export interface TreeBuilderComponents {
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
+  readonly scanLarge?: ScanLarge | undefined
   readonly reports?: IncludeReports | undefined
 }
 
@@ -134,10 +136,18 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   #epoch = 0
   #epochBegan = Number.NEGATIVE_INFINITY
 
-  constructor({ files, clock, processes, mayBeShown, reports, saved = NOTHING_SAVED }: TreeBuilderComponents) {
+  constructor({
+    files,
+    clock,
+    processes,
+    mayBeShown,
+    reports,
+    scanLarge,
+    saved = NOTHING_SAVED,
+  }: TreeBuilderComponents) {
     this.#files = files
     this.#clock = clock
-    this.#view = new KnownFiles({ files, clock, saved: saved.files })
+    this.#view = new KnownFiles({ files, clock, scanLarge, saved: saved.files })
     this.#searchPaths = new SearchPaths({ files: this.#view, disk: files, processes, clock, saved: saved.answers })
     this.#scanner = new IncludeScanner({ files: this.#view })
     this.#precompiled = new PrecompiledInputs({ clock, files: this.#view, processes })
@@ -210,6 +220,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
         const asked = { answer, precompiled, linked: links, told: undefined }
         const first =
           this.#findAsReported(key, invocation, context, asked, epoch) ?? this.#find(invocation, context, asked, epoch)
+        if (first.pending !== undefined) return first.pending.then(() => this.build(invocation, context))
         if (first.orphan !== undefined)
           return this.#learnSource(first.orphan, context).then((known) =>
             known ? this.build(invocation, context) : first.built,
@@ -230,6 +241,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const report = this.#reports?.get(key)
     if (report === undefined) return undefined
     const found = this.#find(invocation, context, { ...asked, told: report.paths }, epoch)
+    if (found.pending !== undefined) return found
     return found.built.kind === 'tree' && reportDigest(found.built.tree) === report.digest ? found : undefined
   }
 
@@ -239,6 +251,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     if (told === undefined) return unfit('computed-include')
     this.#epoch += 1 // Files may have changed while the compiler read them. Its answer is then not kept.
     const found = this.#find(invocation, context, { ...asked, told }, this.#epoch)
+    if (found.pending !== undefined) return found.pending.then(() => this.build(invocation, context))
     const { built, examined, reported = [] } = found
     if (built.kind === 'unfit' || !examined?.files.every(({ stat }) => stat && isUnchangedSince(stat, began)))
       return built
@@ -306,7 +319,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       epoch,
     )
     if (closure.blocked !== undefined) onBlocked?.(closure.blocked.path)
-    if (closure.unresolved !== undefined) return { built: unfit(closure.unresolved), orphan: closure.orphan }
+    if (closure.unresolved !== undefined)
+      return { built: unfit(closure.unresolved), orphan: closure.orphan, pending: closure.pending }
     // Outside C++, `import` and `module` are ordinary names. `@import` needs `-fmodules`, which stays local.
     if (closure.usesModules && LANGUAGES[language].cxx && modules === undefined) return { built: unfit('modules') }
     // A call with modules does not link.
@@ -358,6 +372,7 @@ interface Found {
   /** What the tree was derived from; undefined if it cannot be cached. */
   readonly examined?: ExaminedPaths
   readonly reported?: IncludeClosure['reported']
+  readonly pending?: IncludeClosure['pending']
   /** A precompiled header whose source is needed. */
   readonly orphan?: FileEntry | undefined
 }
@@ -365,12 +380,6 @@ interface Found {
 /** Like `then`, but synchronous if the value is not a promise. */
 function after<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
   return value instanceof Promise ? value.then(next) : next(value)
-}
-
-/** The number of distinct files among the entries, counting hard links once. */
-function filesAmong(entries: readonly FileEntry[]): number {
-  if (new Set(entries.map(({ stat }) => stat?.ino)).size === entries.length) return entries.length
-  return new Set(entries.map(({ stat }) => `${stat?.dev}:${stat?.ino}`)).size
 }
 
 const NOTHING_LINKED: LinkClosure = { files: [], missing: [], absentLinkers: [] }

@@ -19,6 +19,7 @@ export interface TreesOnWindowsComponents extends Omit<TreeBuilderComponents, 'm
 export function treesOnWindows({
   files,
   processes,
+  scanLarge,
   drives = '',
   ...rest
 }: TreesOnWindowsComponents): TreeBuilder & TreeMemory {
@@ -26,6 +27,7 @@ export function treesOnWindows({
     ...rest,
     files: filesAmongDrives(files),
     processes: processesAmongDrives(processes),
+    scanLarge: scanLarge && ((path) => scanLarge(fromDrives(path) ?? '')),
     mayBeShown: () => false,
   })
   return {

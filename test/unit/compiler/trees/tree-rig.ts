@@ -67,7 +67,11 @@ export function treeBench(files: Readonly<Record<string, string>>): TreeBench {
 }
 
 /** A builder as after a restart of its node, over files that are there. */
-export function treeBenchOver(memory: MemoryFiles, saved: SavedMemory = NOTHING_SAVED, more: Partial<TreeBuilderComponents> = {}): TreeBench {
+export function treeBenchOver(
+  memory: MemoryFiles,
+  saved: SavedMemory = NOTHING_SAVED,
+  more: Partial<TreeBuilderComponents> = {},
+): TreeBench {
   const world: TreeBench['world'] = {
     cwd: CWD,
     env: new Map(),
@@ -92,7 +96,7 @@ export function treeBenchOver(memory: MemoryFiles, saved: SavedMemory = NOTHING_
     processes,
     mayBeShown: (...asked) => world.mayBeShown(...asked),
     saved,
-...more,
+    ...more,
   })
   const build = async (...args: readonly string[]) => {
     const invocation = compileOf(args, world.cwd, world.family)
