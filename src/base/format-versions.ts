@@ -33,6 +33,7 @@ export const FORMAT_VERSIONS = {
   'probed-linkers': 1,
   // SQLite's `user_version`, which is the number of migrations.
   'history.sqlite': 2,
+  'includes.sqlite': 1,
   'recipes.sqlite': 1,
   'sources.sqlite': 1,
   'result-folders.sqlite': 1,
