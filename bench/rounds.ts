@@ -48,7 +48,7 @@ export function recordOf<K extends string, V>(names: readonly K[], make: (name: 
   return record as Record<K, V>
 }
 
-function rotated<T>(values: readonly T[], by: number): readonly T[] {
+export function rotated<T>(values: readonly T[], by: number): readonly T[] {
   const start = values.length === 0 ? 0 : by % values.length
   return [...values.slice(start), ...values.slice(0, start)]
 }

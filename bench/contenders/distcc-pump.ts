@@ -9,7 +9,7 @@ export const PUMP_REPAIR = join(import.meta.dirname, 'pump-repair')
 /** Sends sources and headers, so that the workers preprocess too. */
 export const distccPump: Contender = {
   name: 'distcc pump',
-  packages: { 'distcc-pump': 'distcc-pump' },
+  packages: { 'distcc-pump': 'distcc-pump', '/usr/share/doc/liblzo2-2': 'liblzo2-2' },
   version: ['distcc', '--version'],
   settings: [
     'as distcc, with `,cpp,lzo` behind each host (pump mode requires `lzo`) and the build wrapped in `distcc-pump`, whose include server starts and ends with it',

@@ -11,6 +11,7 @@ import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from './main-sui
 import { memory } from './memory.ts'
 import { noPeers } from './no-peers.ts'
 import { oneAddress } from './one-address.ts'
+import { REPLAYED_SUITES } from './replayed.ts'
 import { RUST_SUITES } from './rust.ts'
 import { scaling } from './scaling.ts'
 import { sending } from './sending.ts'
@@ -49,6 +50,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   storage,
   clangTidy,
   ...RUST_SUITES,
+  ...REPLAYED_SUITES,
 ]
 
 /** All suites, in the order of the document. */

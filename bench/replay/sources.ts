@@ -1,0 +1,51 @@
+import { hash } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { mustRun } from '../../test/lab/command.ts'
+import { configuredProject, type LargeProjectName } from '../workloads/large-projects.ts'
+
+export interface Source {
+  /** Its path in the project. */
+  readonly name: string
+  readonly file: string
+  /** The options of its own build, quoted for a shell. */
+  readonly flags: string
+  /** Its position in that build. */
+  readonly order: number
+  /** All files that gcc reads for it. */
+  readonly inputs: readonly string[]
+  readonly sourceBytes: number
+  readonly inputBytes: number
+}
+
+/** A project's C++ sources in a fixed random order, so that a small sample is part of every larger one. */
+export async function* sampledSources(project: LargeProjectName, count: number): AsyncIterable<Source> {
+  const { tree, build, commands } = await configuredProject(project)
+  const byName = new Map(commands.map((entry, order) => [relative(tree, entry.file), { ...entry, order }]))
+  const sample = [...byName]
+    .filter(([name]) => name.endsWith('.cpp') && !name.startsWith('..'))
+    .sort(([one], [other]) => drawn(one) - drawn(other))
+    .slice(0, count)
+  mkdirSync(join(build, 'inputs'), { recursive: true })
+  const sizes = new Map<string, number>()
+  for (const [name, { command, file, order }] of sample) {
+    const flags = command.replace(/^\S+ | -o \S+ -c \S+$/g, '')
+    const inputs = await listedInputs(`g++ ${flags} ${file}`, join(build, 'inputs', hash('sha1', name)))
+    for (const input of inputs) if (!sizes.has(input)) sizes.set(input, statSync(input).size)
+    const inputBytes = inputs.reduce((sum, input) => sum + (sizes.get(input) ?? 0), 0)
+    yield { name, file, flags, order, inputs, inputBytes, sourceBytes: statSync(file).size }
+  }
+}
+
+/** A number from 0 to 1 that depends only on `text`. */
+export function drawn(text: string): number {
+  return hash('sha1', text, 'buffer').readUInt32BE() / 2 ** 32
+}
+
+async function listedInputs(command: string, kept: string): Promise<readonly string[]> {
+  if (!existsSync(kept)) {
+    await mustRun(['sh', '-c', `${command} -M -MF ${kept}.${process.pid}`])
+    renameSync(`${kept}.${process.pid}`, kept)
+  }
+  return [...new Set(readFileSync(kept, 'utf8').match(/\/\S+/g))]
+}
