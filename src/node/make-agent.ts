@@ -9,6 +9,7 @@ import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PrecompiledHeaders } from '../cache/precompiled-headers.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import { localFiles } from '../compiler/calls/local-files.ts'
+import { scansInThreads } from '../compiler/includes/large-scans.ts'
 import type { SyncFiles } from '../compiler/includes/sync-files.ts'
 import { scratchParent } from '../compiler/toolchain/scratch-folder.ts'
 import type { PeerId } from '../protocols/mesh.ts'
@@ -55,6 +56,7 @@ import { DriverDecisions } from '../tools/cc/toolchain/driver-decisions.ts'
 import { ImplicitOptions } from '../tools/cc/toolchain/implicit-options.ts'
 import { LinkedCompiles } from '../tools/cc/toolchain/linked-compiles.ts'
 import { NativeTuning } from '../tools/cc/toolchain/native-tuning.ts'
+import { StoredIncludeReports } from '../tools/cc/trees/include-reports.ts'
 import { readMemory, ScanCacheSaver } from '../tools/cc/trees/scan-cache-saver.ts'
 import { mayBeShown } from '../tools/cc/trees/shown-folders.ts'
 import { createTreeBuilder } from '../tools/cc/trees/tree-builder.ts'
@@ -127,7 +129,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const { compilers, files, answers } = parts
   const memoryFile = { file: join(stateDirectory, 'files.json'), version }
   const saved = readMemory(memoryFile)
-  const seen = { clock, files, processes: compilers.processes, saved }
+  const reports = new StoredIncludeReports({ log }, { stateDirectory })
+  stops.add(() => reports.close())
+  const seen = { clock, files, processes: compilers.processes, saved, reports, scanLarge: scansInThreads() }
   const isWindows = process.platform === 'win32'
   const trees = isWindows
     ? treesOnWindows({ ...seen, drives: process.env['HG_DRIVES'] })
