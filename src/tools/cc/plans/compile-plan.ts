@@ -35,7 +35,10 @@ export async function planCompile(
   const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
   // A build writes a compile's inputs before it calls the compiler, so any check since then has seen them.
   const isWholeCall = call.launcher !== undefined && call.localLimit === undefined
-  const tree = await compile.scan({ after: isWholeCall ? call.began.now : call.guess?.scannedAfter })
+  const tree = await compile.scan({
+    after: isWholeCall ? call.began.now : call.guess?.scannedAfter,
+    timeSlice: call.launcher?.timeSlice,
+  })
   if (tree === undefined && hasOtherView(components, call)) {
     return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
   }

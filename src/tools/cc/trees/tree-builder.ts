@@ -46,6 +46,8 @@ export interface Look {
   epoch?: number
   /** The latest check will do if it began after this time on the monotonic clock. */
   readonly after?: number | undefined
+  /** Precedes the scan. Otherwise all calls that have waited for one answer of the compiler would scan without a pause. */
+  readonly timeSlice?: (() => Promise<void>) | undefined
 }
 
 /** The context of a compile, apart from its command line. */
@@ -191,7 +193,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       env,
       epoch,
     })
-    const built = after(found, (answer) => this.#build(invocation, context, answer, epoch))
+    const built = after(found, (answer) =>
+      after(look?.timeSlice?.(), () => this.#build(invocation, context, answer, epoch)),
+    )
     const lacked = (folder: string, name: string) => this.#view.lacked(folder, name, epoch)
     return after(built, (tree) => (tree.kind === 'tree' ? { ...tree, lacked } : tree))
   }
