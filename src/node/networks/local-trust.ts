@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/log.ts'
 import { machineId } from '../../base/machine-id.ts'
+import { SETTINGS_LINK } from '../../base/settings-folder.ts'
 import { ownerOf } from '../settings/state-owner.ts'
 import { NetworkTrust, type NetworkTrustInit } from './network-trust.ts'
 import { systemNetworks } from './system-networks.ts'
@@ -14,7 +15,7 @@ export function localTrust(
 ): NetworkTrust {
   const own = trustFile(log, stateDirectory)
   // A fallback directory, as under `sudo -E`, links to the user's. It is new after each boot, which is no first start.
-  const replaced = join(stateDirectory, 'settings')
+  const replaced = join(stateDirectory, SETTINGS_LINK)
   const owner = ownerOf(replaced)
   const inherited = () => (owner !== undefined && owner === machineId() ? trustFile(log, replaced).load() : undefined)
   const store = { ...own, load: () => own.load() ?? inherited() }

@@ -14,14 +14,14 @@ import type { Crate } from './crate.ts'
 import { findCrate, outputPaths } from './crate.ts'
 import { crateComparison } from './crate-comparison.ts'
 import type { CrateKey } from './crate-key.ts'
-import { findKey } from './crate-key.ts'
+import { findKey, namesOf } from './crate-key.ts'
 import { deliveredForm, messageFormat, watchInputs } from './crate-result.ts'
 import { compileCrate } from './local-run.ts'
 import { quietCommand } from './notices.ts'
 import { RemoteCrate } from './remote-crate.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { parseRustcCommand } from './rustc-command.ts'
-import { inheritedSecret } from './secrets.ts'
+import { hasSecretCfg, inheritedSecret } from './secrets.ts'
 
 /** A rough first estimate. The size of a crate is not known before it is compiled. */
 const COST: CostSample = { cpuMs: 2_000, bytes: 1, compiles: 1 }
@@ -56,20 +56,21 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
   const { call, command, toolchain, origins } = crate
   const { args, cwd } = call.hello
   const size = { source: inFolder(cwd, command.outputs[0]), bytes: 1, prior: COST }
-  const localReason = whyLocal(crate)
+  const localReason = whyLocal(crate) ?? (hasSecretCfg(components, crate) ? 'private-variable' : undefined)
   const remote = new RemoteCrate(components, crate, looked)
   const format = messageFormat(command)
   return {
     kind: 'action',
     subject: subjectOf(command.source, 'rustc'),
     isCompile: true,
+    runsResults: true,
     action: {
       command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs },
       inputs: undefined,
       outputs: [],
       // The first one shows that a compile succeeded, and rustc writes the dependency file even if it fails.
       localOutputs: outputPaths(command).toReversed(),
-      origins,
+      origins: [...origins, ...namesOf(crate, looked.inputs, 'file')],
       size,
       identity: looked,
     },
@@ -118,5 +119,5 @@ function untouchedCrate({ hello }: Call, obstacle: Obstacle): Untouched {
   const isCompile = obstacle.reason !== 'not-a-compile'
   const source = hello.args.find((arg) => arg.endsWith('.rs'))
   const subject = isCompile && source !== undefined ? subjectOf(source, 'rustc') : hello.tool
-  return { kind: 'untouched', subject, isCompile, ...obstacle, light: source === undefined }
+  return { kind: 'untouched', subject, isCompile, runsResults: isCompile, ...obstacle, light: source === undefined }
 }
