@@ -1,12 +1,12 @@
-import { AgingMap } from '../../../base/aging-map.ts'
-import { INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
 import { purposeAt } from '../../../compiler/includes/directive-line.ts'
 import type { ClockMacro } from '../../../compiler/includes/directive-scan.ts'
+import { ownString } from '../../../compiler/includes/header-name.ts'
 import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
 import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
 import { isWord } from '../../../compiler/includes/source-text.ts'
 import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
 import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
+import { FileFacts } from './file-facts.ts'
 
 /** How one file refers to a macro. */
 interface Mentions {
@@ -22,11 +22,12 @@ interface Mentions {
  * that every source includes, although only one source uses it.
  */
 export class ClockMacros {
-  readonly #files: Pick<KnownFiles, 'content' | 'bytes'>
-  readonly #cache = new AgingMap<string, Mentions>(INCLUDE_SCANS_MAX / 2)
+  readonly #mentions: FileFacts<Mentions>
 
-  constructor({ files }: { readonly files: Pick<KnownFiles, 'content' | 'bytes'> }) {
-    this.#files = files
+  constructor({ files }: { readonly files: Pick<KnownFiles, 'scan' | 'bytes'> }) {
+    this.#mentions = new FileFacts({ files }, (bytes, macro) =>
+      mergeMentions(readingsWithoutComments(bytes).map((text) => mentionsIn(text, macro))),
+    )
   }
 
   /**
@@ -52,7 +53,7 @@ export class ClockMacros {
       if (given.isUsed || macros.size > MACRO_ALIASES_MAX) return true
       const pieces = new Set(given.pieces)
       for (const text of texts) {
-        const mentions = this.#mentions(text, macro)
+        const mentions = this.#mentions.of(text, macro) ?? USED
         if (mentions.isUsed) return true
         for (const each of mentions.macros) macros.add(each)
         for (const each of mentions.pieces) pieces.add(each)
@@ -60,18 +61,6 @@ export class ClockMacros {
       if (isMadeOf(macro, pieces)) return true
     }
     return false
-  }
-
-  #mentions(entry: FileEntry, macro: string): Mentions {
-    const digest = this.#files.content(entry)?.digest
-    const key = `${digest} ${macro}`
-    const cached = this.#cache.get(key)
-    if (cached !== undefined) return cached
-    const bytes = this.#files.bytes(entry)
-    if (digest === undefined || bytes === undefined) return USED
-    const mentions = mergeMentions(readingsWithoutComments(bytes).map((text) => mentionsIn(text, macro)))
-    this.#cache.set(key, mentions)
-    return mentions
   }
 }
 
@@ -101,7 +90,9 @@ function mentionsIn(text: string, name: string): Mentions {
     if (purpose !== 'named') macros.add(purpose.macro)
   }
   const pieces = piecesIn(text, name)
-  return macros.size + pieces.length === 0 ? NONE : { isUsed: false, macros: [...macros], pieces }
+  return macros.size + pieces.length === 0
+    ? NONE
+    : { isUsed: false, macros: [...macros].map(ownString), pieces: pieces.map(ownString) }
 }
 
 /** Returns the identifiers that are substrings of `name`. The pattern quickly skips those with other letters. */

@@ -4,9 +4,16 @@ import { INCLUDE_DEFINITIONS_MAX } from '../../../base/limits.ts'
 import type { ComputedRequest, IncludeRequest, SearchStart } from '../../../compiler/includes/directive-scan.ts'
 import { decodeName } from '../../../compiler/includes/header-name.ts'
 import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
-import { readingsOf } from '../../../compiler/includes/source-text.ts'
 import type { HeaderName } from '../../../compiler/includes/text-scanner.ts'
-import { type Definition, type Definitions, definitionFromOption, scanDefinitions } from './scan-definitions.ts'
+import { FileFacts } from './file-facts.ts'
+import {
+  type Definition,
+  type Definitions,
+  definedHashes,
+  definitionFromOption,
+  macroHash,
+  scanDefinitions,
+} from './scan-definitions.ts'
 import { probeCalls } from './scan-probe-calls.ts'
 
 /** `from` is the directory to search first, if the macro is called in a different file than the one defining it. */
@@ -24,24 +31,21 @@ export interface ComputedNames {
 /** Reserved names, and unreserved ones that compilers predefine anyway and that can occur in `<linux/x.h>`. */
 const PREDEFINED = /^(?:_[_A-Z].*|linux|unix|i386|arm|sparc|sun|vax|mips)$/
 
-/** What is cached per file content: either all its definitions, or names that do not occur in it. */
-type CachedDefinitions = Definitions | Set<string>
-
 /** Limit on identifiers in a header name, since all files are searched for each one. Boost has eight. */
 const IDENTIFIERS_MAX = 32
-
-/** Searching a file for a name that it lacks was measured at a quarter of the cost of collecting its definitions. */
-const NAME_SEARCHES_MAX = 4
 
 /** Resolves `#include NAME` from the macro definitions in an include closure, caching them per file content. */
 export class ComputedIncludes {
   readonly #files: KnownFiles
-  readonly #cache = new AgingMap<Sha256Hex, CachedDefinitions>(INCLUDE_DEFINITIONS_MAX / 2)
-  /** The arguments of macros that wrap `__has_include`, by content digest and macro name. */
-  readonly #probes = new AgingMap<string, readonly HeaderName[]>(INCLUDE_DEFINITIONS_MAX / 2)
+  readonly #cache = new AgingMap<Sha256Hex, Definitions>(INCLUDE_DEFINITIONS_MAX / 2)
+  readonly #defined: FileFacts<readonly number[]>
+  /** The arguments of macros that wrap `__has_include`. */
+  readonly #probes: FileFacts<readonly HeaderName[]>
 
   constructor({ files }: { readonly files: KnownFiles }) {
     this.#files = files
+    this.#defined = new FileFacts({ files }, definedHashes)
+    this.#probes = new FileFacts({ files }, probeCalls)
   }
 
   /** Returns everything that `request` may expand to, given the `-D` values in `options` and the files in `entries`. */
@@ -82,7 +86,7 @@ export class ComputedIncludes {
   ): ComputedNames {
     const requests: FoundRequest[] = []
     for (const entry of entries) {
-      const calls = this.#callsIn(macro, entry)
+      const calls = this.#probes.of(entry, macro)
       // With `__has_include_next`, the search depends on where the calling file was found.
       if (calls === undefined || (calls.length > 0 && directive !== 'include')) return UNRESOLVED
       for (const { start, name: latin1 } of calls) {
@@ -94,18 +98,6 @@ export class ComputedIncludes {
     return { requests, unresolved: false }
   }
 
-  #callsIn(macro: string, entry: FileEntry): readonly HeaderName[] | undefined {
-    const digest = this.#files.content(entry)?.digest
-    if (digest === undefined) return undefined
-    const key = `${digest} ${macro}`
-    const cached = this.#probes.get(key)
-    if (cached !== undefined) return cached
-    const bytes = this.#files.bytes(entry)
-    const calls = bytes && probeCalls(bytes, macro)
-    if (calls !== undefined) this.#probes.set(key, calls)
-    return calls
-  }
-
   /** Returns undefined if a file has changed, is unreadable or is too complex to scan. */
   #definitions(
     macro: string,
@@ -113,7 +105,9 @@ export class ComputedIncludes {
     entries: readonly FileEntry[],
   ): readonly Definition[] | undefined {
     const found = given.flatMap(([name, definition]) => (name === macro ? definition : []))
+    const hash = macroHash(macro)
     for (const entry of entries) {
+      if (this.#defined.of(entry)?.includes(hash) === false) continue
       const inFile = this.#inFile(macro, entry)
       if (inFile === undefined) return undefined
       found.push(...inFile)
@@ -125,15 +119,9 @@ export class ComputedIncludes {
     const digest = this.#files.content(entry)?.digest
     if (digest === undefined) return undefined
     const cached = this.#cache.get(digest)
-    if (cached !== undefined && !(cached instanceof Set)) return cached.get(macro) ?? NOT_DEFINED
-    if (cached?.has(macro)) return NOT_DEFINED
+    if (cached !== undefined) return cached.get(macro) ?? NOT_DEFINED
     const bytes = this.#files.bytes(entry)
     if (bytes === undefined) return undefined
-    const lacking = cached ?? new Set<string>()
-    if (lacking.size < NAME_SEARCHES_MAX && !readingsOf(bytes).some((text) => text.includes(macro))) {
-      this.#cache.set(digest, lacking.add(macro))
-      return NOT_DEFINED
-    }
     const definitions = scanDefinitions(bytes)
     if (definitions === undefined) return undefined
     this.#cache.set(digest, definitions)

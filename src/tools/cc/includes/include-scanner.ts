@@ -1,10 +1,11 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { INCLUDE_COMPUTED_ROUNDS_MAX, INCLUDE_GRAPH_FILES_MAX, INCLUDE_GRAPHS_MAX } from '../../../base/limits.ts'
 import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
-import { AssemblyTexts } from './assembly-texts.ts'
+import { mayHideInclusion } from './assembly-texts.ts'
 import { ClockMacros } from './clock-macros.ts'
 import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
 import { ComputedIncludes } from './computed-includes.ts'
+import { FileFacts } from './file-facts.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph } from './include-graph.ts'
 
@@ -12,7 +13,7 @@ import { IncludeGraph } from './include-graph.ts'
 export class IncludeScanner {
   readonly #files: KnownFiles
   readonly #computed: ComputedIncludes
-  readonly #assembly: AssemblyTexts
+  readonly #hidesInclusion: FileFacts<boolean>
   readonly #clocks: ClockMacros
   readonly #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
   #mark = 0
@@ -20,11 +21,11 @@ export class IncludeScanner {
   constructor({ files }: { readonly files: KnownFiles }) {
     this.#files = files
     this.#computed = new ComputedIncludes({ files })
-    this.#assembly = new AssemblyTexts({ files })
+    this.#hidesInclusion = new FileFacts({ files }, mayHideInclusion)
     this.#clocks = new ClockMacros({ files })
   }
 
-  /** Takes about 0.1 ms for 250 cached files, plus 2 µs for each file not yet checked in this epoch. */
+  /** Most of its time goes into the `stat` of each file that has not been checked in this epoch. */
   closure(request: ClosureRequest): IncludeClosure {
     this.#mark += 1
     const walk = new ClosureWalk({ files: this.#files, graph: this.#graph(request) }, request, this.#mark)
@@ -32,7 +33,8 @@ export class IncludeScanner {
     if (request.told !== undefined) walk.followReported(request.told)
     this.#resolveComputed(walk, request)
     const assembled = request.assembled || walk.includesAssembly
-    if (assembled && walk.texts().some((entry) => this.#assembly.mayCompose(entry))) walk.giveUp('assembler-include')
+    if (assembled && walk.texts().some((entry) => this.#hidesInclusion.of(entry) ?? true))
+      walk.giveUp('assembler-include')
     return this.#withClocks(walk, request)
   }
 

@@ -1,6 +1,8 @@
+import { crc32 } from 'node:zlib'
 import { visitDirectives } from '../../../compiler/includes/directive-lines.ts'
 import { ownString } from '../../../compiler/includes/header-name.ts'
 import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
+import { readingsOf } from '../../../compiler/includes/source-text.ts'
 import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
 import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
 
@@ -19,21 +21,42 @@ export type Definitions = ReadonlyMap<string, readonly Definition[]>
 /** Returns all definitions in `bytes`, ignoring `#if`, or undefined if the file exceeds the scanner's limits. */
 export function scanDefinitions(bytes: Uint8Array): Definitions | undefined {
   const found = new Map<string, Definition[]>()
+  const isComplete = visitDefinitions(readingsWithoutComments(bytes), (name, scanner, end) => {
+    const definition = definitionFrom(scanner.restOfLine(end, VALUE_MAX_LENGTH))
+    const existing = found.get(name)
+    if (existing === undefined) found.set(ownString(name), [definition])
+    else existing.push(definition)
+  })
+  return isComplete ? found : undefined
+}
+
+/** The `macroHash` of each macro that `bytes` may define, which takes far less time and memory than the definitions. */
+export function definedHashes(bytes: Uint8Array): readonly number[] | undefined {
+  const hashes = new Set<number>()
+  return visitDefinitions(readingsOf(bytes), (name) => hashes.add(macroHash(name))) ? [...hashes] : undefined
+}
+
+/** Small enough for V8 to store unboxed. */
+export function macroHash(name: string): number {
+  return crc32(name) >>> 2
+}
+
+/** Returns false if the text exceeds the scanner's limits. */
+function visitDefinitions(
+  readings: readonly string[],
+  visit: (name: string, scanner: TextScanner, end: number) => void,
+): boolean {
   const findings = new ScanFindings()
-  for (const text of readingsWithoutComments(bytes)) {
+  for (const text of readings) {
     const scanner = new TextScanner(text, findings)
     visitDirectives(scanner, (word) => {
       if (!text.startsWith('define', word)) return
       const at = scanner.skipGap(word + 'define'.length)
       const name = scanner.wordAt(at)
-      if (name === '' || at === word + 'define'.length) return
-      const definition = definitionFrom(scanner.restOfLine(at + name.length, VALUE_MAX_LENGTH))
-      const existing = found.get(name)
-      if (existing === undefined) found.set(ownString(name), [definition])
-      else existing.push(definition)
+      if (name !== '' && at > word + 'define'.length) visit(name, scanner, at + name.length)
     })
   }
-  return findings.opaque === undefined ? found : undefined
+  return findings.opaque === undefined
 }
 
 /** Parses the value of `-D`: `NAME`, `NAME=value` or `NAME(x)=value`. */
