@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { mustRun } from '../lab/command.ts'
 import { copyTree, debianSource } from '../lan/builds/debian-source.ts'
 import { ClosureCheck, type ClosureVerdict } from './check-closure.ts'
+import { checkLargeProject, LARGE_PROJECTS } from './large-projects.ts'
 import { hasSources, type RecordedCall, recordCompiles } from './record-compiles.ts'
 
 /** A project whose every compile is looked at. */
@@ -71,6 +72,14 @@ const BUILD_MAX_MS = 3_000_000
 /** Compilers asked at once. */
 const LANES = 2
 
+const OPTIONS = {
+  in: { type: 'string' },
+  sources: { type: 'string', default: 'Infinity' },
+  sample: { type: 'string', default: '0' },
+  seed: { type: 'string', default: '1' },
+  cheapest: { type: 'boolean', default: false },
+} as const
+
 interface Tally {
   compiles: number
   readonly unfit: Map<string, number>
@@ -85,15 +94,21 @@ interface Tally {
 
 /** Sweeps the projects named on the command line, or all (`--in FOLDER` keeps what was built for the next time), and prints a row of a table for each. Ends with 1 if a closure lacks a file. */
 async function main(): Promise<number> {
-  const { values, positionals } = parseArgs({ allowPositionals: true, options: { in: { type: 'string' } } })
-  const names = positionals.length > 0 ? positionals : Object.keys(PROJECTS)
-  console.log('| project | as | compiles | fit | unfit, why | files read / in trees | factor | cold ms | warm ms |')
-  console.log('|---|---|---|---|---|---|---|---|---|')
+  const { values, positionals } = parseArgs({ allowPositionals: true, options: OPTIONS })
+  const known = [...LARGE_PROJECTS, ...Object.keys(PROJECTS)]
+  const names = new Set(positionals.length > 0 ? positionals : known)
   let failed = false
+  for (const name of LARGE_PROJECTS) {
+    const init = { ...values, sources: Number(values.sources), sample: Number(values.sample) }
+    if (names.delete(name) && !(await checkLargeProject(name, init))) failed = true
+  }
+  if (names.size > 0) {
+    console.log('| project | as | compiles | fit | unfit, why | files read / in trees | factor | cold ms | warm ms |')
+    console.log('|---|---|---|---|---|---|---|---|---|')
+  }
   for (const name of names) {
     const project = PROJECTS[name]
-    if (project === undefined)
-      throw new Error(`no project is called ${name}; there are ${Object.keys(PROJECTS).join(', ')}`)
+    if (project === undefined) throw new Error(`no project is called ${name}; there are ${known.join(', ')}`)
     failed = (await sweepProject(name, project, values.in)) || failed
   }
   return failed ? 1 : 0
