@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { settingsFolder } from './state-directory.ts'
+import { settingsFolder } from '../../base/settings-folder.ts'
 
 export function configFile(stateDirectory: string): string {
   return join(settingsFolder(stateDirectory), 'config.toml')

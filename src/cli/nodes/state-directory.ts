@@ -58,8 +58,6 @@ export function makeStateDirectory(stateDirectory: string): void {
   }
 }
 
-export { settingsFolder } from '../../base/settings-folder.ts'
-
 /** Whether this is a fallback state directory in /tmp, which may be backed by memory. */
 export function isInTmp(stateDirectory: string): boolean {
   return dirname(stateDirectory) === dirname(privateFolder(undefined))

@@ -1,5 +1,4 @@
 import { dirname } from 'node:path'
-import { isBelow } from '../../base/is-below.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import { systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
@@ -7,7 +6,6 @@ import { buildScriptFiles } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
 import type { DepInfo } from './dep-info.ts'
 import type { Dependencies } from './dependencies.ts'
-import type { Access } from './observation.ts'
 import type { RustcCommand } from './rustc-command.ts'
 
 /** The files whose privacy a crate inherits. Dependency files speak for the crates that this node has not compiled. */
@@ -21,16 +19,6 @@ export async function crateOrigins(
   const listings = [...depFiles, ...ofScript.filter((path) => path.endsWith('.d'))]
   const infos = await Promise.all(listings.map((path) => depInfos.of(path)))
   return [...files, ...ofScript, ...infos.flatMap((info) => (info ? oneSourcePerFolder(hello.cwd, info) : []))]
-}
-
-/** The files that a compile has opened. Crates do not count: rustc also opens those that it then rejects. */
-export function openedFiles(
-  { outDir, dependencyFolders }: RustcCommand,
-  accesses: readonly Access[],
-): readonly string[] {
-  const opened = new Set(accesses.flatMap(({ kind, found, path }) => (kind === 'o' && found === 'f' ? path : [])))
-  const ofCrates = [outDir, ...dependencyFolders]
-  return [...opened].filter((path) => !path.startsWith('/proc/') && !ofCrates.some((folder) => isBelow(path, folder)))
 }
 
 /** Every crate above a dependency asks for the same. */

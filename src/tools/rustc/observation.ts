@@ -13,7 +13,7 @@ import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'
 import { isOfKernel } from './crate-key.ts'
 import { stemOf } from './dependencies.ts'
-import type { Obstacle } from './rustc-command.ts'
+import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { isLinkerName } from './rustc-command.ts'
 
 /**
@@ -86,6 +86,16 @@ export function observedInputs(
   const isTimed = (access: Access) => access.found === 'f' || access.kind === 'o' || asked.has(access)
   const timed = asked.size > 0 ? ofMacros.filter((access) => isTimed(access) && !isKnown(access.path)) : []
   return [...inputs, ...macroVariables(crate, log), ...timed.map(({ path }) => `times:${path}` as const)]
+}
+
+/** The files that a compile has opened. Crates do not count: rustc also opens those that it then rejects. */
+export function openedFiles(
+  { outDir, dependencyFolders }: RustcCommand,
+  accesses: readonly Access[],
+): readonly string[] {
+  const opened = new Set(accesses.flatMap(({ kind, found, path }) => (kind === 'o' && found === 'f' ? path : [])))
+  const ofCrates = [outDir, ...dependencyFolders]
+  return [...opened].filter((path) => !path.startsWith('/proc/') && !ofCrates.some((folder) => isBelow(path, folder)))
 }
 
 export function macroVariables(crate: Crate, log: readonly Access[]): readonly CrateInput[] {
