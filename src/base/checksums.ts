@@ -12,7 +12,10 @@ export interface Checksums {
 /** Up to this size (0.6 ms), hashing at once is quicker than waiting for another thread. */
 export const HASH_NOW_MAX_BYTES = 1024 * 1024
 
-/** Computes both checksums, those of large data in another thread. `bytes` must not change meanwhile. Never rejects. */
+/**
+ * Computes both checksums. Large data is hashed in another thread, and only once, so `bytes` must never change again.
+ * Never rejects.
+ */
 export async function checksums(bytes: Uint8Array): Promise<Checksums> {
   // A process may be denied another thread.
   const computed = bytes.length > HASH_NOW_MAX_BYTES ? await thread.hash(bytes).catch(() => undefined) : undefined
@@ -40,13 +43,17 @@ parentPort.on('message', ({ length, isFirst }) => {
  */
 class HashThread {
   #started: { readonly worker: Worker; readonly window: Uint8Array } | undefined
+  readonly #known = new WeakMap<Uint8Array, Promise<Checksums | undefined>>()
   #last: Promise<unknown> = Promise.resolve()
 
   hash(bytes: Uint8Array): Promise<Checksums | undefined> {
+    const known = this.#known.get(bytes)
+    if (known !== undefined) return known
     const hashed = this.#last.then(() => this.#hash(bytes))
     this.#last = hashed.catch(() => {
       this.#started = undefined // The thread has ended.
     })
+    this.#known.set(bytes, hashed)
     return hashed
   }
 

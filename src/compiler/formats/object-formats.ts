@@ -26,12 +26,12 @@ export function symbolNames(object: Uint8Array): readonly Buffer[] {
 
 /**
  * The digest by which two compiles' outputs are compared. It takes the timestamp of a COFF object for zero, because
- * clang writes the current second there when it targets MSVC.
+ * clang writes the current second there when it targets MSVC. `plainDigest` saves hashing any other format.
  */
-export function objectDigest(object: Uint8Array): Sha256Hex {
+export function objectDigest(object: Uint8Array, plainDigest?: Sha256Hex): Sha256Hex {
   const at = formatOf(asBuffer(object))?.timestampAt
   const hasTimestamp = at !== undefined && objectState(object) === 'complete'
-  return sha256(hasTimestamp ? Buffer.from(object).fill(0, at, at + 4) : object)
+  return hasTimestamp ? sha256(Buffer.from(object).fill(0, at, at + 4)) : (plainDigest ?? sha256(object))
 }
 
 /**

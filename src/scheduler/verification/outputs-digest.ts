@@ -3,10 +3,14 @@ import { objectDigest } from '../../compiler/formats/object-formats.ts'
 import type { Comparison } from '../execution/action.ts'
 
 /** A digest of the outputs whose bytes are promised to be equal on every machine. */
-export function outputsDigest(comparison: Comparison, { outputs }: Pick<CompileResult, 'outputs'>): string {
+export function outputsDigest(
+  comparison: Comparison,
+  { outputs }: Pick<CompileResult, 'outputs'>,
+  known?: CompileResult['digests'],
+): string {
   const digests = comparison.outputs.map((name) => {
     const bytes = outputs.get(name)
-    return bytes === undefined ? 'absent' : objectDigest(bytes)
+    return bytes === undefined ? 'absent' : objectDigest(bytes, known?.get(name))
   })
   return digests.join(' ')
 }

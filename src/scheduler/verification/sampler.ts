@@ -1,5 +1,6 @@
 import { messageOf } from '../../base/errors.ts'
 import { pause } from '../../base/repeat.ts'
+import { withLargeDigests } from '../../cache/large-outputs.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { hasOtherView } from '../calls/call.ts'
@@ -45,7 +46,7 @@ export class Sampler {
         this.#check?.abort(BUILD_BEGAN)
         const outcome = await remote.execute(job, signal)
         // The answer to a speculative compile comes by again, with the job that takes it over.
-        if (outcome.kind === 'answered' && job.policy.priority !== 'speculative') this.#observe(job, outcome)
+        if (outcome.kind === 'answered' && job.policy.priority !== 'speculative') await this.#observe(job, outcome)
         return outcome
       },
     }
@@ -57,7 +58,7 @@ export class Sampler {
     await this.#loop
   }
 
-  #observe({ action, call, comparison }: Job, { place, produced }: Answered): void {
+  async #observe({ action, call, comparison }: Job, { place, produced }: Answered): Promise<void> {
     const { clock, ledger, self, isAlike } = this.#components
     if (place.at !== 'peer' || place.peer === self || produced.alternative !== undefined) return
     const now = clock.now()
@@ -71,7 +72,8 @@ export class Sampler {
     const isRepeatable = options.peer === undefined && !options.verify && !hasOtherView(this.#components, call)
     if (isComparable && isRepeatable && this.#samples.wants(place.peer, costMs, now)) {
       const worker = { id: place.peer, name: place.name }
-      const digest = outputsDigest(comparison, produced.result)
+      const hashed = await withLargeDigests(produced.result)
+      const digest = outputsDigest(comparison, produced.result, hashed?.digests)
       this.#samples.add({ worker, isAlike: isAlike(worker.id), hello, began, key, costMs, digest })
     }
     this.#loop ??= this.#run().finally(() => (this.#loop = undefined))
