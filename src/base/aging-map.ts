@@ -1,13 +1,18 @@
 /**
  * An approximate LRU map that holds at least the `youngMax` most recently used entries, and at most twice as many. It
- * is cheaper than an exact LRU list because an entry moves once per generation instead of once per use.
+ * is cheaper than an exact LRU list because an entry moves once per generation instead of once per use. With
+ * `weigh`, the limits are on the entries' total weight instead of their number.
  */
 export class AgingMap<K, V> {
   readonly #youngMax: number
+  readonly #weigh: ((value: V) => number) | undefined
+  /** Includes entries that have been deleted or replaced since. */
+  #youngWeight = 0
   #young = new Map<K, V>()
   #old = new Map<K, V>()
 
-  constructor(youngMax: number) {
+  constructor(youngMax: number, weigh?: (value: V) => number) {
+    this.#weigh = weigh
     this.#youngMax = youngMax
   }
 
@@ -20,10 +25,12 @@ export class AgingMap<K, V> {
   }
 
   set(key: K, value: V): void {
-    if (this.#young.size >= this.#youngMax && !this.#young.has(key)) {
+    if ((this.#weigh ? this.#youngWeight : this.#young.size) >= this.#youngMax && !this.#young.has(key)) {
       this.#old = this.#young
       this.#young = new Map()
+      this.#youngWeight = 0
     }
+    this.#youngWeight += this.#weigh?.(value) ?? 0
     this.#young.set(key, value)
   }
 

@@ -411,8 +411,8 @@ export const SEARCH_PATHS_MAX = 256
 export const SEARCH_ANSWERS_MAX = 4_000
 /** Files cached in their input tree form: all of INCLUDE_PATHS_MAX except the absent paths. */
 export const TREE_FILES_KNOWN_MAX = 50_000
-/** Whole input trees cached, about 40 KiB each: 300 files and 1,500 absent paths. */
-export const TREES_REMEMBERED_MAX = 1_000
+/** Whole input trees cached. One of LLVM takes about 20 KiB, and half of this is sure to be kept. */
+export const TREES_REMEMBERED_MAX_BYTES = 80 * MIB
 /** With this much memory, more than small boards have, a node trades some of it for faster builds. */
 export const BUFFERS_AS_HEAP_MEMORY_MIN_BYTES = 6 * 1024 * MIB
 /** Results held in memory until the node is idle: enough for the longest configure scripts or a source directory. */

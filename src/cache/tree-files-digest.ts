@@ -38,6 +38,7 @@ function digestFiles(files: readonly TreeFile[], times: TimesCounted, root: stri
 /** Values memoized per file. */
 interface FileRecord {
   readonly file: TreeFile
+  readonly root: string | undefined
   /** The file's path as hashed. */
   readonly name: string
   /** The leading bits of the content digest, which are equal for twins and faster to sort by than a string. */
@@ -51,20 +52,22 @@ interface FileRecord {
 }
 
 const RECORDS = new WeakMap<TreeFile, FileRecord>()
-/** Records of files under a project root. */
+/** Records for the project root that was last asked for. */
 const RECORDS_BELOW = new WeakMap<TreeFile, FileRecord>()
 /** The hex digits that a number can hold exactly. */
 const ORDER_DIGITS = 12
 
 function recordOf(file: TreeFile, root: string | undefined): FileRecord {
-  const below = root === undefined ? undefined : belowRoot(file.path, root)
-  const records = below === undefined ? RECORDS : RECORDS_BELOW
-  const name = below === undefined ? file.path : `\0${below}` // No path contains a NUL.
+  const records = root === undefined ? RECORDS : RECORDS_BELOW
   const cached = records.get(file)
+  if (cached !== undefined && cached.root === root) return cached
+  const below = root === undefined ? undefined : belowRoot(file.path, root)
+  const name = below === undefined ? file.path : `\0${below}` // No path contains a NUL.
   if (cached?.name === name) return cached
   const content = file.madeBy ?? file.digest
   const record: FileRecord = {
     file,
+    root,
     name,
     order: Number.parseInt(content.slice(0, ORDER_DIGITS), 16),
     digest: digestOf(`${content}${name}`),

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
-import type { InputTree } from '../../compiler/trees/input-tree.ts'
+import type { InputTree, TreeFile } from '../../compiler/trees/input-tree.ts'
 import { Lineage } from './lineage.ts'
 import type { MarkerFiles } from './marker.ts'
 import { namedFolders, namedInputs } from './named-paths.ts'
@@ -46,8 +46,10 @@ export class CallInputs {
   /** A tree has all inputs of its command, with their symlinks resolved. */
   addCommand(args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
     if (tree !== undefined && this.#isNew(tree.files)) {
-      this.#lineage.addFolders([...tree.files, ...tree.links].map(({ path }) => dirname(nativePath(path))))
-      const paths = tree.files.flatMap(({ path }) => (HEADER.test(path) ? [] : resolve(nativePath(path))))
+      const files = tree.files.map(factsOf)
+      this.#lineage.addFolders(files.map(({ folder }) => folder))
+      this.#lineage.addFolders(tree.links.map(({ path }) => dirname(nativePath(path))))
+      const paths = files.map(({ possibleOutput }) => possibleOutput).filter((path) => path !== undefined)
       this.#inherit(paths.filter((path) => this.#isNew(path)))
     }
     if (!this.#isNew(args)) return
@@ -72,6 +74,24 @@ export class CallInputs {
   #isNew(input: unknown): boolean {
     return this.#seen.size < this.#seen.add(input).size
   }
+}
+
+interface FileFacts {
+  readonly folder: string
+  /** Its path, unless it is a header. */
+  readonly possibleOutput: string | undefined
+}
+
+/** Memoized by identity, since the trees of a build share nearly all their files. */
+const FACTS = new WeakMap<TreeFile, FileFacts>()
+
+function factsOf(file: TreeFile): FileFacts {
+  const known = FACTS.get(file)
+  if (known !== undefined) return known
+  const path = nativePath(file.path)
+  const facts = { folder: dirname(path), possibleOutput: HEADER.test(file.path) ? undefined : resolve(path) }
+  FACTS.set(file, facts)
+  return facts
 }
 
 /** Input trees spell a Windows path as `/C:/code/x.c`. */

@@ -1,5 +1,5 @@
 import { AgingMap } from '../../../base/aging-map.ts'
-import { TREES_REMEMBERED_MAX } from '../../../base/limits.ts'
+import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits.ts'
 import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
 import type { ExaminedPaths } from './closure-tree.ts'
 
@@ -16,7 +16,7 @@ interface CacheEntry<T> {
  */
 export class RememberedTrees<T> {
   readonly #files: Pick<KnownFiles, 'refresh' | 'refreshFolder'>
-  readonly #cache = new AgingMap<string, CacheEntry<T>>(TREES_REMEMBERED_MAX / 2)
+  readonly #cache = new AgingMap<string, CacheEntry<T>>(TREES_REMEMBERED_MAX_BYTES / 2, bytesOf)
 
   constructor({ files }: { readonly files: Pick<KnownFiles, 'refresh' | 'refreshFolder'> }) {
     this.#files = files
@@ -42,6 +42,11 @@ export class RememberedTrees<T> {
     for (const entry of probed) sum += this.#files.refresh(entry, epoch).version
     return sum
   }
+}
+
+/** An estimate. Files and paths are shared between trees, so a tree is mostly lists of pointers. */
+function bytesOf({ examined: { files, probed, folders } }: CacheEntry<unknown>): number {
+  return 4096 + 8 * (2 * files.length + probed.length + folders.length)
 }
 
 /** An epoch before all others, for which nothing is checked again. */
