@@ -1,8 +1,9 @@
 // The bounds of guessing the next compiles of a running build.
 
-/** Guesses of one build that it has not asked for yet: enough to keep a large mesh busy through a long link. */
+/** The finished guesses that one build keeps in memory. It takes the others from the cache. */
+export const READY_GUESSES_MAX = { count: 64, bytes: 16 * 1024 ** 2 }
+/** Results that cannot be stored, as with `--no-cache`, have to stay in memory. No guess starts beyond these limits. */
 export const GUESSES_MAX = 512
-/** The outputs that a build's guesses hold in memory. No guess starts beyond this. */
 export const GUESSES_MAX_BYTES = 256 * 1024 ** 2
 /** Builds that are looked ahead at once. Each holds its list of compiles. */
 export const GUESSED_BUILDS_MAX = 8

@@ -260,6 +260,7 @@ function clientComponents(
     random,
     peers: elsewhere,
     freeCores,
+    localSlots,
     relativeSpeeds,
     costs,
     latencyMs,

@@ -43,7 +43,7 @@ const DIRECTORY_CHECK_MS = 3_600_000
 export interface AheadParts {
   readonly client: PlanningComponents &
     ExecutorComponents &
-    Pick<IdleSlotsComponents, 'relativeSpeeds' | 'dispatcher'> & {
+    Pick<IdleSlotsComponents, 'dispatcher'> & {
       readonly executor: Executor
       readonly memory: Pick<JobMemory, 'estimate'>
     }
@@ -90,11 +90,10 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     database: openRecipeTables(recipesFile, log),
     built: () => watchFolders(),
   })
-  const { relativeSpeeds, dispatcher } = client
-  const slots = new IdleSlots({ clock, peers, relativeSpeeds, dispatcher, own: runsLocally ? own : undefined })
+  const slots = new IdleSlots({ peers, dispatcher: client.dispatcher, own: runsLocally ? own : undefined })
   const executor = privacyExecutor(client, cachingExecutor(client, inPlaceExecutor({ ...client, slots: own.slots })))
   const inPlace = own.takesTrees ? undefined : { self: own.self, executor }
-  const compileAhead = createCompileAhead({ ...client, inPlace, realPath: systemMarkerFiles.realPath }, slots)
+  const compileAhead = createCompileAhead({ ...client, inPlace, realPath: systemMarkerFiles.realPath })
   const compile: typeof compileAhead = (...compile) => attention.during(() => compileAhead(...compile))
   const builds = new BuildsUnderWay({ clock, quiet })
   const news = new AheadNews({ clock })

@@ -23,8 +23,6 @@ import { stateFile } from './settings/state-files.ts'
 export interface VerificationParts {
   readonly mesh: { readonly self: PeerId }
   readonly peers: Pick<PeerTable, 'get'>
-  /** The peers that may get compiles. */
-  readonly elsewhere: VerificationComponents['idle']['peers']
   readonly shared: Pick<SharedCache, 'provenance'>
   readonly history: Pick<History, 'producedBy'>
   readonly freeCores: () => number
@@ -33,14 +31,13 @@ export interface VerificationParts {
 
 type Client = Omit<
   VerificationComponents,
-  'self' | 'idle' | 'isAlike' | 'provenance' | 'file' | 'scratchCompile' | 'hasIdleCore'
-> &
-  Pick<VerificationComponents['idle'], 'relativeSpeeds' | 'dispatcher'>
+  'self' | 'isAlike' | 'provenance' | 'file' | 'scratchCompile' | 'hasIdleCore'
+>
 
 /** Starts checking the results of peers. */
 export function startVerification(
   { settings, stateDirectory, version, stops }: NodeBasics,
-  { mesh, peers, elsewhere, shared, freeCores, own }: VerificationParts,
+  { mesh, peers, shared, freeCores, own }: VerificationParts,
   client: Client,
 ): Verification {
   const isAlike = (peer: PeerId) => {
@@ -52,7 +49,7 @@ export function startVerification(
     {
       ...client,
       self: mesh.self,
-      idle: { peers: elsewhere, relativeSpeeds: client.relativeSpeeds, dispatcher: client.dispatcher },
+
       isAlike,
       provenance: shared.provenance,
       file: stateFile(client.log, stateDirectory, 'sampling.cbor'),

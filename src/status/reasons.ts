@@ -192,9 +192,9 @@ const LOCAL: { readonly [Reason in LocalReason]: ReasonText } = {
     remedy: 'No action needed: peers keep the compiler once it has arrived.',
   },
   'peers-busy': {
-    brief: 'other machines busy',
-    counted: 'while other machines were busy',
-    remedy: 'No action needed: compiling locally was fastest. More machines would help.',
+    brief: 'quickest here',
+    counted: 'because that was quickest',
+    remedy: 'No action needed: compiling locally was quickest.',
   },
   'tells-time': {
     brief: 'uses the date or time',

@@ -198,7 +198,7 @@ export class SimNode {
       if (lease.to === 'local') break
       const holders = new Set<PeerId>()
       const hedge = () => {
-        const idle = this.#dispatcher.reserveIdle(placed, new Set([...tried, ...holders]))
+        const idle = this.#dispatcher.tryAcquire({ ...placed, kind: 'hedge' }, new Set([...tried, ...holders]))
         return idle?.to === 'peer' ? this.#at(idle, job, tried, holders) : idle && atHome
       }
       const init = { patienceMs: overdueMs({ overdueMarginMs: OVERDUE_MARGIN_MS }, lease.expectedMs), hedge }
@@ -213,8 +213,7 @@ export class SimNode {
     holders.add(peer)
     return async (signal) => {
       try {
-        const { object, queuedMs } = await this.#remote(peer, job, signal)
-        lease.waited?.(queuedMs)
+        const { object } = await this.#remote(peer, job, signal)
         this.peers.succeeded(peer)
         return { object, at: peer }
       } catch (error) {

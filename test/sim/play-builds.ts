@@ -1,4 +1,4 @@
-import { recordedBuild } from './builds/recorded-build.ts'
+import { largeBuild, recordedBuild } from './builds/recorded-build.ts'
 import { MAC, PC, PI, type ReplayInit, replay, replayPlain } from './builds/replay.ts'
 
 // Prints how the scheduler does on recorded builds. Arguments: the number of seeds, and a pattern for the rows.
@@ -19,9 +19,24 @@ const MESHES: Readonly<Record<string, ReplayInit>> = {
   'three of four cores': equal(4),
 }
 
-for (const project of ['cpython', 'curl'] as const) {
-  const build = recordedBuild(project)
-  for (const [mesh, init] of Object.entries(MESHES)) {
+const farm = (jobs: number, speeds = [1]): ReplayInit => {
+  const workers = Array.from({ length: 8 }, (_, at) => ({
+    name: `w${at}`,
+    cores: 16,
+    speed: speeds[at % speeds.length] ?? 1,
+  }))
+  return { client: { name: 'client', cores: 8, speed: 1 }, workers, form: 'tree', jobs }
+}
+const FARMS = {
+  '-j8': farm(8),
+  '-j200': farm(200),
+  '-j8, unlike': farm(8, [1, 1, 0.6, 0.3]),
+  '-j200, unlike': farm(200, [1, 1, 0.6, 0.3]),
+}
+
+for (const project of ['cpython', 'curl', 'large'] as const) {
+  const build = project === 'large' ? largeBuild() : recordedBuild(project)
+  for (const [mesh, init] of Object.entries(project === 'large' ? FARMS : MESHES)) {
     const title = `${project}, ${mesh}`
     if (!new RegExp(pattern).test(title)) continue
     const plainMs = await replayPlain(build, init)

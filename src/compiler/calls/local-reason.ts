@@ -51,7 +51,7 @@ export const LOCAL_REASONS = {
   'no-lto-peers': 'no other machine can compile LTO partitions with this compiler',
   'no-tidy-peers': 'no other machine can run clang-tidy for this one',
   'toolchain-in-transit': 'its compiler was still being sent to other machines',
-  'peers-busy': 'all other machines were busy or slower, and the local machine had a free core',
+  'peers-busy': 'the local machine was expected to finish it first',
   'tells-time': 'it may use the date, the time or the age of a file, which differ on other machines',
   'text-unfit': 'its preprocessed source would compile differently on another machine',
   'preprocess-failed': 'the preprocessor failed or warned, so the local compiler ran to report it',

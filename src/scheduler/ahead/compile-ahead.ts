@@ -9,7 +9,7 @@ import type { Lease } from '../placing/dispatcher.ts'
 import type { PlanningComponents } from '../planning/tool.ts'
 import type { GuessedJob } from '../speculation/early-compile.ts'
 import { EarlyCompile, planGuess } from '../speculation/early-compile.ts'
-import type { IdleSlots, SuitsPeer } from './idle-slots.ts'
+import type { SuitsPeer } from './idle-slots.ts'
 import type { Recipe } from './recipe.ts'
 
 /** What became of a compile that nobody asked for. */
@@ -38,7 +38,7 @@ export type CompileAheadComponents = PlanningComponents & {
 }
 
 /** Runs a recipe on a lease with the same tool and executor as a build, so that its result has the same key. Never rejects. */
-export function createCompileAhead(components: CompileAheadComponents, slots: Pick<IdleSlots, 'full'>): CompileAhead {
+export function createCompileAhead(components: CompileAheadComponents): CompileAhead {
   const { clock, log, realPath, inPlace } = components
 
   const compile: CompileAhead = async (recipe, lease, signal) => {
@@ -54,7 +54,6 @@ export function createCompileAhead(components: CompileAheadComponents, slots: Pi
     lease.release()
 
     if (outcome.kind === 'declined') {
-      if (outcome.failures?.get(lease.peer) === 'busy') slots.full(lease.peer)
       const { usage } = outcome.answer ?? {}
       const costMs = usage === undefined ? clock.now() - begun : usage.userMs + usage.systemMs
       const { exitCode = 0, stderr: diagnostics } = (await verdictOn(job, outcome)) ?? {}

@@ -1,17 +1,14 @@
-import { AHEAD_AT_ONCE_MAX, AHEAD_PEER_REST_MS } from '../../base/ahead-limits.ts'
-import type { Clock } from '../../base/clock.ts'
-import { pause } from '../../base/repeat.ts'
+import assert from 'node:assert'
+import { AHEAD_AT_ONCE_MAX } from '../../base/ahead-limits.ts'
+import { Slots } from '../../base/slots.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { KnownPeer, PeerTable } from '../peers/peer-table.ts'
 import type { Dispatcher, DispatchJob, Lease } from '../placing/dispatcher.ts'
-import { capacity } from '../placing/placement.ts'
-import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 
 /** What is needed to find a slot for a compile. */
 export interface AheadJob extends Pick<DispatchJob, 'toolchain' | 'costMs' | 'memoryBytes'> {
-  /** By default, a peer needs the toolchain and must take input trees. */
-  readonly suits?: SuitsPeer
+  readonly suits: SuitsPeer
 }
 
 /** Whether a peer can do a compile, if it has room. */
@@ -27,23 +24,17 @@ export interface OwnSlots {
 }
 
 export interface IdleSlotsComponents {
-  readonly clock: Clock
-  readonly peers: Pick<PeerTable, 'schedulable' | 'subscribe'>
-  readonly relativeSpeeds: Pick<RelativeSpeeds, 'of'>
-  readonly dispatcher: Pick<Dispatcher, 'countAhead'>
+  readonly peers: Pick<PeerTable, 'schedulable'>
+  readonly dispatcher: Pick<Dispatcher, 'acquire'>
   /** Undefined if nothing is to be compiled ahead locally. */
   readonly own: OwnSlots | undefined
 }
 
-/** Finds idle slots for compiles ahead. Their workers take them back as soon as a build needs them. */
+/** Queues compiles on save at the lowest priority. Those that stay on this machine go to its own worker. */
 export class IdleSlots {
   readonly #components: IdleSlotsComponents
-  /** The number of our compiles ahead at each peer. */
-  readonly #held = new Map<PeerId, number>()
-  /** Until when each peer is skipped, after it had no room. */
-  readonly #resting = new Map<PeerId, number>()
-  readonly #waiting = new Set<() => void>()
-  #total = 0
+  readonly #all = new Slots(AHEAD_AT_ONCE_MAX)
+  readonly #local = new Set<Lease>()
 
   constructor(components: IdleSlotsComponents) {
     this.#components = components
@@ -51,117 +42,43 @@ export class IdleSlots {
 
   /** Whether any machine could compile ahead. */
   get any(): boolean {
-    return this.#components.own !== undefined || this.#offers(() => true).length > 0
+    return this.#components.own !== undefined || this.#peers().length > 0
   }
 
   /** Whether any machine could do this compile, now or when it has room. */
-  anyFor(job: AheadJob): boolean {
-    return this.#ownOffer(job) !== undefined || this.#offers(suitsOf(job)).length > 0
+  anyFor({ toolchain, suits }: AheadJob): boolean {
+    return this.#components.own?.toolchains().includes(toolchain) || this.#peers().some(suits)
   }
 
-  /** Leases a slot. Undefined when none is free. */
-  take(job: AheadJob): Lease | undefined {
-    const { toolchain, costMs, memoryBytes } = job
-    if (this.#total >= AHEAD_AT_ONCE_MAX) return undefined
-    const now = this.#components.clock.now()
-    const { relativeSpeeds } = this.#components
-    // The same amount of memory again stays free for others.
-    const isAble = ({ id, free, freeMemoryBytes }: Offer) =>
-      free > 0 && freeMemoryBytes >= 2 * memoryBytes && (this.#resting.get(id) ?? 0) <= now
-    const able = this.#offers(suitsOf(job)).filter(isAble)
-    const local = this.#ownOffer(job)
-    // The result of an identical compiler serves builds without `--compatible`, too.
-    const isIdentical = ({ toolchains }: Offer) => Number(toolchains.includes(toolchain))
-    const [best = local && isAble(local) ? local : undefined] = able.sort(
-      (a, b) => isIdentical(b) - isIdentical(a) || relativeSpeeds.of(b.id) * b.free - relativeSpeeds.of(a.id) * a.free,
-    )
-    if (best === undefined) return undefined
-    this.#count(best.id, 1)
-    const uncount = this.#components.dispatcher.countAhead(best.id, { costMs, memoryBytes })
-    let held = true
-    const release = () => {
-      if (!held) return
-      held = false
-      uncount()
-      this.#count(best.id, -1)
+  /** Rejects with the reason of `signal`. */
+  async wait({ toolchain, costMs, suits, ...job }: AheadJob, signal: AbortSignal): Promise<Lease> {
+    const { dispatcher, own } = this.#components
+    const memoryBytes = 2 * job.memoryBytes // As much again stays free for others.
+    const fitsLocally = () => own?.toolchains().includes(toolchain) && own.freeMemoryBytes() >= memoryBytes
+    const queued: DispatchJob = {
+      ...{ kind: 'idle', toolchain, costMs, memoryBytes, prefersPeer: true },
+      suits: (id) => this.#peers().some((peer) => peer.id === id && suits(peer)),
+      localRoom: () => (own && fitsLocally() ? own.free() - this.#local.size : 0),
     }
-    return { to: 'peer', peer: best.id, expectedMs: costMs / relativeSpeeds.of(best.id), release }
-  }
-
-  /** Skips a peer for a while, because it had no room after all. */
-  full(peer: PeerId): void {
-    this.#resting.set(peer, this.#components.clock.now() + AHEAD_PEER_REST_MS)
-  }
-
-  /** Like `take`, but waits for a slot. Rejects with the reason of `signal`. */
-  async wait(job: AheadJob, signal: AbortSignal): Promise<Lease> {
-    for (;;) {
-      signal.throwIfAborted()
-      const lease = this.take(job)
-      if (lease !== undefined) return lease
-      await this.#change(signal)
+    const slot = await this.#all.acquire(signal)
+    const given = await dispatcher.acquire(queued, new Set(), signal).catch((error: unknown) => {
+      slot.release()
+      throw error
+    })
+    const lease: Lease = {
+      ...(given.to === 'peer' ? given : { to: 'peer', peer: (own ?? assert.fail()).self, expectedMs: costMs }),
+      release: () => {
+        slot.release()
+        this.#local.delete(lease)
+        if (given.to === 'peer') given.release()
+      },
     }
+    if (given.to === 'local') this.#local.add(lease)
+    return lease
   }
 
-  /** Waits until a peer announces its load or one of our compiles ends. This machine's own load is polled. */
-  #change(signal: AbortSignal): Promise<void> {
-    const { clock, own } = this.#components
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const look = () => resolve()
-    const unsubscribe = this.#components.peers.subscribe({ joined: look, changed: look })
-    signal.addEventListener('abort', look, { once: true })
-    this.#waiting.add(look)
-    const looking = new AbortController()
-    if (own !== undefined) void pause(clock, OWN_LOOK_MS, looking.signal).then(look)
-    return promise.finally(() => {
-      looking.abort()
-      unsubscribe()
-      signal.removeEventListener('abort', look)
-      this.#waiting.delete(look)
-    })
-  }
-
-  #count(peer: PeerId, change: 1 | -1): void {
-    this.#total += change
-    const held = (this.#held.get(peer) ?? 0) + change
-    if (held > 0) this.#held.set(peer, held)
-    else this.#held.delete(peer)
-    if (change < 0) for (const look of this.#waiting) look()
-  }
-
-  #ownOffer({ toolchain }: AheadJob): Offer | undefined {
-    const { own } = this.#components
-    if (!own?.toolchains().includes(toolchain)) return undefined
-    const free = own.free() - (this.#held.get(own.self) ?? 0)
-    return { id: own.self, free, freeMemoryBytes: own.freeMemoryBytes(), toolchains: [toolchain] }
-  }
-
-  #offers(suits: SuitsPeer): Offer[] {
-    return this.#components.peers.schedulable().flatMap(({ id, announcement, failures }) => {
-      const { ahead, running, queued, freeMemoryBytes, toolchains } = announcement
-      // Version 0.1.0 cannot preempt, so builds would wait behind these compiles.
-      if (ahead === undefined || failures >= FAILURES_AVOIDED || !suits({ id, announcement })) return []
-      // The announcement is up to a second old, and may or may not count our compiles.
-      const busy = running + queued + Math.max(ahead, this.#held.get(id) ?? 0)
-      return { id, free: capacity(announcement) - busy, freeMemoryBytes, toolchains: toolchains.map((each) => each.id) }
-    })
+  /** Version 0.1.0 cannot preempt, so builds would wait behind these compiles. */
+  #peers(): readonly KnownPeer[] {
+    return this.#components.peers.schedulable().filter(({ announcement }) => announcement.ahead !== undefined)
   }
 }
-
-function suitsOf({ suits, toolchain }: AheadJob): SuitsPeer {
-  return (
-    suits ??
-    (({ announcement: { takesTrees, toolchains } }) => takesTrees && toolchains.some(({ id }) => id === toolchain))
-  )
-}
-
-interface Offer {
-  readonly id: PeerId
-  readonly free: number
-  readonly freeMemoryBytes: number
-  readonly toolchains: readonly ToolchainId[]
-}
-
-const OWN_LOOK_MS = 1_000
-/** One failure decays to this in one half-life. */
-const FAILURES_AVOIDED = 0.5

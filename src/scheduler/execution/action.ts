@@ -76,6 +76,7 @@ export interface Policy {
   readonly priority: 'build' | 'speculative' | 'idle'
   /** The reason to report if it runs locally. Without one, the reason is whatever kept it from peers. */
   readonly localReason?: LocalReason | undefined
+  readonly localCause?: string | undefined
   /** Whether it is much cheaper than a compile, and runs locally beside compiles. */
   readonly light?: boolean
   /** Whether another peer is tried when one fails. */
@@ -273,6 +274,7 @@ export interface Answered {
 export interface Declined {
   readonly kind: 'declined'
   readonly reason: LocalReason
+  readonly cause?: string | undefined
   /** The peers that failed, each with its refusal or error. Another may succeed if `reason` is `peers-lost`. */
   readonly failures?: ReadonlyMap<PeerId, string>
   /** What a peer answered, if that was not good enough. */

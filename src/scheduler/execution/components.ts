@@ -34,7 +34,7 @@ export interface ExecutorComponents {
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
   readonly compileLookups: LookupThrottle
 
-  readonly dispatcher: Pick<Dispatcher, 'acquire' | 'look' | 'reserve' | 'reserveIdle'>
+  readonly dispatcher: Pick<Dispatcher, 'acquire' | 'look' | 'reserve' | 'tryAcquire'>
   readonly costs: JobCosts
   readonly memory: JobMemory
   readonly relativeSpeeds: Pick<RelativeSpeeds, 'asLocal' | 'noteAt' | 'noteLocal'>

@@ -1,11 +1,12 @@
 import { untilAborted } from '../../base/until-aborted.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { announcedPlace, type JobPlace } from '../calls/job-log.ts'
+import { LOCAL_CAUSES } from '../placing/placement.ts'
 import type { Declined, Executor, Finished, Job, Outcome, Produced } from './action.ts'
 import type { PeerFailures } from './peer-failures.ts'
 
 /** The place of a job whose result came from `startedLocally`. */
-export const GUESSED_LOCALLY: JobPlace = { at: 'local', reason: 'peers-busy' }
+export const GUESSED_LOCALLY: JobPlace = { at: 'local', reason: 'peers-busy', cause: LOCAL_CAUSES.critical }
 
 /** Delivers a peer's result, and runs the job locally if there is none that can be used. Only this file decides to fall back. */
 export function fallbackExecutor(
@@ -28,9 +29,9 @@ export function fallbackExecutor(
         outcome = await deliver(job, { ...produced, result }, place)
       }
       if (outcome.kind === 'finished' || job.policy.where === 'remote') return outcome
-      const { reason, answer, from, alternative } = outcome
+      const { reason, cause, answer, from, alternative } = outcome
       const compile = () =>
-        local.execute({ ...onlyLocal(job, reason), onResult: mayStore ? job.onResult : undefined }, signal)
+        local.execute({ ...onlyLocal(job, reason, cause), onResult: mayStore ? job.onResult : undefined }, signal)
       // Another build of a compiler may reject what the local one accepts.
       if (alternative) return peerFailures?.onSuccess(job, compile, () => job.remote?.blame?.(alternative)) ?? compile()
       if (reason !== 'remote-failed' || !answer || from === undefined) return compile()
@@ -52,8 +53,9 @@ export async function deliverOrFallBack(
 }
 
 /** The same job, to be run locally. A reason that its tool gave comes first. */
-export function onlyLocal(job: Job, reason: LocalReason): Job {
-  return { ...job, policy: { ...job.policy, where: 'local', localReason: job.policy.localReason ?? reason } }
+export function onlyLocal(job: Job, localReason: LocalReason, localCause?: string): Job {
+  const why = job.policy.localReason === undefined && { localReason, localCause }
+  return { ...job, policy: { ...job.policy, where: 'local', ...why } }
 }
 
 /** Ends a job's launcher with a result from a peer or the cache, and releases the result's files. */

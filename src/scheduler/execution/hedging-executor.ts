@@ -36,9 +36,10 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
             const answering = started ? untilAborted(started.outcome, own) : peer.execute({ ...attempted, lease }, own)
             if (lease === first) job.onAttempt?.({ lease, since, outcome: answering })
             const outcome = await answering
-            if (outcome.kind === 'answered') recordTimes(job, lease, outcome, clock.now() - since)
+            if (outcome.kind === 'answered') recordTimes(job, outcome, clock.now() - since)
             if (outcome.kind !== 'declined' || outcome.reason !== 'peers-lost') return outcome
             for (const [failed, why] of outcome.failures ?? []) failures.set(failed, why)
+            if (failures.get(lease.peer) === 'busy' && job.policy.priority !== 'build') lease.refused?.()
             return undefined
           } finally {
             if (!own.aborted) running.delete(lease.peer)
@@ -47,9 +48,12 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
         }
       }
 
-      const onIdlePeer = (): Runner<Outcome> | 'here' | undefined => {
+      const onIdlePeer = (): Runner<Outcome> | 'local' | undefined => {
         const excluded = new Set([...tried, ...running.keys(), ...failures.keys(), ...unsuitable])
-        const idle = dispatcher.reserveIdle(placementOf(components, job, tried), excluded)
+        const idle = dispatcher.tryAcquire(
+          { ...placementOf(components, job, tried), kind: 'hedge', prefersLocal: false },
+          excluded,
+        )
         if (idle?.to !== 'peer') return idle?.to
         // A replica that is asked to look the result up would wait for the slow attempt.
         const { cache: _, ...command } = job.action.command
@@ -62,12 +66,17 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
 
       let launcher = call.options.fallback ? call.launcher : undefined
       const patienceMs = overdueMs(components, first.expectedMs)
-      const localAt = clock.now() + OVERDUE_LOCAL_TIMES * patienceMs
+      const begun = clock.now()
+      const firstCostMs = costs.estimate(job.action.size)
       const hedge = (): Runner<Outcome> | undefined => {
+        // A build's first estimates can be far too low, which the other compiles have shown by now.
+        const growth = Math.max(1, costs.estimate(job.action.size) / Math.max(1, firstCostMs))
+        const overdueTimes = (clock.now() - begun) / overdueMs(components, growth * first.expectedMs)
+        if (growth > 1 && overdueTimes < 1) return undefined
         const idle = onIdlePeer()
         if (typeof idle === 'function') return idle
         const connection = launcher
-        if (connection === undefined || (idle === undefined && clock.now() < localAt)) return undefined
+        if (connection === undefined || (idle === undefined && overdueTimes < OVERDUE_LOCAL_TIMES)) return undefined
         launcher = undefined // One local attempt is enough.
         return (own, win) => {
           const hedged = racingLauncher(connection, own, win)
@@ -117,10 +126,9 @@ function racingLauncher(real: LauncherConnection, lost: AbortSignal, win: () => 
 }
 
 /** Splits the time that a call waited for a peer into phases. The peer's own figures count only as far as they fit into it. */
-function recordTimes({ call: { times } }: Job, lease: Lease, { answer }: Answered, remoteMs: number): void {
+function recordTimes({ call: { times } }: Job, { answer }: Answered, remoteMs: number): void {
   times.remoteMs = remoteMs
   times.queueMs = Math.min(answer.queuedMs, remoteMs)
   times.compileMs = Math.min(answer.usage.wallMs, remoteMs - times.queueMs)
   times.sandboxMs = Math.min(answer.sandboxMs ?? 0, remoteMs - times.queueMs - times.compileMs)
-  if (!answer.cached) lease.waited?.(times.queueMs)
 }

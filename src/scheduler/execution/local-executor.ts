@@ -16,7 +16,7 @@ export function localExecutor(components: ExecutorComponents): Executor {
     async execute(job, signal) {
       const { call, policy, reader, prepareLocalRun, hintFor } = job
       const { launcher } = call
-      const { localReason: reason = 'internal', light = false } = policy
+      const { localReason: reason = 'internal', localCause: cause, light = false } = policy
       if (launcher === undefined) return { kind: 'declined', reason }
       // At a terminal, a compiler whose diagnostics format is unknown needs the real stderr.
       const canCapture = reader.format !== undefined || !call.hello.stderrIsTerminal
@@ -28,7 +28,12 @@ export function localExecutor(components: ExecutorComponents): Executor {
       }
       const capture =
         captures || job.capture ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
-      return runLocally(components, { ...call, launcher }, { reason, light, capture, prepareLocalRun, hintFor }, signal)
+      return runLocally(
+        components,
+        { ...call, launcher },
+        { reason, cause, light, capture, prepareLocalRun, hintFor },
+        signal,
+      )
     },
   }
 }

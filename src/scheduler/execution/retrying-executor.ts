@@ -1,10 +1,11 @@
-import { ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
-import { untilAborted } from '../../base/until-aborted.ts'
+import { ANNOUNCE_INTERVAL_MS, ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
+import { pause } from '../../base/repeat.ts'
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
+import { LOCAL_CAUSES } from '../placing/placement.ts'
 import type { Declined, Executor, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 
@@ -17,7 +18,10 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const { times } = job.call
       const tried = new Set<PeerId>()
       const failures = new Map<PeerId, string>()
-      const declined = (reason: LocalReason): Declined => ({ kind: 'declined', reason, failures })
+      const declined = (
+        reason: LocalReason,
+        cause = reason === 'peers-busy' ? (LOCAL_CAUSES.busy as string) : undefined,
+      ): Declined => ({ kind: 'declined', reason, failures, ...(cause && { cause }) })
       /** Peers that have answered are not reported as lost. Other jobs than a build's are retried by their owners. */
       const unanswered = (): Declined =>
         declined(
@@ -27,20 +31,27 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const waitsForBusy = policy.priority === 'build' && placementOf(components, job).remoteOnly === true
 
       // Preparing can mean preprocessing. That is skipped if no peer is available, and done before a peer's slot is held.
-      const prospect = job.lease ?? (policy.where === 'any' ? dispatcher.look(placementOf(components, job)) : undefined)
-      const local = prospect?.to === 'local' ? prospect.reason : undefined
-      // A job that gets an idle local core is placed like any other, so that the next job does not count on that core.
-      const likely = prospect?.to === 'peer' && job.started === undefined ? prospect.peer : undefined
-      const obstacle = local === undefined ? await remote?.prepare?.(likely) : TAKES_CORE.has(local) ? undefined : local
-      if (obstacle !== undefined) return declined(obstacle)
+      const looks = policy.where === 'any' || policy.priority === 'speculative'
+      const prospect = job.lease ?? (looks ? dispatcher.look(placementOf(components, job)) : undefined)
+      if (prospect?.to !== 'local') {
+        // A call that has to wait may still get a local core, but a guess should be ready when a peer has room.
+        const isLikely = job.started === undefined && (prospect?.to === 'peer' || policy.priority === 'speculative')
+        const obstacle = await remote?.prepare?.(isLikely ? prospect?.peer : undefined)
+        if (obstacle !== undefined) return declined(obstacle)
+      }
 
-      for (let { lease: held, started } = job; tried.size < ATTEMPTS_MAX; held = started = undefined) {
+      let refusals = 0
+      for (
+        let { lease: held, started } = job;
+        tried.size < ATTEMPTS_MAX + Math.min(refusals, ATTEMPTS_MAX);
+        held = started = undefined
+      ) {
         const asked = clock.now()
         const lease = held ?? (await dispatcher.acquire(placementOf(components, job, tried), tried, signal))
         times.waitMs = (times.waitMs ?? 0) + clock.now() - asked
         if (lease.to === 'local') {
           if (!waitsForBusy || policy.where !== 'remote' || lease.reason !== 'peers-busy')
-            return tried.size > 0 ? unanswered() : declined(lease.reason)
+            return tried.size > 0 ? unanswered() : declined(lease.reason, lease.cause)
           await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
           continue
         }
@@ -48,7 +59,6 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         try {
           const obstacle = started === undefined ? await remote?.prepare?.(lease.peer) : undefined
           if (obstacle !== undefined) return declined(obstacle)
-          if (lease.take !== undefined && started === undefined) await untilAborted(lease.take(), signal)
           const outcome = await inner.execute({ ...job, lease, started, tried }, signal)
           if (outcome.kind !== 'declined') return outcome
           for (const [peer, why] of outcome.failures ?? []) {
@@ -56,6 +66,9 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
             // A peer that refuses the input tree may still take the job in a form that is yet to be prepared.
             const hasOtherForm = why === 'tree-refused' && remote?.actionFor(job.action, peer) === undefined
             if (!hasOtherForm && !(why === 'busy' && waitsForBusy)) tried.add(peer)
+            // Another client was quicker. The peer's next announcement tells whether it has room again.
+            if (why === 'busy' && policy.retries && ++refusals <= ATTEMPTS_MAX)
+              void pause(clock, ANNOUNCE_INTERVAL_MS, signal).then(() => tried.delete(peer))
           }
           if (outcome.reason !== 'peers-lost' || !policy.retries) return { ...outcome, failures }
         } finally {
@@ -86,7 +99,10 @@ export function placementOf(
   const { command, size } = action
   const estimate = { toolchain: command.toolchain, costMs: costs.estimate(size), memoryBytes: memory.estimate(size) }
   const limited = call.localLimit === undefined ? estimate : { ...estimate, localRoom: call.localLimit.room }
-  const job: DispatchJob = policy.where === 'remote' ? { ...limited, remoteOnly: true } : limited
+  const job: DispatchJob =
+    policy.where === 'remote'
+      ? { ...limited, remoteOnly: true }
+      : { ...limited, needsLocalSlot: call.options.fallback && !policy.light }
   const placed = remote?.placement?.(job, tried) ?? job
   // A job that may not run locally never prefers a local core, and has nothing to lose by asking a peer again.
   if (!call.options.fallback) return { ...placed, localRoom: () => 0 }
@@ -96,5 +112,4 @@ export function placementOf(
     : { ...placed, refusedBy: new Set([...refusedBy, ...(placed.refusedBy ?? [])]) }
 }
 
-const TAKES_CORE: ReadonlySet<LocalReason> = new Set(['peers-busy', 'toolchain-in-transit'])
 const NOBODY: ReadonlySet<PeerId> = new Set()

@@ -4,7 +4,7 @@ import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 export interface PeerToolchains {
   readonly toolchains: ReadonlySet<ToolchainId>
   /** Those of them that cannot serve as compatible compilers, such as equivalent ones. */
-  readonly exactOnly?: ReadonlySet<ToolchainId>
+  readonly exactOnly?: ReadonlySet<ToolchainId> | undefined
 }
 
 /** On what terms a job may go to a peer that has only a compatible compiler. */

@@ -1,14 +1,43 @@
 import { AgingMap } from '../../base/aging-map.ts'
+import { AHEAD_PEER_REST_MS } from '../../base/ahead-limits.ts'
 import type { Clock } from '../../base/clock.ts'
-import { PEER_QUIET_MS, PEERS_MAX } from '../../base/limits.ts'
+import { PEERS_MAX } from '../../base/limits.ts'
 import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { offeredLlvmMajor } from '../peers/offered-version.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 import type { PeerToolchains } from './compatible-terms.ts'
 import type { JobCosts } from './job-costs.ts'
-import type { PlacementPeer } from './placement.ts'
 import type { RelativeSpeeds } from './relative-speeds.ts'
+
+/** What placement knows of a peer. */
+export interface PlacementPeer extends PeerToolchains {
+  readonly id: PeerId
+  readonly slots: number
+  /** The compiles that it runs, including ours. */
+  readonly running: number
+  readonly queued: number
+  readonly loadByOthers: number
+  /** Free slots that run compiles ahead, which would have to be preempted. */
+  readonly lent: number
+  /** What it offers to jobs that it can preempt: idle slots, and also places in its queue. */
+  readonly lends: 'nothing' | 'slots' | 'queue'
+  /** The number of our jobs that it has. */
+  readonly inFlight: number
+  /** The estimated CPU time, in ms, that all its jobs still need. */
+  readonly remainingMs: number
+  /** The speed of one of its cores, relative to this machine's. */
+  readonly speed: number
+  /** The speed that its compiles really get, which load and quotas reduce. */
+  readonly relativeSpeed: number
+  /** The memory that will be left when our jobs there have reached their peak. */
+  readonly roomBytes: number
+  readonly latencyMs: number | undefined
+  /** Milliseconds since its last announcement. */
+  readonly silentMs: number
+  /** Recent failures, decaying towards 0. */
+  readonly failures: number
+}
 
 export interface PeerLoadsComponents {
   readonly clock: Clock
@@ -19,7 +48,7 @@ export interface PeerLoadsComponents {
 
 /** One of our jobs, as long as it counts as load on a peer. */
 export interface HeldJob {
-  /** How many earlier jobs of its kind we have there. */
+  /** How many earlier jobs we have there. */
   position(): number
   /** Returns false if it was released before. */
   release(): boolean
@@ -29,22 +58,23 @@ export interface HeldJob {
 interface Held {
   readonly costMs: number
   readonly memoryBytes: number
+  /** Whether it runs in a lent slot. Announcements count those separately. */
+  readonly isLent: boolean
   readonly since: number
+  until?: number
 }
 
-const NONE: ReadonlySet<Held> = new Set()
+/** Workers before 0.4.0 let no guess wait. One that has refused to is not asked again for this long. */
+const NO_QUEUE_MS = 30_000
 /** A job is always expected to need at least this share of its elapsed time again. */
 const UNSURE_SHARE = 0.25
 
 /** Estimates the present load of peers, from their announcements and the jobs that this node has sent them since. */
 export class PeerLoads {
   readonly #components: PeerLoadsComponents
-  readonly #inFlight = new Map<PeerId, Set<Held>>()
-  /** Our compiles ahead at each peer. */
-  readonly #compilesAhead = new Map<PeerId, Set<Held>>()
-  /** When our jobs ended at each peer. Announcements from before then still count those jobs. */
-  readonly #ended = new AgingMap<PeerId, readonly number[]>(PEERS_MAX)
-  readonly #endedCompilesAhead = new AgingMap<PeerId, readonly number[]>(PEERS_MAX)
+  /** Our jobs at each peer, and those that ended so recently that its last announcement may still count them. */
+  readonly #held = new AgingMap<PeerId, Set<Held>>(PEERS_MAX)
+  readonly #refusals = new AgingMap<PeerId, Pick<PlacementPeer, 'lends'> & { readonly until: number }>(PEERS_MAX)
   /** Cached by the announced list, which stays the same object until it changes. */
   readonly #toolchainIds = new WeakMap<
     readonly AnnouncedToolchain[],
@@ -55,51 +85,75 @@ export class PeerLoads {
     this.#components = components
   }
 
-  /** Counts a job as load on a peer. Its announcements count those of builds, but not those compiled ahead. */
-  hold(peer: PeerId, job: Omit<Held, 'since'>, kind: 'build' | 'ahead'): HeldJob {
+  /** Counts a job as load on a peer. */
+  hold(peer: PeerId, job: Omit<Held, 'since'>): HeldJob {
     const { clock } = this.#components
-    const jobs = kind === 'build' ? this.#inFlight : this.#compilesAhead
-    const held = { ...job, since: clock.now() }
-    const own = jobs.get(peer) ?? new Set()
-    jobs.set(peer, own.add(held))
+    const held: Held = { ...job, since: clock.now() }
+    const own = this.#held.get(peer) ?? new Set()
+    this.#held.set(peer, own.add(held))
     const release = () => {
-      if (!own.delete(held)) return false
-      if (own.size === 0 && jobs.get(peer) === own) jobs.delete(peer)
-      const ended = kind === 'build' ? this.#ended : this.#endedCompilesAhead
-      ended.set(peer, [...this.#endedWithin(ended, peer, PEER_QUIET_MS), clock.now()])
-      return true
+      const wasHeld = held.until === undefined
+      held.until ??= clock.now()
+      return wasHeld
     }
-    return { position: () => [...own].indexOf(held), release }
+    return { position: () => [...own].filter(({ until }) => until === undefined).indexOf(held), release }
+  }
+
+  /** A peer has refused a job, so for a while it is assumed to lend no more than this. */
+  noteRefusal(peer: PeerId, lends: PlacementPeer['lends']): void {
+    const until = this.#components.clock.now() + (lends === 'nothing' ? AHEAD_PEER_REST_MS : NO_QUEUE_MS)
+    this.#refusals.set(peer, { lends, until })
   }
 
   /** What placement needs to know of a peer. */
   of({ id, announcement, silentMs, failures }: KnownPeer): PlacementPeer {
-    const { relativeSpeeds, costs, latencyMs } = this.#components
-    const { slots, queued, loadByOthers, freeMemoryBytes } = announcement
-    // Most jobs are placed just after another has ended, which the peer's last announcement still counts.
-    const running = Math.max(0, announcement.running - this.#endedWithin(this.#ended, id, silentMs).length)
-    const inFlight = this.#inFlight.get(id)?.size ?? 0
-    const foreign = Math.max(0, running + queued - inFlight)
-    const ahead = this.#compilesAhead.get(id)?.size ?? 0
+    const { clock, relativeSpeeds, costs, latencyMs } = this.#components
+    const { slots, running, queued, ahead, loadByOthers } = announcement
+    const now = clock.now()
+    const announcedAt = now - silentMs
+    const relativeSpeed = relativeSpeeds.of(id)
+    const own = this.#held.get(id)
+    let [foreign, lent, inFlight, remainingMs, roomBytes] = [
+      running + queued,
+      ahead ?? 0,
+      0,
+      0,
+      announcement.freeMemoryBytes,
+    ]
+    for (const held of own ?? []) {
+      const { costMs, memoryBytes, isLent, since, until } = held
+      if (until !== undefined && until <= announcedAt) own?.delete(held)
+      else if (since <= announcedAt && isLent) lent -= 1
+      else if (since <= announcedAt) foreign -= 1
+      if (until !== undefined) continue
+      inFlight += 1
+      const doneMs = (now - since) * relativeSpeed
+      remainingMs += Math.max(costMs - doneMs, doneMs * UNSURE_SHARE)
+      // Its memory grows evenly, and the announcement has the part that it had by then.
+      roomBytes -=
+        memoryBytes * Math.max(0, 1 - (Math.max(0, announcedAt - since) * relativeSpeed) / Math.max(1, costMs))
+    }
+    const refusal = this.#refusals.get(id)
+    const { toolchains, exactOnly } = this.#idsOf(announcement)
     return {
       id,
-      ...this.#idsOf(announcement),
+      toolchains,
+      exactOnly,
       slots,
-      running: running + ahead,
       queued,
       loadByOthers,
-      lent: Math.max(
-        0,
-        (announcement.ahead ?? 0) - ahead - this.#endedWithin(this.#endedCompilesAhead, id, silentMs).length,
-      ),
-      inFlight: inFlight + ahead,
-      remainingMs: this.#remainingMs(id) + foreign * costs.typicalMs,
-      speed: relativeSpeeds.asLocal(id, 1),
-      relativeSpeed: relativeSpeeds.of(id),
-      roomBytes: freeMemoryBytes - this.#wantedBytes(id, silentMs),
-      latencyMs: latencyMs(id),
+      inFlight,
+      relativeSpeed,
+      roomBytes,
       silentMs,
       failures,
+      running: Math.max(0, foreign) + inFlight - queued,
+      lent: Math.max(0, lent),
+      // Version 0.1.0 cannot preempt, so builds would wait behind guesses.
+      lends: ahead === undefined ? 'nothing' : refusal !== undefined && now < refusal.until ? refusal.lends : 'queue',
+      remainingMs: remainingMs + Math.max(0, foreign) * costs.typicalMs,
+      speed: relativeSpeeds.asLocal(id, 1),
+      latencyMs: latencyMs(id),
     }
   }
 
@@ -113,40 +167,5 @@ export class PeerLoads {
     }
     this.#toolchainIds.set(toolchains, { tools, ids })
     return ids
-  }
-
-  /** The CPU time that our jobs at a peer still need. */
-  #remainingMs(peer: PeerId): number {
-    const now = this.#components.clock.now()
-    const relativeSpeed = this.#components.relativeSpeeds.of(peer)
-    const left = ({ costMs, since }: Held) => {
-      const doneMs = (now - since) * relativeSpeed
-      return Math.max(costMs - doneMs, doneMs * UNSURE_SHARE)
-    }
-    return this.#sumOfHeld(peer, left)
-  }
-
-  /** How much more memory our jobs at a peer will take than they had at its last announcement. */
-  #wantedBytes(peer: PeerId, silentMs: number): number {
-    const announcedAt = this.#components.clock.now() - silentMs
-    const relativeSpeed = this.#components.relativeSpeeds.of(peer)
-    const wanted = ({ costMs, memoryBytes, since }: Held) => {
-      const doneShare = Math.min(1, (Math.max(0, announcedAt - since) * relativeSpeed) / Math.max(1, costMs))
-      return (1 - doneShare) * memoryBytes
-    }
-    return this.#sumOfHeld(peer, wanted)
-  }
-
-  /** This runs for hundreds of peers per waiting job, so it allocates nothing. */
-  #sumOfHeld(peer: PeerId, figure: (held: Held) => number): number {
-    let total = 0
-    for (const held of this.#inFlight.get(peer) ?? NONE) total += figure(held)
-    for (const held of this.#compilesAhead.get(peer) ?? NONE) total += figure(held)
-    return total
-  }
-
-  #endedWithin(ended: AgingMap<PeerId, readonly number[]>, peer: PeerId, ms: number): readonly number[] {
-    const since = this.#components.clock.now() - ms
-    return ended.get(peer)?.filter((at) => at > since) ?? []
   }
 }

@@ -1,49 +1,32 @@
-import { PEER_QUIET_MS, QUEUED_MAX } from '../../base/limits.ts'
-import type { Random } from '../../base/random.ts'
+import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits.ts'
+import { type Random, sample } from '../../base/random.ts'
 import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { type CompatibleTerms, hasCompatible, type PeerToolchains, paysOff } from './compatible-terms.ts'
+import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
+import type { PlacementPeer } from './peer-loads.ts'
 
-/** What placement knows of a peer. */
-export interface PlacementPeer extends PeerToolchains {
-  readonly id: PeerId
-  readonly slots: number
-  /** The compiles that it announced as running, including ours. */
-  readonly running: number
-  readonly queued: number
-  readonly loadByOthers: number
-  /** Free slots that run compiles ahead, which would have to be preempted. */
-  readonly lent: number
-  /** The number of our jobs that it has. */
-  readonly inFlight: number
-  /** The estimated CPU time, in ms, that all its jobs still need. */
-  readonly remainingMs: number
-  /** The speed of one of its cores, relative to this machine's. */
-  readonly speed: number
-  /** The speed that its compiles really get, which load and quotas reduce. */
-  readonly relativeSpeed: number
-  /** The memory that will be left when our jobs there have reached their peak. */
-  readonly roomBytes: number
-  readonly latencyMs: number | undefined
-  /** Milliseconds since its last announcement. */
-  readonly silentMs: number
-  /** Recent failures, decaying towards 0. */
-  readonly failures: number
-}
+/** In the order of their priority: a build's call, a guess, a second attempt, and work for idle slots such as a compile on save. */
+export const JOB_KINDS = ['call', 'guess', 'hedge', 'idle'] as const
 
 export interface PlacementJob {
+  /** By default, a call. */
+  readonly kind?: (typeof JOB_KINDS)[number]
   readonly toolchain: ToolchainId
   /** Set if peers without that toolchain may get the job, too. */
   readonly compatible?: CompatibleTerms | undefined
-  /** Its estimated CPU time, in ms. */
+  /** Which peers can run it, in place of the two fields above. */
+  readonly suits?: ((peer: PeerId) => boolean) | undefined
+  /** Its estimated CPU time. */
   readonly costMs: number
   /** Its estimated peak memory. */
   readonly memoryBytes: number
-  /** The total `costMs` of the jobs that wait at this client ahead of it. */
+  /** The total `costMs` of the work that can be done in its place. The build does not end before that is done. */
   readonly beforeMs: number
+  /** Whether it may decide when the build ends. */
+  readonly isCritical?: boolean
   /** Whether it is so short that a peer cannot beat an idle local core. */
   readonly brief?: boolean
-  /** Whether guesses will keep the peers busy without it. Only a real call can use an idle local core. */
+  /** Whether guesses will keep the peers busy without it. */
   readonly prefersLocal?: boolean
   /** Whether a free peer gets it although a local core is idle and faster. */
   readonly prefersPeer?: boolean
@@ -54,58 +37,53 @@ export interface PlacementJob {
 }
 
 export interface PlacementLocal {
-  /** The number of idle cores. */
+  /** The number of idle cores that the job may use. */
   readonly freeCores: number
   readonly relativeSpeed: number
-  /** How long jobs recently waited at peers that looked free. */
-  readonly unseenWaitMs: number
 }
 
+/** For `wait`, `peer` is where the job will probably go. */
 export type Placement =
   | { readonly to: 'peer'; readonly peer: PeerId }
-  | {
-      readonly to: 'local'
-      readonly reason: 'no-peers' | 'no-toolchain' | 'peers-busy' | 'peers-lost' | 'declined-before'
-    }
-  | { readonly to: 'wait' }
+  | { readonly to: 'wait'; readonly peer?: PeerId }
+  | LocalPlacement
 
-/**
- * A peer with this many failures gets work only if there is no better one. One failure decays to this in one half-life.
- */
+export interface LocalPlacement {
+  readonly to: 'local'
+  readonly reason:
+    | 'no-peers'
+    | 'no-toolchain'
+    | 'toolchain-in-transit'
+    | 'peers-busy'
+    | 'peers-lost'
+    | 'declined-before'
+  readonly cause?: string
+}
+
+/** Why the local machine was the best place. They share the released reason code `peers-busy`. */
+export const LOCAL_CAUSES = {
+  busy: 'the other machines were busy',
+  slower: 'the other machines are slower',
+  brief: 'it was too short to send',
+  guesses: 'the other machines were left to the following compiles',
+  critical: 'it is one of the longest compiles',
+  slots: 'the other machines offer no slots',
+  memory: 'the other machines have too little memory',
+} as const
+
+/** A peer with this many failures gets work only if there is no better one. One failure decays to this in one half-life. */
 const FAILURES_AVOIDED = 0.5
-/**
- * A job may queue at a full peer that will have room this soon. Until then it stays at the client, free to go anywhere.
- */
+/** Times and speeds are estimates, so those within this factor count as equal. */
+const TOLERANCE = 1.25
+/** A machine that takes this many times longer loses a job that would otherwise prefer it. */
+const FAR_SLOWER = 2
+/** A job may be sent to a full peer that will have room this soon, so that it starts while the last result is on its way. */
 const SOON_MS = 700
-/** Relative speeds within this factor count as equal, since they are measured on only a few compiles. */
-const AS_FAST = 1.25
-/** Even a free peer is skipped if the job would end this many times later there than at the best peer. */
-const TOO_SLOW = 1.25
-/** A job that prefers a local core takes it unless that is this many times slower than the best peer. */
-const LOCAL_TIMES = 2
-/** How many jobs may queue at a full peer, so that the next starts while the last result is on its way. */
-const EXTRA_JOBS = 1
-/** A large peer ends several compiles within one round trip, so this many guesses may queue for each of its slots. */
-const QUEUED_GUESSES_PER_SLOT = 1 / 4
-/** Compiles with a higher relative speed have a core to themselves. */
-const WHOLE_CORE = 0.75
-/** Longer waits at peers that look free mean that other clients compete for the same slots. */
-const CROWDED_MS = 200
 
 /**
- * Places a job where it should end soonest: a free peer that is not far too slow, a free local core, or the queue of a
- * peer that will soon have room. Otherwise the job waits at the client, where it can still go anywhere (late binding).
- *
- * - A peer with a free slot wins, unless the compile would end much later there than elsewhere. Faster peers come first,
- *   then those with the job's own toolchain, then less loaded ones.
- * - If jobs recently waited at peers that looked free, other clients are competing for them. Free local cores then come
- *   first.
- * - So they do while guesses can fill the peers.
- * - If no slot is free, the earliest expected end decides: a free local core, or a peer that will be free soon.
- * - A file's cost is its last CPU time, or an estimate from its size (job-costs.ts). A peer's relative speed comes from
- *   its recent compiles, and from the speed of its cores if that clearly differs (relative-speeds.ts).
- * - A peer gets no more than its memory holds. Each compile counts with its last peak, or with that of others.
- * - A full peer may queue one more job. If that has not started after a second and another peer is idle, it moves there.
+ * Places a job where it should end soonest. A job that waits for a full machine ends only after the work that can be
+ * done in its place, so a slow machine gets whatever it finishes by then. Until a machine has room, the job waits at the
+ * client, from where it can still go anywhere.
  */
 export function place(
   job: PlacementJob,
@@ -113,188 +91,140 @@ export function place(
   local: PlacementLocal,
   random: Pick<Random, 'float'>,
 ): Placement {
-  const { toolchain, compatible, costMs, beforeMs, tried } = job
-  const responsive = peers.filter(({ silentMs }) => silentMs < PEER_QUIET_MS)
-  if (responsive.length === 0) return { to: 'local', reason: tried.size > 0 ? 'peers-lost' : 'no-peers' }
-  const able = responsive.filter((peer) => hasCompiler(peer, job))
-  if (able.length === 0) return { to: 'local', reason: tried.size > 0 ? 'peers-lost' : 'no-toolchain' }
-  if (able.every(({ id }) => job.refusedBy?.has(id))) return { to: 'local', reason: 'declined-before' }
-  const untried = able.filter(({ id }) => !tried.has(id))
-  if (untried.length === 0) return { to: 'local', reason: 'peers-lost' }
-
-  const offering = untried.filter((peer) => capacity(peer) > 0 && mayEverFit(peer, job) && suits(peer, job, local))
-  if (offering.length === 0) return { to: 'local', reason: 'peers-busy' }
-  const reliable = offering.filter(({ failures }) => failures < FAILURES_AVOIDED)
-  const { freeCores, relativeSpeed, unseenWaitMs } = local
+  const { kind = 'call', toolchain, compatible, costMs, beforeMs } = job
+  const usable = usablePeers(job, peers, local)
+  if ('to' in usable) return usable
+  const hasCore = local.freeCores >= 1
+  const mayStay = hasCore && !job.prefersPeer
   // Slower machines only get what would have to wait locally. Their announced speed decides, as measured times are too noisy.
-  const usable = reliable.length > 0 ? reliable : offering
-  const candidates = freeCores >= 1 && !job.prefersPeer ? usable.filter(({ speed }) => speed >= relativeSpeed) : usable
-  const isBrief = job.brief === true && freeCores >= 1 && relativeSpeed > WHOLE_CORE
-  if (isBrief || candidates.length === 0) return { to: 'local', reason: 'peers-busy' }
-  const turnMs = beforeMs / candidates.reduce((cores, peer) => cores + capacity(peer) * peer.relativeSpeed, 0)
-  // Another client's guess gives way to this job, but is not thrown away while a local core is idle.
+  const keepsUp = (peer: PlacementPeer) =>
+    peer.speed >= local.relativeSpeed && (kind !== 'hedge' || FAR_SLOWER * peer.relativeSpeed > local.relativeSpeed)
+  const candidates = mayStay ? usable.filter(keepsUp) : usable
+  if (candidates.length === 0) return stays('slower')
+  if (mayStay && job.brief && TOLERANCE * local.relativeSpeed >= 1) return stays('brief')
+
+  // Another client's guess gives way to a call, but is not thrown away while a local core is idle.
   const hasRoom = (peer: PlacementPeer) =>
-    load(peer) + (freeCores >= 1 ? peer.lent : 0) < capacity(peer) && fits(peer, job)
+    freeSlots(peer) > (hasCore || kind !== 'call' ? peer.lent : 0) && fits(peer, job)
+  const turnMs = beforeMs / throughput(candidates)
   const sendMs = (peer: PlacementPeer) => (peer.toolchains.has(toolchain) ? 0 : (compatible?.clientMs ?? 0))
   const endMs = (peer: PlacementPeer) =>
     sendMs(peer) + costMs / peer.relativeSpeed + (hasRoom(peer) ? 0 : waitMs(peer) + turnMs)
-  const ends = new Map(candidates.map((peer) => [peer, endMs(peer)]))
-  const firstMs = Math.min(...ends.values())
-  const inTime = candidates.filter((peer) => (ends.get(peer) ?? 0) <= TOO_SLOW * firstMs)
+  const firstMs = Math.min(...candidates.map(endMs))
+  const localMs = costMs / local.relativeSpeed
+  if (hasCore && localMs <= firstMs && !candidates.some(hasRoom))
+    return stays(candidates.some((peer) => freeSlots(peer) > peer.lent) ? 'memory' : 'busy')
+  if (mayStay && job.isCritical) return stays('critical')
+  if (mayStay && job.prefersLocal && localMs <= FAR_SLOWER * firstMs) return stays('guesses')
+
+  const inTime = candidates.filter((peer) => endMs(peer) <= TOLERANCE * firstMs)
   const free = inTime.filter(hasRoom)
-  const isCrowded = unseenWaitMs > CROWDED_MS && !job.prefersPeer
-  const isFirst = freeCores >= 1 && costMs / relativeSpeed <= firstMs + (isCrowded ? unseenWaitMs : 0)
-  const isSpare = job.prefersLocal === true && freeCores >= 1 && costMs / relativeSpeed <= LOCAL_TIMES * firstMs
-  if (isSpare || (isFirst && (isCrowded || !candidates.some(hasRoom)))) return { to: 'local', reason: 'peers-busy' }
-  if (free.length > 0) return { to: 'peer', peer: best(identicalFirst(asFast(free), job), random).id }
-  const soon = inTime.filter((peer) => mayQueue(peer) && fits(peer, job))
-  if (soon.length === 0) return { to: 'wait' }
-  const soonestMs = Math.min(...soon.map((peer) => ends.get(peer) ?? 0))
-  const soonest = soon.filter((peer) => ends.get(peer) === soonestMs)
-  return { to: 'peer', peer: best(identicalFirst(soonest, job), random).id }
+  const open = free.length > 0 ? free : inTime.filter((peer) => mayQueue(peer, job))
+  const fastest = Math.max(...free.map(({ relativeSpeed }) => relativeSpeed))
+  const preferences: readonly ((peer: PlacementPeer) => number)[] = [
+    free.length > 0 ? (peer) => Number(TOLERANCE * peer.relativeSpeed < fastest) : endMs,
+    (peer) => Number(!peer.toolchains.has(toolchain)),
+    // Until speeds are measured, the larger machine is likely to be the faster one.
+    (peer) => (job.isCritical ? -capacity(peer) : 0),
+    (peer) => (load(peer) + peer.lent) / capacity(peer),
+  ]
+  // The nearer of two random ones among equals, so that clients do not all pick the same.
+  const equals = preferences.reduce(withLeast, open.length > 0 ? open : inTime)
+  const drawn = [...sample(random, equals, 1), ...sample(random, equals, 1)]
+  const [best] = withLeast(drawn, ({ latencyMs = Number.POSITIVE_INFINITY }) => latencyMs)
+  return best === undefined ? { to: 'wait' } : { to: open.length > 0 ? 'peer' : 'wait', peer: best.id }
 }
 
-/** An idle slot or core for a second attempt at a job. Undefined if there is none. */
-export function placeIdle(
+/** The peers that may get a job, now or when they have room, or why there is none. */
+export function usablePeers(
   job: Omit<PlacementJob, 'beforeMs'>,
   peers: readonly PlacementPeer[],
-  local: Pick<PlacementLocal, 'freeCores' | 'relativeSpeed'>,
-  random: Pick<Random, 'float'>,
-): Extract<Placement, { to: 'peer' }> | { readonly to: 'here' } | undefined {
-  const idle = peers.filter(
-    (peer) =>
-      peer.silentMs < PEER_QUIET_MS &&
-      suits(peer, job, local) &&
-      !job.tried.has(peer.id) &&
-      peer.failures < FAILURES_AVOIDED &&
-      fits(peer, job) &&
-      hasFreeSlot(peer),
-  )
-  const faster =
-    local.freeCores >= 1 ? idle.filter((peer) => LOCAL_TIMES * peer.relativeSpeed > local.relativeSpeed) : idle
-  if (faster.length > 0) return { to: 'peer', peer: best(identicalFirst(asFast(faster), job), random).id }
-  return local.freeCores >= 1 ? { to: 'here' } : undefined
-}
-
-/** Whether a peer has the job's toolchain or a compatible one. */
-export function hasCompiler(
-  peer: PlacementPeer,
-  { toolchain, compatible }: Pick<PlacementJob, 'toolchain' | 'compatible'>,
-): boolean {
-  return peer.toolchains.has(toolchain) || hasCompatible(peer, compatible)
-}
-
-/**
- * How many more guesses a peer can take now: in idle slots, and behind slots that will be idle soon. Undefined if it
- * should get none at all.
- */
-export function spareRoom(peer: PlacementPeer): { readonly free: number; readonly queued: number } | undefined {
-  const slots = capacity(peer)
-  if (peer.silentMs >= PEER_QUIET_MS || peer.failures >= FAILURES_AVOIDED || slots === 0) return undefined
-  const free = Math.max(0, slots - load(peer) - peer.lent)
-  // Behind other clients' guesses, one of ours may always wait, or we would never get a turn.
-  const isSoon = peer.inFlight === 0 ? peer.lent > 0 : waitMs(peer) / slots <= SOON_MS
-  const places = Math.ceil(QUEUED_GUESSES_PER_SLOT * slots) + slots - load(peer) - free
-  return { free, queued: isSoon && peer.queued === 0 ? Math.max(0, places) : 0 }
-}
-
-/** Whether a peer with room may get this guess. */
-export function takesGuess(
-  peer: PlacementPeer,
-  job: Omit<PlacementJob, 'beforeMs' | 'tried'>,
-  localSpeed: number,
-): boolean {
-  return fits(peer, job) && suits(peer, job, { relativeSpeed: localSpeed })
-}
-
-/** Whether a peer has the job's toolchain, or a compatible one that is worth using. */
-function suits(
-  peer: PlacementPeer,
-  { toolchain, compatible, costMs, refusedBy }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'costMs' | 'refusedBy'>,
   local: Pick<PlacementLocal, 'relativeSpeed'>,
-): boolean {
-  if (refusedBy?.has(peer.id)) return false
-  if (peer.toolchains.has(toolchain)) return true
-  if (compatible === undefined || !hasCompatible(peer, compatible)) return false
-  return paysOff(compatible, costMs, { peer: peer.relativeSpeed, local: local.relativeSpeed })
+): readonly PlacementPeer[] | LocalPlacement {
+  const { kind = 'call', toolchain, compatible, suits, costMs, tried } = job
+  const lost = (reason: LocalPlacement['reason']) =>
+    ({ to: 'local', reason: tried.size > 0 ? 'peers-lost' : reason }) as const
+  const gains = (peer: PlacementPeer, speed: number) =>
+    peer.toolchains.has(toolchain) ||
+    !compatible ||
+    paysOff(compatible, costMs, { peer: speed, local: local.relativeSpeed })
+  const isReliable = ({ failures }: PlacementPeer) => failures < FAILURES_AVOIDED
+  const conditions: readonly (readonly [(peer: PlacementPeer) => boolean, LocalPlacement])[] = [
+    [(peer) => peer.silentMs < PEER_QUIET_MS, lost('no-peers')],
+    [
+      (peer) => suits?.(peer.id) ?? (peer.toolchains.has(toolchain) || hasCompatible(peer, compatible)),
+      lost('no-toolchain'),
+    ],
+    [(peer) => !job.refusedBy?.has(peer.id), { to: 'local', reason: 'declined-before' }],
+    [(peer) => !tried.has(peer.id) && (kind === 'call' || isReliable(peer)), lost('peers-lost')],
+    [(peer) => capacity(peer) > 0 && !(isPreemptible(job) && peer.lends === 'nothing'), stays('slots')],
+    [(peer) => fits(peer, job) || load(peer) > 0, stays('memory')],
+    [(peer) => gains(peer, Number.POSITIVE_INFINITY), stays('brief')],
+    [(peer) => gains(peer, peer.relativeSpeed), stays('slower')],
+  ]
+  let usable = peers
+  for (const [holds, otherwise] of conditions) {
+    usable = usable.filter(holds)
+    if (usable.length === 0) return otherwise
+  }
+  return usable.some(isReliable) ? usable.filter(isReliable) : usable
 }
 
-/** The peers with the job's own toolchain, or all if none has it. */
-function identicalFirst(
-  peers: readonly PlacementPeer[],
-  { toolchain }: Pick<PlacementJob, 'toolchain'>,
-): readonly PlacementPeer[] {
-  const identical = peers.filter(({ toolchains }) => toolchains.has(toolchain))
-  return identical.length > 0 ? identical : peers
+function stays(cause: keyof typeof LOCAL_CAUSES): LocalPlacement {
+  return { to: 'local', reason: 'peers-busy', cause: LOCAL_CAUSES[cause] }
+}
+
+/** Whether a worker takes the job's slot back for other clients' calls. */
+export function isPreemptible({ kind }: Pick<PlacementJob, 'kind'>): boolean {
+  return kind === 'guess' || kind === 'idle'
+}
+
+/** A worker serves its queue by turns, so a client with less than its share joins that queue however long it has to wait. */
+function mayQueue(peer: PlacementPeer, job: PlacementJob): boolean {
+  const { kind = 'call' } = job
+  const isAllowed = kind === 'call' || (kind === 'guess' && peer.lends === 'queue' && peer.queued === 0)
+  if (!isAllowed || !fits(peer, job) || peer.queued >= QUEUED_MAX) return false
+  if (peer.inFlight === 0) return true
+  const slots = capacity(peer)
+  const isSoon = waitMs(peer) / (kind === 'call' ? 1 : slots) <= SOON_MS
+  const hasLess = 2 * peer.inFlight < slots
+  return -freeSlots(peer) < Math.min(QUEUED_PER_CLIENT_MAX, slots / 4) && (isSoon || hasLess)
 }
 
 /** How long a job that goes to a peer now should take, including its wait. */
 export function expectedMs(peer: PlacementPeer, costMs: number): number {
-  return (hasFreeSlot(peer) ? 0 : waitMs(peer)) + costMs / peer.relativeSpeed
+  return (freeSlots(peer) > 0 ? 0 : waitMs(peer)) + costMs / peer.relativeSpeed
 }
 
-/** Whether a job fits into a peer's memory now, or may once other jobs have ended there. */
-function mayEverFit(peer: PlacementPeer, job: PlacementJob): boolean {
-  return fits(peer, job) || load(peer) > 0
+/** How many local cores these peers are worth. */
+export function throughput(peers: readonly PlacementPeer[]): number {
+  return peers.reduce((cores, peer) => cores + capacity(peer) * peer.relativeSpeed, 0)
+}
+
+/** How many compiles a peer can run for us at once. Cores that its own user needs are left out, but one always remains. */
+export function capacity({ slots, loadByOthers }: Pick<PlacementPeer, 'slots' | 'loadByOthers'>): number {
+  return slots === 0 ? 0 : Math.max(1, Math.round(slots - loadByOthers))
+}
+
+/** Negative if jobs are queued there. */
+export function freeSlots(peer: PlacementPeer): number {
+  return capacity(peer) - load(peer)
+}
+
+function load({ running, queued, inFlight }: PlacementPeer): number {
+  return Math.max(running + queued, inFlight)
 }
 
 function fits({ roomBytes }: PlacementPeer, { memoryBytes }: Pick<PlacementJob, 'memoryBytes'>): boolean {
   return roomBytes >= memoryBytes
 }
 
-/** Whether a peer has a free slot, as far as this node knows. */
-export function hasFreeSlot(peer: PlacementPeer): boolean {
-  return load(peer) < capacity(peer)
+/** The time until a full peer has done what it has. */
+function waitMs(peer: PlacementPeer): number {
+  return peer.remainingMs / capacity(peer) / peer.relativeSpeed
 }
 
-/** The time until a full peer has room. */
-function waitMs({ remainingMs, relativeSpeed, ...offer }: PlacementPeer): number {
-  return remainingMs / capacity(offer) / relativeSpeed
-}
-
-/** The peers that are about as fast as the fastest. */
-function asFast(peers: readonly PlacementPeer[]): readonly PlacementPeer[] {
-  const fastest = Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed))
-  return peers.filter(({ relativeSpeed }) => relativeSpeed * AS_FAST >= fastest)
-}
-
-/**
- * How many compiles a peer can run for us at once. Cores that its own user needs are left out, but one always remains.
- */
-export function capacity({ slots, loadByOthers }: Pick<PlacementPeer, 'slots' | 'loadByOthers'>): number {
-  return slots === 0 ? 0 : Math.max(1, Math.round(slots - loadByOthers))
-}
-
-/**
- * How many jobs a peer has. Its announcement includes ours but is up to a second old, so the larger of the two figures
- * counts.
- */
-function load({ running, queued, inFlight }: PlacementPeer): number {
-  return Math.max(running + queued, inFlight)
-}
-
-/** Whether a full peer may queue one more job. One of ours always may, or other clients could starve this one. */
-function mayQueue(peer: PlacementPeer): boolean {
-  if (peer.queued >= QUEUED_MAX) return false
-  if (peer.inFlight === 0) return true
-  return load(peer) < capacity(peer) + EXTRA_JOBS && waitMs(peer) <= SOON_MS
-}
-
-/**
- * The least loaded peer for its size. Among equals, the nearer of two random ones, so that clients do not all pick the
- * same.
- */
-function best(peers: readonly PlacementPeer[], random: Pick<Random, 'float'>): PlacementPeer {
-  const loads = peers.map((peer) => (load(peer) + peer.lent) / capacity(peer))
-  const least = Math.min(...loads)
-  const equals = peers.filter((_, index) => loads[index] === least)
-  const one = draw(equals, random)
-  const other = draw(equals, random)
-  return (other.latencyMs ?? Number.POSITIVE_INFINITY) < (one.latencyMs ?? Number.POSITIVE_INFINITY) ? other : one
-}
-
-function draw<T>(values: readonly T[], random: Pick<Random, 'float'>): T {
-  const drawn = values[Math.floor(random.float() * values.length)]
-  if (drawn === undefined) throw new RangeError('nothing to draw from')
-  return drawn
+function withLeast(peers: readonly PlacementPeer[], figure: (peer: PlacementPeer) => number): readonly PlacementPeer[] {
+  const least = Math.min(...peers.map(figure))
+  return peers.filter((peer) => figure(peer) === least)
 }

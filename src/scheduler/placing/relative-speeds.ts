@@ -8,8 +8,13 @@ const MEANINGFUL_MS = 20
 const DECAY = 0.75
 /** The lowest relative speed that is believed. */
 const RELATIVE_SPEED_MIN = 0.01
-/** A slow peer is seldom measured, so its deficit halves in this time. It must outlast a minute of configuring. */
-const HALF_LIFE_MS = 300_000
+/**
+ * A slow machine is seldom measured, so its deficit halves in a multiple of the time for which it has been slow. A hitch is
+ * forgotten within seconds, while a machine that is always slow is still known after a minute of configuring.
+ */
+const HALF_LIFE = { minMs: 2_000, times: 8, maxMs: 300_000 }
+/** A compile below this relative speed has had less than a whole core. */
+const SLOW = 0.75
 
 /**
  * Caps the weight of one compile. Long ones count more, because a CPU quota does not slow short ones, but a single
@@ -24,6 +29,8 @@ interface Measured {
   readonly cpuMs: number
   readonly wallMs: number
   readonly at: number
+  /** When the first of the slow compiles in a row ended. */
+  readonly slowSince: number | undefined
 }
 
 export interface RelativeSpeedsComponents {
@@ -85,6 +92,7 @@ export class RelativeSpeeds {
       cpuMs: DECAY * before.cpuMs + relativeSpeed * countedMs,
       wallMs: DECAY * before.wallMs + countedMs,
       at: this.#clock.now(),
+      slowSince: relativeSpeed < SLOW ? (seen?.slowSince ?? this.#clock.now()) : undefined,
     }
   }
 
@@ -94,8 +102,9 @@ export class RelativeSpeeds {
     return { cpuMs: wallMs * this.#now(seen), wallMs }
   }
 
-  #unforgiven({ at }: Measured): number {
-    return 0.5 ** ((this.#clock.now() - at) / HALF_LIFE_MS)
+  #unforgiven({ at, slowSince = at }: Measured): number {
+    const halfLifeMs = Math.min(HALF_LIFE.maxMs, HALF_LIFE.minMs + HALF_LIFE.times * (at - slowSince))
+    return 0.5 ** ((this.#clock.now() - at) / halfLifeMs)
   }
 }
 

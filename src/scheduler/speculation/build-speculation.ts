@@ -9,8 +9,9 @@ import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
-import type { DispatchJob } from '../placing/dispatcher.ts'
-import { takesGuess } from '../placing/placement.ts'
+import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
+import type { PlacementPeer } from '../placing/peer-loads.ts'
+import { capacity, freeSlots, throughput, usablePeers } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { Planned } from '../planning/tool.ts'
 import type { Steps } from './build-files/build-file.ts'
@@ -18,28 +19,26 @@ import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import type { GuessedJob } from './early-compile.ts'
 import { planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
-import { Guess, type GuessComponents, type GuessEnd } from './guess.ts'
-import { type GuessMesh, meshFor } from './guess-mesh.ts'
-import { GuessSpeeds } from './guess-speeds.ts'
+import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
 import { Guesses } from './guesses.ts'
 import type { BuildCommand, ListingsComponents } from './listings.ts'
-import { LocalCores } from './local-cores.ts'
 import { canGuessLocally } from './local-guess.ts'
-import { nextGuess } from './next-guess.ts'
+import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
-import type { SpareLease, SpareSlot, SpareSlots } from './spare-slots.ts'
 
 export type BuildSpeculationComponents = GuessComponents &
   ExecutorComponents &
   ListingsComponents & {
     readonly relativeSpeeds: RelativeSpeeds
-    readonly spareSlots: SpareSlots
+    readonly dispatcher: Pick<Dispatcher, 'peers' | 'waiting' | 'subscribe'>
     readonly attention: Pick<Attention, 'during'>
     readonly tasks: RunningTasks
     /** This machine's cores. */
     readonly cores: number
   }
 
+/** The peers that may get a compile like one of the build's calls. Without a cost, those that may get any. */
+type PeersFor = (like: Seen, costMs?: number) => readonly PlacementPeer[]
 type CallFiles = Pick<CompileInvocation, 'source' | 'output'>
 
 /** Build files are read for this long at a time. */
@@ -52,6 +51,10 @@ const SILENT_MS = 300_000
 const FAILURES_MAX = 3
 /** Attempts at one guess, if peers have no room for it or preempt it. */
 const TRIES_MAX = 3
+/** For each slot of the mesh, this many jobs should be ready in the queue. */
+const READY_PER_SLOT = 0.5
+/** A shorter compile gains too little from a faster core. */
+const LOCAL_GUESS_MIN_MS = 1_500
 /** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
 const VAIN_SCANS = { first: 64, perCompile: 16 }
 
@@ -61,7 +64,6 @@ export class BuildSpeculation {
   readonly #forecast: Forecast<Seen>
   readonly #outdated: Outdated
   readonly guesses: Guesses
-  readonly localCores: LocalCores
   readonly #stopping = new AbortController()
   /** The outputs that the build has asked for. */
   readonly #asked = new Set<string>()
@@ -72,15 +74,18 @@ export class BuildSpeculation {
   #predicted = new Map<string, Candidate>()
   /** The calls that they are derived from. */
   #examples: ReadonlySet<Seen> = new Set()
+  readonly #began: number
   #mustPredict = false
   #hasMore = false
   readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
-  /** The work that is left for each slot of the peers, as of the last guess. 0 if they had room and got no guess. */
-  #backlogMs = 0
+  /** The cost of the candidates, and the slots of the peers that could take them. */
+  #backlog = { ms: 0, slots: 0 }
+  /** The guesses that have not started yet, and those that may run locally. */
+  readonly #waiting = new Set<Guess>()
+  readonly #local = new Set<Guess>()
   #hasFailed = false
-  readonly #speeds: GuessSpeeds
   #awake = new AbortController()
   #loop: Promise<void> | undefined
 
@@ -88,13 +93,15 @@ export class BuildSpeculation {
     this.#components = components
     this.#forecast = new Forecast(components, command)
     this.#outdated = new Outdated({ files: components.treeFiles })
-    this.#speeds = new GuessSpeeds(components)
-    this.localCores = new LocalCores(components)
+    this.#began = components.clock.now()
     this.guesses = new Guesses(components)
   }
 
   /** Records the beginning of a call, and returns the guess for its output. `ended` must follow. */
-  begins({ call }: Job, { output }: CallFiles): Guess | undefined {
+  begins(
+    { call }: Job,
+    { output }: CallFiles,
+  ): { readonly guess: Guess | undefined; readonly stored: StoredGuess | undefined } {
     const id = this.#forecast.pathOf(call.hello.cwd, output)
     // A build that makes an output again, as with profile-guided optimization, will make the others again, too.
     if (this.#asked.has(id) && this.#candidates.size === 0) {
@@ -108,7 +115,7 @@ export class BuildSpeculation {
     this.#counts.running += 1
     this.#counts.mostRunning = Math.max(this.#counts.mostRunning, this.#counts.running)
     this.guesses.noteCall()
-    return this.guesses.take(id)
+    return { guess: this.guesses.take(id), stored: this.guesses.takeStored(id) }
   }
 
   /** The build has to compile this, so it will probably have to compile others. */
@@ -131,10 +138,8 @@ export class BuildSpeculation {
   }
 
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
-  ended(outcome: Outcome | undefined, guess: Guess | undefined): void {
-    const { exitCode, place } = outcome?.kind === 'finished' ? outcome : {}
-    if (guess === undefined && place?.at !== 'cache')
-      this.#speeds.lastPeer = place?.at === 'peer' ? place.peer : undefined
+  ended(outcome: Outcome | undefined): void {
+    const { exitCode } = outcome?.kind === 'finished' ? outcome : {}
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
     if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
@@ -145,7 +150,13 @@ export class BuildSpeculation {
    * compilers it always should in a build that has guesses, because preprocessing first makes a peer's result later.
    */
   leavesPeersToGuesses({ costMs, compatible }: DispatchJob): boolean {
-    return this.#backlogMs >= costMs || (compatible !== undefined && this.#predicted.size > 0)
+    return this.#backlog.ms > this.#backlog.slots * costMs || (compatible !== undefined && this.#predicted.size > 0)
+  }
+
+  /** How many more calls this machine can compile without slowing a critical guess down. One core stays free to preprocess. */
+  get coresForCalls(): number {
+    const { cores, localSlots, lightSlots } = this.#components
+    return this.#local.size === 0 ? Number.POSITIVE_INFINITY : cores - localSlots.used - lightSlots.used - 1
   }
 
   /** Cancels guesses for as long as that is needed. They are made again later. */
@@ -161,7 +172,7 @@ export class BuildSpeculation {
   /** Cancels all guesses that no launcher has taken over. Safe to repeat. */
   stop(): void {
     this.#stopping.abort(WOKEN)
-    this.#backlogMs = 0
+    this.#backlog.ms = 0
     this.guesses.dropAll()
     this.wake()
   }
@@ -184,10 +195,23 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const mesh = meshFor(this.#components, new Set([...this.#examples, ...this.#unlearned.slice(-1)]))
+    const { dispatcher, relativeSpeeds } = this.#components
+    const all = dispatcher.peers()
+    const placements = new Map(
+      [...this.#examples, ...this.#unlearned.slice(-1)].map((seen) => [seen, placementOf(this.#components, seen.job)]),
+    )
+    const peersFor: PeersFor = (like, costMs) => {
+      const job = placements.get(like)
+      if (job === undefined) return []
+      const compatible = job.compatible && costMs === undefined ? { ...job.compatible, clientMs: 0 } : job.compatible
+      const guess = { ...job, kind: 'guess', costMs: costMs ?? 0, compatible, tried: NOBODY } as const
+      const usable = usablePeers(guess, all, { relativeSpeed: relativeSpeeds.local })
+      return 'to' in usable ? [] : usable.filter(({ id }) => job.only?.has(id) !== false)
+    }
+    const peers = [...new Set([...placements.keys()].flatMap((like) => peersFor(like)))]
     // Build files are only read for a peer that could use them.
-    if (mesh.spare.length > 0 && ((await this.#updateForecast()) || (await this.#guessOne(mesh)))) return true
-    if (mesh.spare.some(({ isFree }) => isFree)) this.#backlogMs = 0
+    if (peers.length > 0 && ((await this.#updateForecast()) || (await this.#guessOne(peers, peersFor)))) return true
+    if (this.#waiting.size === 0) this.#backlog.ms = 0
     return this.#checkOne()
   }
 
@@ -201,29 +225,65 @@ export class BuildSpeculation {
   }
 
   /** Resolves to whether a guess was started. */
-  async #guessOne(mesh: GuessMesh): Promise<boolean> {
-    const { costs, spareSlots } = this.#components
-    const { spare, slots, needsText } = mesh
-    const { failures, vainScans, compiles, mostRunning } = this.#counts
+  async #guessOne(peers: readonly PlacementPeer[], peersFor: PeersFor): Promise<boolean> {
+    const { clock, costs, cores, dispatcher, relativeSpeeds, treeFiles } = this.#components
+    const { failures, vainScans, compiles, running, mostRunning } = this.#counts
+    const sumOf = (figure: (peer: PlacementPeer) => number) => peers.reduce((sum, peer) => sum + figure(peer), 0)
+    const slots = sumOf(capacity)
+    const free = sumOf((peer) => Math.max(0, freeSlots(peer)))
+    const room = free + READY_PER_SLOT * slots
     const isHopeful = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
-    if (!isHopeful || !this.guesses.mayAdd('goals', { slots, compiles })) return false
-    for (const candidate of this.#candidates.values()) candidate.costMs = costs.estimate(candidate.size)
-    const critical = this.localCores.choose(this.#candidates.values(), mostRunning, mesh)
-    if (critical !== undefined) {
-      await this.#start(critical, undefined)
-      return true
-    }
-    for (const slot of spare) {
-      // Beside local guesses, one preprocessor keeps a peer fed, and a second fills its idle slots.
-      const hasEnough = spareSlots.preparing >= (slot.isFree ? 2 : 1)
-      if (this.localCores.room <= 0 && hasEnough && needsText(slot.peer)) continue
-      const candidate = this.#choose(slot, mesh)
-      if (candidate === undefined) continue
-      await this.#start(candidate, slot)
-      this.#backlogMs = [...this.#candidates.values()].reduce((sum, { costMs }) => sum + costMs, 0) / slots
-      return true
-    }
-    return false
+    if (this.coresForCalls < 0 && this.#components.lightSlots.used > 0) return false
+    if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles })) return false
+
+    const all = [...this.#candidates.values()]
+    for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
+    this.#backlog = { ms: totalCost(all), slots }
+    const localJobs = Math.min(mostRunning, cores)
+    const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + sumOf(({ remainingMs }) => remainingMs)
+    // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
+    const folders = new Map<string, boolean>()
+    const exists = (folder: string) =>
+      folders.get(folder) ?? folders.set(folder, treeFiles.stat(folder) !== undefined).get(folder)
+    const accepts = ({ id, like, costMs, basis }: Candidate) =>
+      this.guesses.mayAdd(basis, { slots, compiles }) &&
+      exists(dirname(id)) === true &&
+      peersFor(like, costMs).length > 0
+    const critical = criticalGuess(
+      all,
+      workMs / (throughput(peers) + localJobs),
+      (each) => accepts(each) || (exists(dirname(each.id)) === true && this.#localRoom(each, peers) > 0),
+    )
+    if (critical === undefined && dispatcher.waiting.size >= room) return false
+    const next =
+      critical ??
+      nextGuess(all, {
+        position: this.#forecast.position,
+        idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
+        localJobs,
+        hasIdleSlot: free > this.#waiting.size,
+        speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
+        accepts,
+      })
+    if (next !== undefined) await this.#start(next, critical && { isLocal: this.#localRoom(critical, peers) > 0 })
+    return next !== undefined
+  }
+
+  /**
+   * How many more critical guesses like this one may run on this machine, because no peer is as good a place. A serial build
+   * gets none, because its user wants one compiler at a time here.
+   */
+  #localRoom({ basis, tries, costMs, like: { job } }: Candidate, peers: readonly PlacementPeer[]): number {
+    const own = Math.min(this.#counts.mostRunning, this.#components.cores)
+    const isAsGood = ({ id, speed }: PlacementPeer) =>
+      speed > 1 || (speed === 1 && job.remote?.actionFor(job.action, id)?.inputs?.kind === 'tree')
+    const isWorthIt =
+      own > 1 &&
+      basis === 'goals' &&
+      tries === 0 &&
+      costMs >= Math.max(LOCAL_GUESS_MIN_MS, this.#components.clock.now() - this.#began) &&
+      !peers.some(isAsGood)
+    return isWorthIt && canGuessLocally(job) ? own - this.#local.size : 0
   }
 
   async #predict(): Promise<void> {
@@ -254,69 +314,43 @@ export class BuildSpeculation {
     return !this.#asked.has(id) && !this.guesses.has(id)
   }
 
-  #choose({ peer }: SpareSlot, { slots, placements, peers }: GuessMesh): Candidate | undefined {
-    const { clock, relativeSpeeds, cores, treeFiles } = this.#components
-    const { compiles, running, mostRunning } = this.#counts
-    // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
-    const folders = new Map<string, boolean>()
-    const exists = (folder: string) =>
-      folders.get(folder) ?? folders.set(folder, treeFiles.stat(folder) !== undefined).get(folder)
-    const accepts = ({ id, like, costMs, basis }: Candidate) => {
-      const placement = exists(dirname(id)) ? placements.get(like) : undefined
-      const isAllowed = placement !== undefined && this.guesses.mayAdd(basis, { slots, compiles })
-      return isAllowed && takesGuess(peer, { ...placement, costMs }, relativeSpeeds.local)
-    }
-    return nextGuess([...this.#candidates.values()], {
-      position: this.#forecast.position,
-      idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
-      localJobs: Math.min(mostRunning, cores),
-      slots,
-      speed: this.#speeds.of(peer, peers),
-      accepts,
-    })
-  }
-
-  /** Without a slot it runs locally. Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
-  async #start(candidate: Candidate, slot: SpareSlot | undefined): Promise<void> {
-    const { spareSlots, attention, tasks } = this.#components
-    const { id, like, costMs, basis, isMaybe } = candidate
+  /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
+  async #start(candidate: Candidate, critical: { readonly isLocal: boolean } | undefined): Promise<void> {
+    const { attention, tasks } = this.#components
+    const { id, isMaybe } = candidate
     this.#candidates.delete(id)
-    const lease = slot && spareSlots.lease(slot, { ...placementOf(this.#components, like.job), costMs })
     const guess = new Guess(this.#components, helloOf(candidate))
-    this.guesses.add(id, guess, basis)
+    this.guesses.add(id, guess)
     const job = await guess.planned
     const isUpToDate = isMaybe && !this.#outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])
     if (job === undefined || isUpToDate || this.#stopping.signal.aborted) {
-      lease?.release()
       guess.cancel()
       this.#counts.vainScans += 1
       if (isUpToDate) this.#asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
-    if (lease === undefined) return void tasks.track(this.#runLocally(candidate, guess, job))
-    const running = attention.during(() => guess.run(job, lease))
-    void tasks.track(running.then((end) => this.#onEnd(candidate, guess, lease, end)))
+    if (critical?.isLocal && canGuessLocally(job)) this.#local.add(guess)
+    this.#waiting.add(guess)
+    void guess.started.then(() => {
+      this.#waiting.delete(guess)
+      if (guess.localRun === undefined) this.#local.delete(guess)
+      this.wake()
+    })
+    const terms = {
+      isCritical: critical !== undefined,
+      backlogMs: () => this.#backlog.ms / (critical ? UNCERTAINTY : 1),
+      localRoom: () => (this.#local.has(guess) ? Number.POSITIVE_INFINITY : 0),
+    }
+    void tasks.track(attention.during(() => guess.run(job, terms)).then((end) => this.#onEnd(candidate, guess, end)))
   }
 
-  async #runLocally(candidate: Candidate, guess: Guess, job: GuessedJob): Promise<void> {
-    this.localCores.running += 1
-    if (canGuessLocally(job)) await guess.runLocally(job)
-    else guess.cancel()
-    this.localCores.running -= 1
-    candidate.tries += 1
-    if (await guess.localRun) this.guesses.ready(candidate.id, guess)
-    else this.#redo(candidate.id, guess)
-    this.wake()
-  }
-
-  #onEnd(candidate: Candidate, guess: Guess, lease: SpareLease, end: GuessEnd): void {
+  async #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): Promise<void> {
     const { id } = candidate
-    if (end === 'busy') lease.refused()
-    if (end === 'ready') this.#speeds.noteAnswer(lease.peer)
+    this.#local.delete(guess)
     if (end === 'cached') this.#counts.vainScans += 1
     if (end === 'ready' || end === 'cached') {
       this.#counts.failures = 0
-      this.guesses.ready(id, guess)
+      await this.guesses.ready(id, guess)
     } else if (end === 'failed') {
       this.#counts.failures += 1
       this.guesses.failed(id, guess)
@@ -360,4 +394,5 @@ export class BuildSpeculation {
 
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
+const NOBODY: ReadonlySet<never> = new Set()
 const WOKEN = new Error('there is something else to do')

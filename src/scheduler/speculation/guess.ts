@@ -1,16 +1,18 @@
 import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
+import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { Call } from '../calls/call.ts'
-import type { JobTimes } from '../calls/job-log.ts'
+import type { JobPlace, JobTimes } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { Answered, Attempt, Executor, Job, Outcome, Produced } from '../execution/action.ts'
 import { GUESSED_LOCALLY } from '../execution/fallback-executor.ts'
+import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { PlanningComponents } from '../planning/tool.ts'
 import type { GuessedJob } from './early-compile.ts'
 import { EarlyCompile } from './early-compile.ts'
 import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
-import type { SpareLease } from './spare-slots.ts'
 
 /** What became of the guesses that were sent to peers. Times are those that the peers spent. */
 export interface GuessTotals {
@@ -24,13 +26,22 @@ export type GuessComponents = PlanningComponents &
   LocalGuessComponents & {
     readonly executor: Executor
     readonly totals: GuessTotals
+    readonly cache: Partial<Pick<CompileCache, 'has'>>
   }
 
 /**
- * `ready`: a peer has compiled it. `cached`: there was no need. `failed`: it has no usable result, as when a header is
- * missing. `busy` and `lost`: the peer did not take it or did not answer, and another may.
+ * `ready`: it has been compiled. `cached`: there was no need. `failed`: it has no usable result, as when a header is
+ * missing. `lost`: the peer did not take it or did not answer, and another may.
  */
-export type GuessEnd = 'ready' | 'cached' | 'failed' | 'busy' | 'lost'
+export type GuessEnd = 'ready' | 'cached' | 'failed' | 'lost'
+
+/** All that is kept of a guess whose result is left to the cache. */
+export interface StoredGuess {
+  readonly key: ActionKey
+  readonly place: JobPlace
+  readonly times: JobTimes['guess']
+  readonly spentMs: number
+}
 
 /** A guess trusts file checks of this age. The call that takes it over checks all files itself. */
 const SCAN_REUSE_MS = 100
@@ -55,7 +66,9 @@ export class Guess {
   readonly #compile: EarlyCompile
   /** The peer's answer, once it has been judged. Undefined until the request is sent. */
   #judged: Promise<Outcome> | undefined
-  #lease: SpareLease | undefined
+  readonly #asked = Promise.withResolvers<void>()
+  #lease: Attempt['lease'] | undefined
+  #needsPeer = false
   #sentAt: number | undefined
   #endedAt: number | undefined
   #answered: Pick<Answered, 'produced' | 'place'> | undefined
@@ -87,27 +100,49 @@ export class Guess {
     return [...(this.#answered?.produced.result.outputs.values() ?? [])].reduce((sum, { length }) => sum + length, 0)
   }
 
-  /** Runs the planned job on a lease, through the same executor as a build's. Never rejects. */
-  async run(job: GuessedJob, lease: SpareLease): Promise<GuessEnd> {
+  /** Resolves when it has left the queue, or has ended without running. */
+  get started(): Promise<unknown> {
+    return this.#attempt.promise
+  }
+
+  /** Queues and runs the planned job, through the same executor as a build's. Never rejects. */
+  async run(
+    job: GuessedJob,
+    terms: Pick<DispatchJob, 'isCritical' | 'backlogMs'> & Required<Pick<DispatchJob, 'localRoom'>>,
+  ): Promise<GuessEnd> {
     const { log, executor } = this.#components
-    this.#lease = lease
+    const remote: Job['remote'] = job.remote && {
+      ...job.remote,
+      placement: (given, tried) => {
+        const { remoteOnly: _, ...placed } = job.remote?.placement?.(given, tried) ?? given
+        // It is preprocessed before it is placed, so that cost can no longer be saved.
+        const compatible = placed.compatible && { ...placed.compatible, clientMs: 0 }
+        return { ...placed, ...terms, compatible, kind: 'guess', asked: this.#asked.promise }
+      },
+    }
+    this.#needsPeer = true
     // The rules for --no-cache and --recache are for the job that takes it over.
     const cache = job.call.options.cache ? job.policy.cache : undefined
     try {
-      const outcome = await this.#compile.run(executor, job, {
-        policy: { priority: 'speculative', cache },
-        confirmsText: false,
-        lease,
-        onAttempt: (attempt) => this.#sent(attempt, cache !== undefined),
-      })
+      const outcome = await this.#compile.run(
+        executor,
+        { ...job, remote },
+        {
+          policy: { priority: 'speculative', cache },
+          confirmsText: false,
+          onAttempt: (attempt) => this.#sent(attempt, cache !== undefined),
+        },
+      )
+      if (outcome.kind === 'finished') await outcome.stored
       if (outcome.kind !== 'declined')
         return this.#judged === undefined ? 'cached' : (await this.#judged) === TRY_AGAIN ? 'lost' : 'ready'
-      return isBusy(outcome) ? 'busy' : outcome.reason === 'peers-lost' ? 'lost' : 'failed'
+      if (outcome.reason === 'peers-busy') return (await this.runLocally(job)) ? 'ready' : 'lost'
+      return outcome.reason === 'peers-lost' ? 'lost' : 'failed'
     } catch (error) {
       log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
       return 'lost'
     } finally {
-      lease.release()
+      this.#needsPeer = false
       this.#attempt.resolve(undefined)
     }
   }
@@ -116,6 +151,7 @@ export class Guess {
   #sent(attempt: Attempt, usesCache: boolean): void {
     this.#components.totals.started += 1
     this.#sentAt = attempt.since
+    this.#lease = attempt.lease
     this.#judged = attempt.outcome.then((outcome) => this.#judge(outcome, usesCache)).catch(() => TRY_AGAIN) // It was cancelled.
     this.#attempt.resolve({ ...attempt, outcome: this.#judged })
   }
@@ -135,8 +171,8 @@ export class Guess {
     return answered
   }
 
-  /** Runs the planned job on this machine. Never rejects. */
-  async runLocally(job: GuessedJob): Promise<void> {
+  /** Runs the planned job on this machine. Resolves to whether it has a result, and never rejects. */
+  async runLocally(job: GuessedJob): Promise<boolean> {
     const { clock, totals, compileInPlace } = this.#components
     const compile: typeof compileInPlace = (...args) => {
       totals.started += 1
@@ -150,6 +186,7 @@ export class Guess {
     this.#endedAt = clock.now()
     this.#answered = produced && { produced, place: GUESSED_LOCALLY }
     job.call.times.localMs = this.spentMs
+    return produced !== undefined
   }
 
   /** Whether a job has exactly the same action, and would judge a peer's answer in the same way. */
@@ -165,24 +202,38 @@ export class Guess {
 
   /** Its request to a peer, once that has been made. Releasing the lease cancels the compile. */
   async attempt(): Promise<Attempt | undefined> {
-    this.#lease?.hurry()
+    this.#asked.resolve()
     const attempt = await this.#attempt.promise
     if (attempt === undefined || !(await this.#compile.confirmText())) return undefined
     return { ...attempt, lease: { ...attempt.lease, release: () => this.cancel() } }
   }
 
+  /** Whether it has a peer's slot, or waits for one. */
   get isRunning(): boolean {
-    return this.#lease !== undefined && this.#sentAt !== undefined && !this.hasEnded
+    return this.#needsPeer && this.localRun === undefined && !this.hasEnded
   }
 
   get hasEnded(): boolean {
     return this.#endedAt !== undefined
   }
 
-  /** When and how it ran, if the outcome of a job is its result. */
-  async timesFor(outcome: Outcome): Promise<JobTimes['guess']> {
+  /** Undefined unless its result is in the cache. */
+  async stored(): Promise<StoredGuess | undefined> {
+    const { place, produced } = this.#answered ?? {}
+    const key = (await this.planned)?.action.identity?.key
+    if (
+      key === undefined ||
+      !this.#compile.isStored ||
+      !this.#components.cache.has?.(produced?.alternative?.key ?? key)
+    )
+      return undefined
+    return place && { key, place, times: await this.timesFor(place), spentMs: this.spentMs }
+  }
+
+  /** When and how it ran, if a job that ended at this place has its result. */
+  async timesFor(place: JobPlace): Promise<JobTimes['guess']> {
     const { began, times } = (await this.planned)?.call ?? {}
-    if (outcome.kind !== 'finished' || outcome.place !== this.#answered?.place || began === undefined) return undefined
+    if (place !== this.#answered?.place || began === undefined) return undefined
     const { at: _at, atSince: _since, guess: _guess, ...phases } = times ?? {}
     return { startedAt: began.wallTime, phases: { ...phases, totalMs: (this.#endedAt ?? began.now) - began.now } }
   }

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from '../../base/log.ts'
-import { GUESSES_MAX, GUESSES_MAX_BYTES } from '../../base/speculation-limits.ts'
+import { GUESSES_MAX, GUESSES_MAX_BYTES, READY_GUESSES_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
-import type { Guess, GuessTotals } from './guess.ts'
+import type { Guess, GuessTotals, StoredGuess } from './guess.ts'
 import type { Listing } from './listings.ts'
 
 export interface GuessesComponents {
@@ -12,18 +12,13 @@ export interface GuessesComponents {
 
 interface Held {
   readonly guess: Guess
-  /** How much of the build's allowance it takes. */
-  weight: number
   bytes: number
   /** At which call to look whether its inputs have changed, and the calls since the last look if there will be more. */
   check?: { readonly at: number; readonly pause?: number } | undefined
 }
 
-/** The less certain a guess is, the fewer of its kind may be waiting for the build. */
-const WEIGHTS: Readonly<Record<Listing['basis'], number>> = { goals: 1, known: 2 }
-/** The allowance for each slot of the mesh, and for each compile that the build has needed. */
-const PER_SLOT = 4
-const PER_COMPILE = 4
+/** A build may have this many guesses for each compile that it has needed, and for each slot of the mesh. */
+const ALLOWANCE = 4
 /** A guess that came to nothing is scanned again after 1, 2, 4 … calls of the build, up to this many. */
 const CHECK_MAX_CALLS = 16
 
@@ -31,8 +26,10 @@ const CHECK_MAX_CALLS = 16
 export class Guesses {
   readonly #components: GuessesComponents
   readonly #held = new Map<string, Held>()
-  /** The weight of the held guesses, and of those that were wrong. */
-  #weight = 0
+  readonly #stored = new Map<string, StoredGuess>()
+  #wrong = 0
+  /** The number and the size of the results in memory. */
+  #ready = 0
   #bytes = 0
   #calls = 0
 
@@ -41,26 +38,41 @@ export class Guesses {
   }
 
   has(id: string): boolean {
-    return this.#held.has(id)
+    return this.#held.has(id) || this.#stored.has(id)
   }
 
-  /** A build earns guesses by needing compiles, so that wrong ones cost only a part of what it costs itself. */
+  /**
+   * A build earns guesses by needing compiles, so that wrong ones cost only a part of what it costs itself. The size of the
+   * mesh counts only for compiles that its goals need: the others may be a whole project beside one small target.
+   */
   mayAdd(basis: Listing['basis'], { slots, compiles }: { readonly slots: number; readonly compiles: number }): boolean {
-    const hasRoom = this.#held.size < GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES
-    return hasRoom && this.#weight + WEIGHTS[basis] <= PER_SLOT * slots + PER_COMPILE * compiles
+    const hasRoom = this.#held.size < slots + GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES
+    const earned = compiles - this.#wrong + (basis === 'goals' ? slots : 1)
+    return hasRoom && this.#held.size + this.#stored.size < ALLOWANCE * earned
   }
 
-  add(id: string, guess: Guess, basis: Listing['basis']): void {
-    this.#held.set(id, { guess, weight: WEIGHTS[basis], bytes: 0 })
-    this.#weight += WEIGHTS[basis]
+  add(id: string, guess: Guess): void {
+    this.#held.set(id, { guess, bytes: 0 })
   }
 
-  /** Records that a guess holds a result. */
-  ready(id: string, guess: Guess): void {
+  /** Records that a guess has a result. Only a few stay in memory, and the build finds the others in the cache. */
+  async ready(id: string, guess: Guess): Promise<void> {
+    const stored = await guess.stored()
     const held = this.#held.get(id)
     if (held?.guess !== guess) return
     held.bytes = guess.bytes
     this.#bytes += held.bytes
+    this.#ready += Math.sign(held.bytes)
+    if (stored === undefined || (this.#ready <= READY_GUESSES_MAX.count && this.#bytes <= READY_GUESSES_MAX.bytes))
+      return
+    this.take(id)
+    this.#stored.set(id, stored)
+  }
+
+  takeStored(id: string): StoredGuess | undefined {
+    const stored = this.#stored.get(id)
+    this.#stored.delete(id)
+    return stored
   }
 
   /** Records that a guess came to nothing, which may change when the build generates a file. */
@@ -90,7 +102,7 @@ export class Guesses {
     return undefined
   }
 
-  /** The guesses that peers are working on. The latest comes first, because it has cost the least. */
+  /** The guesses that have a peer's slot or wait for one. The latest comes first, because it has cost the least. */
   running(): readonly (readonly [id: string, guess: Guess])[] {
     return [...this.#held].flatMap(([id, { guess }]) => (guess.isRunning ? [[id, guess] as const] : [])).reverse()
   }
@@ -100,7 +112,7 @@ export class Guesses {
     const held = this.#held.get(id)
     if (held === undefined) return undefined
     this.#held.delete(id)
-    this.#weight -= held.weight
+    this.#ready -= Math.sign(held.bytes)
     this.#bytes -= held.bytes
     return held.guess
   }
@@ -123,7 +135,7 @@ export class Guesses {
 
   /** The build compiled an output with other options than its guess had. That lowers its allowance for good. */
   wasWrong(): void {
-    this.#weight += PER_COMPILE
+    this.#wrong += 1
   }
 
   /** Drops the guess for an output if it is not for a call like this one. */
@@ -135,6 +147,8 @@ export class Guesses {
   }
 
   dropAll(): void {
+    for (const { spentMs } of this.#stored.values()) this.#components.totals.unusedMs += Math.round(spentMs)
+    this.#stored.clear()
     for (const [id, { guess }] of this.#held) this.drop(id, guess)
   }
 }

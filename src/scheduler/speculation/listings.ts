@@ -75,13 +75,12 @@ export class Listings {
     const [program = '', ...args] = words
     const at = args.findIndex((arg) => arg === '-C' || arg === '--build')
     const folder = resolve(cwd, at < 0 ? '' : (args[at + 1] ?? ''))
-    const others = args.filter((_, index) => at < 0 || index !== at + 1)
     const outer = { cwd, overrides: [], env: new Map([...env, ['MAKELEVEL', '0']]) }
     let run = isMake(program) ? makeRunOf(args, outer) : undefined
     if (run === undefined && STARTS_BUILD_TOOL.test(programName(program))) {
       const ninja = new NinjaCompiles(this.#reader, folder)
       yield* ninja.read('build.ninja')
-      yield* ninja.add(others)
+      yield* ninja.add(targetsAmong(programName(program) === 'meson' ? args.slice(1) : args))
       if (ninja.compiles.length > 0) return { compiles: ninja.compiles, basis: 'goals' }
       const [, targets = ''] = / (?:--target|-t)((?: [^-]\S*)+)/.exec(words.join(' ')) ?? []
       if (args[0] === '--build') run = makeRunOf(targets.split(' ').slice(1), { ...outer, cwd: folder })
@@ -161,6 +160,14 @@ export class Listings {
     this.#unlisted.set(rule, calls)
     return calls === CALLS_OF_A_RULE
   }
+}
+
+/** The arguments of ninja, `cmake --build` or `meson compile` that are neither options nor their values. */
+function targetsAmong(args: readonly string[]): readonly string[] {
+  const takesValue = /^(?:-[Cdfw]|--build|--config|--preset)$/
+  return args
+    .map((arg) => arg.replace(/^--target=/, ''))
+    .filter((arg, at) => !/^-|^[\d.]+$/.test(arg) && !takesValue.test(args[at - 1] ?? ''))
 }
 
 const STARTS_BUILD_TOOL = /^(?:ninja|samu|cmake|meson)/

@@ -2,10 +2,8 @@ import { momentOf } from '../../cache/cacheable.ts'
 import { formatName } from '../../compiler/diagnostics/format.ts'
 import { FAMILIES } from '../../compiler/families/families.ts'
 import { prerequisites } from '../../compiler/includes/reported-includes.ts'
-import type { Executor, Job, Produced } from '../execution/action.ts'
-import { cachingExecutor } from '../execution/caching-executor.ts'
+import type { Job, Produced } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
-import { privacyExecutor } from '../execution/privacy-executor.ts'
 import type { CompiledInPlace } from '../planning/compile-in-place.ts'
 import type { Planned } from '../planning/tool.ts'
 import { fileFinder } from '../privacy/scanned-files.ts'
@@ -30,7 +28,7 @@ export function canGuessLocally({ call, invocation, comparison, reader }: Job & 
   return listsAll && needsTree === undefined && formatName(reader.ownFormat) === formatName(reader.format)
 }
 
-/** Compiles a guess in a local slot. Undefined if its result is cached, or if the build has to compile it itself. */
+/** Compiles a guess in a local slot. Undefined if the build has to compile it itself. */
 export async function guessLocally(
   components: LocalGuessComponents,
   job: Job,
@@ -38,7 +36,7 @@ export async function guessLocally(
 ): Promise<Produced | undefined> {
   const { clock, costs, localSlots, compileInPlace, buildFiles } = components
   const { action, call, caching } = job
-  if (action.inputs?.kind !== 'tree' || !(await isMiss(components, job, signal))) return undefined
+  if (action.inputs?.kind !== 'tree') return undefined
   const slot = await localSlots.acquire(signal)
   const produced = await compileInPlace({ ...job, listsInputs: true }, signal).finally(slot.release)
   if (produced?.readFrom === undefined || produced.dependencies === undefined) return undefined
@@ -50,15 +48,4 @@ export async function guessLocally(
   const read = prerequisites(rule)
   const wereScanned = read.length > 0 && read.every((name) => find(name) !== undefined)
   return wereScanned && (await caching?.isValid(produced, momentOf(clock))) ? produced : undefined
-}
-
-/** False for a private job, too. It claims nothing, because the call that takes the guess over stores the result. */
-async function isMiss(components: ExecutorComponents, job: Job, signal: AbortSignal): Promise<boolean> {
-  const cache = job.call.options.cache ? ({ lookup: 'mesh', store: 'never' } as const) : undefined
-  const missed = { kind: 'declined', reason: 'peers-busy' } as const
-  const inner: Executor = { execute: async () => missed }
-  const lookup = privacyExecutor(components, cachingExecutor(components, inner))
-  return (
-    (await lookup.execute({ ...job, policy: { where: 'remote', priority: 'speculative', cache } }, signal)) === missed
-  )
 }

@@ -9,10 +9,8 @@ import type { Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import type { Guess, GuessTotals } from './guess.ts'
 import type { BuildCommand } from './listings.ts'
-import { SpareSlots, type SpareSlotsComponents } from './spare-slots.ts'
 
-export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'spareSlots' | 'tasks' | 'totals'> &
-  SpareSlotsComponents
+export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'>
 
 /** A guess on a slow peer is given up if another machine would be this many times quicker, starting from nothing. */
 const GIVE_UP_TIMES = 2
@@ -28,7 +26,7 @@ export class Speculator implements Executor {
   readonly #builds = new Map<string, BuildSpeculation>()
 
   constructor(components: SpeculatorComponents) {
-    const own = { spareSlots: new SpareSlots(components), tasks: new RunningTasks(), totals: this.totals }
+    const own = { tasks: new RunningTasks(), totals: this.totals }
     this.#components = { ...components, ...own }
     components.dispatcher.subscribe(() => {
       for (const build of this.#builds.values()) build.wake()
@@ -54,7 +52,7 @@ export class Speculator implements Executor {
   }
 
   async execute(job: Job & Pick<Planned, 'invocation' | 'series'>, signal: AbortSignal): Promise<Outcome> {
-    const { executor } = this.#components
+    const { executor, previousActions } = this.#components
     const { call, policy } = job
     const files = job.invocation ?? job.series
     const { build: id = '', remote, peer, cache } = call.options
@@ -66,7 +64,7 @@ export class Speculator implements Executor {
       if (policy.where !== 'local') this.#makeRoom(job, build)
     }
     if (build === undefined || files === undefined) return executor.execute({ ...job, onMiss }, signal)
-    const guess = build.begins(job, files)
+    const { guess, stored } = build.begins(job, files)
     const isEligible =
       policy.where === 'any' && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
     const missed = () => isEligible && build.missed(job, files)
@@ -83,17 +81,38 @@ export class Speculator implements Executor {
         missed()
       }
       const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
-      outcome = await executor.execute({ ...job, ...hooks, ...taken }, signal)
+      const { key, step, description } = job.action.identity ?? {}
+      const isStored = stored !== undefined && stored.key === key
+      const miss = isStored && step && description ? previousActions.explainMiss(step, description) : undefined
+      outcome = await executor.execute(
+        {
+          ...job,
+          ...hooks,
+          ...taken,
+          ...(isStored && {
+            onShareable: () => {
+              job.onShareable?.()
+              missed()
+            },
+          }),
+        },
+        signal,
+      )
+      // The cache only held it for this build, so it is reported as the compile that it was.
+      if (isStored && outcome.kind === 'finished' && outcome.lookup?.found && outcome.place.at === 'cache')
+        outcome = { ...outcome, place: stored.place, lookup: { ...outcome.lookup, found: false }, miss }
       return outcome
     } finally {
-      build.ended(outcome, guess)
-      const times = outcome && (await guess?.timesFor(outcome))
-      if (guess !== undefined && times === undefined) build.guesses.discard(guess)
-      else if (guess !== undefined) {
+      build.ended(outcome)
+      const place = outcome?.kind === 'finished' ? outcome.place : undefined
+      const times = place && (place === stored?.place ? stored.times : await guess?.timesFor(place))
+      const spentMs = Math.round((guess ?? stored)?.spentMs ?? 0)
+      if (times !== undefined) {
         call.times.guess = times
         this.totals.used += 1
-        this.totals.usedMs += Math.round(guess.spentMs)
-      }
+        this.totals.usedMs += spentMs
+      } else if (guess !== undefined) build.guesses.discard(guess)
+      else this.totals.unusedMs += spentMs
     }
   }
 
@@ -137,9 +156,11 @@ function besideGuesses({ remote }: Job, build: BuildSpeculation): Job['remote'] 
       ...remote,
       placement(given, tried) {
         const job = remote.placement?.(given, tried) ?? given
-        const localRoom = (idle: number) =>
-          Math.min(job.localRoom?.(idle) ?? idle, build.localCores.room - (job.compatible ? 1 : 0)) // One core preprocesses.
-        return { ...job, localRoom, prefersLocal: build.leavesPeersToGuesses(job) }
+        return {
+          ...job,
+          prefersLocal: build.leavesPeersToGuesses(job),
+          localRoom: (idle) => Math.min(job.localRoom?.(idle) ?? idle, build.coresForCalls),
+        }
       },
     }
   )

@@ -1,15 +1,15 @@
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { IdleSlots, type IdleSlotsComponents } from '../ahead/idle-slots.ts'
 import type { Job } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { peerExecutor } from '../execution/peer-executor.ts'
 import { overdueMs } from '../execution/race.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
+import type { Dispatcher } from '../placing/dispatcher.ts'
 import type { Suspect } from './wrong-results.ts'
 
 export type IdlePeersComponents = ExecutorComponents & {
-  readonly idle: Omit<IdleSlotsComponents, 'clock' | 'own'>
+  readonly dispatcher: Pick<Dispatcher, 'peers'>
   /** Whether a peer has this node's version and platform. */
   readonly isAlike: (peer: PeerId) => boolean
 }
@@ -32,16 +32,12 @@ export async function repeatOnPeer(
   isWanted: (peer: PeerId) => boolean,
   signal: AbortSignal,
 ): Promise<Repeated | undefined> {
-  const { clock, idle, nameOf } = components
+  const { clock, dispatcher, nameOf } = components
   const placed = placementOf(components, job)
-  const isAble = (peer: PeerId) =>
-    isWanted(peer) && placed.only?.has(peer) !== false && job.remote?.actionFor(job.action, peer) !== undefined
-  const peers: IdleSlotsComponents['peers'] = {
-    schedulable: () => idle.peers.schedulable().filter(({ id }) => isAble(id)),
-    subscribe: (listener) => idle.peers.subscribe(listener),
-  }
-  const lease = new IdleSlots({ ...idle, clock, peers, own: undefined }).take(placed)
-  if (lease === undefined) return undefined
+  const isAble = (peer: PeerId) => isWanted(peer) && job.remote?.actionFor(job.action, peer) !== undefined
+  const unable = new Set(dispatcher.peers().flatMap(({ id }) => (isAble(id) ? [] : id)))
+  const lease = dispatcher.tryAcquire({ ...placed, kind: 'idle', remoteOnly: true, compatible: undefined }, unable)
+  if (lease?.to !== 'peer') return undefined
   const begun = clock.now()
   try {
     const policy = { where: 'remote', priority: 'idle', timeoutMs: overdueMs(components, lease.expectedMs) } as const

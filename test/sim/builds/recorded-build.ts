@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { SimRandom } from '../random.ts'
 
 /** One recipe of a real build. */
 export interface Recipe {
@@ -38,6 +39,18 @@ export function recordedBuild(name: keyof typeof PROJECTS): RecordedBuild {
     return { group, after: after.split(' '), output: `${at}.o`, source, sourceBytes, compileMs, otherMs }
   })
   return { recipes, ...PROJECTS[name] }
+}
+
+/** A model of 1,000 of LLVM's sources: 11 s on average, and only loosely related to their size. */
+export function largeBuild(): RecordedBuild {
+  const random = new SimRandom(1)
+  const logNormal = (sigma: number) => Math.exp(sigma * 2 * (random.float() + random.float() + random.float() - 1.5))
+  const recipes = Array.from({ length: 1_000 }, (_, at) => {
+    const sourceBytes = Math.round(14_000 * logNormal(1.3))
+    const compileMs = 8_300 * (sourceBytes / 14_000) ** 0.45 * logNormal(0.45)
+    return { group: 'all', after: [], output: `${at}.o`, source: `${at}.cpp`, sourceBytes, compileMs, otherMs: 1 }
+  })
+  return { recipes, headerBytes: 9_000_000, preprocessMs: 600 }
 }
 
 /** Runs recipes as make does: the first that is ready, whenever one of its jobs is free. */

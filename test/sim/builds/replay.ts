@@ -20,6 +20,7 @@ import { FOLDER, projectFiles } from '../../unit/scheduler/speculation/project-f
 import { GCC } from '../../unit/scheduler/worker/worker-rig.ts'
 import { SimClock } from '../clock.ts'
 import { SimRandom } from '../random.ts'
+import { memoryCache } from './memory-cache.ts'
 import { Processor } from './processor.ts'
 import { make, type Recipe, type RecordedBuild } from './recorded-build.ts'
 
@@ -91,7 +92,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     return compiled({ ...times, outputs: new Map([[output, Buffer.from('object')]]) })
   }
 
-  const { components, treeFiles } = agentBench({ clock, compileOn })
+  const { components, treeFiles, ended } = agentBench({ clock, compileOn, cache: memoryCache() })
   const argsOf = ({ source, output }: Recipe) => [NAMING + source, '-c', source, '-o', output]
   const rules = compiles.map((each) => `all: ${each.output}\n${each.output}: ; gcc ${argsOf(each).join(' ')}\n`)
   const sources = Object.fromEntries(compiles.map(({ source, sourceBytes }) => [source, ' '.repeat(sourceBytes)]))
@@ -104,7 +105,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     speedOf: (peer) => speedRatio({ coreSpeed: workers.get(peer)?.speed }, { coreSpeed: 1 }),
   })
   const dispatcher = new Dispatcher({
-    ...{ clock, relativeSpeeds, random, costs: components.costs },
+    ...{ clock, relativeSpeeds, random, localSlots, costs: components.costs },
     peers: { alive: peers, schedulable: peers, subscribe: () => () => undefined },
     freeCores: () => Math.round(client.cores - load.loadByOthers) - localSlots.used,
     latencyMs: () => NETWORK_MS,
@@ -150,7 +151,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   await finish(clock, make(build, jobs, run))
   const ms = clock.now()
   const busy = [{ cpu, ...client }, ...workers.values()].map((each) => each.cpu.busyMs / each.cores / ms)
-  return { ms, busy, attempts, guesses: speculator.totals }
+  return { ms, busy, attempts, ended, guesses: speculator.totals }
 }
 
 /** An option that reaches the worker in either form, and tells it the source. */

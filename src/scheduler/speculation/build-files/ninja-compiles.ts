@@ -1,4 +1,4 @@
-import { resolve } from 'node:path'
+import { posix, resolve } from 'node:path'
 import { BUILD_FILE_DEPTH_MAX } from '../../../base/speculation-limits.ts'
 import { type BuildFileReader, grouped, type ListedCompile, type Steps } from './build-file.ts'
 import { compileIn, isSource, shellCommands } from './shell-commands.ts'
@@ -65,10 +65,9 @@ export class NinjaCompiles {
     }
   }
 
-  /** Adds the compiles of those words that name a target, or else of the default targets. */
-  *add(words: readonly string[]): Steps<void> {
-    const named = words.filter((word) => this.#edges.has(word))
-    const goals = named.length > 0 ? named : this.#defaults
+  /** Adds the compiles of these targets, or else of the default ones. A target that is not understood adds nothing. */
+  *add(targets: readonly string[]): Steps<void> {
+    const goals = targets.length > 0 ? targets.map((name) => posix.normalize(name)) : this.#defaults
     for (const goal of goals) yield* this.#visit(goal, 0)
     if (goals.length === 0) yield* this.addOthers()
   }

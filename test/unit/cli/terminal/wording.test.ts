@@ -18,7 +18,7 @@ suite('the summary of a build', () => {
     }
     assert.equal(
       summaryLine(summary, 12_345),
-      '142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (4 configure tests, 2 while other machines were busy) · 12.3 s',
+      '142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (4 configure tests, 2 because that was quickest) · 12.3 s',
     )
   })
 

@@ -343,7 +343,7 @@ test('with another assembler in PATH a compile is done here, and nothing is soug
 
 test('what had to be compiled here among peers is kept at once: they may ask for it', async () => {
   const { agent, cache, serve } = alone()
-  Object.assign(agent.components.dispatcher, { look: () => ({ to: 'local', reason: 'peers-busy' }) })
+  Object.assign(agent.components.dispatcher, { acquire: async () => ({ to: 'local', reason: 'peers-busy' }) })
   await serve()
   assert.deepEqual([cache.kept.length, cache.later], [1, []])
 })

@@ -157,15 +157,15 @@ export function agentBench({
         leases.push(peer)
         return { to: 'peer', peer, expectedMs: 100, release: () => leases.splice(leases.indexOf(peer), 1) }
       },
-      reserveIdle: (_job, tried) => {
+      tryAcquire: (_job, tried = new Set()) => {
         const peer = peers.find((each) => !tried.has(each))
-        if (peer === undefined) return freeCores > 0 ? { to: 'here' } : undefined
+        if (peer === undefined) return freeCores > 0 ? { to: 'local', reason: 'peers-busy' } : undefined
         return { to: 'peer', peer, expectedMs: 100, release: () => undefined }
       },
       acquire: async ({ only }, tried) => {
         const peer = peers.find((each) => !tried.has(each) && only?.has(each) !== false)
         return peer === undefined
-          ? { to: 'local', reason: 'peers-lost' }
+          ? { to: 'local', reason: peers.length === 0 ? 'no-peers' : 'peers-lost' }
           : { to: 'peer', peer, expectedMs: 100, waits: () => peer === stuckAt, release: () => undefined }
       },
     },

@@ -56,6 +56,7 @@ test('a peer that has refused some options gets no more sources with them for a 
     peers: { alive: components.peers, schedulable: components.peers, subscribe: () => () => undefined },
     relativeSpeeds: new RelativeSpeeds({ clock: systemClock }),
     freeCores: () => 0,
+    localSlots: { free: 2 },
     latencyMs: () => 1,
   })
   Object.assign(components, { dispatcher, refusals: new PeerRefusals({ clock: { now: () => now } }) })

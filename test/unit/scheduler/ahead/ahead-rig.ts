@@ -16,11 +16,10 @@ import type { KnownPeer, PeerTableListener } from '../../../../src/scheduler/pee
 import { SimClock } from '../../../sim/clock.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
 import { announcementOf } from '../peers/announcements.ts'
+import { dispatcherFor } from '../placing/dispatcher-rig.ts'
 import { GCC } from '../worker/worker-rig.ts'
 
 export const PROJECT = '/home/ada/project'
-/** Where no build is placed. */
-export const COUNTS_NOTHING = { countAhead: () => () => undefined }
 const PI = 'pi' as PeerId
 
 /** A compile of a build that has ended. */
@@ -96,13 +95,7 @@ export function aheadBench({
       return () => listeners.delete(listener)
     },
   }
-  const places = new IdleSlots({
-    clock,
-    peers,
-    relativeSpeeds: { of: () => 1 },
-    dispatcher: COUNTS_NOTHING,
-    own: undefined,
-  })
+  const places = new IdleSlots({ peers, dispatcher: dispatcherFor(clock, peers), own: undefined })
   const builds = new BuildsUnderWay({ clock, quiet })
   const news = new AheadNews({ clock })
   const counted: Partial<AheadTotals>[] = []

@@ -38,9 +38,15 @@ async function ahead(
     },
   })
   const full: PeerId[] = []
-  const compile = createCompileAhead({ ...components, realPath: (path) => path }, { full: (peer) => full.push(peer) })
+  const compile = createCompileAhead({ ...components, realPath: (path) => path })
   let released = 0
-  const lease = { to: 'peer', peer: PI, expectedMs: 100, release: () => (released += 1) } as const
+  const lease = {
+    to: 'peer',
+    peer: PI,
+    expectedMs: 100,
+    refused: () => full.push(PI),
+    release: () => (released += 1),
+  } as const
   const { hello } = new FakeLauncher(COMPILE)
   const source = '/home/ada/project/main.c'
   const recipe = { id: 1, step: 'main.o', source, toolchain: GCC.id, hello, reads: () => true }

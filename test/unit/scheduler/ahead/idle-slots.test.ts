@@ -7,11 +7,16 @@ import { type AheadJob, IdleSlots, type OwnSlots } from '../../../../src/schedul
 import { PeerTable } from '../../../../src/scheduler/peers/peer-table.ts'
 import { SimClock, settle } from '../../../sim/clock.ts'
 import { announcementOf } from '../peers/announcements.ts'
+import { dispatcherFor } from '../placing/dispatcher-rig.ts'
 import { GCC } from '../worker/worker-rig.ts'
-import { COUNTS_NOTHING } from './ahead-rig.ts'
 
 const TOOLCHAINS = [{ id: GCC.id, version: GCC.version, target: GCC.target }]
-const JOB = { toolchain: GCC.id, costMs: 100, memoryBytes: 1_000 }
+const JOB: AheadJob = {
+  toolchain: GCC.id,
+  costMs: 100,
+  memoryBytes: 1_000,
+  suits: ({ announcement }) => announcement.takesTrees && announcement.toolchains.length > 0,
+}
 const IDLE = { slots: 2, running: 0, loadByOthers: 0, toolchains: TOOLCHAINS }
 
 function meshOf(facts: Readonly<Record<string, Partial<Announcement>>>, own?: OwnSlots) {
@@ -22,27 +27,36 @@ function meshOf(facts: Readonly<Record<string, Partial<Announcement>>>, own?: Ow
     peers.heard(name as PeerId, announcementOf({ ...IDLE, ...fact }))
   }
   for (const [name, fact] of Object.entries(facts)) say(name, fact)
-  const places = new IdleSlots({ clock, peers, relativeSpeeds: { of: () => 1 }, dispatcher: COUNTS_NOTHING, own })
-  const take = () => places.take(JOB)
+  const places = new IdleSlots({ peers, dispatcher: dispatcherFor(clock, peers), own })
+  /** Undefined if it would have to wait. */
+  const take = (job = JOB) => {
+    const waiting = new AbortController()
+    void settle().then(() => waiting.abort())
+    return places.wait(job, waiting.signal).catch(() => undefined)
+  }
   return { clock, places, say, take }
 }
 
-test('only slots that nobody uses are taken', () => {
+test('only slots that nobody uses are taken', async () => {
   const { take } = meshOf({ pi: { running: 1 }, full: { running: 2 }, queue: { queued: 2 }, at: { ahead: 2 } })
-  assert.equal(take()?.peer, 'pi')
-  assert.equal(take(), undefined)
+  assert.equal((await take())?.peer, 'pi')
+  assert.equal(await take(), undefined)
 })
 
-test('older nodes, which would have others wait, get nothing', () => {
+test('older nodes, which would have others wait, get nothing', async () => {
   const { take, places } = meshOf({ old: { ahead: undefined }, text: { takesTrees: false }, other: { toolchains: [] } })
-  assert.equal(take(), undefined)
+  assert.equal(await take(), undefined)
   assert.equal(places.any, true, 'the last would do for another compiler')
 })
 
-test('a job may say which peers suit it, and prefers those with its own compiler', () => {
-  const { places } = meshOf({ other: { toolchains: [], slots: 8 }, text: { takesTrees: false, slots: 1 }, trees: {} })
+test('a job may say which peers suit it, and prefers those with its own compiler', async () => {
+  const { places, take } = meshOf({
+    other: { toolchains: [], slots: 8 },
+    text: { takesTrees: false, slots: 1 },
+    trees: {},
+  })
   const job: AheadJob = { ...JOB, suits: ({ id }) => id !== 'trees' }
-  assert.deepEqual([places.take(job)?.peer, places.take(job)?.peer], ['text', 'other'])
+  assert.deepEqual([(await take(job))?.peer, (await take(job))?.peer], ['text', 'other'])
   assert.deepEqual([places.anyFor(job), places.anyFor({ ...JOB, suits: () => false })], [true, false])
 })
 
@@ -55,24 +69,26 @@ test('whoever waits has a place as soon as a peer says that it is free, or one o
   const lease = await waiting
   const next = places.wait(JOB, signal)
   await settle()
-  assert.equal(take(), undefined)
+  assert.equal(await take(), undefined)
   lease.release()
   lease.release()
   assert.equal((await next).peer, 'pi')
 })
 
 test('a peer that had no room after all is left alone until it spoke again', async () => {
-  const { clock, places, take } = meshOf({ pi: {} })
-  places.full('pi' as PeerId)
-  assert.equal(take(), undefined)
+  const { clock, take } = meshOf({ pi: {} })
+  const lease = await take()
+  lease?.refused?.()
+  lease?.release()
+  assert.equal(await take(), undefined)
   await clock.run(AHEAD_PEER_REST_MS)
-  assert.equal(take()?.peer, 'pi')
+  assert.equal((await take())?.peer, 'pi')
 })
 
-test('this machine comes last, where it is to help at all', () => {
+test('this machine comes last, where it is to help at all', async () => {
   const own = { self: 'me' as PeerId, free: () => 1, freeMemoryBytes: () => 2_000, toolchains: () => [GCC.id] }
   const { take } = meshOf({ pi: { slots: 1 } }, own)
-  assert.deepEqual([take()?.peer, take()?.peer, take()], ['pi', 'me', undefined])
+  assert.deepEqual([(await take())?.peer, (await take())?.peer, await take()], ['pi', 'me', undefined])
 })
 
 test('who stops waiting gets the reason', async () => {
@@ -83,9 +99,9 @@ test('who stops waiting gets the reason', async () => {
   await assert.rejects(waiting, /outdated/)
 })
 
-test('a peer that is short of memory keeps what it has for builds', () => {
+test('a peer that is short of memory keeps what it has for builds', async () => {
   const { take } = meshOf({ short: { freeMemoryBytes: 1_999 } })
-  assert.equal(take(), undefined)
+  assert.equal(await take(), undefined)
 })
 
 test('this machine is looked at again, though it says nothing', async () => {

@@ -4,18 +4,19 @@ import { sha256 } from '../../../../src/base/digest.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { CompatibleTerms } from '../../../../src/scheduler/placing/compatible-terms.ts'
-import { type PlacementPeer, place, placeIdle, spareRoom } from '../../../../src/scheduler/placing/placement.ts'
+import type { PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
+import { place } from '../../../../src/scheduler/placing/placement.ts'
 import { CompatibleLedger } from '../../../../src/tools/cc/plans/compatible-ledger.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 const APPLE = sha256('apple') as ToolchainId
 const DEBIAN = sha256('debian') as ToolchainId
-const BUSY = { freeCores: 0, relativeSpeed: 1, unseenWaitMs: 0 }
+const BUSY = { freeCores: 0, relativeSpeed: 1 }
 const IDLE = { running: 0, queued: 0, loadByOthers: 0, lent: 0, inFlight: 0, remainingMs: 0, silentMs: 0, failures: 0 }
 
 function peer(id: string, toolchain: ToolchainId, speed: number): PlacementPeer {
   const offer = { toolchains: new Set([toolchain]), slots: 4, roomBytes: 1, latencyMs: 1 }
-  return { id: id as PeerId, ...offer, ...IDLE, speed, relativeSpeed: speed }
+  return { id: id as PeerId, ...offer, ...IDLE, lends: 'queue', speed, relativeSpeed: speed }
 }
 const PI = peer('pi', DEBIAN, 0.25)
 const PC = peer('pc', DEBIAN, 1)
@@ -56,20 +57,20 @@ suite('placement on compatible compilers', () => {
   test('gives a trial compile to the fastest free peer, although a local core would be quicker', () => {
     const free = { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
     const trial = (costMs: number, peers: readonly PlacementPeer[]) =>
-      where({ ...job(costMs, free), prefersPeer: true }, peers, { ...BUSY, freeCores: 4, unseenWaitMs: 500 })
+      where({ ...job(costMs, free), prefersPeer: true }, peers, { ...BUSY, freeCores: 4 })
     assert.deepEqual([trial(1, [PI, PC]), trial(1, [PI]), trial(3_000, [PI])], ['pc', 'pi', 'pi'])
   })
 
   test('queues a guess for every fourth slot of a full peer that will soon have room', () => {
     const queued = (changes: Partial<PlacementPeer>) =>
-      spareRoom({ ...PC, slots: 8, inFlight: 8, remainingMs: 8_000, ...changes })?.queued
-    assert.deepEqual([{}, { inFlight: 9 }, { inFlight: 10 }].map(queued), [2, 1, 0])
-    assert.deepEqual([{ remainingMs: 80_000 }, { queued: 1 }].map(queued), [0, 0])
+      where({ ...job(500), kind: 'guess' }, [{ ...PC, slots: 8, inFlight: 8, remainingMs: 8_000, ...changes }])
+    assert.deepEqual([{}, { inFlight: 9 }, { inFlight: 10 }].map(queued), ['pc', 'pc', 'wait'])
+    assert.deepEqual([{ remainingMs: 80_000 }, { queued: 1 }].map(queued), ['wait', 'wait'])
   })
 
   test('gives a Pi no second attempt at a long compile', () => {
-    const second = (costMs: number) => placeIdle(job(costMs), [PI], BUSY, new SimRandom(1))
-    assert.deepEqual([second(300), second(3_000)], [{ to: 'peer', peer: 'pi' }, undefined])
+    const second = (costMs: number) => where({ ...job(costMs), kind: 'hedge' }, [PI])
+    assert.deepEqual([second(300), second(3_000)], ['pi', 'peers-busy'])
   })
 
   test('keeps a compile that costs little more than preprocessing it', () => {

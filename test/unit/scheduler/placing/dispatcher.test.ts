@@ -15,6 +15,7 @@ const CLANG = 'clang' as ToolchainId
 const A = 'a' as PeerId
 const B = 'b' as PeerId
 const NOBODY: ReadonlySet<PeerId> = new Set()
+const JOB = { toolchain: GCC, costMs: 100, memoryBytes: 0 }
 const { signal } = new AbortController()
 
 /** A peer with gcc, heard just now. */
@@ -46,6 +47,7 @@ async function client(peers: KnownPeer[], { free = 0 } = {}) {
     random: new SimRandom(1),
     peers: table,
     freeCores: () => localSlots.free,
+    localSlots,
     relativeSpeeds,
     costs: { typicalMs: 100 },
     latencyMs: () => undefined,
@@ -329,14 +331,14 @@ test('a place is reserved where the job would go now, and counts like any other'
 
 test('a job that runs elsewhere gets only what stands idle, and holds it', async () => {
   const { dispatcher, ask, ended } = await client([peer(A), peer(B)], { free: 1 })
-  const job = { toolchain: GCC, costMs: 100, memoryBytes: 0 }
+  const job = { toolchain: GCC, costMs: 100, memoryBytes: 0, kind: 'hedge' } as const
   await ask(GCC, new Set([B]))
-  const hedge = dispatcher.reserveIdle(job, new Set([A]))
+  const hedge = dispatcher.tryAcquire(job, new Set([A]))
   assert.equal(hedge?.to === 'peer' && hedge.peer, B)
-  assert.deepEqual(dispatcher.reserveIdle(job, NOBODY), { to: 'here' })
+  assert.equal(dispatcher.tryAcquire(job)?.to, 'local')
   if (hedge?.to === 'peer') hedge.release()
   ended(0)
-  const again = dispatcher.reserveIdle(job, new Set([B]))
+  const again = dispatcher.tryAcquire(job, new Set([B]))
   assert.equal(again?.to === 'peer' && again.peer, A)
 })
 
@@ -345,7 +347,7 @@ test('a job that runs elsewhere takes no place from those that wait', async () =
   for (let job = 0; job < 4; job++) void ask()
   await settle()
   assert.ok(waiting() > 0)
-  assert.equal(dispatcher.reserveIdle({ toolchain: GCC, costMs: 100, memoryBytes: 0 }, NOBODY), undefined)
+  assert.equal(dispatcher.tryAcquire({ ...JOB, kind: 'hedge' }), undefined)
 })
 
 test('a job is known to wait behind those that came before it', async () => {
@@ -359,24 +361,64 @@ test('a job is known to wait behind those that came before it', async () => {
 
 test('a place where something is compiled ahead is taken', async () => {
   const { dispatcher, ask, placed } = await client([peer(A), peer(B)])
-  const ended = dispatcher.countAhead(A, { costMs: 100, memoryBytes: 0 })
+  const lease = dispatcher.tryAcquire({ ...JOB, kind: 'idle' }, new Set([B]))
   await ask()
-  ended()
+  if (lease?.to === 'peer') lease.release()
   await ask()
   assert.deepEqual(places(placed), ['b', 'a'])
 })
 
-test('after long waits at peers that looked free, free cores here are used', async () => {
-  const { clock, ask, ended, placed } = await client([peer(A)], { free: 1 })
-  for (let job = 0; job < 4; job++) {
-    const lease = await ask()
-    if (lease.to === 'peer') lease.waited?.(1_000)
-    if (lease.to === 'peer') ended(job)
+test('jobs that wait for a local slot during a hitch go back to the mesh', async () => {
+  const { dispatcher, peers, changed, held } = await client([])
+  const all = [1, 2, 3].map(() => dispatcher.acquire({ ...JOB, needsLocalSlot: true }, NOBODY, signal))
+  held[0]?.release()
+  peers.push(peer(A, { slots: 2 }))
+  changed()
+  assert.deepEqual(places(await Promise.all(all)), ['no-peers', 'a', 'a'])
+})
+
+test('calls and the guesses that may decide the end come before other guesses, and those before compiles on save', async () => {
+  const { dispatcher, ask, ended } = await client([peer(A)])
+  await ask(GCC, NOBODY, signal, 10_000)
+  const jobs = {
+    save: { kind: 'idle' },
+    guess: { kind: 'guess' },
+    asked: { kind: 'guess', asked: Promise.resolve(), costMs: 5_000 },
+    call: {},
+    critical: { kind: 'guess', isCritical: true, costMs: 20_000 },
+  } as const
+  const served: string[] = []
+  const all = Object.entries(jobs).map(async ([name, job]) => {
+    const lease = await dispatcher.acquire({ ...JOB, costMs: 10_000, ...job }, NOBODY, signal)
+    served.push(name)
+    if (lease.to === 'peer') lease.release()
+  })
+  await settle()
+  ended(0)
+  await Promise.all(all)
+  assert.deepEqual(served, ['critical', 'call', 'asked', 'guess', 'save'])
+})
+
+test('an event looks at no more jobs when a thousand wait than when a dozen do', async () => {
+  const looksWith = async (count: number) => {
+    const { dispatcher, ask, ended } = await client([peer(A)])
+    await ask(GCC, NOBODY, signal, 10_000)
+    let looks = 0
+    const job = { ...JOB, costMs: 10_000, backlogMs: () => ++looks }
+    for (let each = 0; each < count; each++) void dispatcher.acquire(job, NOBODY, signal)
+    looks = 0
+    ended(0)
+    return looks
   }
-  assert.deepEqual(places(placed), ['a', 'a', 'a', 'peers-busy'])
-  await clock.run(10_000)
-  await ask()
-  assert.equal(places(placed).at(-1), 'a', 'it is forgotten soon')
+  assert.equal(await looksWith(1_000), await looksWith(12))
+})
+
+test("jobs that were sent since a peer's announcement count beside those of other clients", async () => {
+  const { clock, placed, askFor } = await client([announcing(peer(A, { slots: 16, silentMs: 100 }), 14)])
+  await clock.run(1_000)
+  for (let job = 0; job < 16; job++) askFor('long', 60_000)
+  await settle()
+  assert.equal(placed.length, 4, 'two slots, and two places in its queue')
 })
 
 test('a job for one peer waits while that peer is silent, until it answers again or is gone', async () => {

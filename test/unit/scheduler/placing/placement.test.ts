@@ -4,22 +4,16 @@ import { sha256 } from '../../../../src/base/digest.ts'
 import { PEER_QUIET_MS } from '../../../../src/base/limits.ts'
 import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import {
-  capacity,
-  type PlacementJob,
-  type PlacementPeer,
-  place,
-  placeIdle,
-} from '../../../../src/scheduler/placing/placement.ts'
+import type { PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
+import { capacity, LOCAL_CAUSES, type PlacementJob, place } from '../../../../src/scheduler/placing/placement.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 const GCC = sha256('gcc') as ToolchainId
 const CLANG = sha256('clang') as ToolchainId
 const JOB: PlacementJob = { toolchain: GCC, costMs: 200, memoryBytes: 100, beforeMs: 0, tried: new Set<PeerId>() }
-const BUSY_HERE = { freeCores: 0, relativeSpeed: 1, unseenWaitMs: 0 }
+const BUSY_HERE = { freeCores: 0, relativeSpeed: 1 }
 const FREE_HERE = { ...BUSY_HERE, freeCores: 2 }
 const SLOW_HERE = { ...FREE_HERE, relativeSpeed: 0.2 }
-const CROWDED = { unseenWaitMs: 300 }
 
 function peer(id: string, facts: Partial<Omit<PlacementPeer, 'id'>> = {}): PlacementPeer {
   return {
@@ -30,6 +24,7 @@ function peer(id: string, facts: Partial<Omit<PlacementPeer, 'id'>> = {}): Place
     queued: 0,
     loadByOthers: 0,
     lent: 0,
+    lends: 'queue',
     inFlight: 0,
     remainingMs: 0,
     speed: 1,
@@ -48,7 +43,13 @@ const full = (id: string, remainingMs: number, facts: Partial<PlacementPeer> = {
 const tried = (...ids: string[]) => ({ ...JOB, tried: new Set(ids as PeerId[]) })
 const to = (id: string) => ({ to: 'peer', peer: id })
 const here = (reason: string) => ({ to: 'local', reason })
+const stays = (cause: keyof typeof LOCAL_CAUSES) => ({ ...here('peers-busy'), cause: LOCAL_CAUSES[cause] })
 const WAIT = { to: 'wait' }
+
+function placed(job: PlacementJob, peers: readonly PlacementPeer[], local: typeof FREE_HERE) {
+  const placement = place(job, peers, local, new SimRandom(1))
+  return placement.to === 'wait' ? WAIT : placement
+}
 
 type Story = readonly [string, PlacementJob, readonly PlacementPeer[], typeof FREE_HERE, unknown]
 const STORIES: readonly Story[] = [
@@ -58,7 +59,7 @@ const STORIES: readonly Story[] = [
     { ...JOB, prefersLocal: true },
     [peer('a')],
     FREE_HERE,
-    here('peers-busy'),
+    stays('guesses'),
   ],
   ['unless it is far slower', { ...JOB, prefersLocal: true }, [peer('a')], SLOW_HERE, to('a')],
   [
@@ -66,7 +67,7 @@ const STORIES: readonly Story[] = [
     JOB,
     [peer('a', { lent: 4 })],
     FREE_HERE,
-    here('peers-busy'),
+    stays('busy'),
   ],
   ['a peer that fell silent is none', JOB, [peer('a', { silentMs: PEER_QUIET_MS })], BUSY_HERE, here('no-peers')],
   [
@@ -79,14 +80,6 @@ const STORIES: readonly Story[] = [
   ['a job that all failed runs here', tried('a'), [peer('a')], FREE_HERE, here('peers-lost')],
   ['a job whose last peer has left meanwhile runs here', tried('a'), [], FREE_HERE, here('peers-lost')],
   ['a free peer goes before free cores here', JOB, [peer('a')], FREE_HERE, to('a')],
-  [
-    'where others take what looks free, a free core here goes first',
-    JOB,
-    [peer('a')],
-    { ...FREE_HERE, ...CROWDED },
-    here('peers-busy'),
-  ],
-  ['unless that is far slower', { ...JOB, costMs: 4_000 }, [peer('a')], { ...SLOW_HERE, ...CROWDED }, to('a')],
   ['a peer that failed the job is passed over', tried('a'), [peer('a'), peer('b', { running: 3 })], FREE_HERE, to('b')],
   ['the least loaded is taken', JOB, [peer('a', { running: 2 }), peer('b', { running: 1 })], FREE_HERE, to('b')],
   [
@@ -117,10 +110,10 @@ const STORIES: readonly Story[] = [
     JOB,
     [peer('a', { loadByOthers: 2, running: 2, inFlight: 2, remainingMs: 400 })],
     FREE_HERE,
-    here('peers-busy'),
+    stays('busy'),
   ],
   ['a peer whose people use all cores still has one for us', JOB, [peer('a', { loadByOthers: 4 })], FREE_HERE, to('a')],
-  ['when all peers are full a free core here is used', JOB, [full('a', 400)], FREE_HERE, here('peers-busy')],
+  ['when all peers are full a free core here is used', JOB, [full('a', 400)], FREE_HERE, stays('busy')],
   [
     'when nothing is free one job may stand behind a full peer',
     JOB,
@@ -130,6 +123,13 @@ const STORIES: readonly Story[] = [
   ],
   ['but no more than one', JOB, [peer('a', { running: 4, queued: 1, inFlight: 5 })], BUSY_HERE, WAIT],
   ['a client with nothing there may always queue one', JOB, [peer('a', { running: 4, queued: 6 })], BUSY_HERE, to('a')],
+  [
+    'so may one with less than its share, however long the wait',
+    JOB,
+    [full('a', 80_000, { inFlight: 1 })],
+    BUSY_HERE,
+    to('a'),
+  ],
   ['unless the queue is full', JOB, [peer('a', { running: 4, queued: 64 })], BUSY_HERE, WAIT],
   [
     'a peer without memory for it is passed over',
@@ -143,7 +143,7 @@ const STORIES: readonly Story[] = [
     JOB,
     [peer('a', { roomBytes: 99, running: 1, remainingMs: 2_000 })],
     FREE_HERE,
-    here('peers-busy'),
+    stays('memory'),
   ],
   [
     'what runs there may leave some when it ends',
@@ -152,7 +152,7 @@ const STORIES: readonly Story[] = [
     BUSY_HERE,
     WAIT,
   ],
-  ['but where nothing runs none will come', JOB, [peer('a', { roomBytes: 99 })], BUSY_HERE, here('peers-busy')],
+  ['but where nothing runs none will come', JOB, [peer('a', { roomBytes: 99 })], BUSY_HERE, stays('memory')],
   [
     'a slow machine gets what it ends in time',
     JOB,
@@ -161,7 +161,7 @@ const STORIES: readonly Story[] = [
     to('a'),
   ],
   ['and no more', JOB, [peer('a', { relativeSpeed: 0.1 }), full('b', 400)], BUSY_HERE, to('b')],
-  ['a peer that offers nothing is not waited for', JOB, [peer('a', { slots: 0 })], BUSY_HERE, here('peers-busy')],
+  ['a peer that offers nothing is not waited for', JOB, [peer('a', { slots: 0 })], BUSY_HERE, stays('slots')],
   [
     'nor does it stand before one that failed lately',
     JOB,
@@ -177,23 +177,17 @@ const STORIES: readonly Story[] = [
     to('b'),
   ],
   ['but is better than none', JOB, [peer('a', { failures: 3 })], FREE_HERE, to('a')],
-  ['even for a free core here', JOB, [peer('a', { failures: 1 }), full('b', 400)], FREE_HERE, here('peers-busy')],
-  [
-    'other clients make a peer full, too',
-    JOB,
-    [peer('a', { running: 4, remainingMs: 400 })],
-    FREE_HERE,
-    here('peers-busy'),
-  ],
+  ['even for a free core here', JOB, [peer('a', { failures: 1 }), full('b', 400)], FREE_HERE, stays('busy')],
+  ['other clients make a peer full, too', JOB, [peer('a', { running: 4, remainingMs: 400 })], FREE_HERE, stays('busy')],
   [
     'what waits here before a job makes a slow core worth it',
     { ...JOB, beforeMs: 8_000 },
     [full('a', 400, { inFlight: 5 })],
     SLOW_HERE,
-    here('peers-busy'),
+    stays('busy'),
   ],
   ['a core here that is slow is none, when a peer is soon free', JOB, [full('a', 400)], SLOW_HERE, to('a')],
-  ['a long wait is worth a slow core', JOB, [full('a', 8_000)], SLOW_HERE, here('peers-busy')],
+  ['a long wait is worth a slow core', JOB, [full('a', 8_000)], SLOW_HERE, stays('busy')],
   ['but not for a long compile', { ...JOB, costMs: 4_000 }, [full('a', 8_000)], SLOW_HERE, WAIT],
   ['a job goes behind those that end first', JOB, [full('a', 2_000), full('b', 400)], BUSY_HERE, to('b')],
   ['and where compiles are fast', JOB, [full('a', 800, { relativeSpeed: 0.5 }), full('b', 800)], BUSY_HERE, to('b')],
@@ -219,11 +213,11 @@ const STORIES: readonly Story[] = [
     JOB,
     [peer('a', { speed: 0.3, relativeSpeed: 0.3 })],
     FREE_HERE,
-    here('peers-busy'),
+    stays('slower'),
   ],
   ['unless there is no free core here', JOB, [peer('a', { speed: 0.3, relativeSpeed: 0.3 })], BUSY_HERE, to('a')],
   ['or that does even less', JOB, [peer('a', { speed: 0.3, relativeSpeed: 0.3 })], SLOW_HERE, to('a')],
-  ['a brief job does not leave a free core', { ...JOB, brief: true }, [peer('a')], FREE_HERE, here('peers-busy')],
+  ['a brief job does not leave a free core', { ...JOB, brief: true }, [peer('a')], FREE_HERE, stays('brief')],
   ['unless that is shared with others', { ...JOB, brief: true }, [peer('a')], SLOW_HERE, to('a')],
   [
     'a long compile rather waits for a fast peer',
@@ -242,7 +236,7 @@ const STORIES: readonly Story[] = [
 ]
 
 for (const [story, job, peers, local, expected] of STORIES) {
-  test(story, () => assert.deepEqual(place(job, peers, local, new SimRandom(1)), expected))
+  test(story, () => assert.deepEqual(placed(job, peers, local), expected))
 }
 
 test('equals share the work, and the nearer get more of it', () => {
@@ -293,9 +287,9 @@ test('a burst fills all peers by their size and leaves the rest to wait', () => 
     [
       [
         ['small', 3],
-        ['large', 9],
+        ['large', 10],
       ],
-      18,
+      17,
     ],
   )
 })
@@ -313,24 +307,24 @@ const IDLE: readonly (readonly [
   unknown,
 ])[] = [
   ['a free slot of another peer', tried('a'), [peer('a'), peer('b', { running: 3 })], FREE_HERE, to('b')],
-  ['a core here, when all peers are busy', tried('a'), [peer('a'), full('b', 10)], FREE_HERE, { to: 'here' }],
+  ['a core here, when all peers are busy', tried('a'), [peer('a'), full('b', 10)], FREE_HERE, stays('busy')],
   [
     'a core here, when others lack the compiler',
     tried('a'),
     [peer('b', { toolchains: new Set([CLANG]) })],
     FREE_HERE,
-    { to: 'here' },
+    here('peers-lost'),
   ],
-  ['none, when all are needed', tried('a'), [peer('a'), full('b', 10)], BUSY_HERE, undefined],
+  ['none, when all are needed', tried('a'), [peer('a'), full('b', 10)], BUSY_HERE, WAIT],
   [
     'none at a peer that fell silent or failed',
     tried(),
     [peer('a', { silentMs: PEER_QUIET_MS }), peer('b', { failures: 1 })],
     BUSY_HERE,
-    undefined,
+    here('peers-lost'),
   ],
 ]
 for (const [name, job, peers, local, expected] of IDLE) {
   test(`an idle place for a job that runs elsewhere: ${name}`, () =>
-    assert.deepEqual(placeIdle(job, peers, local, new SimRandom(1)), expected))
+    assert.deepEqual(placed({ ...job, kind: 'hedge' }, peers, local), expected))
 }

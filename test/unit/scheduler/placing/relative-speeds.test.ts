@@ -29,6 +29,16 @@ test('a machine that gets busy is noticed within a few compiles', () => {
   assert.ok(relativeSpeeds.of(A) > 0.2 && relativeSpeeds.of(A) < 0.3, `${relativeSpeeds.of(A)}`)
 })
 
+test('a hitch is forgotten within seconds, but not that a machine has been slow for long', async () => {
+  const clock = new SimClock()
+  const relativeSpeeds = new RelativeSpeeds({ clock })
+  relativeSpeeds.noteAt(B, 1_000, 5_000)
+  await clock.run(30_000)
+  for (const peer of [A, A, A, B]) relativeSpeeds.noteAt(peer, 1_000, 5_000)
+  await clock.run(5_000)
+  assert.ok(relativeSpeeds.of(A) > 0.8 && relativeSpeeds.of(B) < 0.3)
+})
+
 test('long compiles say more of a machine than short ones', () => {
   const relativeSpeeds = new RelativeSpeeds({ clock: new SimClock() })
   relativeSpeeds.noteAt(A, 1_000, 4_000)

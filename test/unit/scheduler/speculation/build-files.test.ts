@@ -127,7 +127,10 @@ suite('a ninja file lists', POSIX, () => {
 
   test('what the named targets need, or else everything', () => {
     const text = `${RULES}build a.o: cc a.c\nbuild b.o: cc b.c`
-    assert.deepEqual([ofNinja(text, ['-j2', 'b.o']).length, ofNinja(text, ['-j2']).length], [1, 2])
+    assert.deepEqual(
+      [['./b.o'], [], ['b.c^']].map((targets) => ofNinja(text, targets).length),
+      [1, 2, 0],
+    )
   })
 })
 

@@ -1,11 +1,18 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { nextGuess } from '../../../../src/scheduler/speculation/next-guess.ts'
+import { criticalGuess, nextGuess } from '../../../../src/scheduler/speculation/next-guess.ts'
 
 function chosen(costs: readonly number[], changes = {}) {
   const all = costs.map((costMs, order) => ({ order, costMs }))
-  return nextGuess(all, { position: 0, idleMs: 0, localJobs: 1, slots: 2, speed: 1, accepts: () => true, ...changes })
-    ?.order
+  return nextGuess(all, {
+    position: 0,
+    idleMs: 0,
+    localJobs: 1,
+    speed: 1,
+    hasIdleSlot: true,
+    accepts: () => true,
+    ...changes,
+  })?.order
 }
 
 const EVEN = Array.from({ length: 40 }, () => 100)
@@ -14,24 +21,28 @@ test('the next compiles are left to the build, and more of them if it runs sever
   assert.deepEqual([chosen(EVEN), chosen(EVEN, { localJobs: 4 }), chosen(EVEN, { position: 10 })], [2, 8, 12])
 })
 
-test('a long compile starts first, wherever it is', () => {
-  assert.equal(chosen([...EVEN, 1_000]), 40)
+test('a long compile starts out of order only if it could decide the end', () => {
+  const all = [...EVEN, 1_000].map((costMs, order) => ({ order, costMs }))
+  assert.deepEqual(
+    [2_000, 60_000].map((leftMs) => criticalGuess(all, leftMs, () => true)?.order),
+    [40, undefined],
+  )
 })
 
 test('a slow peer works far ahead, and gets neither a long compile nor the last ones', () => {
   const slow = { speed: 0.25 }
-  assert.deepEqual([chosen([...EVEN, 1_000], slow), chosen([100, 100], slow), chosen([100, 100])], [24, undefined, 1])
+  assert.deepEqual([chosen([...EVEN, 1_000], slow), chosen([100, 100], slow), chosen([100, 100])], [8, undefined, 1])
 })
 
 test('a slow peer gets the next compile while the build is busy with something else', () => {
   assert.equal(chosen([100, 100], { speed: 0.25, idleMs: 1_000 }), 0)
 })
 
-test('the costlier of the next compiles goes first, so that the build ends with short ones', () => {
-  assert.deepEqual([chosen(EVEN.with(6, 130).with(30, 140)), chosen([100, 120, 100])], [6, 1])
+test('the last compiles go only to idle slots, the costliest first', () => {
+  assert.deepEqual([chosen([120, 100]), chosen([120, 100], { hasIdleSlot: false })], [0, undefined])
 })
 
 test('peers that are only somewhat slower still get guesses when a dozen compiles are left', () => {
   const dozen = EVEN.slice(0, 12)
-  assert.deepEqual([chosen(dozen, { speed: 0.65, slots: 4 }), chosen(dozen, { speed: 0.3, slots: 4 })], [4, undefined])
+  assert.deepEqual([chosen(dozen, { speed: 0.65 }), chosen(dozen, { speed: 0.15 })], [4, undefined])
 })

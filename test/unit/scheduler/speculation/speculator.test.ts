@@ -157,6 +157,20 @@ suite('a serial build', POSIX, () => {
     assert.equal(stemsGuessed(), 'bc')
   })
 
+  for (const [command, expected] of [
+    ['ninja -j 8 -k0', 'bcdefgh'],
+    ['cmake --build . --config Debug -t small', 'b'],
+    ['meson compile small:executable', 'b'],
+  ]) {
+    test(`has only its own targets guessed after ${command}`, async () => {
+      const objects = STEMS.map((stem) => `build ${stem}.o: cc ${stem}.c\n`).join('')
+      const contents = { 'build.ninja': `rule cc\n command = gcc -c $in\n${objects}build small: link a.o b.o\n` }
+      const { begin, stemsGuessed } = project({ contents, command: command?.split(' ') })
+      await begin()
+      assert.equal(stemsGuessed(), expected)
+    })
+  }
+
   test('is looked ahead from a compilation database', async () => {
     const entries = [...'adf'].map((stem) => ({ directory: FOLDER, command: `gcc -c ${stem}.c` }))
     const { begin, stemsGuessed } = project({ contents: { 'compile_commands.json': JSON.stringify(entries) } })

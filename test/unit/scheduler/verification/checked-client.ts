@@ -7,7 +7,6 @@ import type { ScratchCompile } from '../../../../src/compiler/scratch-compile.ts
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { type AgentComponents, serveLauncher } from '../../../../src/scheduler/agent/agent.ts'
 import { createExecutor } from '../../../../src/scheduler/execution/executors.ts'
-import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import { createVerification, type Verification } from '../../../../src/scheduler/verification/verification.ts'
 import type { PackedTree, TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import { treeArguments } from '../../../../src/tools/cc/trees/tree-arguments.ts'
@@ -15,6 +14,7 @@ import type { CachingNode } from '../../../sim/caching-node.ts'
 import { agentBench, compiled } from '../agent/agent-rig.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
 import { announcementOf } from '../peers/announcements.ts'
+import { dispatcherFor } from '../placing/dispatcher-rig.ts'
 import { GCC, shipmentOf } from '../worker/worker-rig.ts'
 
 export const PROJECT = '/home/ada/project'
@@ -105,11 +105,7 @@ export class CheckedClient {
         scratchCompile,
         hasIdleCore: () => true,
         isAlike: (peer) => !init.unlike?.includes(peer),
-        idle: {
-          peers: { schedulable, subscribe: () => () => undefined },
-          relativeSpeeds: new RelativeSpeeds({ clock }),
-          dispatcher: { countAhead: () => () => undefined },
-        },
+        dispatcher: dispatcherFor(clock, { alive: schedulable, schedulable, subscribe: () => () => undefined }),
       },
       { sampling: init.sampling ?? true },
     )
