@@ -1,0 +1,64 @@
+import type { TOOLS } from '../../../src/tools/registry.ts'
+
+/** A small build whose result depends on `board/INPUT`. `board` is a link to `one`, and `two` has another version of the input. */
+export interface Project {
+  readonly name: string
+  readonly input: string
+  /** Writes the project. `$N` makes its results differ from those of other seeds. A file in `first` shadows the input. */
+  readonly setup: string
+  /** Writes its outputs to `out`. */
+  readonly command: string
+  /** Matches an argument of the call to disturb. */
+  readonly call: RegExp
+  readonly isDistributable: boolean
+}
+
+const HEADERS = `echo '#define VALUE 1' > one/value.h; echo '#define VALUE 2' > two/value.h`
+
+function made(name: string, compiler: string, extension: string): Project {
+  const setup = `${HEADERS}
+    for each in a b; do printf '#include "value.h"\\nint %s(void) { return VALUE + %s; }\\n' $each $N > $each.${extension}; done
+    printf 'all: out/a.o out/b.o\\nout/%%.o: %%.${extension}\\n\\t${compiler} -Ifirst -Iboard -c $< -o $@\\n' > Makefile`
+  return { name, input: 'value.h', setup, command: 'make -s', call: /^a\./, isDistributable: true }
+}
+
+function crate(name: string, root: string, body: string): Project {
+  const setup = `echo 'pub const VALUE: u32 = 1;' > one/mod.rs; echo 'pub const VALUE: u32 = 2;' > two/mod.rs
+    printf '[package]\\nname = "top"\\nversion = "0.1.0"\\nedition = "2021"\\n${root}\\nname = "top"\\npath = "top.rs"\\n' > Cargo.toml
+    echo "mod board; ${body}" > top.rs`
+  const command = 'cargo build -q --release --target-dir out'
+  return { name, input: 'mod.rs', setup, command, call: /^top\.rs$/, isDistributable: root === '[lib]' }
+}
+
+/** A tool in the registry is disturbed like all others, and does not pass the type check until it has a project here. */
+export const PROJECTS: Record<keyof typeof TOOLS, readonly [Project, ...Project[]]> = {
+  cc: [
+    made('c', 'gcc', 'c'),
+    made('c++', 'clang++ -MD', 'cpp'),
+    {
+      name: 'link',
+      input: 'libvalue.so',
+      setup: `echo 'int value;' | gcc -xc - -shared -nostdlib -Wl,-soname,libone.so -o one/libvalue.so
+        sed s/libone/libtwo/ one/libvalue.so > two/libvalue.so
+        echo "extern int value; int get(void) { return value + $N; }" | gcc -xc - -fPIC -flto -c -o get.o`,
+      command: 'gcc -flto -shared -nostdlib get.o -Lfirst -Lboard -lvalue -o out/libget.so',
+      call: /^-lvalue$/,
+      isDistributable: false,
+    },
+  ],
+  'clang-tidy': [
+    {
+      name: 'clang-tidy',
+      input: 'value.h',
+      setup: `${HEADERS}
+        printf '#include "value.h"\\nint a%s(int x) {\\n#if VALUE == 2\\nif (x) return 1;\\n#endif\\nreturn x; }\\n' $N > a.c`,
+      command: 'clang-tidy-19 --checks=-*,readability-braces-around-statements a.c -- -Ifirst -Iboard',
+      call: /^a\.c$/,
+      isDistributable: true,
+    },
+  ],
+  rustc: [
+    crate('rust-library', '[lib]', 'pub fn value() -> u32 { board::VALUE + $N }'),
+    crate('rust-program', '[[bin]]', 'fn main() { std::process::exit((board::VALUE + $N) as i32) }'),
+  ],
+}
