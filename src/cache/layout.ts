@@ -1,4 +1,5 @@
 import { asBuffer } from '../base/bytes.ts'
+import { sha256 } from '../base/digest.ts'
 import { type DirectoriesQuestion, movableDirectories, overlaps } from '../compiler/movable-directories.ts'
 import { escaped, renamedDependencies } from '../compiler/moved-dependencies.ts'
 import { renamedDiagnostics } from '../compiler/relocated-diagnostics.ts'
@@ -23,11 +24,28 @@ export interface Layout {
 export function layoutOf(action: ActionDescription, question: DirectoriesQuestion): Layout | undefined {
   const directories = movableDirectories(question)
   if (directories.length === 0) return undefined
-  const opened = question.openedPaths()
-  const { compiler, cwd, args, env, tree, outputs = [] } = action
+  const { openedPaths } = question
+  const { tree, outputs = [] } = action
+  const of = sha256([actionKey(action), action.cwd, ...directories, ...action.args].join('\0'))
+  const known = DIGESTS.get(openedPaths)
+  const digest = known?.of === of ? known.digest : layoutDigest(action, directories, openedPaths())
+  DIGESTS.set(openedPaths, { of, digest })
+  let inputs: ReadonlySet<string> | undefined
+  const isInput = (path: string) => {
+    inputs ??= new Set([...openedPaths(), ...tree.files.map((file) => file.path)])
+    return inputs.has(path)
+  }
+  return { digest, directories, outputs, isInput }
+}
+
+/** By the scan that a guess and the build's own call have in common. */
+const DIGESTS = new WeakMap<DirectoriesQuestion['openedPaths'], { readonly of: string; readonly digest: string }>()
+
+function layoutDigest(action: ActionDescription, directories: readonly string[], opened: readonly string[]): string {
+  const { compiler, cwd, args, env, tree } = action
   const placeholders = directories.map((_, index) => `\0${index}`) // No path contains a NUL.
   const hide = (path: string) => movedPath(path, directories, placeholders)
-  const digest = actionKey({
+  return actionKey({
     ...action,
     root: undefined,
     compiler: hide(compiler),
@@ -40,8 +58,6 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
       folders: tree.folders.map(hide),
     },
   })
-  const isInput = (path: string) => opened.includes(path) || tree.files.some((file) => file.path === path)
-  return { digest, directories, outputs, isInput }
 }
 
 /** Converts a result to what the compiler gives in another layout with the same digest. Undefined if that is uncertain. */
