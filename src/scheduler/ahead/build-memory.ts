@@ -15,6 +15,7 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
+import { oncePerObject } from '../../base/once-per-object.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
 import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
@@ -233,10 +234,11 @@ export class BuildMemory {
     const { hello, invocation, toolchain, files, compatible, variables = [], place, startedAt, costMs } = compile
     const { cwd, args, fileView: _, ...caller } = hello
     const words = args.join('\0')
-    const own = files.filter(({ path }) => !isInstalled(path))
+    const own = files.map(factsOf).filter(({ isOwn }) => isOwn)
     if (words.length > RECIPE_ARGS_MAX_BYTES || own.length > RECIPE_READS_MAX) return
-    const reads = Uint32Array.from(own, ({ path }) => this.#numberOf(path))
-    for (const { path } of own) this.#noteFolder(path, startedAt)
+    const reads = new Uint32Array(own.map(({ path }) => this.#numberOf(path)))
+    const onePerFolder = new Map(own.map(({ folder, path }) => [folder, path]))
+    for (const path of onePerFolder.values()) this.#noteFolder(path, startedAt)
     const env = [...relevantEnvironment(caller.env), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
     this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts)
@@ -309,6 +311,13 @@ const VAIN = { ready: '0', used: '0', vain: `vain + ${AHEAD_VAIN_BUILDS}`, none:
 export function placeOf({ hello, invocation }: Pick<EndedCompile, 'hello' | 'invocation'>): string {
   return inFolder(hello.cwd, invocation.output)
 }
+
+/** The compiles of a build share nearly all their files. */
+const factsOf = oncePerObject(({ path }: { readonly path: string }) => ({
+  path,
+  folder: posix.dirname(path),
+  isOwn: !isInstalled(path),
+}))
 
 /** The saved files that a compile reads. Usually one file is searched for in many lists. */
 function among(saved: ReadonlyMap<number, string>, reads: Uint32Array): readonly string[] {

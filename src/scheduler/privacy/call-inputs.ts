@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path'
+import { oncePerObject } from '../../base/once-per-object.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { InputTree, TreeFile } from '../../compiler/trees/input-tree.ts'
@@ -76,23 +77,11 @@ export class CallInputs {
   }
 }
 
-interface FileFacts {
-  readonly folder: string
-  /** Its path, unless it is a header. */
-  readonly possibleOutput: string | undefined
-}
-
-/** Memoized by identity, since the trees of a build share nearly all their files. */
-const FACTS = new WeakMap<TreeFile, FileFacts>()
-
-function factsOf(file: TreeFile): FileFacts {
-  const known = FACTS.get(file)
-  if (known !== undefined) return known
-  const path = nativePath(file.path)
-  const facts = { folder: dirname(path), possibleOutput: HEADER.test(file.path) ? undefined : resolve(path) }
-  FACTS.set(file, facts)
-  return facts
-}
+/** The trees of a build share nearly all their files. */
+const factsOf = oncePerObject(({ path }: TreeFile) => ({
+  folder: dirname(nativePath(path)),
+  possibleOutput: HEADER.test(path) ? undefined : resolve(nativePath(path)),
+}))
 
 /** Input trees spell a Windows path as `/C:/code/x.c`. */
 export function nativePath(path: string): string {

@@ -70,6 +70,17 @@ interface Search extends Resolution {
   epoch: number
 }
 
+/** What does not depend on the search path, so that all graphs share it. */
+export class SharedTables {
+  readonly locations = new PairMap<string, string, Location>()
+  /** By directory and relative name. */
+  readonly entries = new PairMap<string, string, FileEntry>()
+
+  get size(): number {
+    return this.locations.size + this.entries.size
+  }
+}
+
 export interface IncludeGraphInit {
   readonly searchPath: SearchPath
   readonly family: CompilerFamily
@@ -85,12 +96,16 @@ export class IncludeGraph {
   readonly #family: CompilerFamily
   readonly #nodes = new PairMap<number, string, Node>()
   readonly #searches = new PairMap<string, string, Search>()
-  readonly #locations = new PairMap<string, string, Location>()
-  /** By directory and relative name. */
-  readonly #entries = new PairMap<string, string, FileEntry>()
+  readonly #locations: SharedTables['locations']
+  readonly #entries: SharedTables['entries']
 
-  constructor({ files }: { readonly files: KnownFiles }, { searchPath, family }: IncludeGraphInit) {
+  constructor(
+    { files, shared }: { readonly files: KnownFiles; readonly shared: SharedTables },
+    { searchPath, family }: IncludeGraphInit,
+  ) {
     this.#files = files
+    this.#locations = shared.locations
+    this.#entries = shared.entries
     this.#searchPath = searchPath
     this.#family = family
   }

@@ -1,5 +1,10 @@
 import { AgingMap } from '../../../base/aging-map.ts'
-import { INCLUDE_COMPUTED_ROUNDS_MAX, INCLUDE_GRAPH_FILES_MAX, INCLUDE_GRAPHS_MAX } from '../../../base/limits.ts'
+import {
+  INCLUDE_COMPUTED_ROUNDS_MAX,
+  INCLUDE_GRAPH_FILES_MAX,
+  INCLUDE_GRAPHS_MAX,
+  INCLUDE_PATHS_MAX,
+} from '../../../base/limits.ts'
 import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
 import { mayHideInclusion } from './assembly-texts.ts'
 import { ClockMacros } from './clock-macros.ts'
@@ -7,7 +12,7 @@ import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
 import { ComputedIncludes } from './computed-includes.ts'
 import { FileFacts } from './file-facts.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
-import { IncludeGraph } from './include-graph.ts'
+import { IncludeGraph, SharedTables } from './include-graph.ts'
 
 /** Computes include closures, caching one include graph per search path. */
 export class IncludeScanner {
@@ -15,7 +20,8 @@ export class IncludeScanner {
   readonly #computed: ComputedIncludes
   readonly #hidesInclusion: FileFacts<boolean>
   readonly #clocks: ClockMacros
-  readonly #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
+  #shared = new SharedTables()
+  #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
   #mark = 0
 
   constructor({ files }: { readonly files: KnownFiles }) {
@@ -47,11 +53,15 @@ export class IncludeScanner {
   }
 
   #graph({ family, searchPath }: ClosureRequest): IncludeGraph {
+    if (this.#shared.size > INCLUDE_PATHS_MAX / 2) {
+      this.#shared = new SharedTables()
+      this.#graphs = new AgingMap(INCLUDE_GRAPHS_MAX / 2)
+    }
     const key = `${family} ${searchPath.key}`
     const cached = this.#graphs.get(key)
     // An oversized graph consists mostly of deleted files, and rebuilding it takes only milliseconds.
     if (cached !== undefined && cached.size < INCLUDE_GRAPH_FILES_MAX) return cached
-    const graph = new IncludeGraph({ files: this.#files }, { searchPath, family })
+    const graph = new IncludeGraph({ files: this.#files, shared: this.#shared }, { searchPath, family })
     this.#graphs.set(key, graph)
     return graph
   }
