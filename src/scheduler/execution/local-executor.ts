@@ -8,7 +8,7 @@ import { type LauncherConnection, printAll } from '../calls/launcher-connection.
 import { slotFor } from '../calls/suspension.ts'
 import type { CapturedEnd, Executor, Finished, Job, PreparedRun, PrepareLocalRun } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
-import { outputsByArgs, type Writing, watchOutputs } from './pending-outputs.ts'
+import { outputsByArgs, reserveForOutputs, type Writing, watchOutputs } from './pending-outputs.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
 export function localExecutor(components: ExecutorComponents): Executor {
@@ -129,7 +129,7 @@ const ALWAYS_LOCAL: ReadonlySet<LocalReason> = new Set([
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(
   { clock, costs, relativeSpeeds, treeFiles }: ExecutorComponents,
-  { action, policy, reader, remote, onResult }: Job,
+  { action, policy, reader, remote, onResult, resultMemory: memory }: Job,
   launcher: LauncherConnection,
   writing: Writing,
   command: Command,
@@ -159,11 +159,15 @@ async function runCaptured(
   if (exitCode === 0 && remote !== undefined && !policy.light) costs.learn(action.size, cpuMs)
 
   // The outputs are read before the launcher exits, because the build's next step may change them.
-  const outputs = writing.shared
-    ? undefined
-    : exitCode === 0 || policy.cache?.isProbe
-      ? freshOutputs(exitCode)
-      : new Map<string, Uint8Array>()
+  const hasRoom =
+    exitCode !== 0 ||
+    (await reserveForOutputs({ files: treeFiles, memory }, cwd, action.localOutputs ?? files, launcher.closed))
+  const outputs =
+    writing.shared || !hasRoom
+      ? undefined
+      : exitCode === 0 || policy.cache?.isProbe
+        ? freshOutputs(exitCode)
+        : new Map<string, Uint8Array>()
   if (outputs !== undefined && exitCode !== undefined) {
     // Diagnostics from a translation that other machines lack are not for them. Failures stay on this machine anyway.
     const mayShare =
