@@ -43,8 +43,10 @@ export const PRECOMPILED_KNOWN_MAX = 64
 // --- results in memory
 
 /** Results on their way at once: enough to keep a fast link and the disk busy. */
-export const RESULTS_IN_FLIGHT_MAX_BYTES = 64 * MIB
+export const RESULTS_IN_FLIGHT_MAX_BYTES = 48 * MIB
 export const RESULTS_IN_FLIGHT_MEMORY_SHARE = 1 / 16
+/** Growth of buffers that forces a full garbage collection. It exceeds what builds up between two minor ones. */
+export const BUFFER_GROWTH_MAX_BYTES = 2 * RESULTS_IN_FLIGHT_MAX_BYTES
 /** Smaller results never wait for room, so that most compiles do not queue behind a huge one. */
 export const RESULT_UNCOUNTED_MAX_BYTES = 512 * KIB
 /** A result that would take more of the machine's memory is neither read from the cache nor stored after a local run. */

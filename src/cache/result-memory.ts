@@ -13,8 +13,8 @@ import { untilAborted } from '../base/until-aborted.ts'
 
 export interface ResultMemoryComponents {
   readonly clock: Clock
-  /** Frees the results that are no longer used. */
-  readonly collectGarbage: () => void
+  /** Frees the results that are no longer used, if that is due before so many bytes are allocated. */
+  readonly collectGarbage: (bytes: number) => void
 }
 
 const RELEASED = new Error('released')
@@ -53,10 +53,9 @@ export class ResultMemory {
         this.#onRelease = resolve
         await untilAborted(promise, signal)
       }
-      if (bytes > this.#maxBytes) {
-        await this.#components.clock.sleep(0, signal) // Lets the job before this one return and drop its result.
-        this.#components.collectGarbage()
-      }
+      // Lets the job before this one return and drop its result.
+      if (bytes > this.#maxBytes) await this.#components.clock.sleep(0, signal)
+      this.#components.collectGarbage(bytes)
       return this.#hold(bytes)
     } finally {
       first.release()

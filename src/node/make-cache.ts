@@ -25,8 +25,9 @@ import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import { bufferCollector } from './machine/buffer-garbage.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
-import { ownHeap } from './machine/spare-memory.ts'
+import { ownBuffers } from './machine/spare-memory.ts'
 import { openStorages } from './make-storage.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { type StateFileName, stateFile } from './settings/state-files.ts'
@@ -84,7 +85,10 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const outbound = outboundStore(cache, (key): boolean => outside.resultFolders.isMarked(key))
   const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey })
   const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
-  const memory = new ResultMemory({ clock, collectGarbage: ownHeap.shrink }, { memoryBytes: memoryBytes() })
+  const memory = new ResultMemory(
+    { clock, collectGarbage: bufferCollector(ownBuffers) },
+    { memoryBytes: memoryBytes() },
+  )
   const meshCache = new MeshCache({
     ...parts,
     sessions,

@@ -10,6 +10,7 @@ import {
   SPARE_MEMORY_REST_MS,
 } from '../../base/idle-limits.ts'
 import { repeat } from '../../base/repeat.ts'
+import type { Buffers } from './buffer-garbage.ts'
 
 export interface Heap {
   /** The size of the heap, including unused space. */
@@ -72,11 +73,23 @@ const FULL_SHARE = 0.75
 /** The V8 heap of this process. */
 export const ownHeap: Heap = {
   bytes: () => getHeapStatistics().total_heap_size,
-  shrink: () => {
+  // Other flavors keep the freed memory for reuse. Compiled code is preserved.
+  shrink: () => collect({ type: 'major', flavor: 'last-resort' }),
+}
+
+/** The buffers of this process. */
+export const ownBuffers: Buffers = {
+  bytes: () => getHeapStatistics().external_memory,
+  collect: (type) => collect({ type }),
+}
+
+let gc: unknown
+
+function collect(options: { readonly type: string; readonly flavor?: string }): void {
+  if (gc === undefined) {
     // `gc` exists only in contexts created after the flag is set.
     setFlagsFromString('--expose-gc')
-    const collect: unknown = runInNewContext('globalThis.gc')
-    // Other flavors keep the freed memory for reuse. Compiled code is preserved.
-    if (typeof collect === 'function') collect({ type: 'major', flavor: 'last-resort' })
-  },
+    gc = runInNewContext('globalThis.gc')
+  }
+  if (typeof gc === 'function') gc(options)
 }
