@@ -14,11 +14,9 @@ export interface Folder {
   state: FileStat | 'absent' | 'blocked'
   /** Device and inode; undefined if there is no directory. */
   identity: string | undefined
-  /**
-   * Incremented when the directory is created, removed or replaced, so that paths through it may resolve differently.
-   */
+  /** Incremented when the directory appears or disappears, or its symlink changes, so that its real path may differ. */
   turns: number
-  /** Incremented in those cases, and whenever the entries of the directory change. */
+  /** Incremented in those cases, and whenever the directory is replaced or its entries change. */
   changes: number
   /** The last epoch in which the directory was checked. */
   epoch: number
@@ -87,7 +85,7 @@ export class FolderCache {
     const found = surelyAbsent ? undefined : this.#files.stat(folder.path)
     const state = found === 'blocked' ? found : found?.kind === 'folder' ? found : 'absent'
     if (!isUnchanged(folder.state, state)) {
-      if (!isSameFolder(folder.state, state)) folder.turns += 1
+      if (!resolvesAlike(folder.state, state)) folder.turns += 1
       folder.changes += 1
       folder.names = undefined
       folder.lookups = 0
@@ -139,10 +137,10 @@ function nameOf({ path }: Folder): string {
 
 function isUnchanged(a: Folder['state'], b: Folder['state']): boolean {
   if (typeof a === 'string' || typeof b === 'string') return a === b
-  return a.mtimeMs === b.mtimeMs && a.ctimeMs === b.ctimeMs && isSameFolder(a, b)
+  return a.mtimeMs === b.mtimeMs && a.ctimeMs === b.ctimeMs && a.ino === b.ino && resolvesAlike(a, b)
 }
 
-function isSameFolder(a: Folder['state'], b: Folder['state']): boolean {
+function resolvesAlike(a: Folder['state'], b: Folder['state']): boolean {
   if (typeof a === 'string' || typeof b === 'string') return a === b
-  return a.ino === b.ino && a.dev === b.dev && a.link === b.link
+  return a.dev === b.dev && a.link === b.link
 }

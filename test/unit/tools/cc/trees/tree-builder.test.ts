@@ -35,6 +35,15 @@ describe('an input tree', () => {
     assert.deepEqual([...tree.folders].sort(), ['/usr/include', '/ws', '/ws/empty', '/ws/out'])
   })
 
+  test('is reused after a clean build has made its output folder anew', async () => {
+    const bench = treeBench({ ...HELLO, '/ws/out/old.o': '' })
+    const build = async () => (await bench.tree('-c', 'hello.c', '-o', 'out/hello.o')).tree
+    const before = await build()
+    bench.files.remove('/ws/out')
+    bench.files.folder('/ws/out')
+    assert.equal(await build(), before)
+  })
+
   test('lists every path that it was derived from', async () => {
     const bench = treeBench({ ...HELLO, '/ws/real/other.h': '' })
     bench.files.link('/ws/again', 'real')
