@@ -218,6 +218,7 @@ static bool send_call(struct bytes *frame, const struct call *call) {
   put_list(frame, call->args);
   char *added[] = {terminal_width(), text("HG_LAUNCHER_PID=%ld", (long)getpid()), NULL};
   put_list_and(frame, environ, added[0] == NULL ? added + 1 : added);
+  if (call->is_relative) put_string(frame, call->called_path);
   end_frame(frame);
   bool sent = send_frame(frame);
   free(frame->at);

@@ -52,7 +52,9 @@ static struct call compile_with(char **args, bool by_hgbuild) {
   char *called_path = depends_on_name(compiler, name) ? in_folder_of(compiler, name) : NULL;
   char *typed = is_path && args[0][0] != '/' && may_stay_relative(args) ? absolute(args[0]) : NULL;
   if (typed != NULL && strcmp(typed, compiler) == 0) called_path = args[0];
-  return (struct call){args[0], compiler, called_path, args + 1, by_hgbuild, by_hgbuild && announces_place(args[0]), false};
+  bool is_relative = called_path == args[0] && looks_like_compiler(name) && !is_other_compiler(name);
+  bool announces = by_hgbuild && announces_place(args[0]);
+  return (struct call){args[0], compiler, called_path, args + 1, by_hgbuild, announces, false, is_relative};
 }
 
 /*

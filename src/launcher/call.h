@@ -19,6 +19,8 @@ struct call {
   bool announces_place;
   /* A third-party wrapper started it (follow/follow.c), so the recursion guard does not keep it from the agent. */
   bool is_followed;
+  /* `called_path` is the relative path of a C compiler, which the agent can run it by. */
+  bool is_relative;
 };
 
 /* The arguments of `hgbuild` if they describe a build rather than a single compile; otherwise NULL. */

@@ -29,7 +29,7 @@ int main(int argc, char **argv) {
   struct call call = read_call(argv);
   prepare_ending(&call);
   bool is_nested = getenv(GUARD_VARIABLE) != NULL && !call.is_followed;
-  if (is_nested || call.called_path != NULL || !can_print()) exec_compiler();
+  if (is_nested || (call.called_path != NULL && !call.is_relative) || !can_print()) exec_compiler();
   bool connected = connect_to_agent();
   /* hgbuild.js starts a node and runs us again. */
   if (!connected && call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL) exec_node(argv + 1);

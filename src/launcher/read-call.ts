@@ -15,6 +15,8 @@ export interface CompileCall {
   readonly tool: string
   /** Absolute path of the real compiler. */
   readonly compiler: string
+  /** The relative path to run the compiler by, if that may show in its outputs. */
+  readonly calledAs?: string
   readonly args: readonly string[]
   /** Called as `hgbuild cc …`: a node is started if none runs. */
   readonly byHgbuild: boolean
@@ -89,10 +91,17 @@ function compileWith(
   const compiler = findCompiler(finder, tool, { ownFolder, madeFor })
   if (compiler === undefined) return { kind: 'no-compiler', tool }
   const announcesPlace = byHgbuild && shouldAnnounce(finder, tool, env)
+  const isRelative = /^[^/]+\//.test(tool) && posix.resolve(finder.cwd, tool) === compiler && !isOtherTool(tool)
+  const named = isRelative && mayStayRelative(args) && { calledAs: tool }
   return {
     kind: 'compile',
-    call: { tool, compiler, args, byHgbuild, announcesPlace, env: withoutWrappers(env, finder) },
+    call: { tool, compiler, ...named, args, byHgbuild, announcesPlace, env: withoutWrappers(env, finder) },
   }
+}
+
+/** Whether a driver's relative path may show in its outputs. Mirrors compiler-name.c. */
+function mayStayRelative(args: readonly string[]): boolean {
+  return args.some((arg) => arg.startsWith('@') || arg.includes('-no-canonical-prefixes'))
 }
 
 /**

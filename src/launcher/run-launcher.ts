@@ -34,7 +34,7 @@ export async function runLauncher(argv: readonly string[], init: LauncherInit): 
   const { call } = parsed
   const guard = call.env[GUARD_VARIABLE]
   const env = { ...call.env, [GUARD_VARIABLE]: guard ? `${guard}:${call.compiler}` : call.compiler }
-  if (guard !== undefined) return execProgram([call.compiler, ...call.args], env)
+  if (guard !== undefined) return execProgram([call.calledAs ?? call.compiler, ...call.args], env)
   const socket = await reachAgent(call)
   if (socket === undefined && call.byHgbuild && call.env['HG_NODE_STARTED'] === undefined) {
     return execProgram([...hgbuild, call.tool, ...call.args], call.env) // Starts a node and runs us again.
@@ -114,7 +114,7 @@ async function end(ending: Ending, call: CompileCall, env: NodeJS.ProcessEnv): P
     if (call.announcesPlace && env['HG_QUIET'] === undefined)
       printAll(2, Buffer.from(`[local ${ending.alone}] ${error}\n`))
     if (!ending.hasSlot) await takeLocalSlot(systemClock, call.args, machineSlots())
-    return execProgram([call.compiler, ...call.args], env)
+    return execProgram([call.calledAs ?? call.compiler, ...call.args], env)
   }
 }
 

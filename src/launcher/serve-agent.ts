@@ -117,7 +117,7 @@ class IdleTimer {
   }
 }
 
-function hello({ tool, compiler, args, announcesPlace, env }: CompileCall): FromLauncher {
+function hello({ tool, compiler, calledAs, args, announcesPlace, env }: CompileCall): FromLauncher {
   return {
     type: 'hello',
     version: LAUNCHER_PROTOCOL_VERSION,
@@ -129,6 +129,7 @@ function hello({ tool, compiler, args, announcesPlace, env }: CompileCall): From
     cwd: workingFolder(env['PWD']),
     tool,
     compiler,
+    ...(calledAs && { calledAs }),
     args,
     env: Object.entries({ ...env, ...terminalWidth(), HG_LAUNCHER_PID: process.pid }).flatMap(([name, value]) =>
       value === undefined ? [] : [`${name}=${value}`],

@@ -85,7 +85,7 @@ export interface NodeDescription {
   readonly listsIncludes: boolean
   /** Whether it runs gcc's module scans for peers. Earlier versions do not. */
   readonly scansModules: boolean
-  /** Whether it checks the `decision` of a compile request. Versions before 0.6 do not. */
+  /** Whether it checks the `decision` of a compile request, and knows `calledAs`. Versions before 0.6 do not. */
   readonly confirmsDecisions: boolean
   /** Whether it serves toolchain descriptions, so that nodes on other platforms can offer equivalent toolchains. */
   readonly tellsCompilers: boolean

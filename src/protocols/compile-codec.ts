@@ -50,7 +50,9 @@ export function encodeCompileRequest(request: CompileRequest): Uint8Array {
   if (input.kind === 'text') return bounded(encode({ ...command, input }))
   const { defined, used, source, ...rest } = input
   const named = { defined: encodeEntries(defined), used: encodeNumbers(used) }
-  return bounded(encode({ ...command, input: { ...rest, ...named, ...(source && { source }) } }))
+  const { compiler: _, ...withoutCompiler } = rest
+  const sent = request.calledAs === undefined ? rest : withoutCompiler
+  return bounded(encode({ ...command, input: { ...sent, ...named, ...(source && { source }) } }))
 }
 
 /** Encodes the first frame of a reply. Throws if it is longer than a client accepts. */
@@ -72,14 +74,16 @@ export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
   const decision = field(fields, 'decision', added(isSha256))
   const tool = field(fields, 'tool', added(cleanText))
   const earlyOutput = field(fields, 'earlyOutput', added(isAbsolutePath))
+  const calledAs = field(fields, 'calledAs', added(isRelativeProgram))
   return {
+    ...(calledAs && { calledAs }),
     ...(earlyOutput && { earlyOutput }),
     ...(tool && { tool }),
     toolchain: field(fields, 'toolchain', isToolchainId),
     args: field(fields, 'args', isArguments),
     cwd: field(fields, 'cwd', isFolder),
     env: field(fields, 'env', isEnvironment),
-    input: decodeInput(asFields(fields.get('input'), 'input')),
+    input: decodeInput(asFields(fields.get('input'), 'input'), calledAs && `${fields.get('cwd')}/${calledAs}`),
     outputs: field(fields, 'outputs', isPathSet),
     ...(cache && { cache }),
     ...(fields.has('speech') && { format: decodeFormat(asFields(fields.get('speech'), 'speech')) }),
@@ -100,8 +104,15 @@ function decodeSdk(fields: Fields): Sdk {
   return { folder: field(fields, 'folder', isAbsolutePath), settings: field(fields, 'settings', isSha256) }
 }
 
-function decodeInput(fields: Fields): CompileRequest['input'] {
-  if (fields.get('kind') === 'text') {
+/** A name without a slash would be looked up in PATH. */
+function isRelativeProgram(value: unknown): value is string {
+  return isPath(value) && value.indexOf('/') > 0
+}
+
+/** `called` is the absolute form of `calledAs`, so that the program that a worker checks is the one that it starts. */
+function decodeInput(fields: Fields, called: string | undefined): CompileRequest['input'] {
+  if (called !== undefined && !isAbsolutePath(called)) throw bad('calledAs')
+  if (fields.get('kind') === 'text' && called === undefined) {
     return { kind: 'text', path: field(fields, 'path', isPath), ...sizes(fields, INPUT_MAX_BYTES) }
   }
   const defined = decodeEntries(fields.get('defined'))
@@ -111,7 +122,7 @@ function decodeInput(fields: Fields): CompileRequest['input'] {
   const driver = field(fields, 'driver', added(isAbsolutePath))
   return {
     kind: 'tree',
-    compiler: field(fields, 'compiler', isAbsolutePath),
+    compiler: called ?? field(fields, 'compiler', isAbsolutePath),
     ...(driver && { driver }),
     restart: field(fields, 'restart', flag),
     defined,

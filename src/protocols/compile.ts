@@ -46,6 +46,8 @@ export interface CompileRequest {
   readonly lto1?: Sha256Hex | undefined
   /** What the client's driver decides for these options, which the worker's must too. Workers before 0.6 ignore it. */
   readonly decision?: Sha256Hex | undefined
+  /** The path from `cwd` to start a tree's compiler by. It is sent in place of `compiler`, so workers before 0.6 refuse. */
+  readonly calledAs?: string | undefined
 }
 
 /**

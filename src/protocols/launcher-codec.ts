@@ -71,6 +71,7 @@ function helloFields(hello: Hello): readonly Buffer[] {
     string(hello.compiler),
     list(hello.args),
     list(hello.env),
+    ...(hello.calledAs === undefined ? [] : [string(hello.calledAs)]),
   ]
 }
 
@@ -234,6 +235,7 @@ function decodeHello(fields: FieldReader): Hello {
     compiler: fields.string(),
     args: fields.list(),
     env: fields.list(),
+    ...(fields.hasMore && { calledAs: fields.string() }),
   }
 }
 

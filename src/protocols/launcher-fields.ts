@@ -93,8 +93,12 @@ export class FieldReader {
     return this.#take(this.#bytes.length - this.#at)
   }
 
+  get hasMore(): boolean {
+    return this.#at < this.#bytes.length
+  }
+
   end(): void {
-    if (this.#at !== this.#bytes.length) throw malformed('a frame is longer than its fields')
+    if (this.hasMore) throw malformed('a frame is longer than its fields')
   }
 
   #take(count: number): Buffer {

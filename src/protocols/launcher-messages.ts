@@ -32,6 +32,11 @@ export type FromLauncher =
       readonly tool: string
       /** The absolute path of the real compiler, found in PATH after the launcher's own directory. */
       readonly compiler: string
+      /**
+       * The relative path that `compiler` must be run by, because it may show in the outputs. Agents before 0.6 reject
+       * a hello with this field, and the launcher then runs the compiler itself.
+       */
+      readonly calledAs?: string
       /** Arguments after argv[0]. */
       readonly args: readonly string[]
       /**

@@ -40,5 +40,6 @@ bool is_unlisted_compiler(const char *path, char *const *argv, char *const *env)
   if (is_other_compiler(path)) return path[0] == '/';
   /* It may be an SDK's wrapper, such as Buildroot's, which the node runs once and follows (follow/follow.c). */
   if (driver == OTHER_PROGRAM) return argv[0][0] == '/' && has_target_triple(path);
-  return path[0] == '/' || (!may_stay_relative(argv) && has_same_cwd(driver, env));
+  if (path[0] == '/') return true;
+  return may_stay_relative(argv) ? strcmp(path, argv[0]) == 0 : has_same_cwd(driver, env);
 }

@@ -73,5 +73,5 @@ struct call read_windows_call(void) {
   char *compiler = find_compiler(*args);
   if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, "no compiler %s", *args);
   first = (size_t)(args + 1 - line.args);
-  return (struct call){*args, compiler, NULL, args + 1, true, announces_place(*args), false};
+  return (struct call){*args, compiler, NULL, args + 1, true, announces_place(*args), false, false};
 }

@@ -69,7 +69,13 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   }
 
   run(request: ChildRequest): Promise<ChildResult | undefined> {
-    return this.#children.run(request)
+    return this.#children.run({ ...request, argv: this.#asCalled(request.argv) })
+  }
+
+  /** Every command that starts the call's compiler does so by the path that the build used. */
+  #asCalled(argv: readonly string[]): readonly string[] {
+    const { compiler, calledAs } = this.hello
+    return calledAs !== undefined && argv[0] === compiler ? argv.with(0, calledAs) : argv
   }
 
   async sees(pathStates: readonly PathState[]): Promise<boolean> {
@@ -81,7 +87,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
 
   async become(argv: readonly string[]): Promise<void> {
     this.#became = true
-    await this.#finish({ type: 'exec', argv })
+    await this.#finish({ type: 'exec', argv: this.#asCalled(argv) })
   }
 
   async write(path: string, mode: number, bytes: Uint8Array, from?: CheckableFile): Promise<void> {

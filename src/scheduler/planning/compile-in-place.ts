@@ -20,7 +20,7 @@ export async function compileInPlace(
   { call, action, reader, comparison, caching, listsInputs }: Job & { readonly listsInputs?: true },
   signal: AbortSignal,
 ): Promise<CompiledInPlace | undefined> {
-  const { compiler, cwd, env } = call.hello
+  const { compiler, calledAs = compiler, cwd, env } = call.hello
   const names = action.command.outputs
   const folder = await mkdtemp(join(temporaryFolder, 'hg-ahead-'))
   try {
@@ -28,7 +28,7 @@ export async function compileInPlace(
     if (redirected?.paths.length !== names.length) return undefined
     const added = listsInputs && names.length === 1 ? [join(folder, 'inputs.d')] : []
     const { ownFormat: format = PLAIN_FORMAT } = reader
-    const argv = [compiler, ...format.args, ...added.flatMap((path) => ['-MD', '-MF', path]), ...redirected.args]
+    const argv = [calledAs, ...format.args, ...added.flatMap((path) => ['-MD', '-MF', path]), ...redirected.args]
     caching?.watchInputs()
     const child = await runInNode(argv, { cwd, env, maxBytes: PRINTED_MAX_BYTES }, signal)
     if (child?.exitCode === undefined || signal.aborted) return undefined

@@ -39,5 +39,6 @@ export function helloOf({ like, cwd, words }: Prediction<Seen>): LauncherHello {
   const { hello } = like.job.call
   const isElsewhere = cwd !== hello.cwd
   const env = isElsewhere ? [...hello.env.filter((variable) => !variable.startsWith('PWD=')), `PWD=${cwd}`] : hello.env
-  return { ...hello, cwd, env, args: words.slice(1) }
+  const compiler = isElsewhere && hello.calledAs !== undefined ? `${cwd}/${hello.calledAs}` : hello.compiler
+  return { ...hello, compiler, cwd, env, args: words.slice(1) }
 }

@@ -123,7 +123,8 @@ class Check {
     const { redirectedTo, outputs: names } = this.#comparison
     if (redirectedTo === undefined || action.inputs?.kind !== 'tree') return undefined
     const command = {
-      compiler: action.inputs.compiler, // Never a wrapper, which might answer from a cache of its own.
+      // Never a wrapper, which might answer from a cache of its own.
+      compiler: action.command.calledAs ?? action.inputs.compiler,
       cwd: call.hello.cwd,
       env: call.env,
       redirectedTo: (prefix: string) => {

@@ -45,7 +45,7 @@ export class WorkerCache {
   /** The cache's part in one request. Undefined if this node is not a replica of its key. */
   job(peer: PeerId, request: CompileRequest, tree: ReceivedTree): WorkerCacheJob | undefined {
     const { cache: mode, input, outputs, format = PLAIN_FORMAT } = request
-    if (mode === undefined || input.kind !== 'tree') return undefined
+    if (mode === undefined || input.kind !== 'tree' || request.calledAs !== undefined) return undefined
     const members = this.#components.members()
     if (!members.some(({ id }) => id === peer)) return undefined
     const site = siteOf(request)

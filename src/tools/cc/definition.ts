@@ -25,7 +25,9 @@ export const CC: ToolDefinition<CcClientComponents> = {
     const compilers = launcherPath === undefined ? compilerTool(components) : new LtoTool(components, { launcherPath })
     return ({ env, hello }) => {
       if (isScanDeps(hello.compiler)) return scanDepsTool(components)
-      return env.has(TARGET_VARIABLE) ? targetTool(components) : compilers
+      if (env.has(TARGET_VARIABLE)) return targetTool(components)
+      // A split link would start the compiler by its absolute path.
+      return hello.calledAs === undefined ? compilers : compilerTool(components)
     }
   },
   describe(call) {

@@ -68,7 +68,7 @@ export class FollowedWrappers {
     const { hello, env, options, times } = call
     if (isOtherTool(hello.compiler) || (await this.#isDriver(hello.compiler))) return undefined
     const depth = (this.#wrapperOf(call)?.depth ?? -1) + 1
-    const command = depth < DEPTH_MAX ? this.#commandOf(call) : undefined
+    const command = depth < DEPTH_MAX && hello.calledAs === undefined ? this.#commandOf(call) : undefined
     const begun = clock.now()
     const writing = pendingOutputs.begin(hello.cwd, outputsByArgs(hello.args))
     const token = random.hex(8)

@@ -178,3 +178,12 @@ test('the diagnostics format is called `speech` on the wire, as released', () =>
     [format, undefined, format],
   )
 })
+
+test('a relative compiler is sent without the field that older workers require', () => {
+  const request = { ...TREE, calledAs: '../bin/gcc', input: { ...TREE_INPUT, compiler: '/home/ada/../bin/gcc' } }
+  const frame = encodeCompileRequest(request)
+  assert.equal(decode(frame).input.compiler, undefined)
+  assert.deepEqual(decodeCompileRequest(frame), request)
+  for (const bad of [{ calledAs: 'gcc' }, { calledAs: '/bin/gcc' }, { input: TEXT.input }])
+    assert.throws(() => decodeCompileRequest(encodeCompileRequest({ ...request, ...bad })), CompileCodecError)
+})

@@ -1,3 +1,4 @@
+import { isAbsolute } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
@@ -182,7 +183,8 @@ export class SearchPaths {
   #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): DefaultsQuery {
     const { toolchain, driver, language, cwd, env, epoch } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
-    const where = targetArgs.some((arg) => /[\\/]/.test(arg) || SELECTS_INSTALLATION.test(arg)) ? cwd : drive
+    const namesPaths = targetArgs.some((arg) => /[\\/]/.test(arg) || SELECTS_INSTALLATION.test(arg))
+    const where = namesPaths || isRelative(driver) ? cwd : drive
     const key = JSON.stringify([
       toolchain,
       driver,
@@ -277,17 +279,17 @@ export class SearchPaths {
     }
     const printed = (await ask(targetArgs)) ?? ''
     const parsed = parseSearchPath(printed)
-    const defaults = parsed && isAmongDrives(cwd) ? this.#amongDrives(parsed, cwd, epoch) : parsed
+    const defaults = parsed && (isAmongDrives(cwd) || isRelative(driver)) ? this.#absolute(parsed, cwd, epoch) : parsed
     const generatesCode = query.processes === undefined
     if (defaults === undefined || !generatesCode || !FAMILIES[family].driver.inspectsMachine) return defaults
     return { ...defaults, decision: await targetDecision({ disk: this.#disk, ask }, { printed, targetArgs, cwd }) }
   }
 
   /**
-   * Converts Windows paths. Returns undefined if a listed directory is missing: the compiler then has its own path
-   * scheme.
+   * Converts relative and Windows paths. Returns undefined if a listed directory is missing: the compiler then has its
+   * own path scheme.
    */
-  #amongDrives(
+  #absolute(
     { quote, system, absent, ...rest }: DefaultSearchPath,
     cwd: string,
     epoch: number,
@@ -297,6 +299,10 @@ export class SearchPaths {
     const areThere = folders.every(({ path }) => this.#files.folderIdentity(path, epoch) !== undefined)
     return areThere ? { ...rest, quote: quote.map(placed), system: folders, absent: absent.map(placed) } : undefined
   }
+}
+
+function isRelative(driver: string): boolean {
+  return driver.includes('/') && !isAbsolute(driver)
 }
 
 function implicitInputsOf(

@@ -1,6 +1,7 @@
 import { PRINTED_MAX_BYTES } from '../../../base/limits.ts'
 import type { CompileInvocation, Invocation, LocalInvocation } from '../../../compiler/calls/invocation.ts'
 import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import { isNameOf } from '../../../compiler/toolchain/toolchain-driver.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../../scheduler/calls/call.ts'
 import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
@@ -54,7 +55,9 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     parsed,
   )
   const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
-  const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, seen)
+  const isRelative = hello.calledAs !== undefined
+  const allowed = isRelative ? byRelativePath(seen, isNameOf(hello.compiler, toolchain.driver)) : seen
+  const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, allowed)
   if (invocation.kind === 'compile') {
     const planned = await planCompile(components, call, invocation, toolchain)
     if (planned.kind === 'untouched') return planned
@@ -63,7 +66,8 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     return { ...planned, hintFor, ahead: aheadPlan(components, call, invocation) }
   }
   const { localOnly, lists, separate, reason, light } = invocation
-  const link = reason === 'not-a-compile' && !light ? await planLink(components, call, toolchain) : undefined
+  const link =
+    reason === 'not-a-compile' && !light && !isRelative ? await planLink(components, call, toolchain) : undefined
   if (link !== undefined) return link
   const usesCache = call.options.cache || call.options.recache
   if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
@@ -76,6 +80,17 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     { ...invocation, localOnly },
     toolchain,
   )
+}
+
+/**
+ * Restricts a call whose compiler's relative path may show in its outputs. Only an input tree reproduces that path, and
+ * what a wrapper makes of it is unknown.
+ */
+function byRelativePath(invocation: Invocation, isDriver: boolean): Invocation {
+  if (invocation.kind === 'compile')
+    return isDriver ? { ...invocation, needsTree: invocation.needsTree ?? 'host-specific' } : local('host-specific')
+  const { localOnly, lists: _, ...uncached } = invocation
+  return isDriver && localOnly?.mode === 'precompile' ? { ...uncached, localOnly } : uncached
 }
 
 function aheadPlan(components: CcComponents, call: Call, invocation: CompileInvocation): AheadPlan {

@@ -7,7 +7,7 @@ import type { PackedTree, TreeJob } from './tree-packer.ts'
 
 /**
  * Sends the driver's decision with a compile, for the worker to confirm. Workers before 0.6 cannot, so they get no
- * compile that depends on a gcc installation.
+ * compile that depends on a gcc installation. Nor can they start a compiler by a relative path.
  */
 export function withDecision(
   { driverDecisions, peers }: Pick<CcComponents, 'driverDecisions' | 'peers'>,
@@ -15,11 +15,13 @@ export function withDecision(
   tree: Pick<PackedTree, 'decision'> | undefined,
   remote: RemotePlan,
 ): RemotePlan {
-  if (!FAMILIES[toolchain.family].driver.inspectsMachine) return remote
+  const { inspectsMachine } = FAMILIES[toolchain.family].driver
+  const isRelative = hello.calledAs !== undefined
+  if (!inspectsMachine && !isRelative) return remote
   const target = tree?.decision
   let decision: Decision | undefined
   const unablePeers = (): readonly PeerId[] =>
-    (target?.gcc || decision?.dependsOnGcc ? peers() : []).flatMap(({ id, announcement }) =>
+    (isRelative || target?.gcc || decision?.dependsOnGcc ? peers() : []).flatMap(({ id, announcement }) =>
       !announcement.confirmsDecisions && announcement.toolchains.some((each) => each.id === toolchain.id) ? id : [],
     )
 
@@ -33,15 +35,15 @@ export function withDecision(
     },
 
     async prepare(peer) {
-      decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target })
-      if (decision === undefined) return 'host-specific'
+      if (inspectsMachine) decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target })
+      if (inspectsMachine && decision === undefined) return 'host-specific'
       return peer !== undefined && unablePeers().includes(peer) ? 'peers-unable' : remote.prepare?.(peer)
     },
 
     actionFor(action, peer) {
       if (unablePeers().includes(peer)) return undefined
       const sent = remote.actionFor(action, peer)
-      return sent && { ...sent, command: { ...sent.command, decision: decision?.digest } }
+      return sent && { ...sent, command: { ...sent.command, ...(decision && { decision: decision.digest }) } }
     },
   }
 }

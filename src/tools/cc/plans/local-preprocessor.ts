@@ -90,7 +90,7 @@ export async function runCompiler(
 ): Promise<ChildResult | undefined> {
   const signal = launcher?.closed ?? guess?.cancelled
   if (signal === undefined) return undefined
-  const argv = [hello.compiler, ...args]
+  const argv = [hello.calledAs ?? hello.compiler, ...args]
   const slot = await slotFor(launcher ?? { closed: signal }, lightSlots)
   try {
     return await (launcher?.run({ argv, stdout: 'send', stderr: 'send', maxBytes }) ??

@@ -66,7 +66,7 @@ export class ParsedCompile {
       env,
       shippedEnv,
       format,
-      movable: extent === 'compile',
+      movable: extent === 'compile' && hello.calledAs === undefined,
       randomNames,
       onBlocked,
     }

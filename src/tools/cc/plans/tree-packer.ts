@@ -70,7 +70,7 @@ interface CompilerName {
 
 /** What an input tree is built from. */
 export interface TreeJob {
-  readonly hello: Pick<LauncherHello, 'compiler' | 'cwd'>
+  readonly hello: Pick<LauncherHello, 'compiler' | 'calledAs' | 'cwd'>
   readonly invocation: CompileInvocation
   readonly toolchain: Toolchain
   /** The launcher's environment. */
@@ -121,13 +121,14 @@ export class TreePacker {
     { args, outputs }: TreeArguments,
     extent: 'apart' | 'whole',
   ): Promise<PackedTree | undefined> {
-    const { cwd } = hello
+    const { cwd, calledAs } = hello
     const localOnly = extent === 'whole'
     const linked = localOnly && invocation.mode === 'link'
     const compiler = this.#nameOf(toolchain.driver, hello.compiler)
     const built = await this.#components.trees.build(invocation, {
       toolchain,
       compiler,
+      calledAs,
       cwd,
       env,
       outputs,
@@ -155,15 +156,19 @@ export class TreePacker {
     const question = { invocation, cwd, compiler, target, env: given, outputs, tree, naming: built, sharesDebugInfo }
     const root = movable ? movableRoot(question) : undefined
     const { openedPaths, decision, absoluteLookups = [] } = built
-    const driver = compiler === toolchain.driver ? undefined : toolchain.driver
+    const driver = (calledAs ?? compiler) === toolchain.driver ? undefined : toolchain.driver
     const site = siteOf({ ...request, root })
     return {
-      request: { ...request, ...formatField(format), ...(root && { root }) },
+      request: { ...request, ...formatField(format), ...(root && { root }), ...(calledAs && { calledAs }) },
       site: site && { ...site, sharesDebugInfo },
       layout: movable && openedPaths ? (action) => layoutOf(action, { ...question, openedPaths }) : undefined,
       randomNames,
       decision,
-      facts: [...absoluteLookups, ...(decision?.gcc ? [decision.digest] : [])],
+      facts: [
+        ...absoluteLookups,
+        ...(decision?.gcc ? [decision.digest] : []),
+        ...(calledAs ? [`called as ${calledAs}`] : []),
+      ],
       // Up to 0.4.0, such objects from preprocessed mode were stored as exact.
       revision: !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },

@@ -53,8 +53,9 @@ export interface Look {
 /** The context of a compile, apart from its command line. */
 export interface TreeContext {
   readonly toolchain: Pick<Toolchain, 'id' | 'family'>
-  /** The path by which the compiler was invoked. clang derives the spelling of its own directories from it. */
+  /** The path by which the compiler was invoked. clang derives its own directories from it, or from `calledAs`. */
   readonly compiler: string
+  readonly calledAs?: string | undefined
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   /** The output paths as given on the command line. */
@@ -184,7 +185,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const found = this.#searchPaths.find({
       family,
       toolchain: id,
-      driver: compiler,
+      driver: context.calledAs ?? compiler,
       state: frontend?.state ?? invocation.specs?.state,
       processes: frontend?.processes,
       language,

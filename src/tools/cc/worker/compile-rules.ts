@@ -45,9 +45,9 @@ export const CC_RULES: WorkerRules = {
   // An SDK is a directory of this machine, which a shipped toolchain cannot see.
   suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
   ignoresLocation: ({ args }) => isBackendCall(args),
-  relocated: (own, input, { args }) => ({
+  relocated: (own, input, { args, calledAs }) => ({
     ...own,
-    ...(linkedCompiler(own, { ...input, args }) ?? relocatedClang(own, { ...input, args })),
+    ...(linkedCompiler(own, { ...input, args }) ?? relocatedClang(own, { ...input, args, calledAs })),
   }),
 }
 
@@ -61,6 +61,7 @@ function refusalOf(
   if (family === undefined) return 'toolchain-missing'
   const objection = equivalenceArgs && equivalentToolchainRefusal(request, { family }, tree)
   if (objection !== undefined) return objection
+  if (request.calledAs !== undefined && (equivalenceArgs !== undefined || isBackendCall(args))) return 'inexact'
   if (!env.every(isShippedVariable) || (format && !isDiagnosticsFormat(format, family))) return 'arguments-refused'
   if (request.lto1 !== undefined) {
     const isPartition = input.kind === 'text' && input.path === PORTABLE_FILES.input && isPortableLtrans(args)
@@ -91,12 +92,13 @@ async function compile(
 ): Promise<RunResult> {
   const { family, equivalenceArgs = [] } = toolchain
   if (family === undefined) throw refused('toolchain-missing')
-  const { cwd, outputs, format = PLAIN_FORMAT } = request
+  const { cwd, calledAs, outputs, format = PLAIN_FORMAT } = request
   const unrecorded = withoutRecordedOptions(format, family, request.args)
   const formatted = asked(request, unrecorded)
   // Debug information names the working directory as PWD does, which may lead through symbolic links.
   const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...formatted.env]
-  const run = (args: readonly string[]) => runner.run({ ...placed, args, cwd, env, outputs }, signal)
+  const run = (args: readonly string[]) =>
+    runner.run({ ...placed, ...(calledAs && { calledAs }), args, cwd, env, outputs }, signal)
   const args = [...equivalenceArgs, ...formatted.args]
   const piped = pipedStages(family, args)
   let result: RunResult

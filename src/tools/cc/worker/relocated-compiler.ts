@@ -22,6 +22,7 @@ export interface PlacedToolchain {
 /** What a request says about its compiler. */
 export interface ClientCompiler extends Pick<TreeInput, 'compiler' | 'driver'> {
   readonly args: readonly string[]
+  readonly calledAs?: string | undefined
 }
 
 /** Makes clang derive its directories from the path that it was started by, not from where that link leads. */
@@ -34,13 +35,16 @@ const BY_CALLED_PATH = '-no-canonical-prefixes'
  */
 export function relocatedClang(
   installed: PlacedToolchain,
-  { compiler, driver = compiler, args }: ClientCompiler,
+  { compiler, driver = compiler, args, calledAs }: ClientCompiler,
 ): PlacedToolchain | undefined {
   const { toolchain } = installed
-  const folder = posix.dirname(compiler)
+  const path = posix.resolve(compiler)
+  const folder = posix.dirname(path)
   if (!hasFamily(toolchain)) return undefined
   if (!FAMILIES[toolchain.family].identity.isSelfContained || toolchain.equivalenceArgs !== undefined) return undefined
-  if (posix.resolve(compiler) !== compiler || posix.dirname(driver) !== folder) return undefined
+  // Unless the client gave that option too, its clang names its directories by their normalized paths.
+  const isSpeltAlike = calledAs === undefined ? path === compiler : args.includes(BY_CALLED_PATH)
+  if (!isSpeltAlike || posix.dirname(driver) !== folder) return undefined
   if (recordsCommandLine(args) || args.includes('-canonical-prefixes')) return undefined
   const linked = throughLink(installed, compiler, [BY_CALLED_PATH])
   return {
@@ -83,7 +87,12 @@ function throughLink(installed: PlacedToolchain, compiler: string, args: readonl
       },
       run: (request, signal) =>
         runner.run(
-          { ...request, compiler: toolchain.driver, calledAs: compiler, args: [...args, ...request.args] },
+          {
+            ...request,
+            compiler: toolchain.driver,
+            calledAs: request.calledAs ?? compiler,
+            args: [...args, ...request.args],
+          },
           signal,
         ),
     },
