@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { devNull } from 'node:os'
 import { isAbsolute, join, resolve, sep } from 'node:path'
 import { parseBucketUrl } from './bucket.ts'
@@ -87,9 +88,12 @@ export function storageWithinBuild(
     // An inherited relative path was meant for the build's directory.
     return isAbsolute(value) ? resolve(value) !== outer : !outer?.endsWith(join(sep, value))
   }
-  // Scripts change HOME and the proxy for other reasons.
+  // Scripts change HOME and the proxy for other reasons, so another home counts only if it has AWS files.
+  const isSetting = (name: string) =>
+    name.startsWith('AWS_') ||
+    (['HOME', 'USERPROFILE'].includes(name) && existsSync(resolve(cwd, variables.get(name) ?? '', '.aws')))
   const isOwn =
-    url === build.url ? STORAGE_VARIABLES.some((name) => name.startsWith('AWS_') && isChanged(name)) : url !== undefined
+    url === build.url ? STORAGE_VARIABLES.some((name) => isChanged(name) && isSetting(name)) : url !== undefined
   if (!isOwn) return build
   const inherited = Object.entries(build.env).filter(([name]) => variables.get(name) && !isChanged(name))
   return { url, env: storageEnvironment(Object.fromEntries([...variables, ...inherited]), cwd) }

@@ -128,8 +128,8 @@ const ALWAYS_LOCAL: ReadonlySet<LocalReason> = new Set([
 
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(
-  { clock, costs, relativeSpeeds, treeFiles }: ExecutorComponents,
-  { action, policy, reader, remote, onResult, resultMemory: memory }: Job,
+  { clock, costs, relativeSpeeds, treeFiles, privacy }: ExecutorComponents,
+  { call, action, policy, reader, remote, onResult, resultMemory: memory }: Job,
   launcher: LauncherConnection,
   writing: Writing,
   command: Command,
@@ -169,6 +169,7 @@ async function runCaptured(
         ? freshOutputs(exitCode)
         : new Map<string, Uint8Array>()
   if (outputs !== undefined && exitCode !== undefined) {
+    if (policy.cache?.isPrivate) privacy.noteOutputs(call, outputs)
     // Diagnostics from a translation that other machines lack are not for them. Failures stay on this machine anyway.
     const mayShare =
       exitCode !== 0 ||

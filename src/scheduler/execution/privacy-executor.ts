@@ -18,7 +18,11 @@ export function privacyExecutor({ privacy }: Pick<ExecutorComponents, 'privacy'>
         return inner.execute(limitedTo(allowed, job), signal)
       }
       if (job.policy.where === 'remote') return { kind: 'declined', reason: allowed }
-      return inner.execute(onlyLocal(withoutPeers(job), allowed), signal)
+      const deliver: Job['deliver'] = (launcher, produced, note) => {
+        privacy.noteOutputs(job.call, produced.result.outputs)
+        return job.deliver(launcher, produced, note)
+      }
+      return inner.execute(onlyLocal(withoutPeers({ ...job, deliver }), allowed), signal)
     },
   }
 }

@@ -3,18 +3,16 @@ import { oncePerObject } from '../../base/once-per-object.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { InputTree, TreeFile } from '../../compiler/trees/input-tree.ts'
+import { wordsIn } from './file-parts.ts'
 import { Lineage } from './lineage.ts'
 import type { MarkerFiles } from './marker.ts'
 import { namedFolders, namedInputs } from './named-paths.ts'
-import type { OutputRecords, RecordedLineage } from './output-records.ts'
+import { HEADER, type OutputRecords, type RecordedLineage } from './output-records.ts'
 
 export interface CallInputsComponents {
   readonly files: Pick<MarkerFiles, 'realPath' | 'mayExist'>
-  readonly outputs: Pick<OutputRecords, 'find'>
+  readonly outputs: Pick<OutputRecords, 'find' | 'headers'>
 }
-
-/** A compile reads hundreds of headers, and they are no outputs of compilers. */
-const HEADER = /\.(?:h|hh|hpp|hxx|tcc|inc|def)$|\/include\/c\+\+\//
 
 /** Collects all that one call is known to read. Each input is examined once. */
 export class CallInputs {
@@ -50,10 +48,13 @@ export class CallInputs {
       const files = tree.files.map(factsOf)
       this.#lineage.addFolders(files.map(({ folder }) => folder))
       this.#lineage.addFolders(tree.links.map(({ path }) => dirname(nativePath(path))))
-      const paths = files.map(({ possibleOutput }) => possibleOutput).filter((path) => path !== undefined)
+      const { headers } = this.#components.outputs
+      const paths = files.filter(({ path, isHeader }) => !isHeader || headers.has(path)).map(({ path }) => path)
       this.#inherit(paths.filter((path) => this.#isNew(path)))
     }
     if (!this.#isNew(args)) return
+    for (const arg of args)
+      if (arg.startsWith('@') && this.#isNew(arg)) this.addCommand(wordsIn(inFolder(this.#cwd, arg.slice(1))), tree)
     const folders = namedFolders(this.#cwd, args)
     if (tree === undefined) this.addFolders(folders)
     else this.#lineage.addFolders(folders)
@@ -65,7 +66,7 @@ export class CallInputs {
     const paths = names.map((name) => inFolder(this.#cwd, nativePath(name))).filter((path) => this.#isNew(path))
     const real = paths.map(this.#components.files.realPath)
     this.#lineage.addFolders([...paths, ...real].map((path) => dirname(resolve(path))))
-    this.#inherit(real.filter((path) => !HEADER.test(path)))
+    this.#inherit(real.filter((path) => !HEADER.test(path) || this.#components.outputs.headers.has(path)))
   }
 
   #inherit(paths: readonly string[]): void {
@@ -80,7 +81,8 @@ export class CallInputs {
 /** The trees of a build share nearly all their files. */
 const factsOf = oncePerObject(({ path }: TreeFile) => ({
   folder: dirname(nativePath(path)),
-  possibleOutput: HEADER.test(path) ? undefined : resolve(nativePath(path)),
+  path: resolve(nativePath(path)),
+  isHeader: HEADER.test(path),
 }))
 
 /** Input trees spell a Windows path as `/C:/code/x.c`. */

@@ -2,6 +2,7 @@ import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
+import { RESPONSE_FILE_MAX_BYTES } from '../../base/limits.ts'
 import { listArchive, type ReadRange } from '../../compiler/formats/archive.ts'
 
 /** A whole file, or a member of the archive at `path`. */
@@ -38,6 +39,17 @@ export function archiveMembers({ path, bytes }: FilePart): readonly FilePart[] {
 /** The digest of a part's first bytes, if they can be read. */
 export function headDigest({ path, start, bytes }: FilePart): string | undefined {
   return reading(path, (read) => sha256(read(start, start + Math.min(bytes, HASHED_BYTES))))
+}
+
+export function headDigestOf(contents: Uint8Array): string {
+  return sha256(contents.subarray(0, HASHED_BYTES))
+}
+
+/** The words of a response file, split as most tools do it. A wrong word only names a file that does not exist. */
+export function wordsIn(path: string): readonly string[] {
+  const bytes = Math.min(fileStat(path)?.size ?? 0, RESPONSE_FILE_MAX_BYTES)
+  const text = bytes > 0 ? reading(path, (read) => read(0, bytes).toString()) : undefined
+  return (text?.match(/(?:"[^"\n]*"|'[^'\n]*'|\\ |\S)+/g) ?? []).map((word) => word.replace(/["']|\\(?= )/g, ''))
 }
 
 function reading<T>(path: string, work: (read: ReadRange) => T): T | undefined {

@@ -9,7 +9,7 @@ import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import { nulSeparated, type Row, type Tables } from '../../base/tables.ts'
 import type { TablesKind } from '../../base/tables-file.ts'
-import { archiveMembers, type FilePart, fileStat, headDigest, wholeFile } from './file-parts.ts'
+import { archiveMembers, type FilePart, fileStat, headDigest, headDigestOf, wholeFile } from './file-parts.ts'
 import type { Lineage } from './lineage.ts'
 
 export const OUTPUT_TABLES: TablesKind = {
@@ -32,6 +32,9 @@ const WRITE_AFTER_MS = 1_000
 /** The size of a private output that is still being made, or was moved before it could be examined. */
 const UNKNOWN = -1
 
+/** A compile reads hundreds of headers, and a compiler has written hardly any of them. */
+export const HEADER = /\.(?:h|hh|hpp|hxx|tcc|inc|def)$|\/include\/c\+\+\//
+
 export interface OutputRecordsComponents {
   readonly clock: Clock
   readonly log: Logger
@@ -47,6 +50,8 @@ export interface RecordedLineage {
 export interface RunningOutputs {
   /** Records them at once, because the compiler may outlive this node. */
   provedPrivate(): void
+  /** Records the contents of a private one while the build still waits: its next step may move the file. */
+  wrote(path: string, contents: Uint8Array): void
   /** Returns whether they have proved private. Safe to repeat. */
   end(): boolean
 }
@@ -72,9 +77,20 @@ export class OutputRecords {
   /** Whether a private output could not be recorded. */
   #isIncomplete = false
   #isPruned = false
+  #headers: Set<string> | undefined
 
   constructor(components: OutputRecordsComponents) {
     this.#components = components
+  }
+
+  /** The outputs that are named like headers. Other headers need not be looked up. */
+  get headers(): Set<string> {
+    this.#headers ??= new Set(
+      this.#select("name NOT GLOB '*.[od]'")
+        .map(({ path }) => String(path))
+        .filter((path) => HEADER.test(path)),
+    )
+    return this.#headers
   }
 
   begin(lineage: Lineage, paths: readonly string[]): RunningOutputs {
@@ -89,12 +105,17 @@ export class OutputRecords {
       ]
     }
     this.#running.set(lineage, paths)
+    for (const path of paths) if (HEADER.test(path)) this.headers.add(path)
     return {
       provedPrivate: () => {
         if (isPrivate || !this.#running.has(lineage)) return
         isPrivate = true
         this.#add(lineage, paths.map(unknownOutput))
         this.#write()
+      },
+      wrote: (path, contents) => {
+        if (isPrivate && paths.includes(path))
+          this.#add(lineage, [{ path, bytes: contents.length, digest: headDigestOf(contents) }])
       },
       end: () => {
         if (this.#running.delete(lineage)) this.#add(lineage, paths.flatMap(examine))
@@ -148,10 +169,11 @@ export class OutputRecords {
     const named = this.#select('name = ?', member.name)
     const nearby = named.filter(({ path }) => isBelow(String(path), dirname(member.path), sep))
     const equal = nearby.filter(({ bytes }) => bytes === member.bytes)
-    // One of another size may have been stripped.
-    return equal.length > 0
-      ? equal
-      : [...nearby, ...named.filter(({ bytes }) => bytes === UNKNOWN), ...this.#rowsOfCopy(member)]
+    if (equal.length > 0) return equal
+    // One of a size that no call has written may have been stripped, also after the archive was installed elsewhere.
+    const isChanged = named.every(({ bytes }) => bytes !== member.bytes)
+    const possible = named.filter(({ bytes, digest }) => bytes === UNKNOWN || (isChanged && digest !== null))
+    return [...nearby, ...possible, ...this.#rowsOfCopy(member)]
   }
 
   #rowsOfCopy(part: FilePart): readonly Row[] {

@@ -22,7 +22,7 @@ export interface PrivacyComponents {
   readonly files: MarkerFiles
   readonly destinations: BuildDestinations
   readonly resultFolders: Pick<ResultFolders, 'note'>
-  readonly outputs: Pick<OutputRecords, 'begin' | 'find'>
+  readonly outputs: Pick<OutputRecords, 'begin' | 'find' | 'headers'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
 }
@@ -105,11 +105,23 @@ export class Privacy {
   /** Gives the files that a call may write its lineage. The returned function ends that, and tells whether they are private. */
   trackOutputs(call: Call, names: readonly string[]): () => boolean {
     const inputs = this.#inputsOf(call)
-    const paths = names.map((name) => inFolder(call.hello.cwd, name))
-    const real = paths.map((path) => join(this.#files.realPath(dirname(path)), basename(path)))
-    const outputs = this.#outputs.begin(inputs.lineage(), real)
+    const outputs = this.#outputs.begin(
+      inputs.lineage(),
+      names.map((name) => this.#outputPath(call, name)),
+    )
     this.#outputsOfCalls.set(call.times, outputs)
     return () => outputs.end()
+  }
+
+  /** Call this with the contents of a private job's outputs, before its launcher ends. */
+  noteOutputs(call: Call, outputs: ReadonlyMap<string, Uint8Array>): void {
+    for (const [name, contents] of outputs)
+      this.#outputsOfCalls.get(call.times)?.wrote(this.#outputPath(call, name), contents)
+  }
+
+  #outputPath({ hello }: Call, name: string): string {
+    const path = inFolder(hello.cwd, name)
+    return join(this.#files.realPath(dirname(path)), basename(path))
   }
 
   /** Where a job may go, or why it is private. Inputs that an earlier question about its call has named still count. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
-import { devNull } from 'node:os'
-import { resolve } from 'node:path'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { devNull, tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { test } from 'node:test'
 import { silentLog } from '../../../../src/base/log.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
@@ -51,6 +52,15 @@ test('a call has its own storage only if it changes an AWS variable, and keeps i
     AWS_ACCESS_KEY_ID: 'inner',
     AWS_CA_BUNDLE: resolve('/job/ca.pem'),
   })
+})
+
+test('a call whose home has AWS files of its own does not use those of its build', (t) => {
+  const HOME = mkdtempSync(join(tmpdir(), 'hg-home-'))
+  t.after(() => rmSync(HOME, { recursive: true }))
+  mkdirSync(join(HOME, '.aws'))
+  const outer = { HG_CACHE_REMOTE: 's3://job', HOME: '/outer' }
+  const { storage } = withinBuild(namedDestinations(outer, '/job'), new Map(Object.entries({ ...outer, HOME })), '/job')
+  assert.deepEqual(storage.env, { HOME })
 })
 
 function node(keyFile: string) {

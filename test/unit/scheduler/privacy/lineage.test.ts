@@ -74,6 +74,28 @@ test('a library stays shareable although a private project has built the same', 
   assert.equal(why('open/liba.a other/liba.a'), undefined)
 })
 
+test('an object that the build renames at once stays private', (t) => {
+  const { privacy, write, begin, why } = project(t)
+  const { call, end } = begin('secret/a.c', 'a.tmp')
+  privacy.noteOutputs(call, new Map([['a.tmp', Buffer.from('object')]]))
+  write('a.o', 'object')
+  end()
+  assert.equal(why('a.o'), 'local-only')
+})
+
+test('privacy follows an archive that is installed and stripped, a response file, and a header that a compiler wrote', (t) => {
+  const { start, call, write, compile, archive, why } = project(t)
+  compile('secret/a.c', 'my-objects/a.o', 'object with symbols')
+  archive('installed/liba.a', 'a.o', 'object')
+  write('list', '@list "my-objects/a.o"')
+  compile('-E secret/a.c', 'made.h', 'text')
+  assert.deepEqual(
+    ['installed/liba.a', '@list', 'made.h'].map((line) => why(line)),
+    Array(3).fill('local-only'),
+  )
+  assert.equal(start().ofJob({ call: call('made.h') }), 'local-only')
+})
+
 test('a private output is known even if the node is killed during the compile', (t) => {
   const { start, call, begin, archive } = project(t)
   begin('secret/a.c', 'objects/a.o')
