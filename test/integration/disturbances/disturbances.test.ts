@@ -17,7 +17,7 @@ import { ProjectFolder } from './project-folder.ts'
 import { PROJECTS } from './projects.ts'
 import { type Step, startRelay } from './relay.ts'
 
-const [FIRST = 1, LAST = FIRST] = (process.env['HG_SEEDS'] ?? '1-50').split('-').map(Number)
+const [FIRST = 1, LAST = FIRST] = (process.env['HG_SEEDS'] ?? '1-70').split('-').map(Number)
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-disturbed-')))
 /** `HG_TESTED_BIN` names the `bin` directory of another version. */
 const PATH = [process.env['HG_TESTED_BIN'] ?? [], RUST_PATH].flat().join(':')

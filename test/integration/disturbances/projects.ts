@@ -22,10 +22,12 @@ function made(name: string, compiler: string, extension: string): Project {
   return { name, input: 'value.h', setup, command: 'make -s', call: /^a\./, isDistributable: true }
 }
 
+/** Its large input keeps the node busy for a moment after rustc has ended. */
 function crate(name: string, root: string, body: string): Project {
   const setup = `echo 'pub const VALUE: u32 = 1;' > one/mod.rs; echo 'pub const VALUE: u32 = 2;' > two/mod.rs
     printf '[package]\\nname = "top"\\nversion = "0.1.0"\\nedition = "2021"\\n${root}\\nname = "top"\\npath = "top.rs"\\n' > Cargo.toml
-    echo "mod board; ${body}" > top.rs`
+    echo "mod board; ${body}" > top.rs
+    head -c 4M /dev/zero > data; echo 'fn _size() -> usize { include_bytes!("data").len() }' >> top.rs`
   const command = 'cargo build -q --release --target-dir out'
   return { name, input: 'mod.rs', setup, command, call: /^top\.rs$/, isDistributable: root === '[lib]' }
 }
