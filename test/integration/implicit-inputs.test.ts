@@ -290,20 +290,6 @@ for (const way of ['trees', 'text'] as const) {
       })
     }
 
-    test("never compiles for another gcc than the sysroot's", async () => {
-      const project = newProject()
-      project.write('a.c', ATOMIC)
-      const places: string[] = []
-      for (const version of [12, 8]) {
-        project.installGcc(version)
-        places.push(
-          await project.compile([CLANG ?? '', ARM64, `--sysroot=${project.folder}/board`, `-ferror-limit=${version}`]),
-        )
-      }
-      // In preprocessed mode the worker sees only its own gcc, which suits one of the two.
-      assert.deepEqual(places.toSorted(), [way === 'trees' ? 'remote worker' : 'local peers-unable', 'remote worker'])
-    })
-
     test('compiles C with --gcc-install-dir', async () => {
       const project = newProject()
       const installation = dirname(project.write('sdk/lib/gcc/x86_64-linux-gnu/12/crtbegin.o', ''))
@@ -332,6 +318,23 @@ for (const way of ['trees', 'text'] as const) {
       project.write('links/bin/clang.cfg', '-DBOARD=8')
       const command = [project.link('clang', CLANG ?? ''), '-no-canonical-prefixes']
       assert.equal(await project.compile(command), 'remote worker')
+    })
+  })
+
+  // Some links above make the worker refuse a tree, after which it gets preprocessed source for a while.
+  inMesh(`a new worker that takes ${way}`, way, (newProject) => {
+    test("never compiles for another gcc than the sysroot's", async () => {
+      const project = newProject()
+      project.write('a.c', ATOMIC)
+      const places: string[] = []
+      for (const version of [12, 8]) {
+        project.installGcc(version)
+        places.push(
+          await project.compile([CLANG ?? '', ARM64, `--sysroot=${project.folder}/board`, `-ferror-limit=${version}`]),
+        )
+      }
+      // In preprocessed mode the worker sees only its own gcc, which suits one of the two.
+      assert.deepEqual(places.toSorted(), [way === 'trees' ? 'remote worker' : 'local peers-unable', 'remote worker'])
     })
   })
 }
