@@ -51,7 +51,7 @@ There are two kinds of settings. Those [of a node](#settings-of-a-node) say what
 
 |Command|What it does|
 |---|---|
-|\`hg config set NAME VALUE\`|checks the value, saves it in \`config.toml\`, and says whether the running node needs a restart. Comments in the file are kept|
+|\`hg config set NAME VALUE\`|checks the value, saves it in \`config.toml\`, and says whether the running node needs a restart. Comments in the file are kept. A file with errors takes only changes to its existing lines|
 |\`hg config unset NAME\`|removes it from that file|
 |\`hg config get NAME\`|prints the value that a node started from this shell would have|
 |\`hg config list\`|lists every value and where it comes from, and the running node's value if that differs|

@@ -7,7 +7,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { machineId } from '../../base/machine-id.ts'
 import { seenLocally } from '../../base/path-states.ts'
 import { flag } from '../../base/shape.ts'
-import { readToolchainCache } from '../../compiler/toolchain/toolchain-cache.ts'
+import { readToolchainFiles } from '../../compiler/toolchain/toolchain-cache.ts'
 import { isSameStamp, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
 import { ownerOf } from '../../node/settings/state-owner.ts'
 import { agentOf } from '../agent-client.ts'
@@ -46,7 +46,7 @@ export async function belongsTo(machine: string | undefined, folder: string, wal
   if (owner !== undefined || machine === undefined) return owner === machine || machine === undefined
   // Version 0.1 recorded no owner, but its toolchain cache identifies the machine's compilers.
   const file = join(folder, 'toolchains.json')
-  const known = (await readToolchainCache(file)).flatMap(({ files }) => files)
+  const known = await readToolchainFiles(file)
   const learnedAt = ifThere(() => statSync(file).mtimeMs) ?? 0
   return (
     known.length === 0 ||

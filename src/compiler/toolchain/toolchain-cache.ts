@@ -22,9 +22,18 @@ const CACHE_VERSION = FORMAT_VERSIONS['toolchains.json']
 /** Loads the saved toolchains; empty if the file is missing or invalid. Check the stamps before using an entry. */
 export async function readToolchainCache(file: string): Promise<readonly KnownToolchain[]> {
   const content = await contentOf(file)
-  if (content?.version !== CACHE_VERSION || !isListOfAny(content.known)) return []
+  return content?.version === CACHE_VERSION ? toolchainsIn(content.known) : []
+}
+
+/** The files of the saved toolchains, whichever version has identified them. */
+export async function readToolchainFiles(file: string): Promise<readonly FileStamp[]> {
+  return toolchainsIn((await contentOf(file))?.known).flatMap(({ files }) => files)
+}
+
+function toolchainsIn(saved: unknown): readonly KnownToolchain[] {
+  if (!isListOfAny(saved)) return []
   // Version 0.1 also saved programs that it could not identify.
-  const known = content.known.filter((each) => !isUnidentified(each))
+  const known = saved.filter((each) => !isUnidentified(each))
   return known.every(isKnown) ? known.filter(hasVersionScheme).slice(0, TOOLCHAIN_PATHS_MAX) : []
 }
 
