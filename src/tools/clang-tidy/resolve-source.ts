@@ -1,10 +1,10 @@
 import { dirname } from 'node:path'
 import { inFolder } from '../../compiler/calls/file-name.ts'
-import type { FileReader } from '../../compiler/calls/local-files.ts'
+
 import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
-import { expandResponseFiles } from '../cc/calls/response-file.ts'
+import { expandResponseFiles, recordingReader } from '../cc/calls/response-file.ts'
 import type { CcComponents } from '../cc/components.ts'
 import type { CompilationDatabase } from './compilation-database.ts'
 import { compileOf, type TidyAction, type TidyCompile } from './tidy-action.ts'
@@ -36,11 +36,7 @@ export async function resolveSource(
   const database = flags ? undefined : tidyQueries.databases.find(start)
   // Without an entry, clang-tidy infers the flags from other entries. With several, it checks the source once for each.
   const [listed, another] = database?.entriesOf(inFolder(cwd, source)) ?? []
-  const responseFiles: string[] = []
-  const read: FileReader['read'] = (path, maxBytes) => {
-    responseFiles.push(path)
-    return files.read(path, maxBytes)
-  }
+  const { read, paths: responseFiles } = recordingReader(files)
   const expanded = listed ? expandResponseFiles(listed.arguments, listed.directory, { read }) : []
   if (typeof expanded === 'string') return expanded
   const entry = listed && { ...listed, arguments: expanded }

@@ -24,19 +24,16 @@ export function expandResponseFiles(
   return trouble ?? (isTooLong(expansion.args) ? 'input-too-large' : expansion.args)
 }
 
-/** The paths of a call's response files, nested ones included. */
-export function responseFilesOf(
-  args: readonly string[],
-  cwd: string,
+/** A reader for `expandResponseFiles` that collects the paths of the response files, nested ones included. */
+export function recordingReader(
   files: Pick<FileReader, 'read'>,
-): readonly string[] {
+): Pick<FileReader, 'read'> & { readonly paths: readonly string[] } {
   const paths: string[] = []
   const read: FileReader['read'] = (path, maxBytes) => {
     paths.push(path)
     return files.read(path, maxBytes)
   }
-  expandResponseFiles(args, cwd, { read })
-  return paths
+  return { read, paths }
 }
 
 type Unexpanded = Extract<LocalReason, 'response-file' | 'input-too-large'>

@@ -5,7 +5,7 @@ import { parseCommandLine } from '../calls/command-line.ts'
 import { isConfigureTest } from '../calls/configure-test.ts'
 import { outputsCollide } from '../calls/named-files.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from '../calls/refused-environment.ts'
-import { expandResponseFiles } from '../calls/response-file.ts'
+import { expandResponseFiles, recordingReader } from '../calls/response-file.ts'
 import { withoutSpecs } from '../calls/specs-options.ts'
 
 /** A call that links objects and libraries, and compiles no source. */
@@ -27,11 +27,7 @@ export interface LinkInvocation {
 /** Returns undefined for any other call. */
 export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation | undefined {
   const { family, cwd, env } = call
-  const responseFiles: string[] = []
-  const read: FileReader['read'] = (path, maxBytes) => {
-    responseFiles.push(path)
-    return files.read(path, maxBytes)
-  }
+  const { read, paths: responseFiles } = recordingReader(files)
   const expand = (given: readonly string[]) => expandResponseFiles(given, cwd, { read })
   const forDriver = expand(call.args)
   if (typeof forDriver === 'string') return undefined

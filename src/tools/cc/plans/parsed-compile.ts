@@ -20,7 +20,7 @@ import type { Untouched } from '../../../scheduler/planning/tool.ts'
 import { withDeploymentTarget } from '../calls/deployment-target.ts'
 import { isSpecialFile } from '../calls/named-files.ts'
 import { namedSources } from '../calls/named-sources.ts'
-import { expandResponseFiles, responseFilesOf } from '../calls/response-file.ts'
+import { expandResponseFiles, recordingReader } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { localOnlyArguments } from '../trees/tree-arguments.ts'
 import type { Look } from '../trees/tree-builder.ts'
@@ -114,8 +114,9 @@ export class ParsedCompile {
 
   #inputsOf(tree: PackedTree): InputPaths {
     const { compiler, args, cwd } = this.#init.call.hello
-    const named = [compiler, ...responseFilesOf(args, cwd, this.#components.files)]
-    return joinPaths(tree.inputs(), { probed: pathsIn(cwd, named) })
+    const reader = recordingReader(this.#components.files)
+    expandResponseFiles(args, cwd, reader)
+    return joinPaths(tree.inputs(), { probed: pathsIn(cwd, [compiler, ...reader.paths]) })
   }
 
   /**
