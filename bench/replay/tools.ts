@@ -120,6 +120,9 @@ interface DistccMode {
   readonly localShare: number
 }
 
+/** Local compiles hold the same locks as preprocessors, also in pump mode, so one for each core would starve the workers. */
+const PREPROCESSORS_PER_CORE = 4
+
 async function startDistcc({ workers }: Network, plan: Plan, { hostOptions, localShare }: DistccMode): Promise<Tool> {
   const library = join(DATA, 'no-sleep.so') // Where distccd can still read it after giving up root.
   copyFileSync(join(plan.standIns, 'no-sleep'), library)
@@ -137,7 +140,7 @@ async function startDistcc({ workers }: Network, plan: Plan, { hostOptions, loca
   return {
     compiler: 'distcc g++',
     env: ({ hardware: { cores } }) => ({
-      DISTCC_HOSTS: `--localslots=${cores} --localslots_cpp=${cores} --randomize localhost/${Math.ceil(cores * localShare)} ${hosts.join(' ')}`,
+      DISTCC_HOSTS: `--localslots=${cores} --localslots_cpp=${PREPROCESSORS_PER_CORE * cores} --randomize localhost/${Math.ceil(cores * localShare)} ${hosts.join(' ')}`,
     }),
   }
 }
