@@ -68,9 +68,11 @@ export class Speculator implements Executor {
     const isEligible =
       policy.where === 'any' && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
     const missed = () => isEligible && build.missed(job, files)
+    const { key, step, description } = job.action.identity ?? {}
+    const isStored = stored !== undefined && stored.key === key
     const onShareable = () => {
       job.onShareable?.()
-      if (!cache) missed()
+      if (!cache || isStored) missed()
     }
     let outcome: Outcome | undefined
     try {
@@ -81,23 +83,8 @@ export class Speculator implements Executor {
         missed()
       }
       const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
-      const { key, step, description } = job.action.identity ?? {}
-      const isStored = stored !== undefined && stored.key === key
       const miss = isStored && step && description ? previousActions.explainMiss(step, description) : undefined
-      outcome = await executor.execute(
-        {
-          ...job,
-          ...hooks,
-          ...taken,
-          ...(isStored && {
-            onShareable: () => {
-              job.onShareable?.()
-              missed()
-            },
-          }),
-        },
-        signal,
-      )
+      outcome = await executor.execute({ ...job, ...hooks, ...taken }, signal)
       // The cache only held it for this build, so it is reported as the compile that it was.
       if (isStored && outcome.kind === 'finished' && outcome.lookup?.found && outcome.place.at === 'cache')
         outcome = { ...outcome, place: stored.place, lookup: { ...outcome.lookup, found: false }, miss }
