@@ -72,6 +72,8 @@ interface WaitingJob extends DispatchJob, Queued, Pick<PlacementJob, 'tried'> {
 const POLL_MS = 250
 /** Announcements are batched for this long per peer: not at all among ten peers, for 25 ms among 250. */
 const BATCH_PER_PEER_MS = 0.1
+/** A guess can take neither a local core nor a turn among other clients' calls, so after this long its call queues instead. */
+const ASKED_GUESS_MAX_MS = 1_000
 /** Longer than any job waits, so that one kind never overtakes another. */
 const RANKS_PER_KIND = 1e10
 const NOBODY: ReadonlySet<PeerId> = new Set()
@@ -144,8 +146,11 @@ export class Dispatcher {
       return waiter
     }
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
-    void job.asked?.then(() => {
-      if (this.#queue.delete(waiter)) waiter = enqueue('call')
+    void job.asked?.then(async () => {
+      if (!this.#queue.delete(waiter)) return
+      waiter = enqueue('call')
+      await this.#components.clock.sleep(ASKED_GUESS_MAX_MS)
+      if (this.#queue.delete(waiter)) settle({ to: 'local', reason: 'peers-lost' })
     })
     const onAbort = () => {
       if (this.#queue.delete(waiter)) reject(signal.reason)

@@ -399,6 +399,19 @@ test('calls and the guesses that may decide the end come before other guesses, a
   assert.deepEqual(served, ['critical', 'call', 'asked', 'guess', 'save'])
 })
 
+test('a guess that the build waits for gives up if other clients keep the peers full', async () => {
+  const full = announcing(peer(A), 1)
+  const { clock, dispatcher } = await client([{ ...full, announcement: { ...full.announcement, queued: 1 } }])
+  const placed: Assignment[] = []
+  void dispatcher
+    .acquire({ ...JOB, kind: 'guess', asked: Promise.resolve() }, NOBODY, signal)
+    .then((each) => placed.push(each))
+  await settle()
+  assert.equal(placed.length, 0)
+  await clock.run(2_000)
+  assert.deepEqual([places(placed), dispatcher.waiting.size], [['peers-lost'], 0])
+})
+
 test('an event looks at no more jobs when a thousand wait than when a dozen do', async () => {
   const looksWith = async (count: number) => {
     const { dispatcher, ask, ended } = await client([peer(A)])
