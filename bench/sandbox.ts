@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { RunTree } from '../src/compiler/runner.ts'
+import type { RunTree } from '../src/action/runner.ts'
 import { type SandboxBench, sandboxBench } from '../test/integration/sandbox-rig.ts'
 
 const ROUNDS = 40

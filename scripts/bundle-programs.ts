@@ -9,8 +9,8 @@ const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.
 const BUILDER = 'scripts/build-copy.ts'
 /** Started by src/cache/remote/s3-bucket.ts. */
 const S3_THREAD = 'src/cache/remote/s3/s3-thread.ts'
-/** Started by src/compiler/includes/large-scans.ts. */
-const SCAN_THREAD = 'src/compiler/includes/scan-thread.ts'
+/** Started by src/tools/cc/includes/large-scans.ts. */
+const SCAN_THREAD = 'src/tools/cc/includes/scan-thread.ts'
 
 /**
  * Bundles each program to `NAME.js` in `folder`. What `hg` loads late goes to `pieces/`: `hg peers` does not read libp2p. The

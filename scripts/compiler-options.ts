@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { FAMILIES } from '../src/compiler/families/families.ts'
-import { matchOption } from '../src/compiler/option-allowlist/option.ts'
-import { compilerFamily } from '../src/compiler/toolchain/compiler-names.ts'
+import { compilerFamily } from '../src/toolchain/compiler-names.ts'
+import { FAMILIES } from '../src/tools/cc/families/families.ts'
+import { matchOption } from '../src/tools/cc/option-allowlist/option.ts'
 
 /** One option, as a compiler tells of it. */
 export interface ToldOption {

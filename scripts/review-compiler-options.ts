@@ -4,11 +4,11 @@ import { unknownOptions } from './compiler-options.ts'
 
 // An option that no table knows keeps a compile local. For a new compiler:
 // - `node scripts/review-compiler-options.ts clang-99` lists what it says of such options (without a name: gcc and clang)
-// - those that read or write a file, load code or look at the machine get a row in src/compiler/option-allowlist
+// - those that read or write a file, load code or look at the machine get a row in src/tools/cc/option-allowlist
 // - those that are not worth supporting go into unsupported.ts there
 // - `node scripts/review-compiler-options.ts --harmless -fNAME -mNAME=` puts the others into harmless-names.ts
 
-const LIST = join(import.meta.dirname, '../src/compiler/option-allowlist/harmless-names.ts')
+const LIST = join(import.meta.dirname, '../src/tools/cc/option-allowlist/harmless-names.ts')
 const LINE_MAX_LENGTH = 120
 
 const args = process.argv.slice(2)

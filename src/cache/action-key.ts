@@ -1,9 +1,9 @@
+import type { InputTree } from '../action/input-tree.ts'
 import { sha256 } from '../base/digest.ts'
-import { hasRandomName, type RandomNames, withPlaceholders } from '../compiler/calls/random-names.ts'
-import { freeName } from '../compiler/free-name.ts'
-import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
-import type { InputTree } from '../compiler/trees/input-tree.ts'
-import { belowRoot } from '../compiler/trees/tree-root.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
+import { hasRandomName, type RandomNames, withPlaceholders } from '../tools/cc/calls/random-names.ts'
+import { freeName } from '../tools/cc/keys/free-name.ts'
+import { belowRoot } from '../tools/cc/keys/tree-root.ts'
 import type { ActionKey } from './digest.ts'
 import { treeFilesDigest } from './tree-files-digest.ts'
 
@@ -23,7 +23,7 @@ export interface ActionDescription {
   readonly date: string | undefined
   /** Whether the compile may use `__TIMESTAMP__`. */
   readonly usesTimestamp: boolean
-  /** The project root, if the result is the same under any other root (compiler/movable.ts). */
+  /** The project root, if the result is the same under any other root (tools/cc/keys/movable.ts). */
   readonly root?: string | undefined
   /** The output files, as the command line names them. */
   readonly outputs?: readonly string[]

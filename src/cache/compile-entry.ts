@@ -1,4 +1,4 @@
-import { isDamaged, isDamagedExtraOutput } from '../compiler/expected-outputs.ts'
+import { isDamaged, isDamagedExtraOutput } from '../tools/cc/calls/expected-outputs.ts'
 import type { ActionOutput, ActionResult } from './action-result.ts'
 import type { CompileResult } from './compile-result.ts'
 import { type BlobDigest, blobDigest } from './digest.ts'

@@ -1,4 +1,4 @@
-import { STDOUT_NAME } from '../compiler/calls/file-name.ts'
+import { STDOUT_NAME } from '../base/file-name.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { BlobDigest } from './digest.ts'
 import type { CheckableFile } from './store/blob-store.ts'
@@ -13,7 +13,7 @@ export interface CompileResult {
   readonly digests?: ReadonlyMap<string, BlobDigest>
   readonly stdout: Uint8Array
   readonly stderr: Uint8Array
-  /** Diagnostics by format name (compiler/diagnostics/format.ts). Replaces `stderr`; see stored-diagnostics.ts. */
+  /** Diagnostics by format name (action/diagnostic-format.ts). Replaces `stderr`; see stored-diagnostics.ts. */
   readonly diagnostics?: ReadonlyMap<string, Uint8Array>
   /** The compile's CPU time, if known. */
   readonly costMs?: number

@@ -1,15 +1,15 @@
+import type { TreeFile } from '../action/input-tree.ts'
 import { asBuffer } from '../base/bytes.ts'
 import { sha256 } from '../base/digest.ts'
-import { type DirectoriesQuestion, movableDirectories, overlaps } from '../compiler/movable-directories.ts'
-import { escaped, renamedDependencies } from '../compiler/moved-dependencies.ts'
-import { renamedDiagnostics } from '../compiler/relocated-diagnostics.ts'
-import type { TreeFile } from '../compiler/trees/input-tree.ts'
-import { belowRoot } from '../compiler/trees/tree-root.ts'
+import { type DirectoriesQuestion, movableDirectories, overlaps } from '../tools/cc/keys/movable-directories.ts'
+import { escaped, renamedDependencies } from '../tools/cc/keys/moved-dependencies.ts'
+import { renamedDiagnostics } from '../tools/cc/keys/relocated-diagnostics.ts'
+import { belowRoot } from '../tools/cc/keys/tree-root.ts'
 import { type ActionDescription, actionKey } from './action-key.ts'
 import type { CompileResult } from './compile-result.ts'
 import { moved, renamed, rewrittenIn, withMovedDiagnostics } from './relocated-result.ts'
 
-/** Where the movable directories of a compile are (compiler/movable-directories.ts). */
+/** Where the movable directories of a compile are (tools/cc/keys/movable-directories.ts). */
 export interface Layout {
   /** Equal for compiles that differ only in `directories`. No result is stored under it. */
   readonly digest: string

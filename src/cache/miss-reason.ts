@@ -1,4 +1,4 @@
-import type { TreeFile } from '../compiler/trees/input-tree.ts'
+import type { TreeFile } from '../action/input-tree.ts'
 import type { ActionDescription } from './action-key.ts'
 
 /** Why a lookup missed, judged by comparing the action with the previous one for the same build step. */

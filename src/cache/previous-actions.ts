@@ -1,6 +1,6 @@
 import { AgingMap } from '../base/aging-map.ts'
 import { ACTIONS_KNOWN_MAX } from '../base/cache-limits.ts'
-import { baseName } from '../compiler/calls/file-name.ts'
+import { baseName } from '../base/file-name.ts'
 import type { ActionDescription } from './action-key.ts'
 import type { SharingCure } from './miss-reason.ts'
 import { type MissReason, missReason } from './miss-reason.ts'

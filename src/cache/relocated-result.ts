@@ -1,11 +1,11 @@
 import { posix } from 'node:path'
 import { asBuffer } from '../base/bytes.ts'
-import { inFolder } from '../compiler/calls/file-name.ts'
-import { namesOutsideDebugInfo } from '../compiler/debug-sections.ts'
-import { freeName } from '../compiler/free-name.ts'
-import { movedDependencies, type Site } from '../compiler/moved-dependencies.ts'
-import { relocatedDiagnostics } from '../compiler/relocated-diagnostics.ts'
+import { inFolder } from '../base/file-name.ts'
 import type { CompileRequest } from '../protocols/compile.ts'
+import { namesOutsideDebugInfo } from '../tools/cc/keys/debug-sections.ts'
+import { freeName } from '../tools/cc/keys/free-name.ts'
+import { movedDependencies, type Site } from '../tools/cc/keys/moved-dependencies.ts'
+import { relocatedDiagnostics } from '../tools/cc/keys/relocated-diagnostics.ts'
 import type { CompileResult } from './compile-result.ts'
 
 /**

@@ -1,8 +1,8 @@
 import { asBuffer } from '../base/bytes.ts'
-import { STDOUT_NAME } from '../compiler/calls/file-name.ts'
-import { hasPlaceholder, type RandomNames, withNames, withPlaceholders } from '../compiler/calls/random-names.ts'
-import { namesOutsideDebugInfo } from '../compiler/debug-sections.ts'
-import { elfSections } from '../compiler/formats/elf.ts'
+import { STDOUT_NAME } from '../base/file-name.ts'
+import { elfSections } from '../toolchain/formats/elf.ts'
+import { hasPlaceholder, type RandomNames, withNames, withPlaceholders } from '../tools/cc/calls/random-names.ts'
+import { namesOutsideDebugInfo } from '../tools/cc/keys/debug-sections.ts'
 import type { CompileResult } from './compile-result.ts'
 
 /*

@@ -1,6 +1,6 @@
-import { ToolchainStore } from '../compiler/shipping/toolchain-store.ts'
 import { combinedBytes, receivedPercent } from '../scheduler/shipping/stored-sizes.ts'
 import { namesToolchain, type ShippedStatus, storedStatus, type ToolchainListing } from '../status/toolchain-listing.ts'
+import { ToolchainStore } from '../toolchain/shipping/toolchain-store.ts'
 
 // The shipped toolchains in a state directory that no node is using: none is running, or it fetches none.
 

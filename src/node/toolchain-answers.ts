@@ -1,5 +1,4 @@
 import { fields, text } from '../base/shape.ts'
-import type { AnyToolchain } from '../compiler/toolchain/toolchain.ts'
 import type { OwnManifests } from '../scheduler/shipping/own-manifests.ts'
 import type { ShippedToolchain } from '../scheduler/shipping/shipped-toolchain.ts'
 import type { ShippedToolchains } from '../scheduler/shipping/shipped-toolchains.ts'
@@ -13,6 +12,7 @@ import {
   type ToolchainGap,
   type ToolchainListing,
 } from '../status/toolchain-listing.ts'
+import type { AnyToolchain } from '../toolchain/toolchain.ts'
 import { listStored, removeStored } from './stored-toolchains.ts'
 
 export interface ToolchainAnswersComponents {

@@ -1,10 +1,10 @@
 import { delimiter } from 'node:path'
 import { TOOL_NAMES } from '../base/tool-names.ts'
-import { searchFolders } from '../compiler/toolchain/toolchain-discovery.ts'
-import type { ToolchainRegistry } from '../compiler/toolchain/toolchain-registry.ts'
 import type { ToolOffers } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
+import { searchFolders } from '../toolchain/toolchain-discovery.ts'
+import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 import { TOOLS } from '../tools/registry.ts'
 
 export interface ToolsOnDemandComponents {

@@ -11,7 +11,7 @@ import {
 } from '../base/limits.ts'
 import { added, count, countUpTo, flag, list, type Shape } from '../base/shape.ts'
 import { TOOL_NAMES } from '../base/tool-names.ts'
-import { isProgramList, isToolchainId, isToolchainPath, type UsedToolchain } from '../compiler/shipping/manifest.ts'
+import { isProgramList, isToolchainId, isToolchainPath, type UsedToolchain } from '../toolchain/shipping/manifest.ts'
 import type { ToolOffers } from './announcement.ts'
 import {
   type AnnouncedToolchain,

@@ -1,6 +1,6 @@
 import type { ToolName } from '../base/tool-names.ts'
-import type { UsedToolchain } from '../compiler/shipping/manifest.ts'
-import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
+import type { UsedToolchain } from '../toolchain/shipping/manifest.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
 import type { PeerId } from './mesh.ts'
 
 /**

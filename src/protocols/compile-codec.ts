@@ -1,4 +1,6 @@
 import { encode } from 'cborg'
+import type { DiagnosticsFormat } from '../action/diagnostic-format.ts'
+import type { RunUsage } from '../action/runner.ts'
 import { isSha256 } from '../base/digest.ts'
 import { HybridgridError } from '../base/errors.ts'
 import {
@@ -15,10 +17,8 @@ import {
 } from '../base/limits.ts'
 import { added, amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape } from '../base/shape.ts'
 import { isOnDrive } from '../base/windows-path.ts'
-import type { DiagnosticsFormat } from '../compiler/diagnostics/format.ts'
-import type { Sdk } from '../compiler/preprocessed/sdk.ts'
-import type { RunUsage } from '../compiler/runner.ts'
-import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
+import type { Sdk } from '../tools/cc/preprocessed/sdk.ts'
 import { type CodecFailure, type Fields, frameReader } from './cbor-fields.ts'
 import {
   CACHE_MODES,

@@ -1,9 +1,9 @@
+import type { DiagnosticsFormat } from '../action/diagnostic-format.ts'
+import type { TreeFile, TreeLink } from '../action/input-tree.ts'
+import type { RunUsage } from '../action/runner.ts'
 import type { Sha256Hex } from '../base/digest.ts'
-import type { DiagnosticsFormat } from '../compiler/diagnostics/format.ts'
-import type { Sdk } from '../compiler/preprocessed/sdk.ts'
-import type { RunUsage } from '../compiler/runner.ts'
-import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
-import type { TreeFile, TreeLink } from '../compiler/trees/input-tree.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
+import type { Sdk } from '../tools/cc/preprocessed/sdk.ts'
 import type { Producer } from './producer.ts'
 
 /** Spec: docs/protocols/compile.md. One request at a time per session; sessions are reused. */

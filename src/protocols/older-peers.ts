@@ -1,5 +1,5 @@
 import { isOtherTool, toolOf } from '../base/tool-names.ts'
-import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
 import type { Announcement, ToolOffers } from './announcement.ts'
 import type { CompileRequest } from './compile.ts'
 

@@ -9,8 +9,8 @@ import {
   isToolchainPath,
   type ToolchainManifest,
   type ToolchainReference,
-} from '../compiler/shipping/manifest.ts'
-import type { ToolchainId } from '../compiler/toolchain/toolchain.ts'
+} from '../toolchain/shipping/manifest.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 /** Spec: docs/protocols/toolchain.md. One request per session. Only nodes with a mesh key speak it. */
 export const TOOLCHAIN_PROTOCOL = '/hybridgrid/toolchain/1.0.0'

@@ -1,6 +1,6 @@
+import type { InputTree, TreeFile, TreeLink } from '../action/input-tree.ts'
 import { HybridgridError } from '../base/errors.ts'
 import { TREE_ENTRIES_HELD_MAX, TREE_ENTRIES_PER_SESSION_MAX } from '../base/limits.ts'
-import type { InputTree, TreeFile, TreeLink } from '../compiler/trees/input-tree.ts'
 import type { TreeEntry, TreeInput } from './compile.ts'
 
 export type TreeDictionaryFailure =

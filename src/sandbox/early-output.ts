@@ -1,8 +1,8 @@
 import { closeSync, constants, openSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
+import type { RunRequest } from '../action/runner.ts'
 import type { Clock } from '../base/clock.ts'
 import { pause } from '../base/repeat.ts'
-import type { RunRequest } from '../compiler/runner.ts'
 import { collectFiles } from './job-files.ts'
 import type { RunLimits } from './run-limits.ts'
 

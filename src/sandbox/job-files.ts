@@ -15,7 +15,7 @@ import {
 import { writeFile } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { promisify } from 'node:util'
-import { RunnerError, type RunRequest } from '../compiler/runner.ts'
+import { RunnerError, type RunRequest } from '../action/runner.ts'
 import type { JobPaths } from './job-paths.ts'
 import type { RunLimits } from './run-limits.ts'
 import { TREE_LIST } from './tree-list.ts'

@@ -1,10 +1,10 @@
 import { posix } from 'node:path'
+import { RunnerError, type RunRequest } from '../action/runner.ts'
+import { isGuarded, NOTHING_MORE, type ShownFolders } from '../action/shown-paths.ts'
+import { followLinks } from '../action/tree-links.ts'
 import { hasDotParts } from '../base/dot-parts.ts'
 import { PATH_MAX_BYTES } from '../base/limits.ts'
 import { belowOneRoot, isNameOnWindows, isOnDrive } from '../base/windows-path.ts'
-import { RunnerError, type RunRequest } from '../compiler/runner.ts'
-import { isGuarded, NOTHING_MORE, type ShownFolders } from '../compiler/shown-paths.ts'
-import { followLinks } from '../compiler/trees/tree-links.ts'
 
 /** A run's paths as the compile sees them: absolute, normalized, and with symlinks resolved. */
 export interface JobPaths {

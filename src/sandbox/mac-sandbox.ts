@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { toolchainFolder } from '../compiler/shown-paths.ts'
-import type { ToolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
+import { toolchainFolder } from '../action/shown-paths.ts'
+import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 
 const SANDBOX = '/usr/bin/sandbox-exec'
 

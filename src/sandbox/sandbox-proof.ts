@@ -1,14 +1,14 @@
 import { delimiter, normalize } from 'node:path'
+import { type CompilerRunner, hidesFiles, RunnerError, type RunRequest } from '../action/runner.ts'
 import { type Sha256Hex, sha256 } from '../base/digest.ts'
 import { messageOf } from '../base/errors.ts'
-import { type CompilerRunner, hidesFiles, RunnerError, type RunRequest } from '../compiler/runner.ts'
-import { programFolders } from '../compiler/toolchain/program-folders.ts'
-import type { AnyToolchain } from '../compiler/toolchain/toolchain.ts'
-import type { KindOf } from '../compiler/toolchain/toolchain-kind.ts'
-import type { ToolchainProbe } from '../compiler/toolchain/toolchain-probe.ts'
-import { runProbe } from '../compiler/toolchain/toolchain-probe.ts'
-import type { ToolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
-import type { ToolchainRegistry } from '../compiler/toolchain/toolchain-registry.ts'
+import { programFolders } from '../toolchain/program-folders.ts'
+import type { AnyToolchain } from '../toolchain/toolchain.ts'
+import type { KindOf } from '../toolchain/toolchain-kind.ts'
+import type { ToolchainProbe } from '../toolchain/toolchain-probe.ts'
+import { runProbe } from '../toolchain/toolchain-probe.ts'
+import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
+import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 
 export interface SandboxProofComponents {
   readonly runner: Pick<CompilerRunner, 'run' | 'takesTrees' | 'view' | 'shows' | 'sandbox'>

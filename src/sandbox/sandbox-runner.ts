@@ -1,12 +1,5 @@
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { asBuffer } from '../base/bytes.ts'
-import type { Clock } from '../base/clock.ts'
-import type { Logger } from '../base/log.ts'
-import { makeFolder } from '../base/make-folder.ts'
-import type { Random } from '../base/random.ts'
-import { allHomes } from '../base/user-home.ts'
-import { hashesSourcePath } from '../compiler/formats/object-formats.ts'
 import {
   type CompilerRunner,
   hidesFiles,
@@ -14,7 +7,7 @@ import {
   RunnerError,
   type RunRequest,
   type RunResult,
-} from '../compiler/runner.ts'
+} from '../action/runner.ts'
 import {
   headerFolder,
   holdsMore,
@@ -22,9 +15,16 @@ import {
   isShown,
   type ShownFolders,
   toolchainFolder,
-} from '../compiler/shown-paths.ts'
-import { gccTarget } from '../compiler/toolchain/gcc-installation.ts'
-import { toolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
+} from '../action/shown-paths.ts'
+import { asBuffer } from '../base/bytes.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Logger } from '../base/log.ts'
+import { makeFolder } from '../base/make-folder.ts'
+import type { Random } from '../base/random.ts'
+import { allHomes } from '../base/user-home.ts'
+import { hashesSourcePath } from '../toolchain/formats/object-formats.ts'
+import { gccTarget } from '../toolchain/gcc-installation.ts'
+import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { withEarlyOutput } from './early-output.ts'
 import { collectFiles, placeFiles, placeList } from './job-files.ts'
 import { isAbsolutePath, type JobPaths, jobPaths, pathRefused, plainJobPaths } from './job-paths.ts'

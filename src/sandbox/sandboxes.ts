@@ -1,4 +1,4 @@
-import type { RunUsage, SandboxLevel } from '../compiler/runner.ts'
+import type { RunUsage, SandboxLevel } from '../action/runner.ts'
 
 /** The command to run in a sandbox. */
 export interface SandboxCommand {

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, rmSync, statSync } from 'node:fs'
 import { constants as system } from 'node:os'
 import { join } from 'node:path'
-import { RunnerError } from '../compiler/runner.ts'
+import { RunnerError } from '../action/runner.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxCommand, SandboxEnd } from './sandboxes.ts'
 import type { SandboxReport, Supervisor } from './supervisor.ts'

@@ -1,5 +1,5 @@
 import { constants } from 'node:os'
-import type { RunUsage } from '../compiler/runner.ts'
+import type { RunUsage } from '../action/runner.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { SandboxCommand } from './sandboxes.ts'
 

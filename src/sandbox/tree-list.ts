@@ -1,9 +1,9 @@
 import { readlinkSync } from 'node:fs'
 import { posix } from 'node:path'
+import type { RunTree } from '../action/runner.ts'
+import { isGuarded, isShown, type ShownFolders } from '../action/shown-paths.ts'
 import { ifThere } from '../base/if-there.ts'
 import { PATH_MAX_BYTES } from '../base/limits.ts'
-import type { RunTree } from '../compiler/runner.ts'
-import { isGuarded, isShown, type ShownFolders } from '../compiler/shown-paths.ts'
 import { pathRefused } from './job-paths.ts'
 
 /** The tree list's path in the sandbox; mirrors messages.h. */

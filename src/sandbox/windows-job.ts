@@ -1,4 +1,4 @@
-import type { ToolchainProcesses } from '../compiler/toolchain/toolchain-process.ts'
+import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Confinement } from './spawned-sandboxes.ts'
 

@@ -1,5 +1,5 @@
+import { LOCAL_REASONS, type LocalReason, withCause } from '../action/local-reason.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
-import { LOCAL_REASONS, type LocalReason, withCause } from '../compiler/calls/local-reason.ts'
 import type { JobStatus, LastCall } from './job-listing.ts'
 
 /** The user-facing text of a reason, shared by the CLI and the web page. */

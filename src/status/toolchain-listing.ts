@@ -1,8 +1,8 @@
 import { PEERS_MAX } from '../base/limits.ts'
 import { fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
-import { distinctFiles, totalBytes } from '../compiler/shipping/manifest.ts'
-import type { StoredToolchain } from '../compiler/shipping/toolchain-store.ts'
-import type { AnyToolchain } from '../compiler/toolchain/toolchain.ts'
+import { distinctFiles, totalBytes } from '../toolchain/shipping/manifest.ts'
+import type { StoredToolchain } from '../toolchain/shipping/toolchain-store.ts'
+import type { AnyToolchain } from '../toolchain/toolchain.ts'
 
 /** Far more than a node has. */
 const LISTED_MAX = 1_024

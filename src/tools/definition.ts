@@ -1,7 +1,7 @@
-import type { ToolchainKind } from '../compiler/toolchain/toolchain-kind.ts'
 import type { Call } from '../scheduler/calls/call.ts'
 import type { Described, Tool } from '../scheduler/planning/tool.ts'
 import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
+import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
 
 /** All that is special about one tool. */
 export interface ToolDefinition<Components> {

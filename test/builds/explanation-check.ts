@@ -1,7 +1,7 @@
+import { inFolder } from '../../src/base/file-name.ts'
 import { fields, list, nullable, text } from '../../src/base/shape.ts'
 import type { AskAgent } from '../../src/cli/agent-client.ts'
 import { whyText } from '../../src/cli/commands/why.ts'
-import { inFolder } from '../../src/compiler/calls/file-name.ts'
 import { isJobList, isLastCall, type JobStatus } from '../../src/status/job-listing.ts'
 
 const ANY_LENGTH = Number.POSITIVE_INFINITY

@@ -19,8 +19,8 @@ import { ClosureCheck } from '../closure/check-closure.ts'
 import { FOLDERS, generateProject, HEADERS, writeProject } from '../closure/generated-project.ts'
 import type { RecordedCall } from '../closure/record-compiles.ts'
 import { SimRandom } from '../sim/random.ts'
-import { mutated } from '../unit/compiler/includes/mutations.ts'
-import { seeds } from '../unit/compiler/seeds.ts'
+import { mutated } from '../unit/tools/cc/includes/mutations.ts'
+import { seeds } from '../unit/tools/cc/seeds.ts'
 
 /** Projects drawn per seed and compiler. */
 const PROJECTS_PER_SEED = 6

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { suite, test } from 'node:test'
 import { compilerOptions, driverOptions, unknownOptions } from '../../scripts/compiler-options.ts'
-import { FAMILIES } from '../../src/compiler/families/families.ts'
-import { matchOption } from '../../src/compiler/option-allowlist/option.ts'
-import { compilerFamily } from '../../src/compiler/toolchain/compiler-names.ts'
+import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
+import { FAMILIES } from '../../src/tools/cc/families/families.ts'
+import { matchOption } from '../../src/tools/cc/option-allowlist/option.ts'
 
 /** What a compiler says of an option that reads or writes the file that it names; `list=<file>` has a row of its own. */
 const NAMES_A_FILE = /(?<!=)<(?:file|path|dir)|\b(?:path|file) to\b|\bto file\b|\b(?:in|from|into) (?:the )?<?file\b/i

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { findInPath } from '../../src/compiler/toolchain/toolchain-driver.ts'
+import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh, type Way } from './oracle/oracle-mesh.ts'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { sha256 } from '../../src/base/digest.ts'
-import { hashesSourcePath, objectDigest, objectState } from '../../src/compiler/formats/object-formats.ts'
+import { hashesSourcePath, objectDigest, objectState } from '../../src/toolchain/formats/object-formats.ts'
 import { SimRandom } from '../sim/random.ts'
 
 const cwd = mkdtempSync(join(tmpdir(), 'hg-formats-'))

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync,
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { RunnerError, type RunnerFailure, type RunTree } from '../../src/compiler/runner.ts'
+import { RunnerError, type RunnerFailure, type RunTree } from '../../src/action/runner.ts'
 import { appears, descendants } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench, tooManyArguments } from './sandbox-rig.ts'
 

@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { RunnerError, type RunnerFailure, type RunRequest } from '../../src/compiler/runner.ts'
+import { RunnerError, type RunnerFailure, type RunRequest } from '../../src/action/runner.ts'
 import { descendants } from './sandbox-processes.ts'
 import { type SandboxBench, type SandboxBenchInit, sandboxBench, shellIn, tooManyArguments } from './sandbox-rig.ts'
 

@@ -13,8 +13,8 @@ import {
 import { getPriority, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, test } from 'node:test'
+import { RunnerError } from '../../src/action/runner.ts'
 import { PEER_COMPILE_NICE } from '../../src/base/limits.ts'
-import { RunnerError } from '../../src/compiler/runner.ts'
 import { ORACLE_PROJECT } from './oracle/project.ts'
 import { type SandboxBench, sandboxBench } from './sandbox-rig.ts'
 

@@ -15,8 +15,8 @@ import { delimiter, join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { silentLog } from '../../src/base/log.ts'
-import { findInPath } from '../../src/compiler/toolchain/toolchain-driver.ts'
-import { ToolchainRegistry } from '../../src/compiler/toolchain/toolchain-registry.ts'
+import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
+import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
 import { kindOf } from '../../src/tools/registry.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-toolchains-')))

@@ -23,10 +23,10 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
         'cli/build/routed-build',
         'cli/doctor/doctor-checks',
         'cli/wrappers/compilers-folder',
-        'compiler/toolchain/toolchain-driver',
-        'compiler/toolchain/toolchain-identity',
-        'compiler/toolchain/toolchain-process',
-        'compiler/toolchain/toolchain-registry',
+        'toolchain/toolchain-driver',
+        'tools/cc/toolchain/toolchain-identity',
+        'toolchain/toolchain-process',
+        'toolchain/toolchain-registry',
       ],
       tests: [
         'calls that write at once are both told so: a path through a link',
@@ -35,7 +35,7 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
     },
     {
       why: 'control groups, the cache of links and the preload library do not exist on Windows',
-      files: ['base/path-states', 'compiler/links/link-closure', 'node/machine/cpu-quota', 'node/machine/memory-limit'],
+      files: ['base/path-states', 'tools/cc/links/link-closure', 'node/machine/cpu-quota', 'node/machine/memory-limit'],
     },
     {
       why: 'needs POSIX file modes, a FIFO or bash',
@@ -49,7 +49,7 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
     },
     {
       why: 'inputs or expected values are POSIX paths',
-      files: ['builds/compare-files', 'cli/belongings', 'cli/watch-command', 'compiler/trees/edits'],
+      files: ['builds/compare-files', 'cli/belongings', 'cli/watch-command', 'tools/cc/trees/edits'],
       tests: [
         'a backslash in a name',
         "a dependency file of the machine's",

@@ -10,7 +10,19 @@ export interface SourceFile {
 export type Rule = (file: SourceFile) => readonly string[]
 
 /** Folders of `src`, each importing only from itself and those on its left. */
-const LAYERS = ['base', 'compiler', 'sandbox', 'protocols', 'cache', 'scheduler', 'tools', 'status', 'node', 'cli']
+const LAYERS = [
+  'base',
+  'action',
+  'toolchain',
+  'sandbox',
+  'protocols',
+  'cache',
+  'scheduler',
+  'tools',
+  'status',
+  'node',
+  'cli',
+]
 /** The same for the folders of `src/scheduler`. */
 const SCHEDULER_LAYERS = [
   'calls',
@@ -76,11 +88,11 @@ export const strangersStayApart: Rule = ({ path, text }) => {
     .map((target) => `${path}: ${room} may not import from ${target}`)
 }
 
-/** Files outside src/compiler/families that may tell gcc from clang by name, and why. */
+/** Files outside src/tools/cc/families that may tell gcc from clang by name, and why. */
 export const FAMILY_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/tools/cc/toolchain/native-args.ts': "holds one parser for each family's output of -march=native",
-  'src/compiler/includes/scan-directives.ts': 'compares the namespace of a pragma, not a family',
-  'src/compiler/shown-paths.ts': 'compares the name of a directory, not a family',
+  'src/tools/cc/includes/scan-directives.ts': 'compares the namespace of a pragma, not a family',
+  'src/action/shown-paths.ts': 'compares the name of a directory, not a family',
   'src/cli/selftest/explanations.ts': 'names the packages to install',
   'src/tools/cc/worker/equivalence-refusal.ts': 'lists the compiles for which each family is proven equivalent',
   'src/tools/cc/worker/equivalent-toolchains.ts': 'chooses the candidates for that proof',
@@ -92,11 +104,11 @@ export function namesFamilies(text: string): boolean {
   return /(?:[!=]==|\bcase) '(?:gcc|clang)'|'(?:gcc|clang)' [!=]==|Record<CompilerFamily\b/.test(withoutComments(text))
 }
 
-/** What differs between gcc and clang is a trait in src/compiler/families. */
+/** What differs between gcc and clang is a trait in src/tools/cc/families. */
 export const familiesByTraits: Rule = ({ path, text }) =>
-  path.startsWith('src/compiler/families/') || path in FAMILY_EXCEPTIONS || !namesFamilies(text)
+  path.startsWith('src/tools/cc/families/') || path in FAMILY_EXCEPTIONS || !namesFamilies(text)
     ? []
-    : [`${path}: tells gcc from clang by name; ask a trait of src/compiler/families/family.ts`]
+    : [`${path}: tells gcc from clang by name; ask a trait of src/tools/cc/families/family.ts`]
 
 /** Circles of imports, each as its files. */
 export function circlesOfImports(files: readonly SourceFile[]): readonly string[] {

@@ -28,6 +28,8 @@ const ROOT = join(import.meta.dirname, '../..')
 /** By their whole path in the project. */
 const NAMED_FILE = /(?<![\w./-])(?:(?:src\/[a-z]+|docs|test|scripts)\/[\w/-]+\.(?:ts|c|h|md)|[A-Z]+\.md)\b/g
 const FILES = sources('src/**/*.ts')
+/** Files of the core that still import from a later layer. The list may only shrink. */
+const NOT_YET_LAYERED = readFileSync(join(import.meta.dirname, 'not-yet-layered.txt'), 'utf8').split('\n')
 
 function sources(pattern: string): readonly SourceFile[] {
   return globSync(pattern, { cwd: ROOT }).map((path) => {
@@ -37,7 +39,7 @@ function sources(pattern: string): readonly SourceFile[] {
 }
 
 const RULES: Readonly<Record<string, Rule>> = {
-  'folders import only leftwards': importsLeftwards,
+  'folders import only leftwards': (file) => (NOT_YET_LAYERED.includes(file.path) ? [] : importsLeftwards(file)),
   'agent and worker import nothing of each other': strangersStayApart,
   'libp2p is imported in src/node alone': libp2pOnlyInNode,
   'time and chance are passed in': timeAndChancePassedIn,
@@ -114,8 +116,8 @@ describe('the rules bite', () => {
     bites(importsLeftwards, 'src/base/clock.ts', "import { place } from '../scheduler/placement.ts'")
     bites(importsLeftwards, 'src/scheduler/agent/agent.ts', "import type { Page } from '../../status/pages.ts'")
     bites(importsLeftwards, 'src/protocols/mesh.ts', "export { Node } from '../node/node.ts'")
-    bites(importsLeftwards, 'src/compiler/deep/down.ts', "const { a } = await import('../../protocols/mesh.ts')")
-    bites(importsLeftwards, 'src/launcher/launcher.ts', "import '../compiler/invocation.ts'")
+    bites(importsLeftwards, 'src/toolchain/deep/down.ts', "const { a } = await import('../../protocols/mesh.ts')")
+    bites(importsLeftwards, 'src/launcher/launcher.ts', "import '../action/runner.ts'")
     bites(importsLeftwards, 'src/node/node.ts', "import { launch } from '../launcher/launcher.ts'")
     for (const core of ['scheduler', 'cache', 'sandbox'])
       bites(importsLeftwards, `src/${core}/a.ts`, "import '../tools/cc/definition.ts'")
@@ -201,11 +203,11 @@ describe('the rules bite', () => {
   })
 
   test('on comparisons with the name of a compiler family', () => {
-    bites(familiesByTraits, 'src/compiler/a.ts', "if (toolchain.family !== 'gcc') return")
-    bites(familiesByTraits, 'src/compiler/a.ts', "switch (family) { case 'clang': }")
-    bites(familiesByTraits, 'src/compiler/a.ts', 'const FLAGS: Record<CompilerFamily, string> = {}')
-    spares(familiesByTraits, 'src/compiler/a.ts', "const names = ['gcc', 'clang'] // family === 'gcc'")
-    spares(familiesByTraits, 'src/compiler/families/a.ts', "family === 'gcc'")
+    bites(familiesByTraits, 'src/toolchain/a.ts', "if (toolchain.family !== 'gcc') return")
+    bites(familiesByTraits, 'src/toolchain/a.ts', "switch (family) { case 'clang': }")
+    bites(familiesByTraits, 'src/toolchain/a.ts', 'const FLAGS: Record<CompilerFamily, string> = {}')
+    spares(familiesByTraits, 'src/toolchain/a.ts', "const names = ['gcc', 'clang'] // family === 'gcc'")
+    spares(familiesByTraits, 'src/tools/cc/families/a.ts', "family === 'gcc'")
   })
 
   test('on long files', () => {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
-import { TIMESTAMP_GRANULE_MS } from '../../compiler/includes/settled.ts'
-import type { ChangeTimes, FileStat, SyncFiles } from '../../compiler/includes/sync-files.ts'
+import { TIMESTAMP_GRANULE_MS } from '../../base/settled.ts'
+import type { ChangeTimes, FileStat, SyncFiles } from '../../base/sync-files.ts'
 import { type Moment, momentOf } from '../cacheable.ts'
 import type { FolderEvents } from './folder-events.ts'
 import type { InputPath, InputPaths } from './input-paths.ts'

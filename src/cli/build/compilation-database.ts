@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { baseName, withSuffix } from '../../base/file-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { fields, text } from '../../base/shape.ts'
-import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
 import { parseCommandLine } from '../../tools/cc/calls/command-line.ts'
 
 interface Compile {

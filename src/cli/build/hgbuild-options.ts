@@ -1,6 +1,6 @@
 import { nearest } from '../../base/nearest.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
-import { readTarget, TARGET_NAMES, type Target } from '../../compiler/targets.ts'
+import { readTarget, TARGET_NAMES, type Target } from '../../toolchain/targets.ts'
 import { HELP_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EQUIVALENTS } from '../equivalents.ts'

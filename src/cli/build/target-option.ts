@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
-import { makesForExactly, readTarget, type Target } from '../../compiler/targets.ts'
-import { isCxxDriver } from '../../compiler/toolchain/compiler-names.ts'
+import { isCxxDriver } from '../../toolchain/compiler-names.ts'
+import { makesForExactly, readTarget, type Target } from '../../toolchain/targets.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
 export const TARGET_OPTION = '--target'

@@ -1,7 +1,5 @@
 import { join } from 'node:path'
 import { printable } from '../../base/printable.ts'
-import { readToolchainCache } from '../../compiler/toolchain/toolchain-cache.ts'
-import { areUnchanged } from '../../compiler/toolchain/toolchain-files.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
 import { listStored, removeStored } from '../../node/stored-toolchains.ts'
 import {
@@ -12,6 +10,8 @@ import {
   type ShippedStatus,
   type ToolchainListing,
 } from '../../status/toolchain-listing.ts'
+import { readToolchainCache } from '../../toolchain/toolchain-cache.ts'
+import { areUnchanged } from '../../toolchain/toolchain-files.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'

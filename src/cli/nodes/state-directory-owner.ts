@@ -7,9 +7,9 @@ import { ifThere } from '../../base/if-there.ts'
 import { machineId } from '../../base/machine-id.ts'
 import { seenLocally } from '../../base/path-states.ts'
 import { flag } from '../../base/shape.ts'
-import { readToolchainFiles } from '../../compiler/toolchain/toolchain-cache.ts'
-import { isSameStamp, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
 import { ownerOf } from '../../node/settings/state-owner.ts'
+import { readToolchainFiles } from '../../toolchain/toolchain-cache.ts'
+import { isSameStamp, stampFile } from '../../toolchain/toolchain-files.ts'
 import { agentOf } from '../agent-client.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { ElfReader, isElf } from '../../compiler/formats/elf.ts'
+import { ElfReader, isElf } from '../../toolchain/formats/elf.ts'
 
 /** The system and processor that a program is for, by the names that Node.js uses. */
 export interface BinaryPlatform {

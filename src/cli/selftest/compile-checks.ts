@@ -1,6 +1,6 @@
 import { HybridgridError } from '../../base/errors.ts'
-import { objectDigest } from '../../compiler/formats/object-formats.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
+import { objectDigest } from '../../toolchain/formats/object-formats.ts'
 import { elapsed } from '../terminal/wording.ts'
 import { binaryPlatform, fitsPlatform } from './binary-format.ts'
 import { defect, nativeTargets, noCompiler, notBuiltThere, notCached, notCompiledThere } from './explanations.ts'

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
-import { systemSyncFiles } from '../../compiler/includes/system-sync-files.ts'
-import { toolchainProcessesUntil } from '../../compiler/toolchain/toolchain-process.ts'
+import { systemSyncFiles } from '../../base/system-sync-files.ts'
+import { toolchainProcessesUntil } from '../../toolchain/toolchain-process.ts'
 import { LinkInputs } from '../../tools/cc/links/link-inputs.ts'
 import { probeLinker } from '../../tools/cc/links/mach-o/linker-probe.ts'
 import { linksMachO } from '../../tools/cc/links/mach-o/mach-o-linkers.ts'

@@ -4,7 +4,7 @@ import { headOf } from '../../base/file-head.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
-import { loaderOf, SANITIZER_RUNTIME } from '../../compiler/toolchain/program-loader.ts'
+import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
 import { findProgram } from './programs-in-path.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { parseCompilerName } from '../../base/compiler-name.ts'
 import { programName } from '../../base/program-name.ts'
 import { isOtherTool } from '../../base/tool-names.ts'
-import { COMPILER_WRAPPERS } from '../../compiler/toolchain/compiler-wrappers.ts'
+import { COMPILER_WRAPPERS } from '../../toolchain/compiler-wrappers.ts'
 
 /** Whether a program name or path looks like a compiler. */
 export function isCompilerName(word: string, platform: NodeJS.Platform = process.platform): boolean {

@@ -1,8 +1,8 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
-import { FAMILIES } from '../../compiler/families/families.ts'
-import { compilerFamily } from '../../compiler/toolchain/compiler-names.ts'
+import { compilerFamily } from '../../toolchain/compiler-names.ts'
+import { FAMILIES } from '../../tools/cc/families/families.ts'
 import { isProgram } from './programs-in-path.ts'
 
 /** The paths at which CMake finds `clang-scan-deps` for these compilers: beside each clang, or beside its real file. */

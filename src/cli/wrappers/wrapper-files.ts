@@ -21,7 +21,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { wrapperRecord } from '../../base/wrapper-record.ts'
-import { stampFile } from '../../compiler/toolchain/toolchain-files.ts'
+import { stampFile } from '../../toolchain/toolchain-files.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { isProgram } from './programs-in-path.ts'
 

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { text } from '../../base/shape.ts'
-import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
+import { isScanDeps } from '../../toolchain/compiler-names.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { isProgram } from './programs-in-path.ts'
 

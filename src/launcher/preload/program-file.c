@@ -78,7 +78,7 @@ static const char *find_text(const struct program *program, const ElfW(Shdr) *se
 }
 
 enum driver driver_in(const char *path) {
-  /* Mirrored as `driverMarker` in src/compiler/families. */
+  /* Mirrored as `driverMarker` in src/tools/cc/families. */
   static const char *const MARKERS[] = {"executing gcc version", "Clang Integrated Assembler", NULL};
   struct program program;
   ElfW(Shdr) section;

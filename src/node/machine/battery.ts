@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { namesIn } from '../../base/names-in.ts'
-import type { ToolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
+import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 
 const SUPPLIES = '/sys/class/power_supply'
 

@@ -1,7 +1,7 @@
+import type { TreeFile } from '../../action/input-tree.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import type { CompileInvocation } from '../../compiler/calls/invocation.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import type { TreeFile } from '../../compiler/trees/input-tree.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import type { CompileInvocation } from '../../tools/cc/calls/invocation.ts'
 import type { JobPlace } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 

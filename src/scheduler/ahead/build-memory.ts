@@ -1,5 +1,6 @@
 import { posix } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
+import { isBelowAny } from '../../action/shown-paths.ts'
 import {
   AHEAD_VAIN_BUILDS,
   RECIPE_ARGS_MAX_BYTES,
@@ -13,17 +14,16 @@ import {
 } from '../../base/ahead-limits.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
+import { inFolder } from '../../base/file-name.ts'
 import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import { oncePerObject } from '../../base/once-per-object.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
 import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
-import { relevantEnvironment } from '../../compiler/calls/environment.ts'
-import { inFolder } from '../../compiler/calls/file-name.ts'
-import { isInstalled } from '../../compiler/includes/system-headers.ts'
-import { isBelowAny } from '../../compiler/shown-paths.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import { relevantEnvironment } from '../../tools/cc/calls/environment.ts'
+import { isInstalled } from '../../tools/cc/includes/system-headers.ts'
 import type { EndedCompile } from '../agent/build-observer.ts'
 import type { EarlierCompile } from '../speculation/earlier-compiles.ts'
 import type { Affected, RecalledHello, Recipe } from './recipe.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert'
 import { AHEAD_AT_ONCE_MAX } from '../../base/ahead-limits.ts'
 import { Slots } from '../../base/slots.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { KnownPeer, PeerTable } from '../peers/peer-table.ts'
 import type { Dispatcher, DispatchJob, Lease } from '../placing/dispatcher.ts'
 

@@ -1,4 +1,4 @@
-import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
+import { baseName, withSuffix } from '../../base/file-name.ts'
 import type { Affected } from './recipe.ts'
 
 /** What is to be compiled after files were saved, and in which order. */

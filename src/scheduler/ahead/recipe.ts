@@ -1,4 +1,4 @@
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 
 /** A launcher's hello without its view of the file system, which is not valid later. */

@@ -1,8 +1,8 @@
+import type { LocalReason } from '../../action/local-reason.ts'
 import { PEERS_MAX } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
-import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 

@@ -1,5 +1,5 @@
+import type { LocalReason } from '../../action/local-reason.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
-import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import { announcedPlace, type JobPlace } from '../calls/job-log.ts'
 import { LOCAL_CAUSES } from '../placing/placement.ts'
 import type { Declined, Executor, Finished, Job, Outcome, Produced } from './action.ts'

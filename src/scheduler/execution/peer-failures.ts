@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
+import { inFolder } from '../../base/file-name.ts'
 import { statStamp } from '../../base/file-stamp.ts'
 import type { Logger } from '../../base/log.ts'
 import { printable } from '../../base/printable.ts'
-import { inFolder } from '../../compiler/calls/file-name.ts'
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 import type { Job } from './action.ts'
 

@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path'
+import { baseName, inFolder, STDOUT_NAME, withSuffix } from '../../base/file-name.ts'
 import { OUTPUT_MAX_BYTES } from '../../base/limits.ts'
-import { baseName, inFolder, STDOUT_NAME, withSuffix } from '../../compiler/calls/file-name.ts'
-import { isSettled, TIMESTAMP_GRANULE_MS } from '../../compiler/includes/settled.ts'
-import { type FileStat, isSameFile, type SyncFiles } from '../../compiler/includes/sync-files.ts'
+import { isSettled, TIMESTAMP_GRANULE_MS } from '../../base/settled.ts'
+import { type FileStat, isSameFile, type SyncFiles } from '../../base/sync-files.ts'
 import type { ReserveMemory } from '../remote/remote-result.ts'
 
 /** A call's claim on its outputs, from before it writes them until it has ended. */

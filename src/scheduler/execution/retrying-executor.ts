@@ -1,6 +1,6 @@
+import type { LocalReason } from '../../action/local-reason.ts'
 import { ANNOUNCE_INTERVAL_MS, ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
 import { pause } from '../../base/repeat.ts'
-import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'

@@ -1,5 +1,5 @@
-import { majorVersion } from '../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../protocols/announcement.ts'
+import { majorVersion } from '../../toolchain/toolchain.ts'
 
 /** Whether an announced compiler is a clang. */
 export function isClang({ version }: { readonly version: string }): boolean {

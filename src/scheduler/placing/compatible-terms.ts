@@ -1,4 +1,4 @@
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 
 /** The toolchains that a peer offers. */
 export interface PeerToolchains {

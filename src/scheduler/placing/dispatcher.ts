@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
 import { JobQueue, type Queued } from './job-queue.ts'
 import { PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'

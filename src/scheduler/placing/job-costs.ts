@@ -1,6 +1,6 @@
+import type { InputTree } from '../../action/input-tree.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES } from '../../base/limits.ts'
-import type { InputTree } from '../../compiler/trees/input-tree.ts'
 
 /** Sources whose cost and memory are remembered; a large project has some ten thousand. */
 const SOURCES_MAX = 16_384

@@ -1,7 +1,7 @@
 import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits.ts'
 import { type Random, sample } from '../../base/random.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
 import type { PlacementPeer } from './peer-loads.ts'
 

@@ -1,6 +1,6 @@
+import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { messageOf } from '../../base/errors.ts'
-import { STDOUT_NAME } from '../../compiler/calls/file-name.ts'
-import { PLAIN_FORMAT } from '../../compiler/diagnostics/format.ts'
+import { STDOUT_NAME } from '../../base/file-name.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import { printAll } from '../calls/launcher-connection.ts'
 import type { DiagnosticsReader, Produced } from '../execution/action.ts'

@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { RESPONSE_FILE_MAX_BYTES } from '../../base/limits.ts'
-import { listArchive, type ReadRange } from '../../compiler/formats/archive.ts'
+import { listArchive, type ReadRange } from '../../toolchain/formats/archive.ts'
 
 /** A whole file, or a member of the archive at `path`. */
 export interface FilePart {

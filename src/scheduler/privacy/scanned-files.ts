@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path'
-import type { InputTree } from '../../compiler/trees/input-tree.ts'
+import type { InputTree } from '../../action/input-tree.ts'
 
 export interface FileNames {
   readonly cwd: string

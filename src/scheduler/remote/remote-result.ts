@@ -1,13 +1,13 @@
+import type { RunUsage } from '../../action/runner.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { COMPILE_HEADER_MAX_BYTES, OUTPUT_MAX_BYTES } from '../../base/limits.ts'
-import { defectiveOutput, type ExpectedOutput } from '../../compiler/expected-outputs.ts'
-import type { RunUsage } from '../../compiler/runner.ts'
 import type { CompileEnd, CompileReply, WorkerRefusal } from '../../protocols/compile.ts'
 import { decodeCompileReply } from '../../protocols/compile-codec.ts'
 import { decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import { receiveBytes } from '../../protocols/transfer.ts'
+import { defectiveOutput, type ExpectedOutput } from '../../tools/cc/calls/expected-outputs.ts'
 
 export type RemoteFailure =
   | { readonly code: 'REMOTE_REFUSED'; readonly refusal: WorkerRefusal }

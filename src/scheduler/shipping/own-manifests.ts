@@ -2,10 +2,10 @@ import { AgingMap } from '../../base/aging-map.ts'
 import { messageOf } from '../../base/errors.ts'
 import { TOOLCHAINS_MAX } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
-import { type MadeManifest, type ManifestComponents, makeManifest } from '../../compiler/shipping/make-manifest.ts'
-import { referenceKey, type ToolchainManifest, type ToolchainReference } from '../../compiler/shipping/manifest.ts'
-import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import { areUnchanged } from '../../compiler/toolchain/toolchain-files.ts'
+import { type MadeManifest, type ManifestComponents, makeManifest } from '../../toolchain/shipping/make-manifest.ts'
+import { referenceKey, type ToolchainManifest, type ToolchainReference } from '../../toolchain/shipping/manifest.ts'
+import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
+import { areUnchanged } from '../../toolchain/toolchain-files.ts'
 
 export interface OwnManifestsComponents extends ManifestComponents {
   readonly log: Logger

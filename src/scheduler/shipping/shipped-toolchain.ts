@@ -1,12 +1,12 @@
+import type { CompilerRunner } from '../../action/runner.ts'
 import { messageOf } from '../../base/errors.ts'
-import type { CompilerRunner } from '../../compiler/runner.ts'
-import { distinctFiles, type ToolchainManifest } from '../../compiler/shipping/manifest.ts'
-import { probeShipped } from '../../compiler/shipping/manifest-probe.ts'
-import { ToolchainRoot } from '../../compiler/shipping/toolchain-root.ts'
-import type { StoredToolchain, ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
-import { areUnchanged, type FileStamp } from '../../compiler/toolchain/toolchain-files.ts'
-import type { KindOf } from '../../compiler/toolchain/toolchain-kind.ts'
 import type { ShippedRoot } from '../../sandbox/sandboxes.ts'
+import { distinctFiles, type ToolchainManifest } from '../../toolchain/shipping/manifest.ts'
+import { probeShipped } from '../../toolchain/shipping/manifest-probe.ts'
+import { ToolchainRoot } from '../../toolchain/shipping/toolchain-root.ts'
+import type { StoredToolchain, ToolchainStore } from '../../toolchain/shipping/toolchain-store.ts'
+import { areUnchanged, type FileStamp } from '../../toolchain/toolchain-files.ts'
+import type { KindOf } from '../../toolchain/toolchain-kind.ts'
 
 export interface ShippedToolchainComponents {
   readonly kindOf: KindOf

@@ -4,19 +4,19 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { repeat } from '../../base/repeat.ts'
+import type { Announcement } from '../../protocols/announcement.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { FileRequest } from '../../protocols/toolchain-transfer.ts'
 import {
   referenceKey,
   type ToolchainFile,
   type ToolchainManifest,
   type ToolchainReference,
   type UsedToolchain,
-} from '../../compiler/shipping/manifest.ts'
-import { omitsAny, programsIn, withPrograms } from '../../compiler/shipping/optional-programs.ts'
-import { DiskFullError, type StoredToolchain, type ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
-import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import type { Announcement } from '../../protocols/announcement.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
-import type { FileRequest } from '../../protocols/toolchain-transfer.ts'
+} from '../../toolchain/shipping/manifest.ts'
+import { omitsAny, programsIn, withPrograms } from '../../toolchain/shipping/optional-programs.ts'
+import { DiskFullError, type StoredToolchain, type ToolchainStore } from '../../toolchain/shipping/toolchain-store.ts'
+import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
 import { ShippedToolchain, type ShippedToolchainComponents } from './shipped-toolchain.ts'
 import { combinedBytes, receivedPercent, storedBytes } from './stored-sizes.ts'

@@ -1,5 +1,5 @@
-import { distinctFiles, type ToolchainManifest, totalBytes } from '../../compiler/shipping/manifest.ts'
-import type { ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
+import { distinctFiles, type ToolchainManifest, totalBytes } from '../../toolchain/shipping/manifest.ts'
+import type { ToolchainStore } from '../../toolchain/shipping/toolchain-store.ts'
 
 /** The disk space that toolchains need together. A file that several have is stored once. */
 export function combinedBytes(manifests: readonly ToolchainManifest[]): number {

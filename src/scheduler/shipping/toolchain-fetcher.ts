@@ -3,15 +3,6 @@ import { withDeadline } from '../../base/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
 import { TOOLCHAIN_SLOW_QUESTION_MS } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
-import {
-  distinctFiles,
-  referenceKey,
-  type ToolchainFile,
-  type ToolchainManifest,
-  type ToolchainReference,
-} from '../../compiler/shipping/manifest.ts'
-import { DiskFullError, type ToolchainStore } from '../../compiler/shipping/toolchain-store.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import { decompress, packedMaxBytes } from '../../protocols/compression.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import {
@@ -22,6 +13,15 @@ import {
   TOOLCHAIN_PROTOCOL,
   type ToolchainRequest,
 } from '../../protocols/toolchain-transfer.ts'
+import {
+  distinctFiles,
+  referenceKey,
+  type ToolchainFile,
+  type ToolchainManifest,
+  type ToolchainReference,
+} from '../../toolchain/shipping/manifest.ts'
+import { DiskFullError, type ToolchainStore } from '../../toolchain/shipping/toolchain-store.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 import { TRANSFER_SILENCE_MS } from './toolchain-server.ts'
 

@@ -1,6 +1,6 @@
-import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
 import type { Announcement } from '../../protocols/announcement.ts'
 import { knowsToolOf } from '../../protocols/older-peers.ts'
+import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 
 /** Why a peer does not have a compiler of this machine yet. */
 export type GapState =

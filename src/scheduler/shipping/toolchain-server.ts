@@ -3,7 +3,6 @@ import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { Slots } from '../../base/slots.ts'
-import type { ToolchainFile } from '../../compiler/shipping/manifest.ts'
 import { compress } from '../../protocols/compression.ts'
 import type { Mesh, MeshSession } from '../../protocols/mesh.ts'
 import {
@@ -14,6 +13,7 @@ import {
   TOOLCHAIN_MESSAGE_MAX_BYTES,
   TOOLCHAIN_PROTOCOL,
 } from '../../protocols/toolchain-transfer.ts'
+import type { ToolchainFile } from '../../toolchain/shipping/manifest.ts'
 import type { OwnManifests } from './own-manifests.ts'
 
 export interface ToolchainServerComponents {

@@ -1,13 +1,13 @@
 import type { Clock } from '../../base/clock.ts'
+import { type Announcement, SHIPPED_DRIVER_MAX_BYTES, SHIPPED_TOOLCHAINS_MAX } from '../../protocols/announcement.ts'
+import { knowsToolOf } from '../../protocols/older-peers.ts'
 import {
   isToolchainPath,
   referenceKey,
   type ToolchainReference,
   type UsedToolchain,
-} from '../../compiler/shipping/manifest.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import { type Announcement, SHIPPED_DRIVER_MAX_BYTES, SHIPPED_TOOLCHAINS_MAX } from '../../protocols/announcement.ts'
-import { knowsToolOf } from '../../protocols/older-peers.ts'
+} from '../../toolchain/shipping/manifest.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 
 export interface ToolchainsInUseComponents {

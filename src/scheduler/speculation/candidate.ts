@@ -1,4 +1,4 @@
-import { inFolder } from '../../compiler/calls/file-name.ts'
+import { inFolder } from '../../base/file-name.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { Job } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'

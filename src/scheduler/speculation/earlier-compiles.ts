@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { baseName } from '../../compiler/calls/file-name.ts'
+import { baseName } from '../../base/file-name.ts'
 import type { ListedCompile, Steps } from './build-files/build-file.ts'
 import { compileIn } from './build-files/shell-commands.ts'
 import type { CommandLine } from './predicted-call.ts'

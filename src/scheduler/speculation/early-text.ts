@@ -1,5 +1,5 @@
+import type { TreeFile } from '../../action/input-tree.ts'
 import { sha256 } from '../../base/digest.ts'
-import type { TreeFile } from '../../compiler/trees/input-tree.ts'
 import type { EarlyText } from '../calls/call.ts'
 import { markedFiles } from '../privacy/named-paths.ts'
 import { type FileNames, fileFinder } from '../privacy/scanned-files.ts'

@@ -1,5 +1,5 @@
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { TreeFile } from '../../compiler/trees/input-tree.ts'
+import type { TreeFile } from '../../action/input-tree.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
 
 /** Absolute paths. */
 interface CompileFiles {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { baseName, withSuffix } from '../../compiler/calls/file-name.ts'
+import { baseName, withSuffix } from '../../base/file-name.ts'
 import { type ListedCompile, UNKNOWN } from './build-files/build-file.ts'
 
 /** A compiler's command line, with the two files that it is about. */

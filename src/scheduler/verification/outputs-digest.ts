@@ -1,5 +1,5 @@
 import type { CompileResult } from '../../cache/compile-result.ts'
-import { objectDigest } from '../../compiler/formats/object-formats.ts'
+import { objectDigest } from '../../toolchain/formats/object-formats.ts'
 import type { Comparison } from '../execution/action.ts'
 
 /** A digest of the outputs whose bytes are promised to be equal on every machine. */

@@ -1,9 +1,9 @@
+import { OwnFiles } from '../../action/own-files.ts'
+import type { CompilerRunner, RunRequest } from '../../action/runner.ts'
 import type { ByteBudget } from '../../base/byte-budget.ts'
 import type { Clock } from '../../base/clock.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
 import { toolOf } from '../../base/tool-names.ts'
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { CompilerRunner, RunRequest } from '../../compiler/runner.ts'
-import { OwnFiles } from '../../compiler/trees/own-files.ts'
 import {
   COMPILE_PROTOCOL,
   type CompileRequest,

@@ -1,7 +1,7 @@
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
-import { decisionIn } from '../../compiler/toolchain/driver-decision.ts'
+import { decisionIn } from '../../toolchain/driver-decision.ts'
 import type { WorkerRules } from './worker-rules.ts'
 import { refused } from './worker-tool.ts'
 

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import type { CompilerRunner } from '../../action/runner.ts'
 import { asBuffer } from '../../base/bytes.ts'
 import type { Clock } from '../../base/clock.ts'
 import {
@@ -9,10 +10,9 @@ import {
 } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
-import type { CompilerRunner } from '../../compiler/runner.ts'
-import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { Proof, Prove, UnfitReason } from '../../sandbox/sandbox-proof.ts'
+import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
 
 export interface WorkerHealthComponents {
   readonly clock: Clock

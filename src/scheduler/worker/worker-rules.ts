@@ -1,10 +1,10 @@
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { CompilerRunner, RunRequest, RunResult } from '../../compiler/runner.ts'
-import type { ToolchainManifest } from '../../compiler/shipping/manifest.ts'
-import type { AnyToolchain } from '../../compiler/toolchain/toolchain.ts'
-import type { InputTree, TreeFile } from '../../compiler/trees/input-tree.ts'
-import type { PlacedPart } from '../../compiler/trees/own-files.ts'
+import type { InputTree, TreeFile } from '../../action/input-tree.ts'
+import type { PlacedPart } from '../../action/own-files.ts'
+import type { CompilerRunner, RunRequest, RunResult } from '../../action/runner.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
 import type { CompileRequest, TreeInput, WorkerRefusal } from '../../protocols/compile.ts'
+import type { ToolchainManifest } from '../../toolchain/shipping/manifest.ts'
+import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 
 /** How a worker validates and runs the requests of one tool. It does not trust the client. */
 export interface WorkerRules {

@@ -1,5 +1,5 @@
+import type { RunResult } from '../../action/runner.ts'
 import { HybridgridError } from '../../base/errors.ts'
-import type { RunResult } from '../../compiler/runner.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import type { WorkerCacheJob } from './worker-cache.ts'

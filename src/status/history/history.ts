@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
+import { inFolder } from '../../base/file-name.ts'
 import {
   HISTORY_COMMAND_MAX_BYTES,
   HISTORY_COMMANDS_MAX,
@@ -15,7 +16,6 @@ import { repeat } from '../../base/repeat.ts'
 import type { Shape } from '../../base/shape.ts'
 import { nulSeparated, type Row, type Tables } from '../../base/tables.ts'
 import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
-import { inFolder } from '../../compiler/calls/file-name.ts'
 import type { AheadTotals } from '../../scheduler/ahead/made-results.ts'
 import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
 import { namedSources } from '../../tools/cc/calls/named-sources.ts'

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path'
+import { inFolder } from '../../base/file-name.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
-import { inFolder } from '../../compiler/calls/file-name.ts'
 import { namedSources } from '../../tools/cc/calls/named-sources.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { TARGET_VARIABLE } from '../../compiler/targets.ts'
-import { isScanDeps } from '../../compiler/toolchain/compiler-names.ts'
+import { isScanDeps } from '../../toolchain/compiler-names.ts'
+import { TARGET_VARIABLE } from '../../toolchain/targets.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { apparentReason } from './calls/parse-invocation.ts'
 import { LtoTool } from './lto/lto-tool.ts'

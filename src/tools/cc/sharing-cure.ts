@@ -1,6 +1,6 @@
 import { isBelow } from '../../base/is-below.ts'
 import type { SharingCure } from '../../cache/miss-reason.ts'
-import { hasDebugInfo, isMovableKind, type MovableQuestion, movableRoot } from '../../compiler/movable.ts'
+import { hasDebugInfo, isMovableKind, type MovableQuestion, movableRoot } from './keys/movable.ts'
 
 /**
  * The prefix map with which other directories can share a compile's result, given that they cannot now. Undefined if

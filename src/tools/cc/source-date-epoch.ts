@@ -1,5 +1,5 @@
-import { FAMILIES } from '../../compiler/families/families.ts'
-import { majorVersion, type Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import { majorVersion, type Toolchain } from '../../toolchain/toolchain.ts'
+import { FAMILIES } from './families/families.ts'
 
 const DAY_SECONDS = 86_400
 

@@ -1,18 +1,18 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { STORES } from '../../action/shown-paths.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import { STORES } from '../../compiler/shown-paths.ts'
-import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
-import { inScratchFolder } from '../../compiler/toolchain/scratch-folder.ts'
-import { findDriver, findInPath } from '../../compiler/toolchain/toolchain-driver.ts'
-import type { ToolchainRegistry } from '../../compiler/toolchain/toolchain-registry.ts'
 import { callOf } from '../../scheduler/calls/call.ts'
 import type { LauncherHello } from '../../scheduler/calls/launcher-connection.ts'
 import type { Tool } from '../../scheduler/planning/tool.ts'
+import { pathFolders } from '../../toolchain/program-folders.ts'
+import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
+import { findDriver, findInPath } from '../../toolchain/toolchain-driver.ts'
+import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 
 export interface WarmUpComponents {
   readonly clock: Clock

@@ -1,9 +1,9 @@
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
+import { isSettled } from '../../base/settled.ts'
 import { added, fields, list, text } from '../../base/shape.ts'
-import { isSettled } from '../../compiler/includes/settled.ts'
-import { type FileStat, isSameFile, type SyncFiles } from '../../compiler/includes/sync-files.ts'
+import { type FileStat, isSameFile, type SyncFiles } from '../../base/sync-files.ts'
 
 /** https://clang.llvm.org/docs/JSONCompilationDatabase.html */
 export interface DatabaseEntry {

@@ -1,5 +1,5 @@
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
-import type { ToolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
+import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import type { CcComponents } from '../cc/components.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { untouchedTidy } from './source-plan.ts'

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { inScratchFolder } from '../../compiler/toolchain/scratch-folder.ts'
-import type { ToolchainProcesses } from '../../compiler/toolchain/toolchain-process.ts'
+import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
+import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import { type MergeInit, mergeReports } from './merge-reports.ts'
 import { reportOf } from './tidy-report.ts'
 

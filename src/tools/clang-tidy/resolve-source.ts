@@ -1,9 +1,8 @@
 import { dirname } from 'node:path'
-import { inFolder } from '../../compiler/calls/file-name.ts'
-
-import type { LocalReason } from '../../compiler/calls/local-reason.ts'
-import type { Toolchain } from '../../compiler/toolchain/toolchain.ts'
+import type { LocalReason } from '../../action/local-reason.ts'
+import { inFolder } from '../../base/file-name.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
+import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { expandResponseFiles, recordingReader } from '../cc/calls/response-file.ts'
 import type { CcComponents } from '../cc/components.ts'
 import type { CompilationDatabase } from './compilation-database.ts'

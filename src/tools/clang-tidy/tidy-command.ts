@@ -1,4 +1,4 @@
-import type { LocalReason } from '../../compiler/calls/local-reason.ts'
+import type { LocalReason } from '../../action/local-reason.ts'
 
 /** A command line of clang-tidy that only reports findings. */
 export interface TidyCommand {

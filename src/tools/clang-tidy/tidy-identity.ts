@@ -1,16 +1,12 @@
 import { basename } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
-import { compilerLibraries, preferredLibraries } from '../../compiler/toolchain/compiler-libraries.ts'
-import type { ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
-import { hasText, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
-import type {
-  IdentifiedToolchain,
-  ToolchainComponents,
-  ToolchainKind,
-} from '../../compiler/toolchain/toolchain-kind.ts'
-import { askToIdentify, broken } from '../../compiler/toolchain/toolchain-question.ts'
+import { compilerLibraries, preferredLibraries } from '../../toolchain/compiler-libraries.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import { isBinary } from '../../toolchain/toolchain-driver.ts'
+import { hasText, stampFile } from '../../toolchain/toolchain-files.ts'
+import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
+import { askToIdentify, broken } from '../../toolchain/toolchain-question.ts'
 import { probesInC } from '../cc/toolchain/probes.ts'
 import { LLVM_LIBRARIES } from '../cc/toolchain/toolchain-parts.ts'
 

@@ -1,5 +1,5 @@
 import { basename, isAbsolute } from 'node:path'
-import { inFolder, isDevice, isFileName } from '../../compiler/calls/file-name.ts'
+import { inFolder, isDevice, isFileName } from '../../base/file-name.ts'
 import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
 import { type BufferedResult, replay } from '../../scheduler/calls/buffered-launcher.ts'
 import type { Call } from '../../scheduler/calls/call.ts'

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
+import { inFolder } from '../../base/file-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { namesIn } from '../../base/names-in.ts'
-import { inFolder } from '../../compiler/calls/file-name.ts'
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
 
 type Files = Pick<SyncFiles, 'read'>
 type Variables = ReadonlyMap<string, string>

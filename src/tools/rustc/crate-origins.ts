@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { inFolder } from '../../compiler/calls/file-name.ts'
+import { inFolder } from '../../base/file-name.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import { systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
 import { buildScriptFiles } from './build-script.ts'

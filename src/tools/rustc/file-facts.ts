@@ -1,7 +1,7 @@
 import { AgingMap } from '../../base/aging-map.ts'
-import { isLargeSettled, isSettled } from '../../compiler/includes/settled.ts'
-import type { FileStat } from '../../compiler/includes/sync-files.ts'
-import { isSameFile } from '../../compiler/includes/sync-files.ts'
+import { isLargeSettled, isSettled } from '../../base/settled.ts'
+import type { FileStat } from '../../base/sync-files.ts'
+import { isSameFile } from '../../base/sync-files.ts'
 import type { ToolComponents } from '../../scheduler/planning/tool.ts'
 
 /** The sources and outputs of a few large workspaces. */

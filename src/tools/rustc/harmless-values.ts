@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
-import type { SyncFiles } from '../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
 import { withAncestors } from '../../scheduler/privacy/marker.ts'
 import { textOf } from './build-script.ts'
 

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
-import { inFolder } from '../../compiler/calls/file-name.ts'
-import { pathFolders } from '../../compiler/toolchain/program-folders.ts'
-import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
+import { inFolder } from '../../base/file-name.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
+import { pathFolders } from '../../toolchain/program-folders.ts'
+import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import type { RustcCommand } from './rustc-command.ts'
 
 /**

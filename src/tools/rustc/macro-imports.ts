@@ -1,4 +1,4 @@
-import { elfSections } from '../../compiler/formats/elf.ts'
+import { elfSections } from '../../toolchain/formats/elf.ts'
 
 /**
  * The functions of the C library that only compute, or that the observer sees. `environ` and the clock are missing

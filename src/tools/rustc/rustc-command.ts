@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
+import type { LocalReason } from '../../action/local-reason.ts'
 import { parseCompilerName } from '../../base/compiler-name.ts'
 import { isNormalPath } from '../../base/normal-path.ts'
-import type { LocalReason } from '../../compiler/calls/local-reason.ts'
 
 /** A call in which cargo has one crate compiled. */
 export interface RustcCommand {

@@ -3,17 +3,13 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { allHomes } from '../../base/user-home.ts'
-import { compilerLibraries } from '../../compiler/toolchain/compiler-libraries.ts'
-import type { AnyToolchain, ToolchainId } from '../../compiler/toolchain/toolchain.ts'
-import { isBinary } from '../../compiler/toolchain/toolchain-driver.ts'
-import { absentPart, hasText, stampFile } from '../../compiler/toolchain/toolchain-files.ts'
-import type {
-  IdentifiedToolchain,
-  ToolchainComponents,
-  ToolchainKind,
-} from '../../compiler/toolchain/toolchain-kind.ts'
-import type { ToolchainProbe } from '../../compiler/toolchain/toolchain-probe.ts'
-import { askToIdentify, broken } from '../../compiler/toolchain/toolchain-question.ts'
+import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'
+import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
+import { isBinary } from '../../toolchain/toolchain-driver.ts'
+import { absentPart, hasText, stampFile } from '../../toolchain/toolchain-files.ts'
+import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
+import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
+import { askToIdentify, broken } from '../../toolchain/toolchain-question.ts'
 
 const PROBE: ToolchainProbe = {
   input: 'probe.rs',

@@ -1,4 +1,4 @@
-import { LOCAL_REASONS, type LocalReason } from '../../../src/compiler/calls/local-reason.ts'
+import { LOCAL_REASONS, type LocalReason } from '../../../src/action/local-reason.ts'
 
 /** One command line of the oracle. Whatever becomes of it, it must end as it does without us. */
 export interface OracleRow {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { fromNamelessForm, toNamelessForm } from '../../../src/cache/renamed-result.ts'
-import { randomNamesOf } from '../../../src/compiler/calls/random-names.ts'
-import { isDamaged } from '../../../src/compiler/expected-outputs.ts'
+import { isDamaged } from '../../../src/tools/cc/calls/expected-outputs.ts'
+import { randomNamesOf } from '../../../src/tools/cc/calls/random-names.ts'
 
 const namesIn = (folder: string) => randomNamesOf({ cwd: '/', args: [`/b/meson-private/${folder}/testfile.c`] })
 const [FIRST, SECOND] = [namesIn('tmpaaaaaaaa'), namesIn('tmpbbbbbbbb')]

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../src/base/digest.ts'
 import { peersTable } from '../../../src/cli/commands/peers.ts'
-import type { ToolchainId } from '../../../src/compiler/toolchain/toolchain.ts'
 import { workerList } from '../../../src/status/snapshot.ts'
+import type { ToolchainId } from '../../../src/toolchain/toolchain.ts'
 import { announcementOf } from '../scheduler/peers/announcements.ts'
 
 const gcc = (build: string) => ({ id: sha256(build) as ToolchainId, version: 'gcc 12.2.0', target: 'x86_64-linux-gnu' })

@@ -3,7 +3,6 @@ import { suite, test } from 'node:test'
 import { decode, encode } from 'cborg'
 import { sha256 } from '../../../src/base/digest.ts'
 import { COMPILE_HEADER_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES, TREE_ENTRIES_MAX } from '../../../src/base/limits.ts'
-import type { ToolchainId } from '../../../src/compiler/toolchain/toolchain.ts'
 import type { CompileReply, CompileRequest, TreeInput } from '../../../src/protocols/compile.ts'
 import {
   CompileCodecError,
@@ -15,6 +14,7 @@ import {
   encodeContentsHeader,
 } from '../../../src/protocols/compile-codec.ts'
 import { decodeNumbers, encodeNumbers } from '../../../src/protocols/tree-codec.ts'
+import type { ToolchainId } from '../../../src/toolchain/toolchain.ts'
 import { seededBytes } from '../launcher/seeded-bytes.ts'
 
 const COMMON = {

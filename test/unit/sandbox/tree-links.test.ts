@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { followLinks } from '../../../src/compiler/trees/tree-links.ts'
+import { followLinks } from '../../../src/action/tree-links.ts'
 
 const LINKS: ReadonlyMap<string, string> = new Map([
   ['/a', '/real/folder'],

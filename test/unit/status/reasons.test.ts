@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { LOCAL_REASONS } from '../../../src/action/local-reason.ts'
 import { whyText } from '../../../src/cli/commands/why.ts'
-import { LOCAL_REASONS } from '../../../src/compiler/calls/local-reason.ts'
 import {
   briefMiss,
   briefReason,

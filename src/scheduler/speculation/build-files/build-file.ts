@@ -3,7 +3,7 @@ import {
   BUILD_FILE_STEP_WORK_MAX,
   BUILD_FILE_WORK_MAX,
 } from '../../../base/speculation-limits.ts'
-import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../../base/sync-files.ts'
 
 /** A compile that a build file describes. Nothing depends on it being right, except how well idle slots are used. */
 export interface ListedCompile {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
+import { withSuffix } from '../../../base/file-name.ts'
 import { programName } from '../../../base/program-name.ts'
 import { BUILD_FILE_DEPTH_MAX } from '../../../base/speculation-limits.ts'
-import { withSuffix } from '../../../compiler/calls/file-name.ts'
 import { type BuildFileReader, grouped, type ListedCompile, type Steps, UNKNOWN } from './build-file.ts'
 import type { MakeScope } from './make-expansion.ts'
 import { wordsOf } from './make-patterns.ts'

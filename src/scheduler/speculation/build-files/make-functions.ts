@@ -1,6 +1,6 @@
 import { machine, type } from 'node:os'
 import { resolve } from 'node:path'
-import { baseName, slashed, withSuffix } from '../../../compiler/calls/file-name.ts'
+import { baseName, slashed, withSuffix } from '../../../base/file-name.ts'
 import { type BuildFileReader, UNKNOWN } from './build-file.ts'
 import { globbed, matchesGlob, namesIn, stemIn, substituted, wordsOf } from './make-patterns.ts'
 import { shellCommands } from './shell-commands.ts'

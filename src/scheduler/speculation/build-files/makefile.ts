@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
+import { slashed } from '../../../base/file-name.ts'
 import { BUILD_FILE_DEPTH_MAX } from '../../../base/speculation-limits.ts'
-import { slashed } from '../../../compiler/calls/file-name.ts'
 import { type BuildFileReader, type Steps, UNKNOWN } from './build-file.ts'
 import { MakeExpander, MakeScope, type MakeVariable, referenceEnd, splitArguments } from './make-expansion.ts'
 import { shellOutput } from './make-functions.ts'

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
+import { baseName, withSuffix } from '../../../base/file-name.ts'
 import { programName } from '../../../base/program-name.ts'
-import { baseName, withSuffix } from '../../../compiler/calls/file-name.ts'
-import { inputKind } from '../../../compiler/calls/source-language.ts'
+import { inputKind } from '../../../tools/cc/calls/source-language.ts'
 import { type ListedCompile, UNKNOWN } from './build-file.ts'
 
 /** A simple command of a shell script. */

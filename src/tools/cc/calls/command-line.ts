@@ -1,18 +1,18 @@
-import { baseName, isPrecompiledName, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type { ClassifiedOption, CompilerFamily, Language, ModuleUse } from '../../../compiler/calls/invocation.ts'
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
-import { type ModuleOptions, moduleEffects } from '../../../compiler/calls/module-options.ts'
-import { canCompile, inputKind, isAssembly } from '../../../compiler/calls/source-language.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { FRONTEND_OPTIONS } from '../../../compiler/option-allowlist/inner-names.ts'
-import { matchOption, type OptionMatch, type OptionRole, pathUseOf } from '../../../compiler/option-allowlist/option.ts'
+import type { LocalReason } from '../../../action/local-reason.ts'
+import { baseName, isPrecompiledName, withSuffix } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-allowlist/assembler.ts'
+import { FRONTEND_OPTIONS } from '../option-allowlist/inner-names.ts'
+import { matchOption, type OptionMatch, type OptionRole, pathUseOf } from '../option-allowlist/option.ts'
 import {
   type DependencyOptions,
   noDependencyOptions,
   noteDependencyArgs,
   noteDependencyOption,
 } from './dependency-options.ts'
+import type { ClassifiedOption, CompilerFamily, Language, ModuleUse } from './invocation.ts'
+import { type ModuleOptions, moduleEffects } from './module-options.ts'
+import { canCompile, inputKind, isAssembly } from './source-language.ts'
 
 /** A command line with its arguments classified. Where it will run is decided later. */
 export interface CommandLine {

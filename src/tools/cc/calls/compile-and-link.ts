@@ -1,14 +1,9 @@
 import { sha256 } from '../../../base/digest.ts'
-import { baseName, inFolder, isDevice, isFileName } from '../../../compiler/calls/file-name.ts'
-import type {
-  ClassifiedOption,
-  CompilerCall,
-  CompilerFamily,
-  SeparateCalls,
-} from '../../../compiler/calls/invocation.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import { baseName, inFolder, isDevice, isFileName } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
 import type { CommandLine } from './command-line.ts'
+import type { ClassifiedOption, CompilerCall, CompilerFamily, SeparateCalls } from './invocation.ts'
+import type { FileReader } from './local-files.ts'
 import { outputsCollide } from './named-files.ts'
 
 /** The options that clang ignores silently in a call that only links. It warns that others, such as `-Wa,`, are unused. */

@@ -1,4 +1,4 @@
-import { baseName, slashed } from '../../../compiler/calls/file-name.ts'
+import { baseName, slashed } from '../../../base/file-name.ts'
 import type { CommandLine } from './command-line.ts'
 
 /** File names that configure scripts give their tests: autoconf, CMake, meson, distutils, cgo. */

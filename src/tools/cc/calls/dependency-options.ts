@@ -1,6 +1,6 @@
-import { baseName, isDevice, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type { CompilerFamily, DependencyOutput } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import { baseName, isDevice, withSuffix } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
+import type { CompilerFamily, DependencyOutput } from './invocation.ts'
 
 /** The dependency file options of a call, collected while its arguments are parsed. */
 export interface DependencyOptions {

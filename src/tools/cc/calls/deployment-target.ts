@@ -1,7 +1,7 @@
-import { isAppleTarget, targetOf } from '../../../compiler/calls/call-target.ts'
-import type { CompilerCall } from '../../../compiler/calls/invocation.ts'
-import { recordsCommandLine } from '../../../compiler/calls/recorded-options.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import { FAMILIES } from '../families/families.ts'
+import { isAppleTarget, targetOf } from './call-target.ts'
+import type { CompilerCall } from './invocation.ts'
+import { recordsCommandLine } from './recorded-options.ts'
 
 const VARIABLE = 'MACOSX_DEPLOYMENT_TARGET'
 

@@ -1,4 +1,4 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { CompileInvocation } from './invocation.ts'
 
 /** For a call that both compiles and links: the arguments that link `object` in place of the source. */
 export function linkCommand({ args, source }: CompileInvocation, object: string): readonly string[] {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
-import { inFolder, isDevice } from '../../../compiler/calls/file-name.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
+import { inFolder, isDevice } from '../../../base/file-name.ts'
+import type { FileReader } from './local-files.ts'
 
 type Files = Pick<FileReader, 'identify'>
 

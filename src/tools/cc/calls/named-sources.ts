@@ -1,7 +1,7 @@
-import { isFileName } from '../../../compiler/calls/file-name.ts'
-import { inputKind } from '../../../compiler/calls/source-language.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { matchOption } from '../../../compiler/option-allowlist/option.ts'
+import { isFileName } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
+import { matchOption } from '../option-allowlist/option.ts'
+import { inputKind } from './source-language.ts'
 
 /** The sources on a command line whose compiler, options or language may be unknown. A good guess, for reports only. */
 export function namedSources(args: readonly string[]): readonly string[] {

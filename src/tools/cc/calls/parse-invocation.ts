@@ -1,33 +1,28 @@
 import { resolve } from 'node:path'
-import { compilesCxx, isAppleTarget, targetOf } from '../../../compiler/calls/call-target.ts'
-import { baseName, inFolder, isDevice, isFileName, STDOUT_NAME, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type {
-  CompileInvocation,
-  CompilerCall,
-  Invocation,
-  LocalInvocation,
-} from '../../../compiler/calls/invocation.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
-import { exportedInterface } from '../../../compiler/calls/module-map.ts'
-import { hasReproducibleInterfaces } from '../../../compiler/calls/module-options.ts'
-import { isPreprocessed } from '../../../compiler/calls/source-language.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { isGuarded, NOTHING_MORE } from '../../../compiler/shown-paths.ts'
+import type { LocalReason } from '../../../action/local-reason.ts'
+import { isGuarded, NOTHING_MORE } from '../../../action/shown-paths.ts'
+import { baseName, inFolder, isDevice, isFileName, STDOUT_NAME, withSuffix } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
+import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
 import { type CommandLine, parseCommandLine } from './command-line.ts'
 import { mayHaveLinkerScript, warnsInLink } from './compile-and-link.ts'
 import { isConfigureTest, isStdinTest } from './configure-test.ts'
 import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
 import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
+import type { CompileInvocation, CompilerCall, Invocation, LocalInvocation } from './invocation.ts'
 import { linesOfSources } from './lines-of-sources.ts'
+import type { FileReader } from './local-files.ts'
+import { exportedInterface } from './module-map.ts'
+import { hasReproducibleInterfaces } from './module-options.ts'
 import { isSpecialFile, outputsCollide } from './named-files.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, refusedVariable } from './refused-environment.ts'
 import { expandResponseFiles } from './response-file.ts'
 import { separateCalls } from './separate-compiles.ts'
+import { isPreprocessed } from './source-language.ts'
 import { treeNeed } from './tree-needs.ts'
 
-export type { FileReader } from '../../../compiler/calls/local-files.ts'
+export type { FileReader } from './local-files.ts'
 
 /**
  * Classifies a compiler call as a distributable compile or as a local call with a reason. File access is minimal: it

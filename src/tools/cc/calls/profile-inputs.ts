@@ -1,6 +1,6 @@
-import { baseName, inFolder, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type { ClassifiedOption, CompileInvocation } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import { baseName, inFolder, withSuffix } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
+import type { ClassifiedOption, CompileInvocation } from './invocation.ts'
 
 export interface ProfileContext extends Pick<CompileInvocation, 'family' | 'mode' | 'source' | 'output'> {
   readonly cwd: string

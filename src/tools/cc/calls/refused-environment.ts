@@ -1,11 +1,11 @@
 import { delimiter } from 'node:path'
 import { hasDotParts } from '../../../base/dot-parts.ts'
-import { oversizedVariable } from '../../../compiler/calls/environment.ts'
-import { baseName, inFolder } from '../../../compiler/calls/file-name.ts'
-import type { CompilerCall } from '../../../compiler/calls/invocation.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import { baseName, inFolder } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
 import { choosesXcode } from '../toolchain/xcode-choice.ts'
+import { oversizedVariable } from './environment.ts'
+import type { CompilerCall } from './invocation.ts'
+import type { FileReader } from './local-files.ts'
 
 /**
  * Variables that make a compiler write other files, run other programs or take other options. Those that only add

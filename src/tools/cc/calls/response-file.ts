@@ -1,12 +1,12 @@
+import type { LocalReason } from '../../../action/local-reason.ts'
+import { inFolder } from '../../../base/file-name.ts'
 import {
   ARGUMENTS_MAX,
   COMPILE_ARGUMENTS_MAX_BYTES,
   RESPONSE_FILE_MAX_BYTES,
   RESPONSE_FILE_MAX_DEPTH,
 } from '../../../base/limits.ts'
-import { inFolder } from '../../../compiler/calls/file-name.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
+import type { FileReader } from './local-files.ts'
 
 /**
  * Replaces every `@file` with its contents, as gcc and clang do. Returns a reason instead if a file is unreadable, is

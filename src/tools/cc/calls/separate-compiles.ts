@@ -1,9 +1,9 @@
-import { baseName, inFolder, isDevice, isFileName, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type { CompilerCall, Invocation, SeparateCalls } from '../../../compiler/calls/invocation.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
+import { baseName, inFolder, isDevice, isFileName, withSuffix } from '../../../base/file-name.ts'
 import type { CommandLine } from './command-line.ts'
 import { compilesAndLink, needsOneCall } from './compile-and-link.ts'
+import type { CompilerCall, Invocation, SeparateCalls } from './invocation.ts'
 import { linesOfSources } from './lines-of-sources.ts'
+import type { FileReader } from './local-files.ts'
 
 /**
  * Splits a call that compiles several sources, or that also links, into calls with one source each, if these do the

@@ -1,12 +1,12 @@
-import { compilesCxx } from '../../../compiler/calls/call-target.ts'
-import { inFolder } from '../../../compiler/calls/file-name.ts'
-import type { CompilerCall, DependencyOutput, Language } from '../../../compiler/calls/invocation.ts'
-import type { FileReader } from '../../../compiler/calls/local-files.ts'
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
-import { isPreprocessed } from '../../../compiler/calls/source-language.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { LocalReason } from '../../../action/local-reason.ts'
+import { inFolder } from '../../../base/file-name.ts'
+import { FAMILIES } from '../families/families.ts'
 import { sanitizerLists } from '../includes/sanitizer-lists.ts'
+import { compilesCxx } from './call-target.ts'
 import type { CommandLine } from './command-line.ts'
+import type { CompilerCall, DependencyOutput, Language } from './invocation.ts'
+import type { FileReader } from './local-files.ts'
+import { isPreprocessed } from './source-language.ts'
 
 /** Why a compile needs an input tree and cannot use preprocessed mode, if it does. */
 export function treeNeed(

@@ -1,8 +1,8 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
-import { isModuleInterface } from '../../../compiler/calls/module-map.ts'
-import { isClangInterface } from '../../../compiler/calls/module-options.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { Overwriting } from '../../../compiler/families/family.ts'
+import { FAMILIES } from '../families/families.ts'
+import type { Overwriting } from '../families/family.ts'
+import type { CompileInvocation } from './invocation.ts'
+import { isModuleInterface } from './module-map.ts'
+import { isClangInterface } from './module-options.ts'
 
 /** When the compiler writes into an existing file at `path`, instead of replacing it with a new one. */
 export function whenWrittenInto({ family, mode, output, dependency }: WrittenBy, path: string): Overwriting {

@@ -1,4 +1,4 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
 import type { DriverDefaults } from './driver-defaults.ts'
 import { compileOptions, selectsTarget } from './options.ts'
 

@@ -1,7 +1,7 @@
-import { STORES } from '../../../compiler/shown-paths.ts'
-import { pathFolders } from '../../../compiler/toolchain/program-folders.ts'
-import { findBehindWrappers, findInPath } from '../../../compiler/toolchain/toolchain-driver.ts'
-import type { ToolchainRegistry } from '../../../compiler/toolchain/toolchain-registry.ts'
+import { STORES } from '../../../action/shown-paths.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { findBehindWrappers, findInPath } from '../../../toolchain/toolchain-driver.ts'
+import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 import type { CompatibleClient, CompilerUse } from './qualified-compilers.ts'
 
 const NAMES = [

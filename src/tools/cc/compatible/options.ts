@@ -1,5 +1,5 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** What a compile requires of a compatible compiler. */
 export interface CompileNeeds {

@@ -1,5 +1,5 @@
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompileNeeds } from './options.ts'
 
 /** The client's compiler, as a build uses it. */

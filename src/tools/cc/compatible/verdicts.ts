@@ -2,8 +2,8 @@ import { encode } from 'cborg'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
 import { count, fields, list, nullable, number, type Shaped, text, word } from '../../../base/shape.ts'
-import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
 import { decodeAs } from '../../../protocols/notices.ts'
+import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 
 /** Raise it when the file or the probes change: every compiler is then probed again. */
 const FORMAT = FORMAT_VERSIONS['compatible.cbor']

@@ -1,4 +1,4 @@
-import { symbolNames } from '../../../compiler/formats/object-formats.ts'
+import { symbolNames } from '../../../toolchain/formats/object-formats.ts'
 
 /**
  * What a compatible compiler's diagnostics mean for its object. Most `warnings` only arise because macros were expanded or the

@@ -1,4 +1,4 @@
-import { plainDiagnostics } from '../../../compiler/diagnostics/plain-diagnostics.ts'
+import { plainDiagnostics } from '../../../action/plain-diagnostics.ts'
 
 /**
  * The minimum terminal width at which gcc prints source lines as it does without a terminal. On a narrower one, gcc

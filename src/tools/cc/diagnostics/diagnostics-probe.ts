@@ -1,7 +1,7 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
-import { majorVersion, type Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 import { FIRST_WITH_LINKS, manualIn } from './gcc-links.ts'
 import { localeByName, type MessageLocale } from './message-locale.ts'
 import { COLOURS_QUERY, expectedColours, TERMINAL_VARIABLES, usesColours } from './terminal-colours.ts'

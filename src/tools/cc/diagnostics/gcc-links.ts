@@ -1,4 +1,4 @@
-import { majorVersion, type Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 
 /** Whether gcc prints option names as hyperlinks on this terminal. Mirrors gcc's own detection. */
 export function showsLinks({ version }: Pick<Toolchain, 'version'>, env: ReadonlyMap<string, string>): boolean {

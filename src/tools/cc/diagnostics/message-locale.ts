@@ -1,4 +1,4 @@
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 
 /** The language of gcc's messages: English with UTF-8 quotes, English with ASCII quotes, or anything else. */
 export type MessageLocale = 'utf8' | 'ascii' | 'other'

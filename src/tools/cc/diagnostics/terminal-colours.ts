@@ -1,4 +1,4 @@
-import { majorVersion, type Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 
 /**
  * Whether clang is expected to use colours at a terminal. Since version 19 it goes by the terminal's name (LLVM's

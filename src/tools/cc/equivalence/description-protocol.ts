@@ -3,8 +3,8 @@ import { isSha256 } from '../../../base/digest.ts'
 import { HybridgridError } from '../../../base/errors.ts'
 import { TOOLCHAIN_DESCRIPTION_MAX_BYTES } from '../../../base/limits.ts'
 import { added, type Shape, text } from '../../../base/shape.ts'
-import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
 import { type CodecFailure, frameReader } from '../../../protocols/cbor-fields.ts'
+import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { ToolchainDescription } from './equivalence.ts'
 
 /** Spec: docs/protocols/compiler.md. One request and one reply per session. */

@@ -1,8 +1,8 @@
 import { sha256 } from '../../../base/digest.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
-import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
-import type { Toolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
+import { programFolders } from '../../../toolchain/program-folders.ts'
+import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
+import { FAMILIES } from '../families/families.ts'
 import { compileProbe } from '../toolchain/probes.ts'
 import { type BehaviourComponents, behaviourOf } from './behaviour.ts'
 

@@ -4,8 +4,8 @@ import { withDeadline } from '../../../base/deadline.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { TOOLCHAIN_DESCRIPTION_MAX_BYTES, TOOLCHAIN_DESCRIPTION_MS, TOOLCHAINS_MAX } from '../../../base/limits.ts'
 import type { Logger } from '../../../base/log.ts'
-import type { Toolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
 import type { Mesh, MeshSession, PeerId } from '../../../protocols/mesh.ts'
+import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
 import { type BehaviourComponents, behaviourOf } from './behaviour.ts'
 import {
   COMPILER_PROTOCOL,

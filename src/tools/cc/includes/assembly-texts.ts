@@ -1,9 +1,9 @@
-import { inertRanges } from '../../../compiler/includes/inert-text.ts'
-import { scanAssembly } from '../../../compiler/includes/scan-assembly.ts'
-import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
-import { readingsOf } from '../../../compiler/includes/source-text.ts'
-import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
 import { mayComposeInclusion } from './composed-directives.ts'
+import { inertRanges } from './inert-text.ts'
+import { scanAssembly } from './scan-assembly.ts'
+import { ScanFindings } from './scan-findings.ts'
+import { readingsOf } from './source-text.ts'
+import { TextScanner } from './text-scanner.ts'
 
 /** Whether assembly may read a file that it does not name. Few scanned files reach an assembler, so scans leave this out. */
 export function mayHideInclusion(bytes: Uint8Array): boolean {

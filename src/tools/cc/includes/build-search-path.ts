@@ -1,7 +1,7 @@
-import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { CPATH_MARK, type DefaultSearchPath } from '../../../compiler/includes/default-search-path.ts'
-import { absolutePath } from '../../../compiler/includes/header-name.ts'
+import type { CompilerFamily } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
+import { CPATH_MARK, type DefaultSearchPath } from './default-search-path.ts'
+import { absolutePath } from './header-name.ts'
 import type { IncludeOptions } from './include-options.ts'
 import type { SearchFolder, SearchPath } from './search-path.ts'
 

@@ -1,12 +1,12 @@
-import { purposeAt } from '../../../compiler/includes/directive-line.ts'
-import type { ClockMacro } from '../../../compiler/includes/directive-scan.ts'
-import { ownString } from '../../../compiler/includes/header-name.ts'
-import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
-import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
-import { isWord } from '../../../compiler/includes/source-text.ts'
-import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
-import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
+import { purposeAt } from './directive-line.ts'
+import type { ClockMacro } from './directive-scan.ts'
 import { FileFacts } from './file-facts.ts'
+import { ownString } from './header-name.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
+import { ScanFindings } from './scan-findings.ts'
+import { isWord } from './source-text.ts'
+import { TextScanner } from './text-scanner.ts'
+import { readingsWithoutComments } from './without-comments.ts'
 
 /** How one file refers to a macro. */
 interface Mentions {

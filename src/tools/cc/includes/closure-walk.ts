@@ -1,12 +1,12 @@
 import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { ClockMacro, ComputedRequest, IncludeRequest } from '../../../compiler/includes/directive-scan.ts'
-import { absolutePath } from '../../../compiler/includes/header-name.ts'
-import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'
+import type { ClockMacro, ComputedRequest, IncludeRequest } from './directive-scan.ts'
 import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
+import { absolutePath } from './header-name.ts'
 import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
 import type { IncludeGraph, IncludeNode, Resolution } from './include-graph.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
 const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }

@@ -1,11 +1,10 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { INCLUDE_DEFINITIONS_MAX } from '../../../base/limits.ts'
-import type { ComputedRequest, IncludeRequest, SearchStart } from '../../../compiler/includes/directive-scan.ts'
-import { decodeName } from '../../../compiler/includes/header-name.ts'
-import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
-import type { HeaderName } from '../../../compiler/includes/text-scanner.ts'
+import type { ComputedRequest, IncludeRequest, SearchStart } from './directive-scan.ts'
 import { FileFacts } from './file-facts.ts'
+import { decodeName } from './header-name.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
 import {
   type Definition,
   type Definitions,
@@ -15,6 +14,7 @@ import {
   scanDefinitions,
 } from './scan-definitions.ts'
 import { probeCalls } from './scan-probe-calls.ts'
+import type { HeaderName } from './text-scanner.ts'
 
 /** `from` is the directory to search first, if the macro is called in a different file than the one defining it. */
 interface FoundRequest extends IncludeRequest {

@@ -1,6 +1,6 @@
 import { AgingMap } from '../../../base/aging-map.ts'
-import type { DirectiveScan } from '../../../compiler/includes/directive-scan.ts'
-import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { DirectiveScan } from './directive-scan.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
 
 /** Macros that files are searched for. A project has a few. */
 const MACROS_MAX = 256

@@ -1,7 +1,7 @@
-import type { CompilerFamily, Language } from '../../../compiler/calls/invocation.ts'
-import type { OpaqueReason } from '../../../compiler/includes/directive-scan.ts'
-import type { FileEntry } from '../../../compiler/includes/known-files.ts'
-import type { PrecompiledSources } from '../../../compiler/includes/precompiled-sources.ts'
+import type { CompilerFamily, Language } from '../calls/invocation.ts'
+import type { OpaqueReason } from './directive-scan.ts'
+import type { FileEntry } from './known-files.ts'
+import type { PrecompiledSources } from './precompiled-sources.ts'
 import type { SearchPath } from './search-path.ts'
 
 /** The translation unit whose include closure is wanted. */

@@ -1,12 +1,12 @@
 import { PairMap } from '../../../base/pair-map.ts'
-import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { DirectiveScan, IncludeRequest } from '../../../compiler/includes/directive-scan.ts'
-import { joinedPath } from '../../../compiler/includes/header-name.ts'
-import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
-import { isStandardHeader, isSystemHeader } from '../../../compiler/includes/system-headers.ts'
+import type { CompilerFamily } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
 import { candidatesFor, type Includer, includerKey } from './candidates.ts'
+import type { DirectiveScan, IncludeRequest } from './directive-scan.ts'
+import { joinedPath } from './header-name.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
 import type { SearchPath } from './search-path.ts'
+import { isStandardHeader, isSystemHeader } from './system-headers.ts'
 
 /** A file together with the search directory it was found in, which determines what `#include_next` means in it. */
 export interface IncludeNode {

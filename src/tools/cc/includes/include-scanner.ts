@@ -5,7 +5,6 @@ import {
   INCLUDE_GRAPHS_MAX,
   INCLUDE_PATHS_MAX,
 } from '../../../base/limits.ts'
-import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
 import { mayHideInclusion } from './assembly-texts.ts'
 import { ClockMacros } from './clock-macros.ts'
 import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
@@ -13,6 +12,7 @@ import { ComputedIncludes } from './computed-includes.ts'
 import { FileFacts } from './file-facts.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
+import type { KnownFiles } from './known-files.ts'
 
 /** Computes include closures, caching one include graph per search path. */
 export class IncludeScanner {

@@ -1,10 +1,10 @@
 import type { Clock } from '../../../base/clock.ts'
 import { PRECOMPILED_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
-import type { Language } from '../../../compiler/calls/invocation.ts'
-import { absolutePath } from '../../../compiler/includes/header-name.ts'
-import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
-import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { Language } from '../calls/invocation.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
+import { absolutePath } from './header-name.ts'
+import type { KnownFiles } from './known-files.ts'
 
 export interface PrecompiledInputsComponents {
   readonly clock: Pick<Clock, 'now'>

@@ -1,4 +1,4 @@
-import type { ClassifiedOption } from '../../../compiler/calls/invocation.ts'
+import type { ClassifiedOption } from '../calls/invocation.ts'
 
 /**
  * Returns the default ignore lists that clang looks for in its resource directory, for the sanitizers that these

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib'
-import { visitDirectives } from '../../../compiler/includes/directive-lines.ts'
-import { ownString } from '../../../compiler/includes/header-name.ts'
-import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
-import { readingsOf } from '../../../compiler/includes/source-text.ts'
-import { TextScanner } from '../../../compiler/includes/text-scanner.ts'
-import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
+import { visitDirectives } from './directive-lines.ts'
+import { ownString } from './header-name.ts'
+import { ScanFindings } from './scan-findings.ts'
+import { readingsOf } from './source-text.ts'
+import { TextScanner } from './text-scanner.ts'
+import { readingsWithoutComments } from './without-comments.ts'
 
 /** A `#define`, classified for resolving `#include NAME`. Names have one character per byte. */
 export type Definition =

@@ -1,9 +1,9 @@
-import { ownString } from '../../../compiler/includes/header-name.ts'
-import { ScanFindings } from '../../../compiler/includes/scan-findings.ts'
-import { ONLY_NAMED } from '../../../compiler/includes/scan-probe.ts'
-import { isWord, readingsOf } from '../../../compiler/includes/source-text.ts'
-import { type HeaderName, TextScanner } from '../../../compiler/includes/text-scanner.ts'
-import { readingsWithoutComments } from '../../../compiler/includes/without-comments.ts'
+import { ownString } from './header-name.ts'
+import { ScanFindings } from './scan-findings.ts'
+import { ONLY_NAMED } from './scan-probe.ts'
+import { isWord, readingsOf } from './source-text.ts'
+import { type HeaderName, TextScanner } from './text-scanner.ts'
+import { readingsWithoutComments } from './without-comments.ts'
 
 /**
  * Returns the headers passed in `bytes` to `macro`, which is defined as `macro(x) __has_include(x)`. Returns undefined

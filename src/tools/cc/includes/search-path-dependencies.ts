@@ -1,7 +1,7 @@
-import type { DefaultSearchPath } from '../../../compiler/includes/default-search-path.ts'
-import type { Folder } from '../../../compiler/includes/folder-cache.ts'
-import { absolutePath, folderOf } from '../../../compiler/includes/header-name.ts'
-import type { FileEntry, KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { DefaultSearchPath } from './default-search-path.ts'
+import type { Folder } from './folder-cache.ts'
+import { absolutePath, folderOf } from './header-name.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
 
 type Files = Pick<KnownFiles, 'folder' | 'refreshFolder' | 'lookup'>
 

@@ -1,8 +1,8 @@
-import type { TargetDecision } from '../../../compiler/includes/default-search-path.ts'
-import { absolutePath, folderOf } from '../../../compiler/includes/header-name.ts'
-import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
-import { driverCommands } from '../../../compiler/toolchain/driver-commands.ts'
-import { decisionIn, mayCallLibgccAtomics } from '../../../compiler/toolchain/driver-decision.ts'
+import type { SyncFiles } from '../../../base/sync-files.ts'
+import { driverCommands } from '../../../toolchain/driver-commands.ts'
+import { decisionIn, mayCallLibgccAtomics } from '../../../toolchain/driver-decision.ts'
+import type { TargetDecision } from './default-search-path.ts'
+import { absolutePath, folderOf } from './header-name.ts'
 
 export interface TargetDecisionComponents {
   readonly disk: Pick<SyncFiles, 'stat' | 'list'>

@@ -1,4 +1,4 @@
-import { type ElfSection, elfSections } from '../../../compiler/formats/elf.ts'
+import { type ElfSection, elfSections } from '../../../toolchain/formats/elf.ts'
 import { mayReadFiles } from '../lto/lto-object.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
 import { isBitcode } from './link-part.ts'

@@ -1,7 +1,7 @@
 import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
-import { isArchive, readArchive } from '../../../compiler/formats/archive.ts'
-import { isElf } from '../../../compiler/formats/elf.ts'
+import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
+import { isElf } from '../../../toolchain/formats/elf.ts'
 import { readLinkerScript, type ScriptInput, scriptWords } from './linker-script.ts'
 import { readSharedObject, type SharedObject } from './shared-object.ts'
 

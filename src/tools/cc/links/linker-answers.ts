@@ -1,21 +1,15 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/digest.ts'
+import { baseName } from '../../../base/file-name.ts'
 import { LINKER_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
-import { baseName } from '../../../compiler/calls/file-name.ts'
-import {
-  hasRandomName,
-  type RandomNames,
-  randomNamesOf,
-  withNames,
-  withPlaceholders,
-} from '../../../compiler/calls/random-names.ts'
-import { joinedPath, tidyPath } from '../../../compiler/includes/header-name.ts'
-import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
-import { loadedLibraries } from '../../../compiler/toolchain/loaded-libraries.ts'
-import { driverFolders, pathFolders } from '../../../compiler/toolchain/program-folders.ts'
-import { findInPath } from '../../../compiler/toolchain/toolchain-driver.ts'
-import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import { loadedLibraries } from '../../../toolchain/loaded-libraries.ts'
+import { driverFolders, pathFolders } from '../../../toolchain/program-folders.ts'
+import { findInPath } from '../../../toolchain/toolchain-driver.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { hasRandomName, type RandomNames, randomNamesOf, withNames, withPlaceholders } from '../calls/random-names.ts'
+import { joinedPath, tidyPath } from '../includes/header-name.ts'
+import type { KnownFiles } from '../includes/known-files.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { type LinkerCall, parseLinkerCall } from './linker-call.ts'

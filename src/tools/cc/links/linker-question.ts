@@ -1,4 +1,4 @@
-import type { ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 import { LINKER_VARIABLE } from '../calls/refused-environment.ts'
 import type { LinkerInput } from './linker-call.ts'
 

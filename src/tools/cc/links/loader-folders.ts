@@ -1,5 +1,5 @@
-import { absolutePath, folderOf, joinedPath } from '../../../compiler/includes/header-name.ts'
-import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../../base/sync-files.ts'
+import { absolutePath, folderOf, joinedPath } from '../includes/header-name.ts'
 
 /** bfd reads the first of these that exists; the first is below its usual installation prefix. */
 const CONFIGURATIONS = ['/usr/etc/ld.so.conf', '/etc/ld.so.conf']

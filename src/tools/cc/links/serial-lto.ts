@@ -1,5 +1,5 @@
-import type { CompilerCall } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
+import type { CompilerCall } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** Whether a link asks for full LTO, which runs on one core, from a compiler that also has ThinLTO. */
 export function hasSerialLto(family: CompilerCall['family'], args: readonly string[]): boolean {

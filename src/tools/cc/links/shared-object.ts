@@ -1,5 +1,5 @@
 import { asBuffer, unlessMalformed } from '../../../base/bytes.ts'
-import { ElfReader, isElf } from '../../../compiler/formats/elf.ts'
+import { ElfReader, isElf } from '../../../toolchain/formats/elf.ts'
 
 /** The name and dependencies of a shared object. */
 export interface SharedObject {

@@ -1,18 +1,18 @@
 import { readFile, writeFile } from 'node:fs/promises'
+import { PLAIN_FORMAT } from '../../../action/diagnostic-format.ts'
+import type { TreeFile } from '../../../action/input-tree.ts'
+import type { LocalReason } from '../../../action/local-reason.ts'
 import { sha256 } from '../../../base/digest.ts'
+import { inFolder } from '../../../base/file-name.ts'
 import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
-import { inFolder } from '../../../compiler/calls/file-name.ts'
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
-import { PLAIN_FORMAT } from '../../../compiler/diagnostics/format.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
-import type { TreeFile } from '../../../compiler/trees/input-tree.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import { printed } from '../../../scheduler/remote/remote-result.ts'
 import type { TreeShipment } from '../../../scheduler/remote/shipment.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import {
   type BackendOptions,
   backendArgs,

@@ -3,10 +3,10 @@ import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { TOOLCHAIN_PATHS_MAX, TOOLCHAIN_SLOW_QUESTION_MS } from '../../../base/limits.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
-import { isBinary } from '../../../compiler/toolchain/toolchain-driver.ts'
-import { FileDigests, stampFile } from '../../../compiler/toolchain/toolchain-files.ts'
-import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { isBinary } from '../../../toolchain/toolchain-driver.ts'
+import { FileDigests, stampFile } from '../../../toolchain/toolchain-files.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 
 export interface LtoCompilersComponents {
   readonly clock: Pick<Clock, 'wallTime'>

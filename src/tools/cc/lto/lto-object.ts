@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { inflateSync, zstdDecompressSync } from 'node:zlib'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
-import { type ElfSection, elfSections } from '../../../compiler/formats/elf.ts'
+import { type ElfSection, elfSections } from '../../../toolchain/formats/elf.ts'
 
 /** What matters about gcc's bytecode in an object or a partition. */
 export interface LtoObject {

@@ -1,9 +1,9 @@
 import type { Slot } from '../../../base/slots.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
 import type { Call, LauncherCall } from '../../../scheduler/calls/call.ts'
 import type { PreparedRun } from '../../../scheduler/execution/action.ts'
 import type { Dispatcher } from '../../../scheduler/placing/dispatcher.ts'
 import type { RunPart } from '../../../scheduler/planning/tool.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
 import type { LtoCompilers } from './lto-compilers.ts'
 

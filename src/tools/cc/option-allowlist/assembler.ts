@@ -1,5 +1,5 @@
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
-import { matchOption, type OptionRow, optionTable, pathUseOf } from '../../../compiler/option-allowlist/option.ts'
+import type { LocalReason } from '../../../action/local-reason.ts'
+import { matchOption, type OptionRow, optionTable, pathUseOf } from './option.ts'
 
 /** Options passed with `-Wa,`. A remote assembler may read only its own input. */
 const ASSEMBLER_ROWS: readonly OptionRow[] = [

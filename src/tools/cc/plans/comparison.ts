@@ -1,7 +1,7 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
-import { isReproducible, mayBeRedirected, redirected } from '../../../compiler/calls/reproducibility.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
 import type { Comparison } from '../../../scheduler/execution/action.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import { isReproducible, mayBeRedirected, redirected } from '../calls/reproducibility.ts'
 import type { PackedTree } from './tree-packer.ts'
 
 /**

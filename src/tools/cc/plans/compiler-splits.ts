@@ -1,11 +1,11 @@
 import { LAUNCHER_FILES_MAX } from '../../../base/limits.ts'
-import type { SeparateCalls } from '../../../compiler/calls/invocation.ts'
 import { BufferedLauncher, type BufferedResult, replay } from '../../../scheduler/calls/buffered-launcher.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { LauncherConnection } from '../../../scheduler/calls/launcher-connection.ts'
 import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
 import { runParts, splitInto } from '../../../scheduler/planning/parts.ts'
 import type { Split } from '../../../scheduler/planning/tool.ts'
+import type { SeparateCalls } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 
 /** Enough to keep some peers busy. */

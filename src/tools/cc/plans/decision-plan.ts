@@ -1,7 +1,7 @@
-import { FAMILIES } from '../../../compiler/families/families.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { RemotePlan } from '../../../scheduler/execution/action.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import type { Decision } from '../toolchain/driver-decisions.ts'
 import type { PackedTree, TreeJob } from './tree-packer.ts'
 

@@ -1,9 +1,8 @@
-import { type DiagnosticsFormat, WITH_LINKS, withoutRecordedOptions } from '../../../compiler/diagnostics/format.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { type DiagnosticsFormat, WITH_LINKS, withoutRecordedOptions } from '../../../action/diagnostic-format.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
 import { columnsNeeded } from '../diagnostics/caret-room.ts'
 import { diagnosticsFormatFor } from '../diagnostics/choose-format.ts'
@@ -11,6 +10,7 @@ import type { Ask } from '../diagnostics/diagnostics-probe.ts'
 import { DECIDES_LINKS, showsLinks, withLinks } from '../diagnostics/gcc-links.ts'
 import { isEnglishLocale, localeByName } from '../diagnostics/message-locale.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** Determines the diagnostics format that a call's terminal and locale require. */
 export function readerOf(

@@ -1,12 +1,12 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isDevice } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
-import { isDevice } from '../../../compiler/calls/file-name.ts'
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import { watchOutputs } from '../../../scheduler/execution/pending-outputs.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 
 type Files = ReadonlyMap<string, Uint8Array>

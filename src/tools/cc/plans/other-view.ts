@@ -1,7 +1,7 @@
 import { type PathState, seenFolder, seenNothing } from '../../../base/path-states.ts'
-import type { Invocation } from '../../../compiler/calls/invocation.ts'
-import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
+import type { SyncFiles } from '../../../base/sync-files.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
+import type { Invocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 import type { PackedTree } from './tree-packer.ts'
 

@@ -1,4 +1,4 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
 
 /**
  * Whether gcc might print `-Wmisleading-indentation` for this preprocessed source if it compiled the original. It switches

@@ -1,5 +1,5 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
-import { LANGUAGES } from '../../../compiler/calls/source-language.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import { LANGUAGES } from '../calls/source-language.ts'
 
 /**
  * Whether preprocessing might hide clang's warnings about incomplete nullability annotations. clang checks each

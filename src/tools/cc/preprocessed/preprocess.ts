@@ -1,8 +1,8 @@
-import type { CompileInvocation, OptionTrait } from '../../../compiler/calls/invocation.ts'
-import type { LocalReason } from '../../../compiler/calls/local-reason.ts'
-import { isPreprocessed } from '../../../compiler/calls/source-language.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { majorVersion } from '../../../compiler/toolchain/toolchain.ts'
+import type { LocalReason } from '../../../action/local-reason.ts'
+import { majorVersion } from '../../../toolchain/toolchain.ts'
+import type { CompileInvocation, OptionTrait } from '../calls/invocation.ts'
+import { isPreprocessed } from '../calls/source-language.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** Before this version, `gcc -fdirectives-only` mistakes lines in raw strings for directives; see `shippableText`. */
 export const GCC_MINDS_RAW_STRINGS = 11

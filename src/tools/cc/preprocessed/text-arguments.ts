@@ -1,12 +1,12 @@
+import { baseName, isFileName, withSuffix } from '../../../base/file-name.ts'
 import { ARGUMENTS_MAX } from '../../../base/limits.ts'
-import { baseName, isFileName, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type { CompileInvocation, CompilerFamily, OptionStage } from '../../../compiler/calls/invocation.ts'
-import { canCompile, isAssembly, isLanguage, isPreprocessed } from '../../../compiler/calls/source-language.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { matchOption, type OptionMatch } from '../../../compiler/option-allowlist/option.ts'
-import type { Sdk } from '../../../compiler/preprocessed/sdk.ts'
+import type { CompileInvocation, CompilerFamily, OptionStage } from '../calls/invocation.ts'
+import { canCompile, isAssembly, isLanguage, isPreprocessed } from '../calls/source-language.ts'
+import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
+import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 import { standsForSource } from './preprocess.ts'
+import type { Sdk } from './sdk.ts'
 
 /** A worker's command in preprocessed mode. */
 export interface RemoteArguments {

@@ -1,6 +1,6 @@
 import { asBuffer, unlessMalformed } from '../../../base/bytes.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
-import { readArchive } from '../../../compiler/formats/archive.ts'
+import { readArchive } from '../../../toolchain/formats/archive.ts'
 import { definedSymbols } from './object-symbols.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { ClassifiedOption } from '../../../compiler/calls/invocation.ts'
+import type { ClassifiedOption } from '../calls/invocation.ts'
 
 /**
  * The first link option that is unsafe to run on a peer because it names a file, loads a plugin, selects an arbitrary

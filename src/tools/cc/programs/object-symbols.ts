@@ -1,4 +1,4 @@
-import { ElfReader, isElf } from '../../../compiler/formats/elf.ts'
+import { ElfReader, isElf } from '../../../toolchain/formats/elf.ts'
 
 /**
  * The global symbols that an ELF or COFF object defines; undefined for any other file. Throws `RangeError` if the

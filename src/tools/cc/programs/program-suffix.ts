@@ -1,5 +1,5 @@
-import { baseName } from '../../../compiler/calls/file-name.ts'
-import { isForWindows } from '../../../compiler/targets.ts'
+import { baseName } from '../../../base/file-name.ts'
+import { isForWindows } from '../../../toolchain/targets.ts'
 import { familyOf, readProgramCall } from './program-call.ts'
 
 interface LinkCall {

@@ -7,7 +7,7 @@ import {
   RECORD_WIDTH,
   recordSearch,
   STRINGS_BLOCK,
-} from '../../../compiler/formats/bitstream.ts'
+} from '../../../toolchain/formats/bitstream.ts'
 
 /** What decides where a module's code may be generated. */
 export interface BitcodeModule {

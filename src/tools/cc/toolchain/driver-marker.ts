@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { ifThere } from '../../../base/if-there.ts'
-import { FAMILIES, FAMILY_NAMES } from '../../../compiler/families/families.ts'
-import { hasText } from '../../../compiler/toolchain/toolchain-files.ts'
+import { hasText } from '../../../toolchain/toolchain-files.ts'
+import { FAMILIES, FAMILY_NAMES } from '../families/families.ts'
 
 /** Whether a file looks like the driver of gcc or clang. No other program may be run to find out what it is. */
 export async function hasDriverMarker(file: string): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { extname } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
-import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { splitCommand } from '../links/linker-call.ts'
 import { QueryCache } from './query-cache.ts'
 

@@ -1,4 +1,4 @@
-import { majorVersion, type Toolchain, type VersionScheme } from '../../../compiler/toolchain/toolchain.ts'
+import { majorVersion, type Toolchain, type VersionScheme } from '../../../toolchain/toolchain.ts'
 
 /** Reads the scheme from what `clang -v` prints. */
 export function versionSchemeOf(text: string): VersionScheme {

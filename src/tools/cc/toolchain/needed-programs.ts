@@ -1,8 +1,8 @@
-import type { CompileInvocation } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { ToolchainManifest } from '../../../compiler/shipping/manifest.ts'
-import { isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
+import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
+import type { ToolchainManifest } from '../../../toolchain/shipping/manifest.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** The programs that this compile and the link of its object start, of those that are shipped only when needed. */
 export function programsFor(invocation: CompileInvocation): readonly string[] {

@@ -1,15 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { inFolder } from '../../../compiler/calls/file-name.ts'
-import { isSettled } from '../../../compiler/includes/settled.ts'
-import { driverFolders } from '../../../compiler/toolchain/program-folders.ts'
-import {
-  areUnchanged,
-  type FileStamp,
-  isAbsent,
-  stampFile,
-  stampTimes,
-} from '../../../compiler/toolchain/toolchain-files.ts'
+import { inFolder } from '../../../base/file-name.ts'
+import { isSettled } from '../../../base/settled.ts'
+import { driverFolders } from '../../../toolchain/program-folders.ts'
+import { areUnchanged, type FileStamp, isAbsent, stampFile, stampTimes } from '../../../toolchain/toolchain-files.ts'
 
 /** The specs files that one run of gcc's driver depended on. */
 export interface ReportedSpecs {

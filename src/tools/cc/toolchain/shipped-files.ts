@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { AnyToolchain } from '../../../compiler/toolchain/toolchain.ts'
+import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** The files that a compiler uses besides the `parts` that its id covers. */
 export function shippedWithCompiler({ family }: AnyToolchain, parts: readonly string[]): readonly string[] {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts'
-import type { CompilerCall } from '../../../compiler/calls/invocation.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
-import type { Answer, ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { Answer, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { CompilerCall } from '../calls/invocation.ts'
 import { areSpecsUnchanged, mentionsSpecs, reportedSpecs, type SpecsState, specsState } from './reported-specs.ts'
 
 export interface SpecsCall extends CompilerCall {

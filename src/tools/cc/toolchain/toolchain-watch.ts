@@ -3,8 +3,8 @@ import { messageOf } from '../../../base/errors.ts'
 import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../base/limits.ts'
 import type { Logger } from '../../../base/log.ts'
 import { pause } from '../../../base/repeat.ts'
-import type { AnyToolchain, ToolchainId } from '../../../compiler/toolchain/toolchain.ts'
-import type { ToolchainRegistry } from '../../../compiler/toolchain/toolchain-registry.ts'
+import type { AnyToolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
+import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 
 export interface ToolchainWatchComponents {
   readonly clock: Clock

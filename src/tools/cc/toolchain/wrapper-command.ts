@@ -1,7 +1,7 @@
 import { basename, isAbsolute } from 'node:path'
 import { headOf } from '../../../base/file-head.ts'
-import { loaderOf, SANITIZER_RUNTIME } from '../../../compiler/toolchain/program-loader.ts'
-import { findInPath } from '../../../compiler/toolchain/toolchain-driver.ts'
+import { loaderOf, SANITIZER_RUNTIME } from '../../../toolchain/program-loader.ts'
+import { findInPath } from '../../../toolchain/toolchain-driver.ts'
 
 /**
  * The command that runs a compiler wrapper, given that its first program can preload `library`. Otherwise undefined.

@@ -1,7 +1,7 @@
-import type { Folder } from '../../../compiler/includes/folder-cache.ts'
-import { absolutePath, folderOf } from '../../../compiler/includes/header-name.ts'
-import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
-import type { TreeLink } from '../../../compiler/trees/input-tree.ts'
+import type { TreeLink } from '../../../action/input-tree.ts'
+import type { Folder } from '../includes/folder-cache.ts'
+import { absolutePath, folderOf } from '../includes/header-name.ts'
+import type { KnownFiles } from '../includes/known-files.ts'
 
 /** How a path resolves to a directory. It is replaced when any step changes, so routes can be compared by identity. */
 export interface FolderRoute {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
-import { folderOf, joinedPath } from '../../../compiler/includes/header-name.ts'
-import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { folderOf, joinedPath } from '../includes/header-name.ts'
 
 /** A program other than a compiler that parses sources with clang's libraries. */
 export interface Frontend {

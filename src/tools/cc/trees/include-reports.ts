@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { InputTree } from '../../../action/input-tree.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
@@ -7,7 +8,6 @@ import type { Logger } from '../../../base/log.ts'
 import { nulSeparated, type Tables } from '../../../base/tables.ts'
 import { openTables, type TablesKind } from '../../../base/tables-file.ts'
 import { treeFilesDigest } from '../../../cache/tree-files-digest.ts'
-import type { InputTree } from '../../../compiler/trees/input-tree.ts'
 
 /** What a compiler added to the scanner's own findings for one command. */
 export interface IncludeReport {

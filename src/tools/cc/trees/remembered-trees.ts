@@ -1,6 +1,6 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits.ts'
-import type { KnownFiles } from '../../../compiler/includes/known-files.ts'
+import type { KnownFiles } from '../includes/known-files.ts'
 import type { ExaminedPaths } from './closure-tree.ts'
 
 interface CacheEntry<T> {

@@ -4,8 +4,8 @@ import { SAVE_MEMORY_INTERVAL_MS, SAVED_MEMORY_MAX_BYTES } from '../../../base/l
 import type { Logger } from '../../../base/log.ts'
 import { repeat } from '../../../base/repeat.ts'
 import { replaceFile } from '../../../base/replace-file.ts'
-import { localFiles } from '../../../compiler/calls/local-files.ts'
-import { decodeMemory, encodeMemory, NOTHING_SAVED, type SavedMemory } from '../../../compiler/includes/saved-memory.ts'
+import { localFiles } from '../calls/local-files.ts'
+import { decodeMemory, encodeMemory, NOTHING_SAVED, type SavedMemory } from '../includes/saved-memory.ts'
 import type { TreeMemory } from './tree-builder.ts'
 
 export interface MemoryFile {

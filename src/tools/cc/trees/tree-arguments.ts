@@ -1,7 +1,7 @@
-import { baseName, isDevice, withSuffix } from '../../../compiler/calls/file-name.ts'
-import type { CompileInvocation, CompilerFamily } from '../../../compiler/calls/invocation.ts'
-import { NO_FILES } from '../../../compiler/calls/local-files.ts'
-import { isModuleInterface } from '../../../compiler/calls/module-map.ts'
+import { baseName, isDevice, withSuffix } from '../../../base/file-name.ts'
+import type { CompileInvocation, CompilerFamily } from '../calls/invocation.ts'
+import { NO_FILES } from '../calls/local-files.ts'
+import { isModuleInterface } from '../calls/module-map.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 
 export interface TreeArguments {

@@ -1,10 +1,10 @@
+import type { SyncFiles } from '../../../base/sync-files.ts'
+import { ROOT_OF_DRIVES } from '../../../base/system-sync-files.ts'
 import { amongDrives, fromDrives, isOnDrive } from '../../../base/windows-path.ts'
-import type { CompilerFamily } from '../../../compiler/calls/invocation.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { ADDS_FOLDERS } from '../../../compiler/includes/default-search-path.ts'
-import type { SyncFiles } from '../../../compiler/includes/sync-files.ts'
-import { ROOT_OF_DRIVES } from '../../../compiler/includes/system-sync-files.ts'
-import type { ToolchainProcesses } from '../../../compiler/toolchain/toolchain-process.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { CompilerFamily } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
+import { ADDS_FOLDERS } from '../includes/default-search-path.ts'
 import { createTreeBuilder, type TreeBuilder, type TreeBuilderComponents, type TreeMemory } from './tree-builder.ts'
 
 export interface TreesOnWindowsComponents extends Omit<TreeBuilderComponents, 'mayBeShown'> {

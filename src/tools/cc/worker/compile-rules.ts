@@ -1,24 +1,19 @@
 import { delimiter } from 'node:path'
+import { asked, isDiagnosticsFormat, PLAIN_FORMAT, withoutRecordedOptions } from '../../../action/diagnostic-format.ts'
+import type { RunRequest, RunResult } from '../../../action/runner.ts'
 import { messageOf } from '../../../base/errors.ts'
-import { compilesCxx } from '../../../compiler/calls/call-target.ts'
-import { isShippedVariable } from '../../../compiler/calls/environment.ts'
-import {
-  asked,
-  isDiagnosticsFormat,
-  PLAIN_FORMAT,
-  withoutRecordedOptions,
-} from '../../../compiler/diagnostics/format.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import { sdkIn } from '../../../compiler/preprocessed/sdk.ts'
-import type { RunRequest, RunResult } from '../../../compiler/runner.ts'
-import { dryRunArgs } from '../../../compiler/toolchain/driver-decision.ts'
-import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
 import { refusalFor, refused } from '../../../scheduler/worker/worker-tool.ts'
+import { dryRunArgs } from '../../../toolchain/driver-decision.ts'
+import { programFolders } from '../../../toolchain/program-folders.ts'
+import { compilesCxx } from '../calls/call-target.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
+import { isShippedVariable } from '../calls/environment.ts'
 import { mentionsPipe, pipedStages } from '../calls/piped-stages.ts'
+import { FAMILIES } from '../families/families.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
+import { sdkIn } from '../preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
 import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../thin-lto/backend-args.ts'
 import { hasCompilerFor } from '../toolchain/needed-programs.ts'

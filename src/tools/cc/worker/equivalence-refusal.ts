@@ -1,9 +1,9 @@
-import { isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
-import { gccMarkerFile } from '../../../compiler/toolchain/gcc-installation.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
-import type { TreeFile } from '../../../compiler/trees/input-tree.ts'
+import type { TreeFile } from '../../../action/input-tree.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import type { RequestedTree } from '../../../scheduler/worker/worker-rules.ts'
+import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
+import { gccMarkerFile } from '../../../toolchain/gcc-installation.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 
 /**
  * Why an equivalent toolchain refuses a compile that it would do for its own platform: the object would differ from the

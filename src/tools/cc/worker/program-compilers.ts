@@ -1,13 +1,13 @@
 import { delimiter } from 'node:path'
+import type { CompilerRunner } from '../../../action/runner.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { PROGRAM_COMPILER_RETRY_MS, TOOLCHAINS_MAX } from '../../../base/limits.ts'
 import type { Logger } from '../../../base/log.ts'
-import type { CompilerRunner } from '../../../compiler/runner.ts'
-import { makesFor, type Target } from '../../../compiler/targets.ts'
-import { compilerFamily, isCxxDriver } from '../../../compiler/toolchain/compiler-names.ts'
-import { programFolders } from '../../../compiler/toolchain/program-folders.ts'
-import type { Toolchain } from '../../../compiler/toolchain/toolchain.ts'
+import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
+import { programFolders } from '../../../toolchain/program-folders.ts'
+import { makesFor, type Target } from '../../../toolchain/targets.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 
 export interface ProgramCompilersComponents {

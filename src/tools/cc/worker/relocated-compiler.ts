@@ -1,15 +1,15 @@
 import { posix } from 'node:path'
+import type { InputTree } from '../../../action/input-tree.ts'
+import type { PlacedPart } from '../../../action/own-files.ts'
+import type { CompilerRunner } from '../../../action/runner.ts'
+import { followLinks } from '../../../action/tree-links.ts'
 import { parseCompilerName } from '../../../base/compiler-name.ts'
 import { foldersBeforeParents, isBelow } from '../../../base/is-below.ts'
-import { recordsCommandLine } from '../../../compiler/calls/recorded-options.ts'
-import { FAMILIES } from '../../../compiler/families/families.ts'
-import type { CompilerRunner } from '../../../compiler/runner.ts'
-import type { AnyToolchain } from '../../../compiler/toolchain/toolchain.ts'
-import { hasFamily } from '../../../compiler/toolchain/toolchain.ts'
-import type { InputTree } from '../../../compiler/trees/input-tree.ts'
-import type { PlacedPart } from '../../../compiler/trees/own-files.ts'
-import { followLinks } from '../../../compiler/trees/tree-links.ts'
 import type { TreeInput } from '../../../protocols/compile.ts'
+import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
+import { hasFamily } from '../../../toolchain/toolchain.ts'
+import { recordsCommandLine } from '../calls/recorded-options.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** The part of a `RunnableToolchain` that depends on where the compiler is. */
 export interface PlacedToolchain {

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite, test } from 'node:test'
 import { systemClock as clock, drainEvents } from '../../../../src/base/clock.ts'
+import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../../src/base/system-sync-files.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
 import { FolderEvents } from '../../../../src/cache/inputs/folder-events.ts'
 import { InputCheck } from '../../../../src/cache/inputs/input-check.ts'
 import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
-import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../../src/compiler/includes/system-sync-files.ts'
 import { watchFolder } from '../../../../src/node/watch-folder.ts'
 
 const PROJECT = `mkdir -p src one/sub two/sub first; touch src/a.c one/sub/a.h two/sub/a.h one/b.h two/b.h

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { belongsTo } from '../../../../src/cli/nodes/state-directory-owner.ts'
-import { stampFile } from '../../../../src/compiler/toolchain/toolchain-files.ts'
+import { stampFile } from '../../../../src/toolchain/toolchain-files.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'hg-others-'))
 after(() => rmSync(scratch, { recursive: true }))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { LOCAL_REASONS } from '../../../../src/action/local-reason.ts'
 import { notBuiltThere } from '../../../../src/cli/selftest/explanations.ts'
-import { LOCAL_REASONS } from '../../../../src/compiler/calls/local-reason.ts'
 
 const problemOf = (output: string) => notBuiltThere('pi', 'arm64', { exitCode: 1, output, ms: 1 })
 

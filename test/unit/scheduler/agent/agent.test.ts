@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { LocalReason } from '../../../../src/compiler/calls/local-reason.ts'
+import type { LocalReason } from '../../../../src/action/local-reason.ts'
 import { MeshError, type PeerId } from '../../../../src/protocols/mesh.ts'
 import { type AgentWorld, agentBench, BOX, COMPILE, compiled, PI, preprocessed, refusal } from './agent-rig.ts'
 import { FakeLauncher, printedLocal } from './fake-launcher.ts'

@@ -1,5 +1,5 @@
+import { announcedReason, type LocalReason } from '../../../../src/action/local-reason.ts'
 import type { CheckableFile } from '../../../../src/cache/store/blob-store.ts'
-import { announcedReason, type LocalReason } from '../../../../src/compiler/calls/local-reason.ts'
 import type {
   ChildRequest,
   ChildResult,

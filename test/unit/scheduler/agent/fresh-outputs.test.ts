@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { watchOutputs } from '../../../../src/scheduler/execution/pending-outputs.ts'
-import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
+import { MemoryFiles } from '../../base/memory-files.ts'
 
 const CWD = '/build'
 const OUTPUTS = ['a.o', 'a.d', 'a.dwo']

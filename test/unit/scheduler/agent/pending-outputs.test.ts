@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { outputsByArgs, PendingOutputs } from '../../../../src/scheduler/execution/pending-outputs.ts'
-import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
+import { MemoryFiles } from '../../base/memory-files.ts'
 
 function inWork() {
   const files = new MemoryFiles()

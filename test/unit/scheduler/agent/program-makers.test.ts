@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { readTarget } from '../../../../src/compiler/targets.ts'
-import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
+import { readTarget } from '../../../../src/toolchain/targets.ts'
+import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { type AnnouncedPeer, chooseMakers } from '../../../../src/tools/cc/plans/target-peers.ts'
 import { announcementOf } from '../peers/announcements.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { compileOf } from '../../compiler/trees/tree-rig.ts'
+import { compileOf } from '../../tools/cc/trees/tree-rig.ts'
 import { aheadBench, keyAhead, PROJECT } from './ahead-rig.ts'
 
 const SOURCES = ['a.c', 'b.c', 'c.c', 'd.c', 'e.c', 'f.c']

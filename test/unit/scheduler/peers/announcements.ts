@@ -1,6 +1,6 @@
 import { sha256 } from '../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { Announcement } from '../../../../src/protocols/announcement.ts'
+import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 
 /** What an ordinary node announces, but for `facts`. */
 export function announcementOf(facts: Partial<Announcement> = {}): Announcement {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { CompatibleTerms } from '../../../../src/scheduler/placing/compatible-terms.ts'
 import type { PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
 import { place } from '../../../../src/scheduler/placing/placement.ts'
+import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { CompatibleLedger } from '../../../../src/tools/cc/plans/compatible-ledger.ts'
 import { SimRandom } from '../../../sim/random.ts'
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { PEER_QUIET_MS } from '../../../../src/base/limits.ts'
-import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
 import { capacity, LOCAL_CAUSES, type PlacementJob, place } from '../../../../src/scheduler/placing/placement.ts'
+import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 const GCC = sha256('gcc') as ToolchainId

@@ -9,7 +9,7 @@ import { MARKER_NAME, misspeltMarkers } from '../../../../src/scheduler/privacy/
 import { preprocessedFiles } from '../../../../src/scheduler/privacy/named-paths.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { compilerTool } from '../../../../src/tools/cc/plans/compiler-tool.ts'
-import { treeBench } from '../../compiler/trees/tree-rig.ts'
+import { treeBench } from '../../tools/cc/trees/tree-rig.ts'
 import { agentBench, COMPILE, compiled, preprocessed } from '../agent/agent-rig.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
 import { aheadBench, endedCompile, PROJECT } from '../ahead/ahead-rig.ts'

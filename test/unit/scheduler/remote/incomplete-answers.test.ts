@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { defectiveOutput, type ExpectedOutput, lacksOptionalOutput } from '../../../../src/compiler/expected-outputs.ts'
 import { compress, decompress } from '../../../../src/protocols/compression.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
+import {
+  defectiveOutput,
+  type ExpectedOutput,
+  lacksOptionalOutput,
+} from '../../../../src/tools/cc/calls/expected-outputs.ts'
 import { compiled, REQUEST, shipmentOf, workerBench } from '../worker/worker-rig.ts'
 
 /** A WebAssembly module with one empty custom section: the shortest complete object. */

@@ -3,15 +3,15 @@ import { mkdtempSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import type { InputTree } from '../../../../src/action/input-tree.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { TOOLCHAIN_FRESH_MS } from '../../../../src/base/limits.ts'
 import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
-import type { Toolchain, ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
-import type { InputTree } from '../../../../src/compiler/trees/input-tree.ts'
+import type { Toolchain, ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { actionOf, TreePacker } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import type { BuiltTree } from '../../../../src/tools/cc/trees/tree-builder.ts'
 import { SimClock } from '../../../sim/clock.ts'
-import { compileOf } from '../../compiler/trees/tree-rig.ts'
+import { compileOf } from '../../tools/cc/trees/tree-rig.ts'
 
 test('a tree calls a compiler by the name it was called by, as long as that leads to it; looked at once a second', async (t) => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-names-')))

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sha256 } from '../../../../src/base/digest.ts'
-import type { ToolchainManifest } from '../../../../src/compiler/shipping/manifest.ts'
-import type { Toolchain, ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
+import type { ToolchainManifest } from '../../../../src/toolchain/shipping/manifest.ts'
+import type { Toolchain, ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 
 /** What a working fake compiler makes of the probe. */
 export const PROBE_OBJECT = Buffer.from('object')

@@ -3,15 +3,19 @@ import { posix } from 'node:path'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { HybridgridError } from '../../../../src/base/errors.ts'
-import { isManifest, MANIFEST_ENTRIES_MAX, type ToolchainManifest } from '../../../../src/compiler/shipping/manifest.ts'
 import {
   decodeManifest,
   decodeToolchainRequest,
   encodeToolchainMessage,
   type ToolchainRequest,
 } from '../../../../src/protocols/toolchain-transfer.ts'
+import {
+  isManifest,
+  MANIFEST_ENTRIES_MAX,
+  type ToolchainManifest,
+} from '../../../../src/toolchain/shipping/manifest.ts'
 import { SimRandom } from '../../../sim/random.ts'
-import { seeds } from '../../compiler/seeds.ts'
+import { seeds } from '../../tools/cc/seeds.ts'
 import { manifestOf } from './manifests.ts'
 
 const MANIFEST = manifestOf('sdk', ['driver', 'cc1'])

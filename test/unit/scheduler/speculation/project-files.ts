@@ -1,5 +1,5 @@
 import type { BuildFileAccess, Steps } from '../../../../src/scheduler/speculation/build-files/build-file.ts'
-import { MemoryFiles } from '../../compiler/includes/memory-files.ts'
+import { MemoryFiles } from '../../base/memory-files.ts'
 
 export const FOLDER = '/home/ada/project'
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { RunRequest } from '../../../../src/action/runner.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
-import type { RunRequest } from '../../../../src/compiler/runner.ts'
-import { decisionIn } from '../../../../src/compiler/toolchain/driver-decision.ts'
-import type { ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import { CONFIRMED_MS, confirmedRuns } from '../../../../src/scheduler/worker/confirmed-runs.ts'
 import type { RunnableToolchain } from '../../../../src/scheduler/worker/worker-rules.ts'
+import { decisionIn } from '../../../../src/toolchain/driver-decision.ts'
+import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { CC_RULES } from '../../../../src/tools/cc/worker/compile-rules.ts'
 
 const ON_CLIENT =

@@ -8,9 +8,9 @@ import {
   WORKER_RETRY_MIN_MS,
 } from '../../../../src/base/limits.ts'
 import type { Logger } from '../../../../src/base/log.ts'
-import type { Toolchain, ToolchainId } from '../../../../src/compiler/toolchain/toolchain.ts'
 import type { Proof } from '../../../../src/sandbox/sandbox-proof.ts'
 import { WorkerHealth } from '../../../../src/scheduler/worker/worker-health.ts'
+import type { Toolchain, ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 const FIT: Proof = { kind: 'fit' }

@@ -4,7 +4,7 @@ import { linkSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, suite, test } from 'node:test'
-import { localFiles } from '../../../../../src/compiler/calls/local-files.ts'
+import { localFiles } from '../../../../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 import { parseLink } from '../../../../../src/tools/cc/links/link-invocation.ts'
 

@@ -7,7 +7,7 @@ import {
   RESPONSE_FILE_MAX_DEPTH,
 } from '../../../../../src/base/limits.ts'
 import { expandResponseFiles } from '../../../../../src/tools/cc/calls/response-file.ts'
-import { splitWords } from '../../../compiler/command-table.ts'
+import { splitWords } from './command-table.ts'
 
 type Files = Readonly<Record<string, string | Uint8Array>>
 

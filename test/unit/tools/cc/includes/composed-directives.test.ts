@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { mayComposeInclusion } from '../../../../../src/tools/cc/includes/composed-directives.ts'
-import { scanOf } from '../../../compiler/includes/scan-of.ts'
+import { scanOf } from './scan-of.ts'
 
 /** Each reads `blob.bin` with the GNU assembler, most with that of clang, too. */
 const COMPOSED = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { treeBench } from '../../../compiler/trees/tree-rig.ts'
+import { treeBench } from '../trees/tree-rig.ts'
 
 /** The files that `#include NAME` resolves to, apart from the source and its own headers, or the reason for failure. */
 async function ledTo(

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { QUERY_RETRY_MS } from '../../../../../src/base/limits.ts'
-import { KnownFiles } from '../../../../../src/compiler/includes/known-files.ts'
-import type { Answer } from '../../../../../src/compiler/toolchain/toolchain-process.ts'
+import type { Answer } from '../../../../../src/toolchain/toolchain-process.ts'
+import { KnownFiles } from '../../../../../src/tools/cc/includes/known-files.ts'
 import { PrecompiledInputs } from '../../../../../src/tools/cc/includes/precompiled-inputs.ts'
-import { MemoryFiles } from '../../../compiler/includes/memory-files.ts'
+import { MemoryFiles } from '../../../base/memory-files.ts'
 
 const TOLD = 'x: /ws/pre.h "/ws/odd $name.h" \\\n  /usr/include/stdio.h /dev/null\n'
 const GOOD: Answer = { exitCode: 0, stdout: TOLD, stderr: '' }

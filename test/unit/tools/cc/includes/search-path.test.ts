@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { CompilerFamily } from '../../../../../src/compiler/calls/invocation.ts'
+import type { CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
+import { buildSearchPath } from '../../../../../src/tools/cc/includes/build-search-path.ts'
+import { candidatesFor } from '../../../../../src/tools/cc/includes/candidates.ts'
 import {
   CPATH_MARK,
   type DefaultSearchPath,
@@ -8,10 +10,8 @@ import {
   parseSearchPath,
   queryEnvironment,
   searchPathArgs,
-} from '../../../../../src/compiler/includes/default-search-path.ts'
-import type { SearchStart } from '../../../../../src/compiler/includes/directive-scan.ts'
-import { buildSearchPath } from '../../../../../src/tools/cc/includes/build-search-path.ts'
-import { candidatesFor } from '../../../../../src/tools/cc/includes/candidates.ts'
+} from '../../../../../src/tools/cc/includes/default-search-path.ts'
+import type { SearchStart } from '../../../../../src/tools/cc/includes/directive-scan.ts'
 import { includeOptions } from '../../../../../src/tools/cc/includes/include-options.ts'
 import type { SearchPath } from '../../../../../src/tools/cc/includes/search-path.ts'
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { deflateSync, zstdCompressSync } from 'node:zlib'
-import { elfSections } from '../../../../../src/compiler/formats/elf.ts'
+import { elfSections } from '../../../../../src/toolchain/formats/elf.ts'
 import { readLtoObject } from '../../../../../src/tools/cc/lto/lto-object.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { seeds } from '../../../compiler/seeds.ts'
+import { seeds } from '../seeds.ts'
 
 type Sections = Readonly<Record<string, string | Buffer>>
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { LocalReason } from '../../../../../src/compiler/calls/local-reason.ts'
+import type { LocalReason } from '../../../../../src/action/local-reason.ts'
 import { linkCommand } from '../../../../../src/tools/cc/calls/link-command.ts'
 import { isExact, preprocessCommand, textObjection } from '../../../../../src/tools/cc/preprocessed/preprocess.ts'
 import { shippableText } from '../../../../../src/tools/cc/preprocessed/shippable-text.ts'
-import { compileOf } from '../../../compiler/compile-of.ts'
+import { compileOf } from '../calls/compile-of.ts'
 
 test('a result counts as exact only where the object does not show the preprocessing', () => {
   for (const line of ['clang -O2', 'clang -g -g0', 'gcc -g', 'gcc -flto -fno-lto'])

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { ARGUMENTS_MAX, PATH_MAX_BYTES } from '../../../../../src/base/limits.ts'
-import type { CompilerFamily } from '../../../../../src/compiler/calls/invocation.ts'
+import type { CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
 import { checkRemoteArguments, remoteArguments } from '../../../../../src/tools/cc/preprocessed/text-arguments.ts'
-import { compileOf } from '../../../compiler/compile-of.ts'
+import { compileOf } from '../calls/compile-of.ts'
 
 const check = (family: CompilerFamily, line: string) => checkRemoteArguments(family, line.split(' '))
 

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { systemClock } from '../../../../../src/base/clock.ts'
 import { readProgramCall } from '../../../../../src/tools/cc/programs/program-call.ts'
 import { ProgramFiles } from '../../../../../src/tools/cc/programs/program-inputs.ts'
-import { MemoryFiles } from '../../../compiler/includes/memory-files.ts'
+import { MemoryFiles } from '../../../base/memory-files.ts'
 
 const DISK = {
   '/w/a.c': '#include <stdio.h>\n#include "own.h"\n#include <deep/more.h>\n#include <z.h>\n',

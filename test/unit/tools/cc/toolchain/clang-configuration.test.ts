@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configArguments, readConfiguration } from '../../../../../src/tools/cc/toolchain/clang-configuration.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { FakeMachine } from '../../../compiler/fake-compilers.ts'
+import { FakeMachine } from '../../../toolchain/fake-compilers.ts'
 
 test('a configuration file has comment lines, continued lines, quotes and escapes', () => {
   const text = '  # -O1 \\\n-O2 -DA=#\r\n-isys\\\ntem "a b"/c\n\n-DB=\\"x\\" \'-DC=\\\'\''

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
+import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { LinkedCompiles } from '../../../../../src/tools/cc/toolchain/linked-compiles.ts'
 
 /** A driver that prints its commands like g++, and gives the compiler `whenLinking` if the call links. */

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, beforeEach, test } from 'node:test'
 import type { Sha256Hex } from '../../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
-import type { ToolchainProcesses } from '../../../../../src/compiler/toolchain/toolchain-process.ts'
+import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
+import type { ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
 import { SpecsFiles } from '../../../../../src/tools/cc/toolchain/specs-files.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'hg-specs-'))

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../../../src/base/limits.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
-import type { Toolchain, ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
+import type { Toolchain, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { ToolchainWatch } from '../../../../../src/tools/cc/toolchain/toolchain-watch.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { silentLog } from '../../../../../src/base/log.ts'
 import { StoredIncludeReports } from '../../../../../src/tools/cc/trees/include-reports.ts'
-import { treeBench, treeBenchOver } from '../../../compiler/trees/tree-rig.ts'
+import { treeBench, treeBenchOver } from './tree-rig.ts'
 
 function project(context: TestContext) {
   const stateDirectory = mkdtempSync(join(tmpdir(), 'hg-reports-'))

@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import { SAVE_MEMORY_INTERVAL_MS, SAVED_MEMORY_MAX_BYTES } from '../../../../../src/base/limits.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
-import { NOTHING_SAVED, type SavedFile } from '../../../../../src/compiler/includes/saved-memory.ts'
+import { NOTHING_SAVED, type SavedFile } from '../../../../../src/tools/cc/includes/saved-memory.ts'
 import { readMemory, ScanCacheSaver } from '../../../../../src/tools/cc/trees/scan-cache-saver.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 

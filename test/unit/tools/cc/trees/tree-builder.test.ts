@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { mayBeShown } from '../../../../../src/tools/cc/trees/shown-folders.ts'
 import type { BuiltTree } from '../../../../../src/tools/cc/trees/tree-builder.ts'
-import { treeBench } from '../../../compiler/trees/tree-rig.ts'
+import { treeBench } from './tree-rig.ts'
 
 const HELLO = {
   '/ws/hello.c': '#include <stdio.h>\n#include "own.h"\n',

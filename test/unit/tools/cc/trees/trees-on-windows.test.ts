@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { posix } from 'node:path'
 import { describe, test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import { identityOnWindows } from '../../../../../src/compiler/includes/system-sync-files.ts'
-import type { ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
+import { identityOnWindows } from '../../../../../src/base/system-sync-files.ts'
+import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { treesOnWindows } from '../../../../../src/tools/cc/trees/trees-on-windows.ts'
-import { MemoryFiles } from '../../../compiler/includes/memory-files.ts'
-import { compileOf } from '../../../compiler/trees/tree-rig.ts'
+import { MemoryFiles } from '../../../base/memory-files.ts'
+import { compileOf } from './tree-rig.ts'
 
 const HELLO = {
   'C:\\Code\\hello.c': '#include <stdio.h>\n#include "sub\\Own.h"\n',

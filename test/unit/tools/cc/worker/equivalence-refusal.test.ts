@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { decode } from 'cborg'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
 import { decodeCompileReply, encodeCompileReply } from '../../../../../src/protocols/compile-codec.ts'
+import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { equivalentToolchainRefusal } from '../../../../../src/tools/cc/worker/equivalence-refusal.ts'
 
 const TREE = { kind: 'tree', compiler: '/usr/bin/clang', restart: false, defined: [], used: [] } as const

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { InputTree } from '../../../../../src/action/input-tree.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../../src/compiler/toolchain/toolchain.ts'
-import type { InputTree } from '../../../../../src/compiler/trees/input-tree.ts'
+import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import {
   type ClientCompiler,
   type PlacedToolchain,

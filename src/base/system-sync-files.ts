@@ -1,0 +1,152 @@
+import {
+  type BigIntStats,
+  closeSync,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+  statfsSync,
+  statSync,
+} from 'node:fs'
+import { errnoOf } from './errors.ts'
+import { ifThere } from './if-there.ts'
+import type { FileStat, SyncFiles } from './sync-files.ts'
+import { fromDrives } from './windows-path.ts'
+
+/**
+ * Linux file systems that update a directory's `mtime` as soon as an entry changes: ext, XFS, Btrfs, tmpfs, overlay,
+ * F2FS.
+ */
+const TRUSTED_FILE_SYSTEMS: ReadonlySet<number> = new Set([
+  0xef53, 0x58465342, 0x9123683e, 0x01021994, 0x794c7630, 0xf2f52010,
+])
+
+const NO_THROW = { throwIfNoEntry: false } as const
+
+/** Implements `SyncFiles` on the real file system. */
+export function systemSyncFiles(platform: NodeJS.Platform = process.platform): SyncFiles {
+  const trustedDevices = new Map<number, boolean>()
+  return {
+    stat: (path) => {
+      try {
+        if (platform === 'win32') return statOnWindows(path)
+        const stat = lstatSync(path, NO_THROW)
+        if (stat === undefined) return undefined
+        return stat.isSymbolicLink() ? followLink(path) : toFileStat(stat, undefined)
+      } catch (error) {
+        // ENOTDIR means that a parent component is a file, so the path cannot exist.
+        return errnoOf(error) === 'ENOTDIR' ? undefined : 'blocked'
+      }
+    },
+    lstat: (path) => ifThere(() => (platform === 'win32' ? lstatAmongDrives(path) : lstatOnPosix(path))),
+    read: readWhole,
+    list: (folder, dev) => {
+      if (platform !== 'linux' && platform !== 'darwin') return undefined
+      try {
+        const trusted = trustedDevices.get(dev) ?? isTrusted(statfsSync(folder).type, platform)
+        trustedDevices.set(dev, trusted)
+        return trusted ? readdirSync(folder) : undefined
+      } catch {
+        return undefined // The directory is unreadable or was just removed.
+      }
+    },
+  }
+}
+
+function lstatOnPosix(path: string): FileStat | undefined {
+  const stat = lstatSync(path, NO_THROW)
+  return stat && toFileStat(stat, stat.isSymbolicLink() ? readlinkSync(path) : undefined)
+}
+
+/** Windows resolves `..` from a link's location, so a link counts as its target, with the later of their two times. */
+function lstatAmongDrives(path: string): FileStat | undefined {
+  if (path === '/') return ROOT_OF_DRIVES
+  const native = fromDrives(path)
+  const stat = native && statOnWindows(native)
+  if (native === undefined || typeof stat !== 'object') return undefined
+  if (stat.link === undefined) return stat
+  return { ...stat, link: undefined, ctimeMs: Math.max(stat.ctimeMs, lstatSync(native).ctimeMs) }
+}
+
+/** The imaginary directory that contains Windows' drives. */
+export const ROOT_OF_DRIVES: FileStat = {
+  kind: 'folder',
+  dev: 0,
+  ino: 1,
+  size: 0,
+  mode: 0,
+  mtimeMs: 0,
+  ctimeMs: 0,
+  link: undefined,
+}
+
+/** APFS does so too. Its number is assigned at boot, but macOS always starts from it. */
+function isTrusted(type: number, platform: NodeJS.Platform): boolean {
+  return TRUSTED_FILE_SYSTEMS.has(type) || (platform === 'darwin' && type === statfsSync('/').type)
+}
+
+/** Only symlinks, which are rare, cost three system calls instead of one. */
+function followLink(path: string): FileStat | 'blocked' | undefined {
+  const link = readlinkSync(path)
+  const stat = statSync(path, NO_THROW)
+  if (stat === undefined) return undefined
+  return link.includes('\uFFFD') ? 'blocked' : toFileStat(stat, link) // U+FFFD: the target is not valid UTF-8.
+}
+
+function toFileStat(stat: Stats | BigIntStats, link: string | undefined): FileStat {
+  const { dev, ino, size, mode } = stat
+  const [mtimeMs, ctimeMs] =
+    'mtimeNs' in stat ? [Number(stat.mtimeNs) / 1e6, Number(stat.ctimeNs) / 1e6] : [stat.mtimeMs, stat.ctimeMs]
+  return {
+    kind: stat.isFile() ? 'file' : stat.isDirectory() ? 'folder' : 'other',
+    dev: Number(dev),
+    ino: Number(ino),
+    size: Number(size),
+    mode: Number(mode),
+    mtimeMs,
+    ctimeMs,
+    link,
+  }
+}
+
+/** Uses bigint, because Windows file ids do not fit in a double. */
+function statOnWindows(path: string): FileStat | 'blocked' | undefined {
+  const exactly = { bigint: true, ...NO_THROW } as const
+  const found = lstatSync(path, exactly)
+  if (found === undefined) return undefined
+  const link = found.isSymbolicLink() ? readlinkSync(path) : undefined
+  const stat = link === undefined ? found : statSync(path, exactly)
+  return stat && { ...toFileStat(stat, link), ...identityOnWindows(stat) }
+}
+
+/**
+ * Packs the ids into two exact doubles: the file id's upper 16 bits go into `dev`, above the volume's serial number.
+ */
+export function identityOnWindows({ dev, ino }: Pick<BigIntStats, 'dev' | 'ino'>): Pick<FileStat, 'dev' | 'ino'> {
+  const upper = BigInt.asUintN(16, ino >> 48n)
+  return { dev: Number((upper << 37n) | BigInt.asUintN(37, dev)), ino: Number(BigInt.asUintN(48, ino)) }
+}
+
+/** Reads to the end of the file, so that one that grows meanwhile is not truncated. */
+function readWhole(path: string, maxBytes: number): Uint8Array | undefined {
+  let file: number | undefined
+  try {
+    file = openSync(path, 'r')
+    let bytes = Buffer.allocUnsafe(Math.min(fstatSync(file).size, maxBytes) + 1)
+    let length = 0
+    for (;;) {
+      const count = readSync(file, bytes, length, bytes.length - length, length)
+      if (count === 0) return bytes.subarray(0, length)
+      length += count
+      if (length > maxBytes) return undefined
+      if (length === bytes.length) bytes = Buffer.concat([bytes], length * 2)
+    }
+  } catch {
+    return undefined
+  } finally {
+    if (file !== undefined) closeSync(file)
+  }
+}

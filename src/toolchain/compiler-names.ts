@@ -1,0 +1,33 @@
+import { parseCompilerName } from '../base/compiler-name.ts'
+import type { CompilerFamily } from '../tools/cc/calls/invocation.ts'
+
+/** `cc` and `c++` are missing because they can link to either family; resolve them first. */
+const FAMILIES: ReadonlyMap<string, CompilerFamily> = new Map([
+  ['gcc', 'gcc'],
+  ['g++', 'gcc'],
+  ['clang', 'clang'],
+  ['clang++', 'clang'],
+])
+
+const CXX_DRIVERS: ReadonlySet<string> = new Set(['c++', 'g++', 'clang++'])
+
+/** The family that a compiler's file name indicates: `gcc` for `/usr/bin/x86_64-linux-gnu-g++-12`. */
+export function compilerFamily(tool: string): CompilerFamily | undefined {
+  return FAMILIES.get(plainName(tool))
+}
+
+/** Whether a driver of this name compiles C sources as C++. */
+export function isCxxDriver(tool: string): boolean {
+  return CXX_DRIVERS.has(plainName(tool))
+}
+
+/** Whether a program is clang's scanner for module dependencies. */
+export function isScanDeps(tool: string): boolean {
+  return /(?:^|\/)clang-scan-deps(?:-[\d.]+)?$/.test(tool)
+}
+
+/** Strips the directory, target, version and extension: `/usr/bin/aarch64-linux-gnu-g++-12.exe` becomes `g++`. */
+function plainName(tool: string): string {
+  const name = tool.slice(Math.max(tool.lastIndexOf('/'), tool.lastIndexOf('\\')) + 1)
+  return parseCompilerName(name.replace(/\.exe$/i, ''))?.driver ?? name
+}

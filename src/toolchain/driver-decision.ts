@@ -1,0 +1,58 @@
+import { type Sha256Hex, sha256 } from '../base/digest.ts'
+import type { CompilerFamily, Language } from '../tools/cc/calls/invocation.ts'
+import { FAMILIES } from '../tools/cc/families/families.ts'
+import { matchOption, type OptionMatch } from '../tools/cc/option-allowlist/option.ts'
+import { driverCommands } from './driver-commands.ts'
+
+// A driver's decision is the commands that it would run for a set of options, without their paths. It shows the effect
+// of whatever the driver finds on its machine, so nobody has to list what that may be.
+
+/** Digests the decision in the output of `-###` or `-v`. Paths are left out, because input trees account for them. */
+export function decisionIn(printed: string): Sha256Hex {
+  const commands = driverCommands(printed.replace(/^#include .*/ms, '')).map(([, ...args]) => {
+    const takesPath = (at: number) => PATH_OPTION.test(args[at] ?? '') || /^(?!-).*[\\/]/.test(args[at + 1] ?? '')
+    return args.filter((arg, at) => !/[\\/]/.test(arg) && !takesPath(at) && !takesPath(at - 1))
+  })
+  return sha256(JSON.stringify(commands.filter((args) => args.length > 0)))
+}
+
+/** Their values may be relative, and have no slash. */
+const PATH_OPTION = /^-(?:isysroot|resource-dir)$/
+
+/** The arguments that make a driver print its decision for a command line, whose response files must be expanded. */
+export function dryRunArgs(family: CompilerFamily, args: readonly string[], language: Language): readonly string[] {
+  return [...decidingOptions(family, args).flat(), '-###', '-c', '-x', language, '-', '-o', 'null.o']
+}
+
+/**
+ * The options that a driver interprets, each with its value. Those that it only passes on are left out: they vary from
+ * source to source, and preprocessed mode does not send them all.
+ */
+export function decidingOptions(family: CompilerFamily, args: readonly string[]): readonly (readonly string[])[] {
+  const options: (readonly string[])[] = []
+  for (let at = 0; at < args.length && args[at] !== '--'; ) {
+    const match = matchOption(FAMILIES[family].driver.options, args, at)
+    const option = args.slice(at, at + (match?.argCount ?? 1))
+    if (isDeciding(option.join(' '), match)) options.push(option)
+    at += option.length
+  }
+  return options
+}
+
+function isDeciding(option: string, match: OptionMatch | undefined): boolean {
+  if (SELECTS_INSTALLATION.test(option)) return true
+  if (match === undefined || 'local' in match.meaning) return /^-./.test(option)
+  const { meaning } = match
+  if (PASSED_ON.test(option)) return false
+  if ('role' in meaning) return meaning.role === 'architecture'
+  return (meaning.stage === 'compile' || meaning.stage === 'both') && meaning.names === undefined
+}
+
+/** Options for headers and libraries that also tell clang which runtime library or SDK the code will run with. */
+export const SELECTS_INSTALLATION = /^-(?:-sysroot|isysroot|-gcc-|resource-dir|-?rtlib=)/
+const PASSED_ON = /^-(?:W|frandom-seed=|f[\w-]+-(?:prefix-map=|compilation-dir))|[\\/]/
+
+/** Whether a driver's output is for arm64 Linux, where clang calls libgcc for atomics if it finds a recent gcc. */
+export function mayCallLibgccAtomics(printed: string): boolean {
+  return /^Target: (?:aarch64|arm64)\S*-linux(?!-android)/m.test(printed)
+}

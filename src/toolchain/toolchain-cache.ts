@@ -1,0 +1,89 @@
+import { isSha256 } from '../base/digest.ts'
+import { FORMAT_VERSIONS } from '../base/format-versions.ts'
+import { readJson } from '../base/json.ts'
+import { TOOLCHAIN_PATHS_MAX } from '../base/limits.ts'
+import { replaceFile } from '../base/replace-file.ts'
+import { added, fields, flag, list, number, type Shape, text, word } from '../base/shape.ts'
+import { FAMILIES, FAMILY_NAMES } from '../tools/cc/families/families.ts'
+import type { ConfigFolder } from './config-folders.ts'
+import type { AnyToolchain, ToolchainId } from './toolchain.ts'
+import type { FileStamp } from './toolchain-files.ts'
+import type { ProgramFromPath, ToolchainDependencies } from './toolchain-kind.ts'
+
+/** The toolchain found at a compiler's path, and the file system state that it depends on. */
+export interface KnownToolchain extends ToolchainDependencies {
+  readonly path: string
+  readonly toolchain: AnyToolchain
+}
+
+/** Increment this whenever the inputs to a toolchain's identity change. */
+const CACHE_VERSION = FORMAT_VERSIONS['toolchains.json']
+
+/** Loads the saved toolchains; empty if the file is missing or invalid. Check the stamps before using an entry. */
+export async function readToolchainCache(file: string): Promise<readonly KnownToolchain[]> {
+  const content = await contentOf(file)
+  return content?.version === CACHE_VERSION ? toolchainsIn(content.known) : []
+}
+
+/** The files of the saved toolchains, whichever version has identified them. */
+export async function readToolchainFiles(file: string): Promise<readonly FileStamp[]> {
+  return toolchainsIn((await contentOf(file))?.known).flatMap(({ files }) => files)
+}
+
+function toolchainsIn(saved: unknown): readonly KnownToolchain[] {
+  if (!isListOfAny(saved)) return []
+  // Version 0.1 also saved programs that it could not identify.
+  const known = saved.filter((each) => !isUnidentified(each))
+  return known.every(isKnown) ? known.filter(hasVersionScheme).slice(0, TOOLCHAIN_PATHS_MAX) : []
+}
+
+/** Versions before 0.4 did not record it, so their clangs are identified again. */
+function hasVersionScheme({ toolchain: { family, versionScheme } }: KnownToolchain): boolean {
+  return versionScheme !== undefined || family === undefined || !FAMILIES[family].identity.isBasedOnLlvm
+}
+
+/** Saves the toolchains. Returns false without writing if the file belongs to a later version, which still needs it. */
+export async function writeToolchainCache(file: string, known: readonly KnownToolchain[]): Promise<boolean> {
+  const version = (await contentOf(file))?.version
+  if (number(version) && version > CACHE_VERSION) return false
+  await replaceFile(file, JSON.stringify({ version: CACHE_VERSION, known }))
+  return true
+}
+
+/** Undefined if the file is missing or corrupt, which is harmless because it is only a cache. */
+async function contentOf(file: string): Promise<{ readonly version?: unknown; readonly known?: unknown } | undefined> {
+  const content = await readJson(file)
+  return isContent(content) ? content : undefined
+}
+
+const anything = (_value: unknown): _value is unknown => true
+const isContent = fields({ version: anything, known: anything })
+const isListOfAny = list(anything, Number.POSITIVE_INFINITY)
+const isUnidentified = fields({ toolchain: (value: unknown): value is undefined => value === undefined })
+
+const isStamp: Shape<FileStamp> = fields({ path: text, dev: text, ino: text, size: text, mtimeNs: text, ctimeNs: text })
+
+const isToolchain: Shape<AnyToolchain> = fields({
+  id: (value): value is ToolchainId => isSha256(value),
+  family: added(word(...FAMILY_NAMES)),
+  version: text,
+  versionScheme: added(word('llvm', 'apple', 'swift')),
+  target: text,
+  driver: text,
+  assemblerFolder: added(text),
+  cxx: added(flag),
+  configurable: added(flag),
+})
+
+const isStampList = list(isStamp, Number.POSITIVE_INFINITY)
+
+const isKnown: Shape<KnownToolchain> = fields({
+  path: text,
+  toolchain: isToolchain,
+  files: (value): value is readonly FileStamp[] => isStampList(value) && value.length > 0,
+  absent: list(text, Number.POSITIVE_INFINITY),
+  configFolders: added(
+    list(fields<ConfigFolder>({ path: text, names: list(text, Number.POSITIVE_INFINITY) }), Number.POSITIVE_INFINITY),
+  ),
+  fromPath: list(fields<ProgramFromPath>({ name: text, file: added(isStamp) }), Number.POSITIVE_INFINITY),
+})

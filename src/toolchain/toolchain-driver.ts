@@ -1,0 +1,144 @@
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  lstatSync,
+  openSync,
+  readlinkSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { ifThere } from '../base/if-there.ts'
+import { isNormalPath } from '../base/normal-path.ts'
+import { isOurWrapper } from '../base/wrapper-record.ts'
+import { COMPILER_WRAPPERS } from './compiler-wrappers.ts'
+
+/**
+ * Resolves a compiler path to its driver. Follows symlinks and skips wrappers (such as ccache or our launcher) in
+ * favour of the next program of that name in `pathFolders`. Undefined if there is none, or if it is a script, which
+ * could do anything.
+ */
+export function findDriver(path: string, pathFolders: readonly string[]): string | undefined {
+  return findBehindWrappers(path, pathFolders)?.driver
+}
+
+/** Like `findDriver`, but also returns the path that invokes the driver: `path`, or the one a wrapper would find. */
+export function findBehindWrappers(
+  path: string,
+  pathFolders: readonly string[],
+): { readonly called: string; readonly driver: string } | undefined {
+  const name = basename(path)
+  const folders = pathFolders.filter((folder) => folder !== dirname(path))
+  for (const called of [path, ...folders.map((folder) => join(folder, name))]) {
+    const driver = followLinks(called)
+    if (driver === undefined) {
+      if (called === path) return undefined
+      continue
+    }
+    if (!isWrapper(driver)) return isBinary(driver) ? { called, driver } : undefined
+  }
+  return undefined
+}
+
+/** Whether `path` resolves to `driver` through symlinks alone, with no wrapper in between. Runs nothing. */
+export function isNameOf(path: string, driver: string): boolean {
+  return path === driver || findDriver(path, []) === driver
+}
+
+/** The first program of that name in `pathFolders`. */
+export function findInPath(name: string, pathFolders: readonly string[]): string | undefined {
+  const isWindows = process.platform === 'win32'
+  const file = isWindows && !/\.exe$/i.test(name) ? `${name}.exe` : name
+  for (const folder of pathFolders) {
+    const joined = `${folder}/${file}`
+    const path = !isWindows && folder !== '' && isNormalPath(joined) ? joined : join(folder, file)
+    if (isExecutable(path)) return path
+  }
+  return undefined
+}
+
+/**
+ * Wrappers, by the name of the symlink's target. Copies of our launcher have other names and are recognized by content.
+ */
+const WRAPPERS: ReadonlySet<string> = new Set([...COMPILER_WRAPPERS, 'launcher', 'hgbuild'])
+
+/** Guards against symlink loops. Linux has the same limit. */
+const LINKS_MAX = 40
+
+/**
+ * Follows a chain of symlinks and returns its last path, with the directory resolved. Stops early at a name that
+ * selects the driver's behaviour: `clang++` and `aarch64-linux-gnu-clang` link to `clang` but act differently.
+ */
+function followLinks(path: string): string | undefined {
+  // `resolve` alone would drop `link/..`, and so lead to another file.
+  const folder = path.includes('/../') ? ifThere(() => realpathSync.native(dirname(path))) : dirname(path)
+  if (folder === undefined) return undefined
+  let current = resolve(folder, basename(path))
+  for (let count = 0; count < LINKS_MAX; count += 1) {
+    const target = linkTarget(current)
+    if (target === undefined) return withRealParent(current)
+    if (nameSelectsMode(current, target) && !leadsToWrapper(target)) return withRealParent(current)
+    current = target
+  }
+  return undefined
+}
+
+function withRealParent(path: string): string | undefined {
+  return ifThere(() => (statSync(path).isFile() ? join(realpathSync(dirname(path)), basename(path)) : undefined))
+}
+
+/** Undefined if the path does not exist or is not a symlink. */
+function linkTarget(path: string): string | undefined {
+  return ifThere(() =>
+    lstatSync(path).isSymbolicLink() ? resolve(realpathSync(dirname(path)), readlinkSync(path)) : undefined,
+  )
+}
+
+/** Whether a symlink's name selects C++ or a target triple that the name of its target does not. */
+function nameSelectsMode(name: string, target: string): boolean {
+  return (
+    (isCxx(name) && !isCxx(target)) || (TARGET_OF_CLANG.test(basename(name)) && !TARGET_OF_CLANG.test(basename(target)))
+  )
+}
+
+function isCxx(path: string): boolean {
+  return basename(path).includes('++')
+}
+
+/** Matches a clang name with a target prefix, such as `aarch64-linux-gnu-clang++-14`. */
+const TARGET_OF_CLANG = /-clang\b/
+
+function isWrapper(path: string): boolean {
+  return WRAPPERS.has(basename(path).replace(/\.exe$/i, '')) || isOurWrapper(path)
+}
+
+function leadsToWrapper(path: string): boolean {
+  return ifThere(() => isWrapper(path) || isWrapper(realpathSync(path))) ?? false
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    if (!existsSync(path) || !statSync(path).isFile()) return false // Most paths are absent, and this finds out soonest.
+    accessSync(path, constants.X_OK)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Whether `path` is an executable other than a script. A script's content does not determine what it runs. */
+export function isBinary(path: string): boolean {
+  if (!isExecutable(path)) return false
+  const file = openSync(path, 'r')
+  try {
+    const start = Buffer.alloc(2)
+    return readSync(file, start, 0, 2, 0) === 2 && start.toString('latin1') !== '#!'
+  } catch {
+    return false
+  } finally {
+    closeSync(file)
+  }
+}

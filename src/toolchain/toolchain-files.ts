@@ -1,0 +1,169 @@
+import { createHash } from 'node:crypto'
+import { type BigIntStats, existsSync, realpathSync, statSync } from 'node:fs'
+import { open, stat } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import type { Clock } from '../base/clock.ts'
+import { isSha256, type Sha256Hex } from '../base/digest.ts'
+import { ifThere } from '../base/if-there.ts'
+import { isSettled } from '../base/settled.ts'
+
+/** The metadata that changes when a file is replaced or modified. Decimal strings, since times are in nanoseconds. */
+export interface FileStamp {
+  readonly path: string
+  readonly dev: string
+  readonly ino: string
+  readonly size: string
+  readonly mtimeNs: string
+  readonly ctimeNs: string
+}
+
+/** Stamps a regular file, following symlinks; undefined if there is none. About 3 µs with a warm kernel cache. */
+export function stampFile(path: string): FileStamp | undefined {
+  const found = statOf(path)
+  return found?.isFile() ? toStamp(path, found) : undefined
+}
+
+function toStamp(path: string, { dev, ino, size, mtimeNs, ctimeNs }: BigIntStats): FileStamp {
+  return { path, dev: `${dev}`, ino: `${ino}`, size: `${size}`, mtimeNs: `${mtimeNs}`, ctimeNs: `${ctimeNs}` }
+}
+
+/** Whether every file still matches its stamp. */
+export function areUnchanged(stamps: readonly FileStamp[]): boolean {
+  return stamps.every((stamp) => isSameStamp(stampFile(stamp.path), stamp))
+}
+
+/** Whether two stamps describe the same version of the same file, regardless of path. */
+export function isSameStamp(one: FileStamp | undefined, other: FileStamp | undefined): boolean {
+  return one !== undefined && other !== undefined && FIELDS.every((field) => one[field] === other[field])
+}
+
+const FIELDS = ['dev', 'ino', 'size', 'mtimeNs', 'ctimeNs'] as const
+
+/** Whether the path does not exist or is inaccessible. */
+export function isAbsent(path: string): boolean {
+  return !existsSync(path)
+}
+
+/**
+ * The shortest prefix of `path` that does not exist, or undefined if `path` exists. The path cannot appear before that
+ * prefix does.
+ */
+export function absentPart(path: string): string | undefined {
+  if (!isAbsent(path)) return undefined
+  const folder = dirname(path)
+  if (folder === path) return path
+  return absentPart(folder) ?? join(realpathSync(folder), basename(path))
+}
+
+/** An inaccessible path counts as missing: a compiler run by the same user cannot reach it either. */
+function statOf(path: string) {
+  return ifThere(() => statSync(path, { bigint: true, throwIfNoEntry: false }))
+}
+
+/**
+ * Checks many files asynchronously, with one `stat` per path. It must not block the event loop, because a lost network
+ * mount can hang for hours.
+ */
+export class AsyncStatCache {
+  readonly #seen = new Map<string, Promise<BigIntStats | undefined>>()
+
+  /** Whether every file still matches its stamp and every absent path is still absent. */
+  async confirms(files: readonly FileStamp[], absent: readonly string[]): Promise<boolean> {
+    for (const file of files) {
+      const found = await this.#at(file.path)
+      if (!found?.isFile() || !isSameStamp(toStamp(file.path, found), file)) return false
+    }
+    for (const path of absent) if ((await this.#at(path)) !== undefined) return false
+    return true
+  }
+
+  /** A fingerprint that changes whenever an entry is added to or removed from one of the directories. */
+  async contentsOf(folders: readonly string[]): Promise<string> {
+    const found = await Promise.all(folders.map((folder) => this.#at(folder)))
+    return found.map((state) => (state === undefined ? '' : Object.values(toStamp('', state)).join())).join('\n')
+  }
+
+  #at(path: string): Promise<BigIntStats | undefined> {
+    const seen = this.#seen.get(path) ?? stat(path, { bigint: true }).catch(() => undefined)
+    this.#seen.set(path, seen)
+    return seen
+  }
+}
+
+const READ_BYTES = 1024 * 1024
+
+/** The SHA-256 of a file, read in chunks because a compiler can be a hundred megabytes. */
+export async function sha256OfFile(path: string): Promise<Sha256Hex> {
+  const hash = createHash('sha256')
+  const file = await open(path)
+  try {
+    const chunk = Buffer.allocUnsafe(READ_BYTES) // Reused: allocating costs more than reading.
+    for (;;) {
+      const { bytesRead } = await file.read(chunk, 0, READ_BYTES)
+      if (bytesRead === 0) break
+      hash.update(chunk.subarray(0, bytesRead))
+    }
+  } finally {
+    await file.close()
+  }
+  const digest = hash.digest('hex')
+  if (!isSha256(digest)) throw new Error('a SHA-256 has 64 digits')
+  return digest
+}
+
+/** Whether a file contains the given string. */
+export async function hasText(path: string, text: string): Promise<boolean> {
+  const file = await open(path)
+  try {
+    const chunk = Buffer.allocUnsafe(READ_BYTES)
+    let overlapBytes = 0 // A match may start in the previous chunk.
+    for (;;) {
+      const { bytesRead } = await file.read(chunk, overlapBytes, READ_BYTES - overlapBytes)
+      const end = overlapBytes + bytesRead
+      if (chunk.subarray(0, end).includes(text)) return true
+      if (bytesRead === 0) return false
+      overlapBytes = Math.min(end, Buffer.byteLength(text))
+      chunk.copyWithin(0, end - overlapBytes, end)
+    }
+  } finally {
+    await file.close()
+  }
+}
+
+/** gcc and g++ share their back ends, and clang and clang++ a library, so there are seldom more than 20 files. */
+const DIGESTS_MAX = 256
+const NS_PER_MS = 1_000_000n
+
+/** Caches file digests by stamp, so that an unchanged file is read only once. */
+export class FileDigests {
+  readonly #clock: Pick<Clock, 'wallTime'>
+  readonly #byStamp = new Map<string, Promise<Sha256Hex>>()
+
+  constructor({ clock }: { readonly clock: Pick<Clock, 'wallTime'> }) {
+    this.#clock = clock
+  }
+
+  /** The digest of a file that was just stamped. Rejects if the file cannot be read. */
+  of(stamp: FileStamp): Promise<Sha256Hex> {
+    // A file that was modified a moment ago can change again without getting a new stamp.
+    if (!isSettled(stampTimes(stamp), this.#clock.wallTime())) return sha256OfFile(stamp.path)
+    const key = FIELDS.map((field) => stamp[field]).join(' ')
+    const cached = this.#byStamp.get(key)
+    if (cached !== undefined) return cached
+    const digest = sha256OfFile(stamp.path)
+    digest.catch(() => this.#byStamp.delete(key)) // This caller gets the error; the next one retries.
+    this.#byStamp.set(key, digest)
+    const oldest = this.#byStamp.keys().next()
+    if (this.#byStamp.size > DIGESTS_MAX && !oldest.done) this.#byStamp.delete(oldest.value)
+    return digest
+  }
+}
+
+/** A stamp's times in milliseconds. */
+export function stampTimes({ mtimeNs, ctimeNs }: FileStamp): { readonly mtimeMs: number; readonly ctimeMs: number } {
+  return { mtimeMs: toMs(mtimeNs), ctimeMs: toMs(ctimeNs) }
+}
+
+function toMs(ns: string): number {
+  return Number(BigInt(ns) / NS_PER_MS)
+}

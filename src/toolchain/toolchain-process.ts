@@ -1,0 +1,41 @@
+import { setMaxListeners } from 'node:events'
+import { runToEnd } from '../base/child-processes.ts'
+import { TOOLCHAIN_ANSWER_MAX_BYTES, TOOLCHAIN_QUESTION_MS } from '../base/limits.ts'
+
+export interface Answer {
+  readonly exitCode: number
+  readonly stdout: string
+  readonly stderr: string
+}
+
+export interface QuestionInit {
+  readonly cwd: string
+  readonly env: Readonly<Record<string, string>>
+  /** The timeout, TOOLCHAIN_QUESTION_MS by default. Background queries can afford a longer one. */
+  readonly withinMs?: number
+}
+
+/** Runs local compilers to query their properties. */
+export interface ToolchainProcesses {
+  /** Undefined if the program cannot start, is killed by a signal, prints too much or times out. */
+  ask(argv: readonly string[], init: QuestionInit): Promise<Answer | undefined>
+}
+
+/** The implementation that starts real processes. */
+export const toolchainProcesses: ToolchainProcesses = { ask }
+
+/** Like `toolchainProcesses`, but aborting `stopping` kills running queries and refuses new ones. */
+export function toolchainProcessesUntil(stopping: AbortSignal): ToolchainProcesses {
+  setMaxListeners(0, stopping) // Each query adds a listener, and a build runs many at once.
+  return { ask: async (argv, init) => (stopping.aborted ? undefined : ask(argv, init, stopping)) }
+}
+
+async function ask(
+  argv: readonly string[],
+  { cwd, env, withinMs = TOOLCHAIN_QUESTION_MS }: QuestionInit,
+  signal?: AbortSignal,
+): Promise<Answer | undefined> {
+  const bounds = { timeout: withinMs, killSignal: 'SIGKILL', maxBuffer: TOOLCHAIN_ANSWER_MAX_BYTES } as const
+  const { exitCode, stdout, stderr } = await runToEnd(argv, { cwd, env, ...bounds, ...(signal && { signal }) })
+  return exitCode === undefined ? undefined : { exitCode, stdout: stdout.toString(), stderr: stderr.toString() }
+}

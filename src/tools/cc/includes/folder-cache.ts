@@ -1,0 +1,146 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../../../base/limits.ts'
+import { isSettled } from '../../../base/settled.ts'
+import type { FileStat, SyncFiles } from '../../../base/sync-files.ts'
+import { folderOf } from './header-name.ts'
+
+/** The cached state of the directory at a path. */
+export interface Folder {
+  readonly path: string
+  /** Whether the path leads through one of Apple's framework bundles. */
+  readonly isInFramework: boolean
+  /** `absent` if there is no such directory; `blocked` if it is inaccessible. */
+  state: FileStat | 'absent' | 'blocked'
+  /** Device and inode; undefined if there is no directory. */
+  identity: string | undefined
+  /** Incremented when the directory appears or disappears, or its symlink changes, so that its real path may differ. */
+  turns: number
+  /** Incremented in those cases, and whenever the directory is replaced or its entries change. */
+  changes: number
+  /** The last epoch in which the directory was checked. */
+  epoch: number
+  /** The cached listing, dropped when the directory changes. */
+  names: Listing | undefined
+  /** Lookups since the last change; a listing pays off only after several. */
+  lookups: number
+  /** The parent directory, if its listing can show that this one is absent. */
+  readonly parent: Folder | undefined
+}
+
+interface Listing {
+  /** Whether the directory certainly has no such entry. */
+  lacks(name: string): boolean
+}
+
+/** A listing costs about 1 µs per name, as does a `stat` of an absent file, so it pays off after this many lookups. */
+const LIST_AFTER_LOOKUPS = 16
+
+export interface FolderCacheComponents {
+  readonly files: SyncFiles
+  readonly clock: Clock
+}
+
+/** Proves files absent from cached directory listings, which are validated with one `stat` per directory and epoch. */
+export class FolderCache {
+  readonly #files: SyncFiles
+  readonly #clock: Clock
+  readonly #folders = new AgingMap<string, Folder>(INCLUDE_FOLDERS_MAX / 2)
+
+  constructor({ files, clock }: FolderCacheComponents) {
+    this.#files = files
+    this.#clock = clock
+  }
+
+  folder(path: string): Folder {
+    const cached = this.#folders.get(path)
+    if (cached !== undefined) return cached
+    const name = path.slice(path.lastIndexOf('/') + 1)
+    // Listings contain neither `.` nor `..`, so such paths need their own `stat`.
+    const parent =
+      path === '/' || name === '' || name === '.' || name === '..' ? undefined : this.folder(folderOf(path))
+    const folder: Folder = {
+      path,
+      isInFramework: `${path}/`.includes('.framework/'),
+      state: 'absent',
+      identity: undefined,
+      turns: 0,
+      changes: 0,
+      epoch: -1,
+      names: undefined,
+      lookups: 0,
+      parent,
+    }
+    this.#folders.set(path, folder)
+    return folder
+  }
+
+  /** Revalidates `folder` for `epoch`. */
+  refresh(folder: Folder, epoch: number): Folder {
+    if (folder.epoch >= epoch) return folder
+    folder.epoch = epoch
+    const { parent } = folder
+    // Use the parent only if it is already listed: listing it just for this would cost more than one `stat`.
+    const surelyAbsent = parent?.names !== undefined && this.lacks(parent, nameOf(folder), epoch)
+    const found = surelyAbsent ? undefined : this.#files.stat(folder.path)
+    const state = found === 'blocked' ? found : found?.kind === 'folder' ? found : 'absent'
+    if (!isUnchanged(folder.state, state)) {
+      if (!resolvesAlike(folder.state, state)) folder.turns += 1
+      folder.changes += 1
+      folder.names = undefined
+      folder.lookups = 0
+      folder.identity = typeof state === 'string' ? undefined : `${state.dev}:${state.ino}`
+      folder.state = state
+    }
+    return folder
+  }
+
+  /** Whether `folder` certainly has no entry `name` in `epoch`. If false, the caller must `stat` the file. */
+  lacks(folder: Folder, name: string, epoch: number): boolean {
+    const { state } = this.refresh(folder, epoch)
+    if (state === 'absent') return true
+    if (state === 'blocked' || (folder.names === undefined && !this.#list(folder, state))) return false
+    return folder.names?.lacks(name) === true
+  }
+
+  #list(folder: Folder, stat: FileStat): boolean {
+    folder.lookups += 1
+    if (folder.lookups < LIST_AFTER_LOOKUPS || stat.size > INCLUDE_FOLDER_MAX_BYTES) return false
+    // A change within the same timestamp tick would go unnoticed, so wait until the directory has settled.
+    if (!isSettled(stat, this.#clock.wallTime())) return false
+    const names = this.#files.list(folder.path, stat.dev)
+    if (names === undefined || !names.every(isAscii)) {
+      folder.lookups = Number.NEGATIVE_INFINITY // Do not retry until the directory changes.
+      return false
+    }
+    folder.names = listingOf(names)
+    return true
+  }
+}
+
+/**
+ * APFS ignores case, and so can a directory of ext4 or F2FS. Which names are equal beyond ASCII is up to the file system,
+ * so a listing proves nothing about those.
+ */
+function listingOf(names: readonly string[]): Listing {
+  const folded = new Set(names.map((name) => name.toLowerCase()))
+  return { lacks: (name) => !folded.has(name.toLowerCase()) && isAscii(name) }
+}
+
+function isAscii(name: string): boolean {
+  return !/[^ -~]/.test(name)
+}
+
+function nameOf({ path }: Folder): string {
+  return path.slice(path.lastIndexOf('/') + 1)
+}
+
+function isUnchanged(a: Folder['state'], b: Folder['state']): boolean {
+  if (typeof a === 'string' || typeof b === 'string') return a === b
+  return a.mtimeMs === b.mtimeMs && a.ctimeMs === b.ctimeMs && a.ino === b.ino && resolvesAlike(a, b)
+}
+
+function resolvesAlike(a: Folder['state'], b: Folder['state']): boolean {
+  if (typeof a === 'string' || typeof b === 'string') return a === b
+  return a.dev === b.dev && a.link === b.link
+}

@@ -1,0 +1,37 @@
+import { join } from 'node:path'
+import { Worker } from 'node:worker_threads'
+import type { Sha256Hex } from '../../../base/digest.ts'
+import type { DirectiveScan } from './directive-scan.ts'
+
+export interface ScannedFile {
+  readonly digest: Sha256Hex
+  readonly bytes: number
+  readonly scan: DirectiveScan
+}
+
+/** Reads, hashes and scans a file off the main thread. Undefined if that fails; never rejects. */
+export type ScanLarge = (path: string) => Promise<ScannedFile | undefined>
+
+/** A smaller file is scanned in about the time that a thread takes to start. */
+export const LARGE_SCAN_MIN_BYTES = 8 * 1024 * 1024
+
+/** scripts/bundle-programs.ts puts the bundled program beside the bundle of this file. */
+const PROGRAM = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 'scan-thread.ts' : 'scan-thread.js')
+
+/** Scans one file at a time, each in a new thread, whose end frees its memory at once. */
+export function scansInThreads(): ScanLarge {
+  let last: ReturnType<ScanLarge> = Promise.resolve(undefined)
+  return (path) => {
+    last = last.then(() => scanInThread(path)).catch(() => undefined) // The caller then scans it itself.
+    return last
+  }
+}
+
+function scanInThread(path: string): ReturnType<ScanLarge> {
+  return new Promise((resolve, reject) => {
+    new Worker(PROGRAM, { workerData: path })
+      .on('message', resolve)
+      .on('error', reject)
+      .on('exit', () => resolve(undefined))
+  })
+}

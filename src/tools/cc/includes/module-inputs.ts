@@ -1,0 +1,151 @@
+import { AgingMap } from '../../../base/aging-map.ts'
+import { asBuffer } from '../../../base/bytes.ts'
+import type { Sha256Hex } from '../../../base/digest.ts'
+import type { CompileInvocation, ModuleUse } from '../calls/invocation.ts'
+import { isModuleInterface, moduleFiles } from '../calls/module-map.ts'
+import type { DirectiveScan } from './directive-scan.ts'
+import { absolutePath } from './header-name.ts'
+import { interfaceSources } from './interface-sources.ts'
+import type { FileEntry, KnownFiles } from './known-files.ts'
+
+export interface ModuleInputsComponents {
+  readonly files: Pick<KnownFiles, 'lookup' | 'content' | 'bytes' | 'scan'>
+}
+
+export interface ModuleQuery {
+  readonly use: ModuleUse
+  /** The source and the outputs, as the command line names them. */
+  readonly source: string
+  readonly outputs: readonly string[]
+  /** Every absolute path by which the compiler may know an included file. */
+  readonly headers: () => readonly string[]
+  readonly cwd: string
+  readonly epoch: number
+}
+
+/** What modules add to a compile's inputs. */
+export interface ModuleClosure {
+  readonly files: readonly FileEntry[]
+  readonly missing: readonly FileEntry[]
+}
+
+/** With modules, gcc 16 opens this header to see whether it can replace a standard header by its header unit. */
+export const STANDARD_HEADER_UNIT = 'bits/stdc++.h'
+
+/** More CMIs than a large project has. An entry is a few paths. */
+const INTERFACES_KNOWN_MAX = 8192
+
+/** Where gcc looks for header units if it has no module map. */
+const DEFAULT_REPOSITORY = 'gcm.cache'
+
+type Paths = readonly string[] | undefined
+
+/** Finds the compiled module interfaces (CMIs) that a compiler may read, and the header units that it must not find. */
+export class ModuleInputs {
+  readonly #files: ModuleInputsComponents['files']
+  readonly #references = new AgingMap<Sha256Hex, { readonly paths: Paths }>(INTERFACES_KNOWN_MAX / 2)
+
+  constructor({ files }: ModuleInputsComponents) {
+    this.#files = files
+  }
+
+  /** Undefined if the inputs cannot be listed. */
+  find(query: ModuleQuery): ModuleClosure | undefined {
+    const { use, headers } = query
+    const files =
+      use.kind === 'scan' ? [] : use.kind === 'map' ? this.#mapped(use.map, query) : this.#named(use.imports, query)
+    const units = use.kind === 'named' ? [] : use.kind === 'map' ? headerUnits(headers()) : [DEFAULT_REPOSITORY]
+    const missing = units.map((name) => this.#lookup(name, query))
+    return files && missing.every(({ state }) => state === 'absent') ? { files, missing } : undefined
+  }
+
+  /** The CMIs of gcc's map and all that they import, which the map may omit. */
+  #mapped(map: string, query: ModuleQuery): readonly FileEntry[] | undefined {
+    const lookup = (name: string) => this.#lookup(name, query)
+    const named = moduleFiles(this.#files.bytes(lookup(map)), () => this.#files.bytes(lookup(query.source)))
+    // The outputs were derived from an earlier reading of both files.
+    if (named === undefined || named.exported !== query.outputs.find(isModuleInterface)) return undefined
+    const names = new Set(named.importable)
+    for (const name of names) {
+      const imported = name === named.exported ? undefined : this.#referencesOf(lookup(name), directImports)
+      if (imported === undefined) return undefined
+      for (const path of imported) names.add(path)
+    }
+    return [...names].map(lookup)
+  }
+
+  /** clang's CMIs, and the files that they were built from. */
+  #named(imports: readonly string[], query: ModuleQuery): readonly FileEntry[] | undefined {
+    const interfaces = imports.map((name) => this.#lookup(name, query))
+    const paths = new Set<string>()
+    for (const entry of interfaces) {
+      const sources = this.#referencesOf(entry, interfaceSources)
+      if (sources === undefined || query.outputs.some((name) => absolutePath(query.cwd, name) === entry.path))
+        return undefined
+      for (const path of sources) paths.add(path)
+    }
+    const sources = [...paths].map((path) => this.#lookup(path, query))
+    return sources.every((entry) => isSelfContained(this.#files.scan(entry))) ? [...interfaces, ...sources] : undefined
+  }
+
+  #lookup(name: string, { cwd, epoch }: ModuleQuery): FileEntry {
+    return this.#files.lookup(absolutePath(cwd, name), epoch)
+  }
+
+  #referencesOf(entry: FileEntry, read: (bytes: Uint8Array) => Paths): Paths {
+    const digest = this.#files.content(entry)?.digest
+    if (digest === undefined) return undefined
+    const known = this.#references.get(digest)
+    if (known !== undefined) return known.paths
+    const bytes = this.#files.bytes(entry)
+    if (bytes === undefined) return undefined
+    const paths = read(bytes)
+    this.#references.set(digest, { paths })
+    return paths
+  }
+}
+
+/** The places where gcc looks for a header unit to import instead of including one of `headers`. */
+function headerUnits(headers: readonly string[]): readonly string[] {
+  // gcc writes `..` as `,,`, and keeps the units of headers with relative paths in the directory `,`.
+  return [...new Set([',', ...headers.map((path) => `${path.slice(1).replace(/(?<=\/)\.\.(?=\/)/g, ',,')}.gcm`)])]
+}
+
+/** Whether a module's source is readable, and has no inline assembly that may make an importer read a file. */
+function isSelfContained(scan: DirectiveScan | undefined): boolean {
+  return (
+    scan !== undefined &&
+    scan.opaque !== 'assembler-include' &&
+    scan.requests.every(({ start }) => start !== 'assembler')
+  )
+}
+
+/**
+ * The CMIs that a CMI imports, according to the strings of its section `.gnu.c++.README`. Undefined if it imports a
+ * header unit, or has inline assembly that may make an importer's assembler read a file.
+ */
+export function directImports(bytes: Uint8Array): readonly string[] | undefined {
+  const text = asBuffer(bytes).toString('latin1')
+  if (!text.includes('\0repository: \0') || /\.inc(?:bin|lude[\s"]|\\)/i.test(text)) return undefined
+  const paths: string[] = []
+  for (const [, line = ''] of text.matchAll(/\0(?:import|export): ([^\0]*)/g)) {
+    const [, path] = /^\w[\w.:]* (.+)$/.exec(Buffer.from(line, 'latin1').toString()) ?? []
+    if (path === undefined || !isModuleInterface(path)) return undefined
+    paths.push(path)
+  }
+  return paths
+}
+
+/** Whether a compile imports gcc's modules. Its diagnostics may then quote their sources, which are not among its inputs. */
+export function importsModules({ files }: { readonly files: readonly { readonly path: string }[] }): boolean {
+  return files.some(({ path }) => isModuleInterface(path))
+}
+
+/** Whether a compile reads or writes a compiled interface. CMake passes gcc a module map even if it does neither. */
+export function exchangesInterfaces(
+  { modules, extraOutputs }: Pick<CompileInvocation, 'modules' | 'extraOutputs'>,
+  files: readonly { readonly path: string }[],
+): boolean {
+  if (modules?.kind !== 'map') return modules?.kind === 'named'
+  return extraOutputs.some(isModuleInterface) || importsModules({ files })
+}

@@ -1,0 +1,202 @@
+import { asBuffer } from '../../../base/bytes.ts'
+import { isSha256, type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
+import { parseJson } from '../../../base/json.ts'
+import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
+import { listOf } from '../../../base/list-of.ts'
+import { added, cleanText, count, fields, flag, list, number, text } from '../../../base/shape.ts'
+import type { FileMark } from '../../../base/sync-files.ts'
+import type { DefaultSearchPath } from './default-search-path.ts'
+import { type DirectiveScan, SCAN_RULES_VERSION } from './directive-scan.ts'
+import { scanFromRow, scanToRow } from './saved-scan.ts'
+
+/** A file's digest and scan with its `stat` at the time. The file had settled, so any later change shows in `stat`. */
+export interface SavedFile {
+  readonly path: string
+  readonly mark: FileMark
+  readonly digest: Sha256Hex
+  readonly bytes: number
+  /** Undefined if the file was never scanned. */
+  readonly scan: DirectiveScan | undefined
+}
+
+/** The settled `stat` of a directory that a default search path depends on. */
+export interface SavedFolder {
+  readonly path: string
+  readonly mark: FileMark
+}
+
+/** A default search path as a compiler reported it. */
+export interface SavedAnswer {
+  /** Identifies the query. It includes the toolchain id, so no other compiler can match. */
+  readonly key: string
+  readonly defaults: DefaultSearchPath
+  readonly folders: readonly SavedFolder[]
+}
+
+/**
+ * The include scanner's state that is saved across restarts: the digests and scans of settled files, and the compilers'
+ * search paths. An entry counts only while its file or directories are unchanged. Macro definitions and linkers' answers
+ * are not saved.
+ */
+export interface SavedMemory {
+  readonly files: ReadonlyMap<string, SavedFile>
+  readonly answers: ReadonlyMap<string, SavedAnswer>
+}
+
+/** The state to save, with the most important entries first. */
+export interface StateToSave {
+  readonly files: Iterable<SavedFile>
+  readonly answers: Iterable<SavedAnswer>
+}
+
+export const NOTHING_SAVED: SavedMemory = { files: new Map(), answers: new Map() }
+
+/** Increment this whenever the format below changes. */
+const FORMAT_VERSION = FORMAT_VERSIONS['files.json']
+const TITLE = 'hybridgrid files '
+const TITLE_BYTES = TITLE.length + 64 + 1
+
+/**
+ * Encodes the state as a line with the SHA-256 of the body, followed by JSON, which Node parses natively. Trailing
+ * entries are dropped to stay within the limits of `decodeMemory`.
+ */
+export function encodeMemory({ files, answers }: StateToSave, version: string): Uint8Array {
+  const room = { left: SAVED_MEMORY_MAX_BYTES - TITLE_BYTES - version.length * 6 - 64 }
+  const answerRows = rowsWithin(room, answers, SEARCH_PATHS_MAX, answerToRow)
+  const fileRows = rowsWithin(room, files, SAVED_FILES_MAX, fileToRow)
+  const body = Buffer.from(`[${JSON.stringify(tag(version))},[${answerRows.join()}],[${fileRows.join()}]]`)
+  return Buffer.concat([Buffer.from(`${TITLE}${sha256(body)}\n`), body])
+}
+
+/** Decodes the state. Returns undefined unless it is intact and was written by this version. */
+export function decodeMemory(bytes: Uint8Array, version: string): SavedMemory | undefined {
+  if (bytes.length > SAVED_MEMORY_MAX_BYTES) return undefined
+  const body = bytes.subarray(TITLE_BYTES)
+  const title = Buffer.from(bytes.subarray(0, TITLE_BYTES)).toString('latin1')
+  if (title !== `${TITLE}${sha256(body)}\n`) return undefined
+  const content = parseJson(asBuffer(body).toString())
+  if (!Array.isArray(content) || content[0] !== tag(version)) return undefined
+  const answers = byName(content[1], SEARCH_PATHS_MAX, answerFromRow, ({ key }) => key)
+  const files = byName(content[2], SAVED_FILES_MAX, fileFromRow, ({ path }) => path)
+  return answers === undefined || files === undefined ? undefined : { files, answers }
+}
+
+/** Includes the release version in case the scan rules changed without an increment of `SCAN_RULES_VERSION`. */
+function tag(version: string): string {
+  return `${FORMAT_VERSION} ${SCAN_RULES_VERSION} ${version}`
+}
+
+function rowsWithin<T>(
+  room: { left: number },
+  given: Iterable<T>,
+  max: number,
+  toRow: (each: T) => unknown,
+): readonly string[] {
+  const rows: string[] = []
+  for (const each of given) {
+    const row = JSON.stringify(toRow(each))
+    room.left -= Buffer.byteLength(row) + 1
+    if (room.left < 0 || rows.length === max) break
+    rows.push(row)
+  }
+  return rows
+}
+
+function byName<T>(
+  rows: unknown,
+  max: number,
+  fromRow: (row: unknown) => T | undefined,
+  nameOf: (each: T) => string,
+): ReadonlyMap<string, T> | undefined {
+  const members = listOf(rows, max, fromRow)
+  const found = members && new Map(members.map((each) => [nameOf(each), each]))
+  return found?.size === members?.length ? found : undefined // Reject duplicate names.
+}
+
+function fileToRow({ path, mark, digest, bytes, scan }: SavedFile): unknown {
+  return [path, markToRow(mark), digest, bytes, scan === undefined ? null : scanToRow(scan)]
+}
+
+function fileFromRow(row: unknown): SavedFile | undefined {
+  if (!isRow(row, 5)) return undefined
+  const [path, markRow, digest, bytes, scanRow] = row
+  const mark = markFromRow(markRow)
+  const scan = scanRow === null ? undefined : scanFromRow(scanRow)
+  if (!isPath(path) || mark === undefined || !isSha256(digest) || !count(bytes)) return undefined
+  return scanRow !== null && scan === undefined ? undefined : { path, mark, digest, bytes, scan }
+}
+
+function answerToRow({ key, defaults, folders }: SavedAnswer): unknown {
+  const { quote, system, absent, bracket = [], resources = null, inputs = [], decision = null } = defaults
+  const systemRows = system.map(({ path, framework }) => [path, framework])
+  return [
+    key,
+    quote,
+    systemRows,
+    absent,
+    folders.map(({ path, mark }) => [path, markToRow(mark)]),
+    bracket,
+    resources,
+    inputs,
+    decision,
+  ]
+}
+
+function answerFromRow(row: unknown): SavedAnswer | undefined {
+  if (!isRow(row, 9)) return undefined
+  const [key, quote, systemRows, absent, folderRows, bracket, resources, inputs, decision] = row
+  const system = listOf(systemRows, SAVED_FILES_MAX, searchFolderFromRow)
+  const folders = listOf(folderRows, SAVED_FILES_MAX, folderFromRow)
+  if (!text(key) || !isTexts(quote) || !isTexts(absent)) return undefined
+  if (system === undefined || folders === undefined) return undefined
+  if (!isTexts(bracket) || (resources !== null && !isText(resources)) || !isTexts(inputs)) return undefined
+  if (decision !== null && !isDecision(decision)) return undefined
+  const frontend = {
+    ...(bracket.length > 0 && { bracket }),
+    ...(resources && { resources }),
+    ...(inputs.length > 0 && { inputs }),
+    ...(decision && { decision }),
+  }
+  return { key, defaults: { quote, system, absent, ...frontend }, folders }
+}
+
+function searchFolderFromRow(row: unknown): DefaultSearchPath['system'][number] | undefined {
+  if (!isRow(row, 2)) return undefined
+  const [path, framework] = row
+  return isText(path) && flag(framework) ? { path, framework } : undefined
+}
+
+function folderFromRow(row: unknown): SavedFolder | undefined {
+  if (!isRow(row, 2)) return undefined
+  const mark = markFromRow(row[1])
+  return isPath(row[0]) && mark !== undefined ? { path: row[0], mark } : undefined
+}
+
+/** JSON preserves these numbers exactly. */
+function markToRow({ dev, ino, size, mtimeMs, ctimeMs, link }: FileMark): unknown {
+  return [dev, ino, size, mtimeMs, ctimeMs, link ?? null]
+}
+
+function markFromRow(row: unknown): FileMark | undefined {
+  if (!isRow(row, 6)) return undefined
+  const [dev, ino, size, mtimeMs, ctimeMs, link] = row
+  if (!number(dev) || !number(ino) || !count(size) || !number(mtimeMs) || !number(ctimeMs)) return undefined
+  if (link !== null && !isText(link)) return undefined
+  return { dev, ino, size, mtimeMs, ctimeMs, link: link ?? undefined }
+}
+
+function isRow(value: unknown, length: number): value is readonly unknown[] {
+  return Array.isArray(value) && value.length === length
+}
+
+const isTexts = list(isText, SAVED_FILES_MAX)
+const isDecision = fields({ digest: isSha256, gcc: added(fields({ installation: added(isPath), watched: isTexts })) })
+
+function isText(value: unknown): value is string {
+  return cleanText(value) && value !== ''
+}
+
+function isPath(value: unknown): value is string {
+  return isText(value) && value.startsWith('/')
+}

@@ -1,0 +1,74 @@
+import { INCLUDE_FILE_REQUESTS_MAX } from '../../../base/limits.ts'
+import type {
+  ClockMacro,
+  ComputedRequest,
+  DirectiveScan,
+  IncludePurpose,
+  IncludeRequest,
+  OpaqueReason,
+  SearchStart,
+} from './directive-scan.ts'
+import { decodeName, ownString } from './header-name.ts'
+
+/** Collects the results of scanning one file, without duplicates. */
+export class ScanFindings {
+  readonly #requests = new Map<string, IncludeRequest>()
+  readonly #computed = new Map<string, ComputedRequest>()
+  readonly #clockMacros = new Map<string, ClockMacro>()
+  opaque: OpaqueReason | undefined
+  usesDate = false
+  usesTime = false
+  usesTimestamp = false
+  usesModules = false
+  namesFiles = false
+  marksSystem = false
+
+  /** Records a request. `latin1` is the name as written in the source, one character per byte. */
+  request(start: SearchStart, purpose: IncludePurpose, latin1: string): void {
+    const name = decodeName(latin1)
+    if (name === undefined) this.opaque ??= 'unspeakable-name'
+    else if (this.#requests.size + this.#computed.size >= INCLUDE_FILE_REQUESTS_MAX) this.opaque ??= 'excessive'
+    else if (name !== '') this.#requests.set(`${start} ${purpose} ${name}`, { start, purpose, name })
+  }
+
+  compute(request: ComputedRequest): void {
+    if (this.#requests.size + this.#computed.size >= INCLUDE_FILE_REQUESTS_MAX) {
+      this.opaque ??= 'excessive'
+      return
+    }
+    const macro = ownString(request.macro)
+    this.#computed.set(`${request.directive} ${request.purpose} ${request.form} ${macro}`, { ...request, macro })
+  }
+
+  clockMacro({ macro, tells }: ClockMacro): void {
+    if (this.#clockMacros.size >= CLOCK_MACROS_MAX) this[tells] = true
+    else this.#clockMacros.set(`${tells} ${macro}`, { macro: ownString(macro), tells })
+  }
+
+  /** Whether a finding may keep a compile out of the cache. */
+  get hasObstacles(): boolean {
+    const usesClock = this.usesDate || this.usesTime || this.usesTimestamp || this.#clockMacros.size > 0
+    return usesClock || this.usesModules || this.opaque !== undefined || this.#computed.size > 0
+  }
+
+  forgetObstacles(): void {
+    this.#computed.clear()
+    this.#clockMacros.clear()
+    this.opaque = undefined
+    this.usesDate = false
+    this.usesTime = false
+    this.usesTimestamp = false
+    this.usesModules = false
+  }
+
+  done(): DirectiveScan {
+    const { opaque, usesDate, usesTime, usesTimestamp, usesModules, namesFiles, marksSystem } = this
+    const requests = [...this.#requests.values()]
+    const uses = { usesDate, usesTime, usesTimestamp, usesModules, namesFiles, marksSystem }
+    const clockMacros = [...this.#clockMacros.values()].filter(({ tells }) => !this[tells])
+    return { requests, computed: [...this.#computed.values()], opaque, clockMacros, ...uses }
+  }
+}
+
+/** Limit on date and time macros recorded per file. Headers that define any usually have two or three. */
+export const CLOCK_MACROS_MAX = 16

@@ -1,0 +1,30 @@
+import { posix } from 'node:path'
+import { isOfMachine } from '../../../action/shown-paths.ts'
+import { isNormalPath } from '../../../base/normal-path.ts'
+
+/** Whether a header is under `/usr`, so that its path does not depend on the project's directory. */
+export function isSystemHeader(path: string): boolean {
+  return (isNormalPath(path) ? path : posix.normalize(path)).startsWith('/usr/')
+}
+
+/**
+ * Whether a header belongs to the standard library. Its macros pass file names only to that library's functions, which
+ * the compiler does not inline, so the name from an `assert` appears in an object verbatim or not at all.
+ */
+export function isStandardHeader(path: string): boolean {
+  const normal = posix.normalize(path)
+  return STANDARD.test(normal) || STANDARD_IN_SDK.test(normal)
+}
+
+/** `/usr/include/assert.h`, `/usr/include/c++/12/…`, `/usr/include/x86_64-linux-gnu/c++/12/…`, `/usr/lib/llvm-18/include/c++/v1/…`. */
+const STANDARD = /^\/usr\/(?:lib\/[^/]+\/)?include\/(?:assert\.h$|(?:[^/]+\/)?c\+\+\/)/
+/** The same headers in one of Apple's SDKs. */
+const STANDARD_IN_SDK = /\.sdk\/usr\/include\/(?:_?assert\.h$|c\+\+\/)/
+
+/** Whether a path belongs to the operating system or a package manager, and so differs between machines. */
+export function isInstalled(path: string): boolean {
+  const normal = /\/[./]/.test(path) ? posix.normalize(path) : path // Most paths are normal, and this runs for every header.
+  return isSystemHeader(normal) || isOfMachine(normal) || INSTALLED.test(normal)
+}
+
+const INSTALLED = /^\/(?:lib|lib64|bin|sbin|opt\/(?:homebrew|local)|Library|Applications|System|nix\/store)\//

@@ -1,0 +1,149 @@
+import { posix } from 'node:path'
+import type { InputTree } from '../../../action/input-tree.ts'
+import { inFolder } from '../../../base/file-name.ts'
+import { mayTargetMsvc } from '../../../toolchain/targets.ts'
+import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
+import { LANGUAGES } from '../calls/source-language.ts'
+import { FAMILIES } from '../families/families.ts'
+import type { Site } from './moved-dependencies.ts'
+import { belowRoot, treeRoot } from './tree-root.ts'
+
+/** How the sources and headers of a compile depend on file names. */
+export interface FileNaming {
+  /** Whether `__FILE__` or similar may be expanded other than by `assert`. */
+  readonly namesFiles: boolean
+  /** Whether a project header declares itself a system header. */
+  readonly marksSystem: boolean
+}
+
+/** The facts about a compile that decide whether it is relocatable. */
+export interface MovableQuestion {
+  readonly invocation: CompileInvocation
+  readonly cwd: string
+  /** The compiler as it was invoked. */
+  readonly compiler: string
+  /** The compiler's default target. */
+  readonly target?: string
+  /** The environment variables sent to workers, as `NAME=value`. */
+  readonly env: readonly string[]
+  /** The output paths. */
+  readonly outputs: readonly string[]
+  readonly tree: Pick<InputTree, 'files' | 'folders'>
+  readonly naming: FileNaming
+  /** Whether the user accepts debug information that names another checkout's directory. */
+  readonly sharesDebugInfo: boolean
+}
+
+/**
+ * The project root, if the compile is relocatable: moving the project changes nothing in the result except literal
+ * occurrences of the root's path. A dependence on the path's length, a part of it or its hash cannot be detected in an
+ * object, so only options known to have none are accepted.
+ */
+export function movableRoot(question: MovableQuestion): string | undefined {
+  const root = treeRoot(question.cwd, question.tree, mappedFolders(question.invocation))
+  return root !== undefined && isMovable(question, root) ? root : undefined
+}
+
+function isMovable(question: MovableQuestion, root: string): boolean {
+  const { invocation, cwd, compiler, env, outputs, naming, sharesDebugInfo } = question
+  const { source, options, family } = invocation
+  if (!isMovableKind(question)) return false
+  if (belowRoot(compiler, root) !== undefined || env.some((variable) => variable.includes(root))) return false
+  if (!outputs.every((name) => staysInside(name, { cwd, root }))) return false
+  const paths = [source, ...options.flatMap(({ path }) => path ?? [])]
+  if (!paths.every((path) => staysInside(path, { cwd, root }))) return false
+  if (!options.every((option) => isKnown(option, root))) return false
+
+  const isTold = paths.some((path) => path.startsWith(root))
+  if (mayResolveRelativePaths(question)) return false
+  const maps = options.flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? [])
+  // Mapping a prefix of the root leaves the rest of the root's path in the output.
+  if (maps.some(({ from }) => root.startsWith(from) && from !== root)) return false
+  const mapped = (...kinds: readonly string[]) =>
+    maps.some(({ kind, from }) => kinds.includes(kind) && (from === root || (from === `${root}/` && cwd !== root)))
+  const names = namesFiles(options, naming)
+  if (names && isTold && !(FAMILIES[family].outputs.mapsAllFileNames && mapped('file', 'macro'))) return false
+  if (sharesDebugInfo || !hasDebugInfo(options)) return true
+  const placed = options.some(({ args: [arg = ''] }) => COMPILATION_FOLDER.test(arg))
+  return mapped('file', 'debug') || (placed && !isTold)
+}
+
+/** Whether a compile's mode, language and target allow any directory to move. */
+export function isMovableKind({ invocation, target = '' }: MovableQuestion): boolean {
+  const { source, extraOutputs, extraInputs, precompiled, mode } = invocation
+  if (mode === 'dependencies' || extraOutputs.length + extraInputs.length + precompiled.length > 0) return false
+  // The GNU runtimes of Objective-C record the source's path, and no prefix map applies to it.
+  if (LANGUAGES[invocation.language].objectiveC) return false
+  // Microsoft's ABI names anonymous namespaces after a hash of the source's path.
+  return !(LANGUAGES[invocation.language].cxx && source.startsWith('/') && mayTargetMsvc(target, invocation.args))
+}
+
+/** Whether a header with a relative path may be called by its absolute one, depending on the length of that. */
+export function mayResolveRelativePaths({ invocation: { family, source, options }, naming }: MovableQuestion): boolean {
+  if (!FAMILIES[family].includes.shortensSystemPaths) return false
+  const relative = options.filter(({ path }) => path !== undefined && !path.startsWith('/'))
+  if (relative.length === 0 && source.startsWith('/')) return false
+  return naming.marksSystem || options.some(({ paths, path }) => paths === 'system-headers' && !path?.startsWith('/'))
+}
+
+/** Whether the names of a call's directories reach its outputs only as they are spelt, where they can be replaced. */
+export function recordsNamesLiterally(
+  { mode, options, extraOutputs, extraInputs }: CompileInvocation,
+  naming: FileNaming,
+): boolean {
+  if (extraOutputs.length + extraInputs.length > 0) return false
+  if (mode === 'dependencies') return true
+  // The compiler may compute with `__FILE__`, and split a long string over several lines of assembly.
+  if (mode === 'assembly' || namesFiles(options, naming)) return false
+  return options.every((option) => option.stage === 'link' || isKnown(option, NO_PATH))
+}
+
+/** No argument contains it. */
+const NO_PATH = '\0'
+
+/** Whether the source or a macro on the command line may expand a file's name. */
+export function namesFiles(options: readonly ClassifiedOption[], naming: FileNaming): boolean {
+  return naming.namesFiles || options.some(({ args }) => args.some((arg) => NAMES_FILES.test(arg)))
+}
+
+/** Parses an option such as `-ffile-prefix-map=/home/ada/project=.`. */
+export function prefixMap(arg: string): { kind: string; from: string; to: string } | undefined {
+  const [, kind, from, to] = PREFIX_MAP.exec(arg) ?? []
+  return kind === undefined || from === undefined || to === undefined ? undefined : { kind, from, to }
+}
+
+/** The absolute directories that prefix map options rename. */
+function mappedFolders({ options }: Pick<CompileInvocation, 'options'>): readonly string[] {
+  return options.flatMap(({ args: [arg = ''] }) => {
+    const from = prefixMap(arg)?.from
+    return from?.startsWith('/') ? (/^.+(?=\/$)/.exec(from)?.[0] ?? from) : []
+  })
+}
+
+const PREFIX_MAP = /^-f(file|debug|macro)-prefix-map=([^=]*)=(.*)$/s
+const COMPILATION_FOLDER = /^-f(?:file|debug)-compilation-dir=/
+const NAMES_FILES = /__(?:BASE_)?FILE__|source_location|__builtin_FILE|__PRETTY_FUNCTION__|_FUNCSIG/
+
+/** Whether a path is safe to relocate: it stays inside the project, or is absolute and independent of the root. */
+function staysInside(path: string, { cwd, root }: Site): boolean {
+  if (path.startsWith('=') || path.lastIndexOf(root) > 0) return false
+  const isOfMachine = path.startsWith('/') && !path.startsWith(root)
+  return isOfMachine || belowRoot(posix.normalize(inFolder(cwd, path)), root) !== undefined
+}
+
+/** Whether an option is known to have the same effect wherever `root` lies. */
+export function isKnown({ args, paths, path }: ClassifiedOption, root: string): boolean {
+  // clang takes a version and a name from the last `*.sdk` in a sysroot's path, which must not be in the part that moves.
+  if (path !== undefined) return !(path.startsWith(root) && root.includes('.sdk'))
+  const map = prefixMap(args[0] ?? '')
+  if (map !== undefined) return !map.to.includes(root)
+  return paths === 'none' && !args.some((each) => each.includes(root))
+}
+
+/** Whether the options ask for debug information. */
+export function hasDebugInfo(options: readonly ClassifiedOption[]): boolean {
+  const level = options.findLast(({ args: [arg = ''] }) => DEBUG_LEVEL.test(arg))?.args[0]
+  return level !== undefined && !level.endsWith('0')
+}
+
+const DEBUG_LEVEL = /^-g(?:gdb)?[0-3]?$|^-gdwarf(?:-[2-5])?$/

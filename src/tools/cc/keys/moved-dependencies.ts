@@ -1,0 +1,137 @@
+import { posix } from 'node:path'
+import { inFolder } from '../../../base/file-name.ts'
+import { belowRoot } from './tree-root.ts'
+
+/** A project root and the working directory of a compile in it. */
+export interface Site {
+  readonly root: string
+  readonly cwd: string
+  /** Whether the user accepts debug information that names another checkout's directory. */
+  readonly sharesDebugInfo?: boolean
+  /** The object's path, if its content does not depend on that path. */
+  readonly freeName?: string | undefined
+}
+
+/**
+ * Rewrites a dependency file for another checkout exactly as the compiler would have written it there, including line
+ * breaks, which depend on the length of the paths. Returns undefined if the result is not certain.
+ */
+export function movedDependencies(text: string, from: Site, to: Site): string | undefined {
+  return renamedDependencies(text, (name) => {
+    if (name.startsWith('/') && belowRoot(name, from.root) === undefined)
+      return name.includes(from.root) ? undefined : name
+    // A path that leaves the project root may resolve differently in another checkout.
+    if (belowRoot(posix.normalize(inFolder(from.cwd, name)), from.root) === undefined) return undefined
+    const moved = name.startsWith('/') ? to.root + name.slice(from.root.length) : name
+    return moved.includes(from.root, to.root.length) ? undefined : moved
+  })
+}
+
+/** Like `movedDependencies`, with any renaming. `rename` returns undefined for a name that it is not sure of. */
+export function renamedDependencies(text: string, rename: (name: string) => string | undefined): string | undefined {
+  const rule = readRule(text)
+  if (rule === undefined) return undefined
+  const [targets, names] = [rule.targets.map(rename), rule.names.map(rename)]
+  if (!targets.every(isName) || !names.every(isName)) return undefined
+  // `-MQ` escapes a space and `-MT` does not, so an absolute target may even have been read as several.
+  if (targets.some((name) => name.includes(' '))) return undefined
+  if (targets.slice(0, -1).some((name, at) => name.startsWith('/') && name === rule.targets[at])) return undefined
+  // Several compilers' styles may fit a short file, yet wrap the new paths differently.
+  const asWritten = WRITERS.filter((write) => write(rule) === text)
+  const [moved, ...others] = new Set(asWritten.map((write) => write({ ...rule, targets, names })))
+  return others.length === 0 ? moved : undefined
+}
+
+/** A path as a dependency file spells it. */
+export function escaped(name: string): string {
+  return name.includes(' ') ? name.replaceAll(' ', '\\ ') : name
+}
+
+function isName(name: string | undefined): name is string {
+  return name !== undefined
+}
+
+/** A rule such as `x.o: x.c x.h`. */
+interface DependencyRule {
+  readonly targets: readonly string[]
+  readonly names: readonly string[]
+  /** With `-MP`, the index of the source: the one name without an empty rule. clang may list SDK settings before it. */
+  readonly sourceAt: number | undefined
+}
+
+/** Parses a dependency file; undefined if it escapes more than spaces or has an unexpected form. */
+function readRule(text: string): DependencyRule | undefined {
+  const joined = text.replaceAll(' \\\n', ' ')
+  const end = joined.indexOf('\n')
+  const [before = '', after, ...more] = joined.slice(0, end).split(/:(?= |$)/)
+  if (end === -1 || after === undefined || more.length > 0 || /\\(?! )|[$%]/.test(joined)) return undefined
+  const listed = (part: string) => (part.match(/(?:\\ |[^ ])+/g) ?? []).map((name) => name.replaceAll('\\', ''))
+  const names = listed(after)
+  const phony = joined.slice(end).match(/.+/g)
+  const sourceAt = phony === null ? undefined : names.findIndex((name, at) => phony[at] !== `${escaped(name)}:`)
+  return { targets: listed(before), names, sourceAt }
+}
+
+function writeAsGcc({ targets, names }: DependencyRule): string {
+  let text = ''
+  let column = 0
+  const add = (name: string) => {
+    if (column > 0 && column + name.length > GCC_COLUMNS) {
+      text += ' \\\n'
+      column = 0
+    }
+    if (text !== '') {
+      text += ' '
+      column += 1
+    }
+    text += name
+    column += name.length
+  }
+  for (const target of targets) add(target)
+  text += ':'
+  column += 1
+  for (const name of names) add(escaped(name))
+  return `${text}\n`
+}
+
+const GCC_COLUMNS = 72
+
+function writeAsClang({ targets, names }: DependencyRule): string {
+  let text = ''
+  let column = 0
+  for (const target of targets) {
+    if (column === 0) column = target.length
+    else if (column + target.length + 2 > CLANG_COLUMNS) {
+      column = target.length + 2
+      text += ' \\\n  '
+    } else {
+      column += target.length + 1
+      text += ' '
+    }
+    text += target
+  }
+  text += ':'
+  column += 1
+  for (const name of names) {
+    if (column + name.length + 1 + 2 > CLANG_COLUMNS) {
+      text += ' \\\n '
+      column = 2
+    }
+    text += ` ${escaped(name)}`
+    column += name.length + 1
+  }
+  return `${text}\n`
+}
+
+const CLANG_COLUMNS = 75
+
+/** Every style in which compilers write a rule. Older versions of clang put blank lines between phony rules. */
+const WRITERS = [writeAsGcc, writeAsClang].flatMap((write) =>
+  ['', '\n'].map((gap) => (rule: DependencyRule) => write(rule) + phonyRules(rule, gap)),
+)
+
+/** The rules that `-MP` adds: one for each header, none for the source. */
+function phonyRules({ names, sourceAt }: DependencyRule, gap: string): string {
+  const headers = sourceAt === undefined ? [] : names.toSpliced(sourceAt, 1)
+  return headers.map((name) => `${gap}${escaped(name)}:\n`).join('')
+}

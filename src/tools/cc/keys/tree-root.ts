@@ -1,0 +1,78 @@
+import { posix } from 'node:path'
+import type { InputTree } from '../../../action/input-tree.ts'
+import { isPrecompiledName } from '../../../base/file-name.ts'
+
+/** The rest of `path` after `root`, either `''` or `/…`; undefined if the path is outside `root`. */
+export function belowRoot(path: string, root: string): string | undefined {
+  if (!path.startsWith(root)) return undefined
+  return path.length === root.length || path.charAt(root.length) === '/' ? path.slice(root.length) : undefined
+}
+
+/**
+ * The directory that moves as a whole when a project is checked out elsewhere: the deepest one that contains the
+ * working directory, the inputs and the further paths in `named`, ignoring those in shared locations. Undefined if
+ * there is none, or if an input depends on its location.
+ */
+export function treeRoot(
+  cwd: string,
+  { files, folders }: Pick<InputTree, 'files' | 'folders'>,
+  named: readonly string[],
+): string | undefined {
+  const cached = named.length === 0 ? ROOT_CACHE.get(files) : undefined
+  if (cached?.cwd === cwd && cached.folders === folders) return cached.root
+  const root = findRoot(cwd, { files, folders }, named)
+  if (named.length === 0) ROOT_CACHE.set(files, { cwd, folders, root })
+  return root
+}
+
+/** Cached by object identity, since trees are reused. Computing a root takes about 20 µs. */
+const ROOT_CACHE = new WeakMap<
+  object,
+  { readonly cwd: string; readonly folders: object; readonly root: string | undefined }
+>()
+
+function findRoot(
+  cwd: string,
+  { files, folders }: Pick<InputTree, 'files' | 'folders'>,
+  named: readonly string[],
+): string | undefined {
+  const [source] = files
+  if (source === undefined || posix.resolve(cwd) !== cwd) return undefined
+  let root = common(cwd, source.path)
+  const gather = (path: string) => {
+    if (belowRoot(path, root) !== undefined) return
+    const ancestor = common(root, path)
+    if (!isSharedFolder(ancestor)) root = ancestor
+  }
+  for (const { path } of files) {
+    // A precompiled header contains the paths of its sources and is valid only at that location.
+    if (isPrecompiledName(path)) return undefined
+    gather(path)
+  }
+  for (const path of folders) gather(path)
+  for (const path of named) gather(path)
+  return root === '' || belowRoot(root, '/usr') !== undefined || !PLAIN.test(root) ? undefined : root
+}
+
+/** Paths that compilers write into dependency files unescaped, and that contain no delimiter. */
+const PLAIN = /^[\w/.+@~-]+$/
+
+/** The deepest directory that contains both paths; `''` for the file system root. */
+function common(a: string, b: string): string {
+  let end = 0
+  for (let at = 0; ; at += 1) {
+    const [one, other] = [a.charCodeAt(at), b.charCodeAt(at)]
+    const ends = (Number.isNaN(one) || one === SLASH) && (Number.isNaN(other) || other === SLASH)
+    if (ends) end = at
+    if (one !== other || Number.isNaN(one)) return a.slice(0, end)
+  }
+}
+
+const SLASH = 47
+
+/** Whether a directory is too general to be a project root, such as `/`, `/tmp` or `/home/ada`. */
+function isSharedFolder(folder: string): boolean {
+  return SHARED_FOLDER.test(folder)
+}
+
+const SHARED_FOLDER = /^(?:\/[^/]+)?$|^\/(?:home|Users|usr|var|mnt|media|run|opt)\/[^/]+$/

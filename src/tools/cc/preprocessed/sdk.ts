@@ -1,0 +1,34 @@
+import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { SDK_SETTINGS_MAX_BYTES } from '../../../base/limits.ts'
+import type { ClassifiedOption } from '../calls/invocation.ts'
+
+/**
+ * The Apple SDK named by `-isysroot`. Even for preprocessed source, clang reads its version, records it in the object
+ * and derives the default deployment target from it. See clang's DarwinSDKInfo.
+ */
+export interface Sdk {
+  readonly folder: string
+  /** Digest of its `SDKSettings.json`. */
+  readonly settings: Sha256Hex
+}
+
+interface Reader {
+  read(path: string, maxBytes: number): Uint8Array | undefined
+}
+
+/** The path of an SDK's settings file, the only part of the SDK that a compile of preprocessed source reads. */
+export function sdkSettings(folder: string): string {
+  return `${folder}/SDKSettings.json`
+}
+
+/** Identifies the SDK in a local directory; undefined if there is none. */
+export function sdkIn(folder: string, files: Reader): Sdk | undefined {
+  const settings = folder.startsWith('/') ? files.read(sdkSettings(folder), SDK_SETTINGS_MAX_BYTES) : undefined
+  return settings && { folder, settings: sha256(settings) }
+}
+
+/** The directory named by the last `-isysroot` option. */
+export function sdkFolder(options: readonly ClassifiedOption[]): string | undefined {
+  const option = options.findLast(({ trait }) => trait === 'sdk')
+  return option && (option.args[1] ?? option.args[0]?.slice('-isysroot'.length))
+}
