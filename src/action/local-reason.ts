@@ -1,78 +1,246 @@
 import { printable } from '../base/printable.ts'
 
-/** Why a call ran on the local compiler. Each message follows "why: ". The codes are a fixed set of metric labels. */
-export const LOCAL_REASONS = {
-  // The command line
-  'not-a-compile': 'it links or only queries the compiler',
-  'preprocess-only': 'it only preprocesses, lists dependencies or checks syntax',
-  'no-source': 'it names no source file',
-  'several-sources': 'it names several source files',
-  'stdin-source': 'it reads its source from stdin, a pipe or a device',
-  'assembler-source': 'its source is assembly',
-  'unknown-language': 'its source is in a language that is not distributed',
-  'output-not-a-file': 'its output is not a regular file, or is one of its other files',
-  'system-folder': 'it uses a system directory, which differs between machines (`/usr/lib`, `/etc` …)',
-  'unknown-option': 'it has an option that is not known to be safe on other machines',
-  plugin: 'it loads a compiler plugin',
-  'host-specific': 'it depends on the local machine (native tuning, specs, wrappers)',
-  'extra-output': 'it writes extra files that a remote compile would not return',
-  'extra-input': 'it reads extra files that are not sent to other machines',
-  'recorded-command-line': 'it records its command line in the output',
-  profile: 'it writes or reads a profile',
-  modules: 'it builds or uses C++ modules',
-  'precompiled-header': 'it builds or uses a precompiled header',
-  'assembler-input': 'it includes files that only the assembler sees',
-  'response-file': 'it names a response file (`@FILE`) that cannot be read',
-  environment: 'an environment variable changes what the compiler writes',
-  'not-utf8': 'it has names that are not UTF-8',
-  'several-architectures': 'it compiles for several architectures at once',
-  'configure-test': 'it is a configure test',
-  'no-database-entry': 'the compilation database has no entry for its source, or several',
-  'no-report': 'clang-tidy crashed, printed too much or could not export its fixes, so it ran again as it was called',
-  'tidy-config':
-    'its clang-tidy configuration is invalid, has a key that is not known to be safe, or names files for the static analyzer',
-  incremental: 'it is an incremental compile, whose result depends on earlier ones',
-  links: 'it links, which needs the linker and the libraries of this machine',
-  'loads-macro': 'it loads a procedural macro, which other machines do not run',
-  unobserved: 'it is not cached, because it runs code whose inputs cannot all be observed',
-  'side-effect': 'it is not cached, because a macro or the linker did more than read files',
-  'private-variable': 'it may contain a secret from one of your variables or from a build script',
-  // The mesh
-  'remote-off': 'compiling on other machines is switched off',
-  'local-only': 'it uses files of a project that is marked local-only',
-  'private-input': 'it reads the output of a compile that had to stay on this machine',
-  'other-mesh': 'the node runs with another mesh key than the build',
-  'node-unsafe': 'the node has an outdated mesh key, or cannot read its list of blocked machines',
-  'other-files': 'it sees different files or a different compiler than the node does (a container or sandbox)',
-  'unknown-compiler': 'its compiler could not be identified',
-  'other-programs': 'PATH selects an unrecognized assembler, linker or compiler',
-  'no-peers': 'no other machine is in the mesh',
-  'no-toolchain': 'no other machine has this compiler',
-  'no-lto-peers': 'no other machine can compile LTO partitions with this compiler',
-  'no-tidy-peers': 'no other machine can run clang-tidy for this one',
-  'toolchain-in-transit': 'its compiler was still being sent to other machines',
-  'peers-busy': 'the local machine was expected to finish it first',
-  'tells-time': 'it may use the date, the time or the age of a file, which differ on other machines',
-  'text-unfit': 'its preprocessed source would compile differently on another machine',
-  'preprocess-failed': 'the preprocessor failed or warned, so the local compiler ran to report it',
-  'input-too-large': 'its source, its command line or its output is too large to send',
-  'inputs-changed': 'a source or header changed while it was being sent',
-  'remote-failed': 'the compiler reported an error, and errors are always confirmed and shown by your own compiler',
-  'remote-printed': 'it printed diagnostics on another machine and was rerun locally to show them exactly',
-  overdue: 'another machine took far longer than expected, and the local compile finished first',
-  'peers-unable': 'the other machines declined it, because their compilers might not give the same result',
-  'declined-before': 'the other machines have just declined a compile with the same options',
-  'peers-lost': 'the other machines were disconnected, had a fault, or do not serve this one',
-  'node-silent': 'the node on this machine did not answer in time',
-  'write-failed': 'its output could not be written',
-  internal: 'an internal error in hybridgrid; see `hybridgrid node logs`',
-} as const
+/** How the CLI and the web page explain a reason. */
+export interface ReasonText {
+  /** It follows "why: ". */
+  readonly why: string
+  /** A short label: `configure tests`. */
+  readonly brief: string
+  /** What follows a count, if the label does not fit: `2 with no other machine`. */
+  readonly counted?: string
+  /** What follows a count of one, if the label is a plural. */
+  readonly one?: string
+  /** What to do about it, or why there is nothing to do. */
+  readonly remedy: string
+  /** Whether `--no-fallback` allows it: there is nothing to distribute, or the local compiler has to report an error. */
+  readonly isExpected?: boolean
+}
 
-export type LocalReason = keyof typeof LOCAL_REASONS
+export const HARMLESS = 'No action needed: this is quick, or can only run locally.'
+export const NOT_YET = 'No action needed: docs/compiler-support.md and docs/rust.md say which compiles peers can take.'
+
+/** The reasons that any tool can have, in words that fit every language. */
+export const COMMON_REASONS = {
+  // The command line
+  'not-a-compile': {
+    why: 'it links or only queries the compiler',
+    brief: 'links and queries',
+    one: 'link or query',
+    remedy: HARMLESS,
+    isExpected: true,
+  },
+  'unknown-language': {
+    why: 'its source is in a language that is not distributed',
+    brief: 'other languages',
+    one: 'in another language',
+    remedy: NOT_YET,
+  },
+  'unknown-option': {
+    why: 'it has an option that is not known to be safe on other machines',
+    brief: 'unknown compiler options',
+    counted: 'with unknown compiler options',
+    remedy: 'Drop the option if you can. If it is a common one, please report it, so that it can be added.',
+  },
+  'host-specific': { why: 'it depends on the local machine', brief: 'host-specific', remedy: NOT_YET },
+  'extra-output': {
+    why: 'it writes extra files that a remote compile would not return',
+    brief: 'extra output files',
+    counted: 'with extra output files',
+    remedy: NOT_YET,
+  },
+  'extra-input': {
+    why: 'it reads extra files that are not sent to other machines',
+    brief: 'extra input files',
+    counted: 'with extra input files',
+    remedy: NOT_YET,
+  },
+  'assembler-input': {
+    why: 'it includes files that only the assembler sees',
+    brief: 'files that only the assembler reads',
+    counted: 'with files that only the assembler reads',
+    remedy: NOT_YET,
+  },
+  environment: {
+    why: 'an environment variable changes what the compiler writes',
+    brief: 'environment variables',
+    counted: 'because of environment variables',
+    remedy: 'Unset variables that change what the compiler writes, such as LD_PRELOAD.',
+  },
+  'not-utf8': {
+    why: 'it has names that are not UTF-8',
+    brief: 'names that are not UTF-8',
+    counted: 'with names that are not UTF-8',
+    remedy: 'Rename the files, or build in a UTF-8 locale.',
+  },
+  'configure-test': {
+    why: 'it is a configure test',
+    brief: 'configure tests',
+    one: 'configure test',
+    remedy: 'No action needed: they are so small that sending them would take longer.',
+    isExpected: true,
+  },
+  // The mesh
+  'remote-off': {
+    why: 'compiling on other machines is switched off',
+    brief: 'remote compiles disabled',
+    counted: 'with remote compiles disabled',
+    remedy: 'Omit `--no-remote`, or unset HG_REMOTE. While such a build runs, it covers every call in its directories.',
+  },
+  'local-only': {
+    why: 'it uses files of a project that is marked local-only',
+    brief: 'marked local-only',
+    remedy:
+      '`hg local-only status` in that project shows the marker. A directory that the node may not enter counts as marked.',
+  },
+  'private-input': {
+    why: 'it reads the output of a compile that had to stay on this machine',
+    brief: 'made from private input',
+    remedy:
+      'An input was built with `--no-remote` or for another mesh. If it may be shared, build it again without that.',
+  },
+  'other-mesh': {
+    why: 'the node runs with another mesh key than the build',
+    brief: 'meant for another mesh',
+    remedy:
+      'Check HG_MESH_KEY and `mesh-key`. Run `hg node stop`, or give this build its own HG_HOME. With sudo, use `-E`.',
+  },
+  'node-unsafe': {
+    why: 'the node has an outdated mesh key, or cannot read its list of blocked machines',
+    brief: 'outdated key or damaged block list',
+    counted: 'because of an outdated key or damaged block list',
+    remedy: '`hg doctor` says what is wrong and how to repair it.',
+  },
+  'other-files': {
+    why: 'it sees different files or a different compiler than the node does (a container or sandbox)',
+    brief: 'in another container',
+    remedy: 'Start a node inside the container or sandbox that the build runs in.',
+  },
+  'unknown-compiler': {
+    why: 'its compiler could not be identified',
+    brief: 'unknown compiler',
+    counted: 'with an unknown compiler',
+    remedy: '`hg doctor` explains why the compiler could not be identified.',
+  },
+  'other-programs': {
+    why: 'PATH or the library path selects an unrecognized program',
+    brief: 'other programs in PATH',
+    counted: 'with other programs in PATH',
+    remedy:
+      'Put the directory of the real compiler first in PATH, and remove other builds of its libraries from the library path.',
+  },
+  'no-peers': {
+    why: 'no other machine is in the mesh',
+    brief: 'no other machine',
+    counted: 'with no other machine',
+    remedy:
+      'Run `hg node start` on another machine. If a node is already running there, `hg doctor` shows why it is not connected.',
+  },
+  'no-toolchain': {
+    why: 'no other machine has this compiler',
+    brief: 'no other machine has this compiler',
+    counted: 'because no other machine has this compiler',
+    remedy:
+      '`hg doctor` shows whether it can be sent to peers. Otherwise, install the same version on another machine.',
+  },
+  'toolchain-in-transit': {
+    why: 'its compiler was still being sent to other machines',
+    brief: 'while the compiler was being sent',
+    remedy: 'No action needed: peers keep the compiler once it has arrived.',
+  },
+  'peers-busy': {
+    why: 'the local machine was expected to finish it first',
+    brief: 'quickest here',
+    counted: 'because that was quickest',
+    remedy: 'No action needed: compiling locally was quickest.',
+  },
+  'tells-time': {
+    why: 'it may use the date, the time or the age of a file, which differ on other machines',
+    brief: 'uses the date or time',
+    counted: 'using the date or time',
+    remedy: 'Set SOURCE_DATE_EPOCH.',
+  },
+  'preprocess-failed': {
+    why: 'its inputs could not be listed, so the local compiler ran to report why',
+    brief: 'preprocessor errors',
+    counted: 'with preprocessor errors',
+    remedy: 'Fix the error that the compiler printed.',
+    isExpected: true,
+  },
+  'input-too-large': {
+    why: 'its source, its command line or its output is too large to send',
+    brief: 'too large to send',
+    remedy: 'Split the source file if you can.',
+  },
+  'inputs-changed': {
+    why: 'one of its files changed while it was being sent',
+    brief: 'changed while compiling',
+    remedy: 'Save files before you build.',
+  },
+  'remote-failed': {
+    why: 'the compiler reported an error, and errors are always confirmed and shown by your own compiler',
+    brief: 'compile errors',
+    counted: 'with compile errors',
+    remedy: 'Fix the error that the compiler printed. If it printed none, only the peer’s compiler rejected the file.',
+    isExpected: true,
+  },
+  'remote-printed': {
+    why: 'it printed diagnostics on another machine and was rerun locally to show them exactly',
+    brief: 'with warnings',
+    remedy: 'Fix the warnings. Some cannot be reproduced remotely, such as translated messages or very long lines.',
+    isExpected: true,
+  },
+  overdue: {
+    why: 'another machine took far longer than expected, and the local compile finished first',
+    brief: 'other machine too slow',
+    counted: 'too slow on another machine',
+    remedy: '`hg peers` shows which machines are overloaded.',
+  },
+  'peers-unable': {
+    why: 'the other machines declined it, because their compilers might not give the same result',
+    brief: 'declined by peers',
+    remedy: 'Some compiles need a peer with the same platform, compiler and hybridgrid version.',
+  },
+  'declined-before': {
+    why: 'the other machines have just declined a compile with the same options',
+    brief: 'with options that peers decline',
+    remedy: 'These options need a peer with a sandbox and the same platform, compiler and hybridgrid version.',
+  },
+  'peers-lost': {
+    why: 'the other machines were disconnected, had a fault, or do not serve this one',
+    brief: 'declined or lost by peers',
+    remedy: '`hg node logs` says which machines declined or were lost, and why.',
+  },
+  'node-silent': {
+    why: 'the node on this machine did not answer in time',
+    brief: 'node did not answer',
+    counted: 'while the node did not answer',
+    remedy: 'The node was stopped or overloaded. Check the free memory and `hg node logs`.',
+  },
+  'write-failed': {
+    why: 'its output could not be written',
+    brief: 'output not writable',
+    counted: 'with an unwritable output',
+    remedy: 'Check the free space and permissions of the build directory.',
+  },
+  internal: {
+    why: 'an internal error in hybridgrid; see `hybridgrid node logs`',
+    brief: 'internal errors',
+    one: 'internal error',
+    remedy: 'See `hg node logs`, and please report it.',
+  },
+} satisfies Record<string, ReasonText>
+
+/** Each tool adds its own codes to this interface, in its reasons.ts. */
+export interface ReasonCodes {
+  common: keyof typeof COMMON_REASONS
+}
+
+/** Why a call ran on the local compiler. The codes are a fixed set of metric labels. */
+export type LocalReason = ReasonCodes[keyof ReasonCodes]
 
 /** The line printed for a local compile: the code for scripts, then the message for people. */
-export function announcedReason(reason: LocalReason, cause?: string): string {
-  return `[local ${reason}] ${withCause(LOCAL_REASONS[reason], cause)}\n`
+export function announcedReason(reason: LocalReason, { why }: ReasonText, cause?: string): string {
+  return `[local ${reason}] ${withCause(why, cause)}\n`
 }
 
 /** A reason's message, followed by the option or variable that caused it. */

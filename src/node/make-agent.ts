@@ -62,6 +62,7 @@ import { mayBeShown } from '../tools/cc/trees/shown-folders.ts'
 import { createTreeBuilder } from '../tools/cc/trees/tree-builder.ts'
 import { filesAmongDrives, treesOnWindows } from '../tools/cc/trees/trees-on-windows.ts'
 import { WarmUp } from '../tools/cc/warm-up.ts'
+import { reasonText } from '../tools/reasons.ts'
 import { createTools, describeCall } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import {
@@ -272,6 +273,7 @@ function clientComponents(
     random,
     log,
     privacy: parts.privacy,
+    reasonText,
     files: localFiles,
     fileView: fileView(),
     toolchains,

@@ -1,3 +1,4 @@
+import { parseSubject, type ToolName } from '../base/tool-names.ts'
 import type { JobStatus } from '../status/job-listing.ts'
 import { briefMiss, briefReason, describeMiss, hasFailed, localReason } from '../status/reasons.ts'
 
@@ -30,7 +31,12 @@ export function slowest(jobs: readonly JobStatus[], max: number): readonly JobSt
 }
 
 export function localReasons(jobs: readonly JobStatus[]): readonly Advice[] {
-  return advice(jobs, ({ reason }) => reason, briefReason, localReason)
+  return advice(
+    jobs,
+    ({ reason }) => reason,
+    briefReason,
+    (code, tool) => localReason(code, undefined, tool),
+  )
 }
 
 /** Failed compiles are left out, because the advice would promise them a cache hit. */
@@ -46,7 +52,7 @@ function advice(
   jobs: readonly JobStatus[],
   reasonOf: (job: JobStatus) => string | null,
   brief: (code: string) => string,
-  words: (reason: string) => { readonly why: string; readonly remedy: string } | undefined,
+  words: (reason: string, tool?: ToolName) => { readonly why: string; readonly remedy: string } | undefined,
 ): readonly Advice[] {
   const codeOf = (reason: string) => reason.replace(/:.*$/s, '')
   const byCode = Map.groupBy(
@@ -58,6 +64,13 @@ function advice(
     .map(([code, those]) => {
       const reasons = Map.groupBy(those, (job) => reasonOf(job) ?? '')
       const [most = code] = [...reasons].sort(([, a], [, b]) => b.length - a.length)[0] ?? []
-      return { title: brief(code), why: '', remedy: '', ...words(most), jobs: slowest(those, those.length) }
+      const [tool, another] = new Set(those.map(({ subject }) => parseSubject(subject).tool))
+      return {
+        title: brief(code),
+        why: '',
+        remedy: '',
+        ...words(most, another ? undefined : tool),
+        jobs: slowest(those, those.length),
+      }
     })
 }

@@ -1,3 +1,4 @@
+import { parseSubject } from '../base/tool-names.ts'
 import { isJobPage, type JobPage } from '../status/activity.ts'
 import { localReason, missOfJob, REMOTE_EXPLANATION } from '../status/reasons.ts'
 import { useFetched } from './fetched.ts'
@@ -32,7 +33,7 @@ export function CompileView({ node, id }: { readonly node: string; readonly id: 
 function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullable<JobPage> }) {
   useTitle(job.subject)
   const total = job.phases['totalMs'] ?? 0
-  const here = job.reason === null ? undefined : localReason(job.reason, job.cause)
+  const here = job.reason === null ? undefined : localReason(job.reason, job.cause, parseSubject(job.subject).tool)
   const miss = missOfJob(job)
   return (
     <>

@@ -1,3 +1,5 @@
+import type { LocalReason, ReasonText } from '../action/local-reason.ts'
+import type { MissReason } from '../cache/miss-reason.ts'
 import type { Call } from '../scheduler/calls/call.ts'
 import type { Described, Tool } from '../scheduler/planning/tool.ts'
 import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
@@ -19,3 +21,14 @@ export interface ToolDefinition<Components> {
   describe(call: Call): Described
   readonly worker: WorkerRules
 }
+
+/** A tool's explanations. Labels are the same for all tools, because a summary counts them together. */
+export interface ToolReasons {
+  /** The reasons for a local run that only this tool has. */
+  readonly own: Readonly<Record<string, ReasonText>>
+  /** Its own words for common reasons, and for cache misses. */
+  readonly reworded: Rewording<LocalReason>
+  readonly misses: Rewording<MissReason['code']>
+}
+
+type Rewording<Code extends string> = { readonly [Each in Code]?: Partial<Pick<ReasonText, 'why' | 'remedy'>> }

@@ -72,7 +72,7 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
       producer === undefined ? 'unknown, because an earlier version stored or relayed it' : printable(producer)
     return `${file} was not ${made}: ${from} had the result (${when}).\n${paint.strong('Produced by:')} ${madeBy}.\n${compiler}`
   }
-  const local = reason === null || job.link ? undefined : localReason(reason, job.cause)
+  const local = reason === null || job.link ? undefined : localReason(reason, job.cause, parseSubject(subject).tool)
   const missed = missOfJob(job)
   const lines = [
     `${file} was ${made} on ${printable(peer ?? 'this machine')} (${when}).`,

@@ -1,3 +1,4 @@
+import { DEFAULT_TOOL } from '../../base/tool-names.ts'
 import { offeredSlots } from '../../node/machine/load.ts'
 import type { JobStatus } from '../../status/job-listing.ts'
 import { localReason } from '../../status/reasons.ts'
@@ -106,7 +107,7 @@ export function notCompiledThere(name: string, code: string): Problem {
       remedy: `see \`hg node logs\` on both machines, and run \`hg doctor\` on ${name}`,
     }
   }
-  const { why, remedy } = localReason(code) ?? { why: code, remedy: 'see `hg node logs`' }
+  const { why, remedy } = localReason(code, undefined, DEFAULT_TOOL) ?? { why: code, remedy: 'see `hg node logs`' }
   return { reason: `the compile did not run on ${name}: ${why} (${code})`, remedy }
 }
 

@@ -1,7 +1,9 @@
+import type { LocalReason, ReasonText } from '../../action/local-reason.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Slots } from '../../base/slots.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
+import type { ToolName } from '../../base/tool-names.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { KnownLayouts } from '../../cache/known-layouts.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
@@ -23,6 +25,7 @@ export interface ExecutorComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly privacy: Privacy
+  readonly reasonText: (reason: LocalReason, tool: ToolName) => ReasonText
 
   readonly cache: Pick<CompileCache, 'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'>
   /** Which results the cache refuses. */

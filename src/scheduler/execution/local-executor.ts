@@ -1,7 +1,8 @@
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
-import { announcedReason, LOCAL_REASONS, type LocalReason, withCause } from '../../action/local-reason.ts'
+import { announcedReason, type LocalReason, type ReasonText, withCause } from '../../action/local-reason.ts'
 import { STDOUT_NAME } from '../../base/file-name.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { toolOf } from '../../base/tool-names.ts'
 import { withStdoutAsOutput } from '../../cache/compile-result.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
@@ -64,15 +65,16 @@ export function runLocally(
 }
 
 async function runInSlot(
-  { clock, localSlots, lightSlots, pendingOutputs }: ExecutorComponents,
+  { clock, localSlots, lightSlots, pendingOutputs, reasonText }: ExecutorComponents,
   call: LauncherCall,
   { reason, cause, light, capture, prepareLocalRun, hintFor }: LocalRun,
   signal: AbortSignal,
 ): Promise<Finished> {
   const { launcher, options, times } = call
   const finished = { kind: 'finished', place: { at: 'local', reason, ...(cause && { cause }) } } as const
-  if (!options.fallback && !ALWAYS_LOCAL.has(reason)) {
-    await refuseFallback(launcher, reason, cause)
+  const text = reasonText(reason, toolOf(call.hello.compiler))
+  if (!options.fallback && !text.isExpected) {
+    await refuseFallback(launcher, reason, text, cause)
     return finished
   }
   const begun = clock.now()
@@ -85,7 +87,7 @@ async function runInSlot(
   try {
     prepared = await prepareLocalRun?.(slot)
     const command: Command = prepared?.command ?? ((argv) => argv)
-    if (options.announces) launcher.print('stderr', announcedReason(reason, cause))
+    if (options.announces) launcher.print('stderr', announcedReason(reason, text, cause))
     const hint = options.announces ? hintFor?.(reason) : undefined
     if (hint !== undefined) launcher.print('stderr', `  hint: ${hint}\n`)
     if (capture !== undefined) return { ...finished, ...(await capture.run(writing, command)) }
@@ -100,31 +102,19 @@ async function runInSlot(
 }
 
 /** Fails a call because `--no-fallback` forbids a local compile. */
-export async function refuseFallback(launcher: LauncherConnection, reason: LocalReason, cause?: string): Promise<void> {
-  launcher.print(
-    'stderr',
-    `hgbuild: error: not compiled in the mesh: ${withCause(LOCAL_REASONS[reason], cause)} (${reason})\n`,
-  )
+export async function refuseFallback(
+  launcher: LauncherConnection,
+  reason: LocalReason,
+  { why }: ReasonText,
+  cause?: string,
+): Promise<void> {
+  launcher.print('stderr', `hgbuild: error: not compiled in the mesh: ${withCause(why, cause)} (${reason})\n`)
   launcher.print('stderr', '  hint: without --no-fallback it would have been compiled locally\n')
   await launcher.exit(NO_FALLBACK_EXIT)
 }
 
 /** Exit code of a call that `--no-fallback` kept from running locally. Mirrored in launcher.c. */
 const NO_FALLBACK_EXIT = 111
-
-/** Reasons that `--no-fallback` allows: there was nothing to distribute, or the local compiler has to report an error itself. */
-const ALWAYS_LOCAL: ReadonlySet<LocalReason> = new Set([
-  'not-a-compile',
-  'preprocess-only',
-  'no-source',
-  'configure-test',
-  'incremental',
-  'links',
-  'loads-macro',
-  'preprocess-failed',
-  'remote-failed',
-  'remote-printed',
-])
 
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(

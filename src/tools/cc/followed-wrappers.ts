@@ -9,6 +9,7 @@ import type { Finished } from '../../scheduler/execution/action.ts'
 import { outputsByArgs, type PendingOutputs } from '../../scheduler/execution/pending-outputs.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { stampFile } from '../../toolchain/toolchain-files.ts'
+import { reasonText } from '../reasons.ts'
 import { parseCommandLine } from './calls/command-line.ts'
 import { hasDriverMarker } from './toolchain/driver-marker.ts'
 import { wrapperCommand } from './toolchain/wrapper-command.ts'
@@ -89,7 +90,8 @@ export class FollowedWrappers {
       const child =
         argv && (await launcher.run({ argv, env: variables, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 }))
       const exitCode = child && (child.exitCode ?? 128 + (child.signal ?? 0))
-      if (options.announces && !isHandedOver) launcher.print('stderr', announcedReason(REASON))
+      if (options.announces && !isHandedOver)
+        launcher.print('stderr', announcedReason(REASON, reasonText(REASON, 'cc')))
       await (exitCode === undefined ? launcher.become([hello.compiler, ...hello.args]) : launcher.exit(exitCode))
       if (isHandedOver) return 'handed-over'
       times.localMs = clock.now() - begun

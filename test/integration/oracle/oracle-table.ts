@@ -1,4 +1,5 @@
-import { LOCAL_REASONS, type LocalReason } from '../../../src/action/local-reason.ts'
+import type { LocalReason } from '../../../src/action/local-reason.ts'
+import { LOCAL_REASONS } from '../../../src/tools/reasons.ts'
 
 /** One command line of the oracle. Whatever becomes of it, it must end as it does without us. */
 export interface OracleRow {

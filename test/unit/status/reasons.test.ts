@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LOCAL_REASONS } from '../../../src/action/local-reason.ts'
+import { COMMON_REASONS } from '../../../src/action/local-reason.ts'
 import { whyText } from '../../../src/cli/commands/why.ts'
 import {
   briefMiss,
@@ -10,6 +10,7 @@ import {
   localReason,
   missOfJob,
 } from '../../../src/status/reasons.ts'
+import { LOCAL_REASONS, TOOL_REASONS } from '../../../src/tools/reasons.ts'
 
 const JOB = {
   build: null,
@@ -39,10 +40,10 @@ const MISSES = [
 ]
 
 test('`hg why` gives each reason for compiling here, and what to do', () => {
-  for (const [reason, why] of Object.entries(LOCAL_REASONS)) {
+  for (const reason of Object.keys(LOCAL_REASONS)) {
+    const { why, remedy = '' } = localReason(reason, undefined, 'cc') ?? {}
     const text = whyText({ ...JOB, reason }, 0)
     assert.ok(text.includes(`Why locally: ${why}.\n`), reason)
-    const remedy = localReason(reason)?.remedy ?? ''
     assert.match(remedy, /^[A-Z`].{10,}\.$/, reason)
     assert.ok(text.includes(remedy), reason)
   }
@@ -50,11 +51,20 @@ test('`hg why` gives each reason for compiling here, and what to do', () => {
 
 test('and each reason for a miss', () => {
   for (const miss of MISSES) {
-    const { why = '', remedy = '' } = describeMiss(miss) ?? {}
+    const { why = '', remedy = '' } = describeMiss(miss, 'cc') ?? {}
     assert.ok(remedy !== '', miss)
     assert.ok(whyText({ ...JOB, peer: 'pi', miss }, 0).includes(`${why}.\n  ${remedy}`), miss)
   }
   assert.match(describeMiss('header-changed: /a.h and 2 more')?.why ?? '', /: \/a\.h and 2 more$/)
+})
+
+test('a crate gets no advice for C, and a C source does', () => {
+  const aboutC = /`as`|-march|clang|gcc|GCC|__DATE__|CPATH|-D|header|preprocess/
+  const crate = { ...JOB, subject: 'src/lib.rs (rustc)' }
+  for (const reason of Object.keys({ ...COMMON_REASONS, ...TOOL_REASONS.rustc.own }))
+    assert.doesNotMatch(whyText({ ...crate, reason }, 0), aboutC)
+  for (const miss of MISSES) assert.doesNotMatch(whyText({ ...crate, miss }, 0), aboutC)
+  assert.match(whyText({ ...JOB, reason: 'host-specific' }, 0), /-march/)
 })
 
 test('no two reasons read the same in a summary, and one of a later version reads as its code', () => {
@@ -73,7 +83,7 @@ test('a reason reads as English after any count', () => {
 
 test('no cache hit is promised for a compile that failed', () => {
   const remedy = (exitCode: number | null, reason = 'no-peers') =>
-    missOfJob({ miss: 'first-time', cache: null, exitCode, reason })?.remedy ?? ''
+    missOfJob({ ...JOB, miss: 'first-time', cache: null, exitCode, reason })?.remedy ?? ''
   assert.match(remedy(1), /It failed/)
   assert.match(remedy(null, 'remote-failed'), /It failed/)
 })

@@ -6,6 +6,7 @@ import type { Action, CachePolicy, Outcome } from '../../../scheduler/execution/
 import { splitInto } from '../../../scheduler/planning/parts.ts'
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { reasonText } from '../../reasons.ts'
 import type { CompileInvocation, LocalInvocation } from '../calls/invocation.ts'
 import { randomNamesOf } from '../calls/random-names.ts'
 import type { CcComponents } from '../components.ts'
@@ -76,7 +77,7 @@ export function planDependencyLists(
     args: localOnly.args,
     plan: (part: Call) => planLocalOnly(components, part, { ...local, localOnly }, toolchain, siblings),
   }))
-  const note = call.options.announces ? announcedReason(local.reason) : undefined
+  const note = call.options.announces ? announcedReason(local.reason, reasonText(local.reason, 'cc')) : undefined
   const split = splitInto(parts, {
     logsParts: false,
     atOnce: LISTS_AT_ONCE,

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path'
-import { LOCAL_REASONS } from '../../../action/local-reason.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { printableLines } from '../../../base/printable.ts'
@@ -13,6 +12,7 @@ import { isSchedulable, type KnownPeer } from '../../../scheduler/peers/peer-tab
 import type { Planned, Tool } from '../../../scheduler/planning/tool.ts'
 import type { ProjectShipment } from '../../../scheduler/remote/shipment.ts'
 import { readTarget, TARGET_VARIABLE, type Target } from '../../../toolchain/targets.ts'
+import { LOCAL_REASONS } from '../../reasons.ts'
 import { shippedEnvironment } from '../calls/environment.ts'
 import type { ExpectedOutput } from '../calls/expected-outputs.ts'
 import { outputsCollide } from '../calls/named-files.ts'
@@ -112,7 +112,7 @@ function readCall(components: CcComponents, call: Call, target: Target) {
   const cwd = isWindows ? amongDrives('', hello.cwd).replace(/\/$/, '') : hello.cwd
   if (hasOtherView(components, call)) {
     throw new ImpossibleError(
-      `nothing was built: ${LOCAL_REASONS['other-files']}`,
+      `nothing was built: ${LOCAL_REASONS['other-files'].why}`,
       'run `hybridgrid node start` where the build runs',
     )
   }
@@ -194,9 +194,9 @@ function notBuilt({ nameOf }: CcComponents, { name }: Target, declined?: Decline
   if (declined?.reason === 'remote-off')
     return new ImpossibleError(onlyPeers, 'drop `--no-remote`, or install a cross compiler')
   if (declined?.reason === 'node-unsafe' || declined?.reason === 'other-mesh')
-    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason]}`, 'see `hybridgrid doctor`')
+    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason].why}`, 'see `hybridgrid doctor`')
   if (declined?.reason === 'local-only' || declined?.reason === 'private-input')
-    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason]}`, 'install a cross compiler')
+    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason].why}`, 'install a cross compiler')
   if (declined?.reason === 'write-failed')
     return new ImpossibleError('the outputs could not be written', 'check the permissions and the free disk space')
   if (declined?.reason === 'no-peers')

@@ -1,7 +1,8 @@
-import { LOCAL_REASONS, withCause } from '../../../action/local-reason.ts'
+import { withCause } from '../../../action/local-reason.ts'
 import { baseName, isDevice, isFileName, withSuffix } from '../../../base/file-name.ts'
 import { OUTPUTS_MAX } from '../../../base/limits.ts'
 import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
+import { LOCAL_REASONS } from '../../reasons.ts'
 import { type CommandLine, parseCommandLine } from '../calls/command-line.ts'
 import { dependencyOutput } from '../calls/dependency-options.ts'
 import type { CompilerFamily } from '../calls/invocation.ts'
@@ -45,14 +46,14 @@ export function readProgramCall(tool: string, family: CompilerFamily, args: read
 
 function refusalReason(commandLine: CommandLine): string | undefined {
   const { refusal, sources, linkerInputs, readsStdin, mode, options, precompiles, profilesUsed } = commandLine
-  if (refusal !== undefined) return withCause(LOCAL_REASONS[refusal], commandLine.refusedOption)
-  if (readsStdin) return LOCAL_REASONS['stdin-source']
-  if (precompiles) return LOCAL_REASONS['precompiled-header']
-  if (profilesUsed.length > 0) return LOCAL_REASONS.profile
-  if (sources.length === 0 && (linkerInputs.length === 0 || mode !== 'link')) return LOCAL_REASONS['no-source']
-  if (mode === 'preprocess' && sources.length > 1) return LOCAL_REASONS['several-sources']
+  if (refusal !== undefined) return withCause(LOCAL_REASONS[refusal].why, commandLine.refusedOption)
+  if (readsStdin) return LOCAL_REASONS['stdin-source'].why
+  if (precompiles) return LOCAL_REASONS['precompiled-header'].why
+  if (profilesUsed.length > 0) return LOCAL_REASONS.profile.why
+  if (sources.length === 0 && (linkerInputs.length === 0 || mode !== 'link')) return LOCAL_REASONS['no-source'].why
+  if (mode === 'preprocess' && sources.length > 1) return LOCAL_REASONS['several-sources'].why
   const names = [...sources.map(({ name }) => name), ...linkerInputs]
-  if (!names.every((name) => isFileName(name) && !isDevice(name))) return LOCAL_REASONS['stdin-source']
+  if (!names.every((name) => isFileName(name) && !isDevice(name))) return LOCAL_REASONS['stdin-source'].why
   const unsafeOption = unsafeLinkOption(options)
   return unsafeOption === undefined
     ? undefined

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LOCAL_REASONS } from '../../../../src/action/local-reason.ts'
 import { notBuiltThere } from '../../../../src/cli/selftest/explanations.ts'
+import { LOCAL_REASONS } from '../../../../src/tools/reasons.ts'
 
 const problemOf = (output: string) => notBuiltThere('pi', 'arm64', { exitCode: 1, output, ms: 1 })
 
 test('a peer is not blamed for a --target build that never left this machine', () => {
-  const error = `nothing was built: ${LOCAL_REASONS['other-files']}`
+  const error = `nothing was built: ${LOCAL_REASONS['other-files'].why}`
   assert.deepEqual(problemOf(`hgbuild: error: ${error}\n  hint: start a node\n`), {
     reason: `this machine could not have a program built for arm64: ${error}`,
     remedy: 'start a node',

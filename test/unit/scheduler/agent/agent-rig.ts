@@ -25,6 +25,7 @@ import { CC } from '../../../../src/tools/cc/definition.ts'
 import { DiagnosticsProbe } from '../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
 import { LtoCompilers } from '../../../../src/tools/cc/lto/lto-compilers.ts'
 import type { PackedTree } from '../../../../src/tools/cc/plans/tree-packer.ts'
+import { reasonText } from '../../../../src/tools/reasons.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { announcementOf } from '../peers/announcements.ts'
 import { openMesh } from '../privacy/open-mesh.ts'
@@ -122,6 +123,7 @@ export function agentBench({
   for (let vain = 0; unlucky && vain < 10; vain += 1) compileLookups.note(false)
   const components: AgentComponents & CcClientComponents = {
     // Tests copy these components and replace some.
+    reasonText,
     toolFor(call) {
       return CC.client(this)(call)
     },

@@ -6,6 +6,7 @@ import type {
   LauncherConnection,
   LauncherHello,
 } from '../../../../src/scheduler/calls/launcher-connection.ts'
+import { reasonText } from '../../../../src/tools/reasons.ts'
 
 /** That of the node, too. */
 export const FILE_VIEW = 'mnt:[1] 2:3'
@@ -102,5 +103,5 @@ export class FakeLauncher implements LauncherConnection {
 
 /** The verb of a launcher that says of a single compile why it stayed. */
 export function printedLocal(reason: LocalReason): string {
-  return `print stderr ${announcedReason(reason).trim()}`
+  return `print stderr ${announcedReason(reason, reasonText(reason, 'cc')).trim()}`
 }

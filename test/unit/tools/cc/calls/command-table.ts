@@ -1,7 +1,8 @@
-import { LOCAL_REASONS, type LocalReason } from '../../../../../src/action/local-reason.ts'
+import type { LocalReason } from '../../../../../src/action/local-reason.ts'
 import type { CompileInvocation, Language } from '../../../../../src/tools/cc/calls/invocation.ts'
 import type { FileReader } from '../../../../../src/tools/cc/calls/local-files.ts'
 import { isLanguage } from '../../../../../src/tools/cc/calls/source-language.ts'
+import { LOCAL_REASONS } from '../../../../../src/tools/reasons.ts'
 
 /** One command line, called in the folder `/w`, and what becomes of it. */
 export interface CommandRow {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { announcedReason } from '../../../../../src/action/local-reason.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
+import { reasonText } from '../../../../../src/tools/reasons.ts'
 import { filesOf } from './command-table.ts'
 
 function causeOf(line: string, variables: Readonly<Record<string, string>> = {}): string | undefined {
@@ -29,6 +30,10 @@ test('a variable is named without its value', () => {
 })
 
 test('the message is one short line, whatever the option holds', () => {
-  const message = announcedReason('unknown-option', causeOf(`-fnew\n${'x'.repeat(9_000)} -c a.c`))
+  const message = announcedReason(
+    'unknown-option',
+    reasonText('unknown-option', 'cc'),
+    causeOf(`-fnew\n${'x'.repeat(9_000)} -c a.c`),
+  )
   assert.match(message, /^\[local unknown-option\] .*: -fnew.{1,150}\n$/)
 })

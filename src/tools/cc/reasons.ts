@@ -1,0 +1,121 @@
+import { HARMLESS, NOT_YET } from '../../action/local-reason.ts'
+import type { ToolReasons } from '../definition.ts'
+
+declare module '../../action/local-reason.ts' {
+  interface ReasonCodes {
+    cc: keyof typeof OWN
+  }
+}
+
+const OWN = {
+  'preprocess-only': {
+    why: 'it only preprocesses, lists dependencies or checks syntax',
+    brief: 'only preprocessed',
+    remedy: HARMLESS,
+    isExpected: true,
+  },
+  'no-source': { why: 'it names no source file', brief: 'without a source file', remedy: HARMLESS, isExpected: true },
+  'several-sources': {
+    why: 'it names several source files',
+    brief: 'several sources in one call',
+    remedy: 'Compile each source in a separate call, as make does by default.',
+  },
+  'stdin-source': {
+    why: 'it reads its source from stdin, a pipe or a device',
+    brief: 'source from stdin',
+    counted: 'from stdin',
+    remedy: 'Compile from a file.',
+  },
+  'assembler-source': { why: 'its source is assembly', brief: 'assembly', remedy: HARMLESS },
+  'output-not-a-file': {
+    why: 'its output is not a regular file, or is one of its other files',
+    brief: 'output is not a file',
+    counted: 'without an output file',
+    remedy: HARMLESS,
+  },
+  'system-folder': {
+    why: 'it uses a system directory, which differs between machines (`/usr/lib`, `/etc` …)',
+    brief: 'in system directories',
+    remedy: 'Build elsewhere, for example under your home directory.',
+  },
+  plugin: {
+    why: 'it loads a compiler plugin',
+    brief: 'compiler plugins',
+    counted: 'with compiler plugins',
+    remedy: 'Build without the plugin where you do not need it.',
+  },
+  'recorded-command-line': {
+    why: 'it records its command line in the output',
+    brief: 'records its command line',
+    counted: 'with a recorded command line',
+    remedy: 'Build without `-frecord-gcc-switches` or `-grecord-command-line`.',
+  },
+  profile: { why: 'it writes or reads a profile', brief: 'profiling', counted: 'with profiling', remedy: NOT_YET },
+  modules: { why: 'it builds or uses C++ modules', brief: 'C++ modules', counted: 'with C++ modules', remedy: NOT_YET },
+  'precompiled-header': {
+    why: 'it builds or uses a precompiled header',
+    brief: 'precompiled headers',
+    one: 'precompiled header',
+    remedy: NOT_YET,
+  },
+  'response-file': {
+    why: 'it names a response file (`@FILE`) that cannot be read',
+    brief: 'unreadable response file',
+    counted: 'with an unreadable response file',
+    remedy: 'Check that the file named after `@` exists.',
+  },
+  'several-architectures': {
+    why: 'it compiles for several architectures at once',
+    brief: 'several architectures at once',
+    counted: 'for several architectures',
+    remedy: 'Compile for one architecture at a time.',
+  },
+  'no-lto-peers': {
+    why: 'no other machine can compile LTO partitions with this compiler',
+    brief: 'no machine for LTO partitions',
+    counted: 'with no machine for LTO partitions',
+    remedy:
+      'A worker needs hybridgrid 0.3.0 or later with the full sandbox, and the same gcc, either installed or shipped.',
+  },
+  'text-unfit': {
+    why: 'its preprocessed source would compile differently on another machine',
+    brief: 'cannot be sent preprocessed',
+    remedy:
+      'Enable the sandbox on the other machines, so that they can accept source files; run `hg doctor` there to see how.',
+  },
+}
+
+export const CC_REASONS = {
+  own: OWN,
+  reworded: {
+    'unknown-language': { remedy: 'Only C, C++, Objective-C and assembly are distributed.' },
+    'host-specific': {
+      why: 'it depends on the local machine (native tuning, specs, wrappers)',
+      remedy: 'Name the processor, as in `-march=x86-64-v3`, instead of `native`.',
+    },
+    environment: {
+      remedy: 'Unset variables that change what the compiler writes, such as LD_PRELOAD or GCC_EXEC_PREFIX.',
+    },
+    'other-programs': {
+      why: 'PATH selects an unrecognized assembler, linker or compiler',
+      remedy:
+        "Remove directories that contain another `as` or `ld` from the front of PATH, and those with other builds of the compiler's libraries from the library path.",
+    },
+    'no-toolchain': {
+      remedy:
+        '`hg doctor` shows whether it can be sent to peers, or whether `hg config set compatible true` lets their clang help. Otherwise, install the same version on another machine.',
+    },
+    'tells-time': { remedy: 'Set SOURCE_DATE_EPOCH, or keep __DATE__ and __TIME__ in one small file.' },
+    'preprocess-failed': { why: 'the preprocessor failed or warned, so the local compiler ran to report it' },
+  },
+  misses: {
+    'arguments-changed': {
+      remedy: 'Look for options that change with each build, such as -DBUILD_ID=… or a timestamp.',
+    },
+    'environment-changed': {
+      remedy: 'Keep variables such as CPATH, LANG and SOURCE_DATE_EPOCH the same in each build.',
+    },
+    'header-changed': { why: 'a header or another file that it reads has changed' },
+    'date-changed': { remedy: 'Set SOURCE_DATE_EPOCH, or keep __DATE__ and __TIME__ in one small file.' },
+  },
+} satisfies ToolReasons

@@ -1,0 +1,25 @@
+import { COMMON_REASONS, type LocalReason, type ReasonText } from '../action/local-reason.ts'
+import type { ToolName } from '../base/tool-names.ts'
+import { CC_REASONS } from './cc/reasons.ts'
+import { TIDY_REASONS } from './clang-tidy/reasons.ts'
+import type { ToolReasons } from './definition.ts'
+import { RUSTC_REASONS } from './rustc/reasons.ts'
+
+/** Apart from the registry, because the web page loads them too. */
+export const TOOL_REASONS: Readonly<Record<ToolName, ToolReasons>> = {
+  cc: CC_REASONS,
+  'clang-tidy': TIDY_REASONS,
+  rustc: RUSTC_REASONS,
+}
+
+export const LOCAL_REASONS: Readonly<Record<LocalReason, ReasonText>> = {
+  ...COMMON_REASONS,
+  ...CC_REASONS.own,
+  ...TIDY_REASONS.own,
+  ...RUSTC_REASONS.own,
+}
+
+/** A reason in the words of a tool, or else in words that fit all tools. */
+export function reasonText(reason: LocalReason, tool?: ToolName): ReasonText {
+  return { ...LOCAL_REASONS[reason], ...(tool && TOOL_REASONS[tool].reworded[reason]) }
+}
