@@ -57,6 +57,7 @@ const STATE = new Set([
   'cache',
   'cached-code-notice',
   'compatible.cbor',
+  'groups.cbor',
   'compilers',
   'config.toml',
   'file-view',

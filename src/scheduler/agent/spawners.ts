@@ -26,12 +26,12 @@ export class Spawners {
     this.#launcherPath = launcherPath
   }
 
-  readonly run: RunInNode = async (argv, { cwd, env, maxBytes }, signal) => {
+  readonly run: RunInNode = async (argv, { cwd, ...init }, signal) => {
     if (signal.aborted) return undefined
     const [spawner = this.#start()] = this.#idle
     if (spawner === undefined) return undefined
     this.#idle.delete(spawner)
-    const request = { argv: [cwd, ...argv], env, stdout: 'send', stderr: 'send', maxBytes, signal } as const
+    const request = { ...init, argv: [cwd, ...argv], stdout: 'send', stderr: 'send', signal } as const
     const child = await spawner.children.run(request).catch(() => undefined) // It exits if it cannot start a program.
     if (child === undefined || this.#isStopped) spawner.socket.destroy()
     else this.#idle.add(spawner)

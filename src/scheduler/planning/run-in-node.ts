@@ -1,6 +1,6 @@
 import { runToEnd } from '../../base/child-processes.ts'
 import type { Clock } from '../../base/clock.ts'
-import type { ChildResult } from '../calls/launcher-connection.ts'
+import type { ChildRequest, ChildResult } from '../calls/launcher-connection.ts'
 
 export interface RunInNodeInit {
   readonly cwd: string
@@ -8,6 +8,8 @@ export interface RunInNodeInit {
   readonly env: readonly string[]
   /** The most bytes of each output stream. */
   readonly maxBytes: number
+  /** Only `Spawners` support it. */
+  readonly onOutput?: NonNullable<ChildRequest['onOutput']>
 }
 
 /** Runs a program as the node's own child, where there is no launcher to do it. Undefined if it could not be started. */

@@ -1,0 +1,34 @@
+/**
+ * Warnings that only the parser and later stages give, without `-W`. They are those that headers commonly silence; any
+ * other counts as the preprocessor's. A test compares them with clang's tables.
+ */
+export const LATER_WARNINGS = new RegExp(
+  `^(?:${[
+    '(?:format|cast|sign|shadow|implicit|incompatible|tautological|documentation|float|unreachable-code)(?:-[\\w-]+)?',
+    '(?:nullability|unguarded-availability|availability|array|stringop|switch|pointer|suggest)(?:-[\\w-]+)?',
+    'unused-(?:but-set-|const-)?(?:function|label|local-typedefs?|parameter|result|value|variable)',
+    'missing-(?:braces|declarations|field-initializers|noreturn|prototypes|variable-declarations)',
+    'deprecated-(?:copy|declarations)|(?:maybe-|conditional-)?uninitialized|strict-(?:aliasing|prototypes)',
+    '(?:arith-)?conversion|bad-function-cast|old-style-cast|shorten-64-to-32|zero-as-null-pointer-constant',
+    'address|comma|non-virtual-dtor|nonnull|packed|padded|redundant-decls|type-limits|vla|ignored-qualifiers',
+  ].join('|')})$`,
+)
+
+/** Unexpanded source may continue a directive on the next line, or have a comment in it. */
+const MAY_BE_DIAGNOSTIC = /^pragma(?:\s*(?:GCC|clang))?\s*(?:diagnostic\b|\\|\/\*)/
+const UNDERSTOOD = /^pragma\s+\w+\s+diagnostic\s+(?:push|pop|\w+\s+"-W([^"]+)")\s*(?:\/\/.*|\/\*[^"]*\*\/\s*)?$/
+
+/**
+ * Whether a text may have switched one of the preprocessor's own warnings, such as `-Wundef`. clang records such pragmas
+ * by file number and offset, and applies them to the following sources too, even after a `pop`.
+ */
+export function switchesPreprocessorWarnings(text: Buffer): boolean {
+  for (let at = text.indexOf('pragma'); at >= 0; at = text.indexOf('pragma', at + 1)) {
+    const end = text.indexOf('\n', at)
+    const line = text.toString('latin1', at, end < 0 ? text.length : end)
+    if (!MAY_BE_DIAGNOSTIC.test(line)) continue
+    const [understood, warning] = UNDERSTOOD.exec(line) ?? []
+    if (understood === undefined || (warning !== undefined && !LATER_WARNINGS.test(warning))) return true
+  }
+  return false
+}

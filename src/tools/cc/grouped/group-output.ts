@@ -1,0 +1,85 @@
+import { asBuffer } from '../../../base/bytes.ts'
+
+/** What a group's process has printed for one source. Strings hold one byte in each character. */
+export interface SourceOutput {
+  readonly text: Buffer
+  /** Its dependency rule after the colon. */
+  readonly rule: string
+  /** Its diagnostics, followed by its include graph. */
+  readonly stderr: string
+}
+
+const GRAPH_END = '\n}\n'
+const [NEWLINE, BACKSLASH] = [10, 92]
+
+/**
+ * Splits the output of a group's process as it arrives. clang never detaches a source's dependency collector, so the nth
+ * text is followed by n rules, of which only the first is its own.
+ */
+export class GroupOutput {
+  readonly #ruleStart: Buffer
+  readonly #stdouts: Omit<SourceOutput, 'stderr'>[] = []
+  #stderr = ''
+  /** The text or rule that is being read. Its last bytes are kept apart, because they may begin a delimiter. */
+  #chunks: Buffer[] = []
+  #tail: Buffer = Buffer.of()
+  #text: Buffer | undefined
+  #texts = 0
+  #rulesLeft = 0
+
+  constructor(target: string) {
+    this.#ruleStart = Buffer.from(`${target}:`)
+  }
+
+  /** The size of what is incomplete. */
+  get heldBytes(): number {
+    return this.#chunks.reduce((sum, { length }) => sum + length, this.#stderr.length)
+  }
+
+  /** Returns the sources that these bytes complete, in order. */
+  push(stream: 'stdout' | 'stderr', bytes: Uint8Array): readonly SourceOutput[] {
+    if (stream === 'stdout') this.#readStdout(Buffer.concat([this.#tail, bytes]))
+    else this.#stderr += asBuffer(bytes).toString('latin1')
+    const complete: SourceOutput[] = []
+    for (let [next] = this.#stdouts; next !== undefined; [next] = this.#stdouts) {
+      const end = this.#stderr.indexOf(GRAPH_END)
+      if (end < 0) break
+      complete.push({ ...next, stderr: this.#stderr.slice(0, end + 1) })
+      this.#stderr = this.#stderr.slice(end + GRAPH_END.length)
+      this.#stdouts.shift()
+    }
+    return complete
+  }
+
+  #readStdout(bytes: Buffer): void {
+    let rest = bytes
+    for (let end = this.#endIn(rest); end >= 0; end = this.#endIn(rest)) {
+      const chunks = [...this.#chunks, rest.subarray(0, end)]
+      this.#chunks = []
+      rest = rest.subarray(end + (this.#rulesLeft === 0 ? this.#ruleStart.length : 1))
+      if (this.#rulesLeft === 0) {
+        this.#text = Buffer.concat(chunks)
+        this.#texts += 1
+        this.#rulesLeft = this.#texts
+        continue
+      }
+      if (this.#text) this.#stdouts.push({ text: this.#text, rule: Buffer.concat(chunks).toString('latin1') })
+      this.#text = undefined
+      this.#rulesLeft -= 1
+    }
+    const kept = this.#rulesLeft === 0 ? this.#ruleStart.length : Number(rest.at(-1) === BACKSLASH)
+    const cut = Math.max(0, rest.length - kept)
+    this.#chunks.push(rest.subarray(0, cut))
+    this.#tail = rest.subarray(cut)
+  }
+
+  /** Where the present text or rule ends; -1 if not in these bytes. */
+  #endIn(bytes: Buffer): number {
+    if (this.#rulesLeft === 0) return bytes.indexOf(this.#ruleStart)
+    const beforeNext = this.#rulesLeft > 1 ? bytes.indexOf(this.#ruleStart, 1) - 1 : -1
+    if (beforeNext >= 0) return beforeNext
+    let end = bytes.indexOf(NEWLINE)
+    while (end > 0 && bytes[end - 1] === BACKSLASH) end = bytes.indexOf(NEWLINE, end + 1)
+    return end
+  }
+}

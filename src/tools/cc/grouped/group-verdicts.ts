@@ -1,0 +1,122 @@
+import { encode } from 'cborg'
+import { AgingMap } from '../../../base/aging-map.ts'
+import { messageOf } from '../../../base/errors.ts'
+import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
+import { RunningTasks } from '../../../base/running-tasks.ts'
+import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
+import { count, fields, list, nullable, text } from '../../../base/shape.ts'
+import { decodeAs } from '../../../protocols/notices.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { SharedCommand } from './group-command.ts'
+
+export interface GroupVerdictsComponents extends SavedStateComponents {
+  readonly probe: (command: Pick<SharedCommand, 'argv' | 'env'>, signal: AbortSignal) => Promise<string | undefined>
+}
+
+/** A compiler in one mode of preprocessing. */
+export interface Preprocessor {
+  readonly toolchain: Pick<Toolchain, 'id' | 'version'>
+  readonly compiler: string
+  /** What follows `-E`. */
+  readonly mode: readonly string[]
+  readonly env: readonly string[]
+}
+
+/** Raise it when the file or the probe changes. */
+const FORMAT = FORMAT_VERSIONS['groups.cbor']
+const VERDICTS_MAX = 64
+const RETRY_MS = 600_000
+/** Many times the sources between two samples. */
+const WITHDRAWABLE_MAX = 2_000
+
+const isFile = fields({ format: count, verdicts: list(fields({ key: text, failure: nullable(text) }), VERDICTS_MAX) })
+
+/** Which compilers may preprocess in groups: those that have passed the probe and every sample since. Kept across restarts. */
+export class GroupVerdicts {
+  readonly #components: GroupVerdictsComponents
+  readonly #saved: SavedState
+  /** Null for a pass. A probe's key is the toolchain and the mode, and a sample's the toolchain alone. */
+  readonly #failures = new Map<string, string | null>()
+  readonly #probedAt = new AgingMap<string, number>(VERDICTS_MAX)
+  #made: { readonly id: string; readonly withdraw: () => void }[] = []
+  readonly #tasks = new RunningTasks()
+  readonly #stopping = new AbortController()
+
+  constructor(components: GroupVerdictsComponents) {
+    this.#components = components
+    const verdicts = () => Array.from(this.#failures, ([key, failure]) => ({ key, failure })).slice(-VERDICTS_MAX)
+    this.#saved = new SavedState(components, () => encode({ format: FORMAT, verdicts: verdicts() }))
+    const stored = decodeAs(isFile, components.file.read())
+    if (stored?.format === FORMAT) for (const { key, failure } of stored.verdicts) this.#failures.set(key, failure)
+  }
+
+  /** False until the probe has passed, which the first call starts. */
+  allows(preprocessor: Preprocessor): boolean {
+    const now = this.#components.clock.now()
+    const key = keyOf(preprocessor)
+    const failure = this.#failureOf(preprocessor)
+    if (failure === undefined && now - (this.#probedAt.get(key) ?? Number.NEGATIVE_INFINITY) >= RETRY_MS) {
+      this.#probedAt.set(key, now)
+      void this.#tasks.track(this.#probe(preprocessor))
+    }
+    return failure === null
+  }
+
+  /** Why a compiler gets no groups, if so. Runs the probe unless there is a verdict. */
+  async whyNot(preprocessor: Preprocessor): Promise<string | undefined> {
+    const failure = this.#failureOf(preprocessor)
+    return failure === undefined ? this.#tasks.track(this.#probe(preprocessor)) : (failure ?? undefined)
+  }
+
+  /** Calls `withdraw` if a sample of this compiler differs, or already has. */
+  onRejected({ id }: Preprocessor['toolchain'], withdraw: () => void): void {
+    if (this.#failures.has(id)) withdraw()
+    else if (this.#made.push({ id, withdraw }) > WITHDRAWABLE_MAX) this.#made.shift()
+  }
+
+  /** Turns groups off for good, and withdraws what they have made. */
+  reject({ id, version }: Preprocessor['toolchain'], why: string): void {
+    this.#components.log.warn('a compiler no longer preprocesses in groups; rebuild what it has built', {
+      version,
+      why,
+    })
+    this.#record(id, why)
+    for (const made of this.#made) if (made.id === id) made.withdraw()
+    this.#made = this.#made.filter((made) => made.id !== id)
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.#tasks.ended()
+    await this.#saved.flush()
+  }
+
+  #failureOf(preprocessor: Preprocessor): string | null | undefined {
+    return this.#failures.get(preprocessor.toolchain.id) ?? this.#failures.get(keyOf(preprocessor))
+  }
+
+  /** Never rejects. */
+  async #probe(preprocessor: Preprocessor): Promise<string | undefined> {
+    const { log, probe } = this.#components
+    const { toolchain, compiler, mode, env } = preprocessor
+    let why: string | undefined
+    try {
+      why = await probe({ argv: [compiler, '-E', ...mode], env }, this.#stopping.signal)
+      this.#stopping.signal.throwIfAborted()
+      this.#record(keyOf(preprocessor), why ?? null)
+    } catch (error) {
+      why = messageOf(error)
+    }
+    log.info(`a compiler ${why ? 'cannot' : 'can'} preprocess in groups`, { version: toolchain.version, why })
+    return why
+  }
+
+  #record(key: string, failure: string | null): void {
+    this.#failures.set(key, failure)
+    this.#saved.changed()
+  }
+}
+
+function keyOf({ toolchain, mode }: Preprocessor): string {
+  return [toolchain.id, '-E', ...mode].join(' ')
+}
