@@ -1,6 +1,7 @@
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { makeFolder } from '../../../base/make-folder.ts'
 import type { ToolComponents } from '../../../scheduler/planning/tool.ts'
 import { groupCommand, type SharedCommand } from './group-command.ts'
 import { differenceOf, runGroup, type SourceResult } from './run-group.ts'
@@ -64,7 +65,7 @@ export async function probeGroups(
   const cwd = await mkdtemp(join(temporaryFolder, 'hg-groups-'))
   try {
     for (const [name, text] of Object.entries({ ...HEADERS, ...SOURCES })) {
-      await mkdir(dirname(join(cwd, name)), { recursive: true })
+      await makeFolder(dirname(join(cwd, name)))
       await writeFile(join(cwd, name), text)
     }
     for (const [name, target] of Object.entries(LINKS)) await symlink(target, join(cwd, name))
