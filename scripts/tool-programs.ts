@@ -13,8 +13,9 @@ export function toolProgramFiles(): Readonly<Record<string, string>> {
   const others = tools.flatMap(({ tool, programs }) =>
     tool !== DEFAULT_TOOL && programs.isCompiler ? programs.names : [],
   )
+  const extensions = JSON.stringify(Object.values(TOOLS).flatMap((tool) => tool.guessedExtensions ?? []))
   return {
-    'src/base/tool-programs.ts': `// ${NOTICE}\n// biome-ignore format: generated\nexport const TOOL_PROGRAMS = {\n${rows}}\n`,
+    'src/base/tool-programs.ts': `// ${NOTICE}\n// biome-ignore format: generated\nexport const TOOL_PROGRAMS = {\n${rows}}\n// biome-ignore format: generated\nexport const GUESSED_EXTENSIONS = new Set(${extensions})\n`,
     'src/launcher/tool-programs.h': `/* ${NOTICE} */\n${macro('C_COMPILER_NAMES', TOOLS[DEFAULT_TOOL].programs.names)}${macro('OTHER_COMPILER_NAMES', others)}${macro('ARCHITECTURES', ARCHITECTURES)}`,
   }
 }

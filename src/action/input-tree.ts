@@ -52,3 +52,6 @@ export interface InputTree {
   /** Absolute paths that the compile may look up and must not find, but where a worker may have a file of its own. */
   readonly absent: readonly string[]
 }
+
+/** The part of a tree that the worker has to create in the sandbox. */
+export type PlacedPart = Pick<InputTree, 'files' | 'links' | 'folders'>

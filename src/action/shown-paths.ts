@@ -114,3 +114,11 @@ export function isAtOrBelow(path: string, paths: ReadonlySet<string>): boolean {
     if (paths.has(path.slice(0, end))) return true
   return false
 }
+
+/** Whether a path belongs to the operating system or a package manager, and so differs between machines. */
+export function isInstalled(path: string): boolean {
+  const normal = /\/[./]/.test(path) ? posix.normalize(path) : path // Most paths are normal, and this runs for every header.
+  return isOfMachine(normal) || INSTALLED.test(normal)
+}
+
+const INSTALLED = /^\/(?:usr|lib|lib64|bin|sbin|opt\/(?:homebrew|local)|Library|Applications|System|nix\/store)\//

@@ -1,9 +1,9 @@
 import meow from 'meow'
 import { messageOf } from '../base/errors.ts'
 import { nearest } from '../base/nearest.ts'
+import { EQUIVALENTS, equivalentOptions } from './cc/equivalents.ts'
 import { type Call, type Command, type Flag, HELP_FLAG } from './command.ts'
 import { CommandError } from './command-error.ts'
-import { EQUIVALENTS, equivalentOptions } from './equivalents.ts'
 import { EXIT } from './exit-codes.ts'
 
 /** Finds the command or group that `argv` starts with. Throws `CommandError` for an unknown command. */

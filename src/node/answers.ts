@@ -1,3 +1,4 @@
+import { AgingMap } from '../base/aging-map.ts'
 import type { Clock } from '../base/clock.ts'
 import { withDeadline } from '../base/deadline.ts'
 import { seesAll } from '../base/path-states.ts'
@@ -18,7 +19,7 @@ import { JOBS_LISTED_MAX, type LastCall, stats } from '../status/job-listing.ts'
 import type { LostPeers } from '../status/lost-peers.ts'
 import type { MeshActivity } from '../status/mesh-activity.ts'
 import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
-import type { WarmUp } from '../tools/cc/warm-up.ts'
+import type { ToolClient } from '../tools/definition.ts'
 
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { directoryRefusal } from './machine/directory-access.ts'
@@ -47,7 +48,7 @@ export interface AnswersComponents {
   /** Undefined if ahead-of-time compilation is off. */
   readonly ahead: AheadPart | undefined
   readonly speculator?: Pick<Speculator, 'buildBegins' | 'buildEnded' | 'totals'> | undefined
-  readonly warmUp?: Pick<WarmUp, 'buildBegins'> | undefined
+  readonly tools?: Pick<ToolClient, 'buildBegins'> | undefined
   readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
   /** Undefined with a mesh key. */
   readonly trust?: NetworkTrust | undefined
@@ -55,8 +56,6 @@ export interface AnswersComponents {
   /** Milliseconds since 1970. */
   readonly now: () => number
   readonly nameOf: (peer: string) => string
-  /** Names of the peers that can build whole programs for a target. */
-  readonly programMakers: (target: string) => readonly string[]
   readonly builds: Pick<BuildStarter, 'remember'>
   /** Stops the node once the reply has been sent. */
   readonly stop: () => void
@@ -81,11 +80,10 @@ export function answers({
   trust,
   ahead,
   speculator,
-  warmUp,
+  tools,
   clock,
   now,
   nameOf,
-  programMakers,
   builds,
   stop,
   more = [],
@@ -127,7 +125,7 @@ export function answers({
         if (id !== '' && cwd !== '') speculator?.buildBegins(id, { words: texts(args, 'words'), cwd })
         if (cwd !== '') ahead?.ahead.buildBegins(cwd)
         ahead?.ahead.keptLocal(texts(args, 'keptLocal'))
-        void warmUp?.buildBegins({ cc: text(args, 'cc'), cxx: text(args, 'cxx') })
+        tools?.buildBegins?.(args)
         attention.pay() // Refreshes the peers' load before the first compile.
         return {}
       },
@@ -164,7 +162,7 @@ export function answers({
     ['ahead', () => aheadStatus(ahead)],
     ['ahead-words', (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null],
     ['unidentified-compilers', () => toolchains.unidentified()],
-    ['program-makers', (args) => ({ makers: programMakers(text(args, 'target') ?? '') })],
+    ['show-hint', hintsShownOnce()],
     ['cache-stats', () => cacheStatus(cache.stats(), jobs.totals)],
     ['cache-begin', (args) => cache.begin(choreOf(args))],
     ['cache-progress', () => cache.progress()],
@@ -213,4 +211,17 @@ function wholeNumber(args: unknown, name: string): number | undefined {
 
 function field(args: unknown, name: string): unknown {
   return typeof args === 'object' && args !== null && name in args ? Reflect.get(args, name) : undefined
+}
+
+/** Hints differ only when the mesh or the project changes. */
+const HINTS_MAX = 32
+
+function hintsShownOnce(): (args: unknown) => { readonly isNew: boolean } {
+  const shown = new AgingMap<string, true>(HINTS_MAX)
+  return (args) => {
+    const hint = text(args, 'hint')
+    const isNew = hint !== undefined && shown.get(hint) === undefined
+    if (isNew) shown.set(hint, true)
+    return { isNew }
+  }
 }

@@ -1,13 +1,10 @@
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { drainEvents } from '../base/clock.ts'
 import { fileView } from '../base/file-view.ts'
-import { systemStateFile } from '../base/saved-state.ts'
 import type { Slots } from '../base/slots.ts'
 import type { SyncFiles } from '../base/sync-files.ts'
 import { temporaryFolder } from '../base/temporary-folder.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
-import { PrecompiledHeaders } from '../cache/precompiled-headers.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
@@ -38,32 +35,9 @@ import type { Speculator } from '../scheduler/speculation/speculator.ts'
 import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
 import type { History } from '../status/history/history.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
-import { localFiles } from '../tools/cc/calls/local-files.ts'
-import { DriverQueries } from '../tools/cc/compatible/driver-queries.ts'
-import type { LinkComponents } from '../tools/cc/components.ts'
-import { DiagnosticsProbe } from '../tools/cc/diagnostics/diagnostics-probe.ts'
-import { FollowedWrappers } from '../tools/cc/followed-wrappers.ts'
-import { scansInThreads } from '../tools/cc/includes/large-scans.ts'
-import { LinkInputs } from '../tools/cc/links/link-inputs.ts'
-import { probeLinker } from '../tools/cc/links/mach-o/linker-probe.ts'
-import { LinkerVerdicts } from '../tools/cc/links/mach-o/linker-verdicts.ts'
-import { CompatibleLedger } from '../tools/cc/plans/compatible-ledger.ts'
-import { compilerTool } from '../tools/cc/plans/compiler-tool.ts'
-import { LinkCosts } from '../tools/cc/plans/link-costs.ts'
-import { TreePacker } from '../tools/cc/plans/tree-packer.ts'
-import { ProgramFiles } from '../tools/cc/programs/program-inputs.ts'
-import { DriverDecisions } from '../tools/cc/toolchain/driver-decisions.ts'
-import { ImplicitOptions } from '../tools/cc/toolchain/implicit-options.ts'
-import { LinkedCompiles } from '../tools/cc/toolchain/linked-compiles.ts'
-import { NativeTuning } from '../tools/cc/toolchain/native-tuning.ts'
-import { StoredIncludeReports } from '../tools/cc/trees/include-reports.ts'
-import { readMemory, ScanCacheSaver } from '../tools/cc/trees/scan-cache-saver.ts'
-import { mayBeShown } from '../tools/cc/trees/shown-folders.ts'
-import { createTreeBuilder } from '../tools/cc/trees/tree-builder.ts'
-import { filesAmongDrives, treesOnWindows } from '../tools/cc/trees/trees-on-windows.ts'
-import { WarmUp } from '../tools/cc/warm-up.ts'
+import type { ToolClient } from '../tools/definition.ts'
 import { reasonText } from '../tools/reasons.ts'
-import { createTools, describeCall } from '../tools/registry.ts'
+import { createClients, describeCall } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import {
   type AheadPart,
@@ -75,7 +49,6 @@ import {
 } from './make-ahead.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
-import { qualificationAnswers, startQualification } from './make-qualification.ts'
 import { startVerification, verificationAnswers } from './make-verification.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { peerAnswers } from './peer-answers.ts'
@@ -112,7 +85,7 @@ export interface AgentParts {
   readonly answers: (
     ahead: AheadPart | undefined,
     speculator: Speculator | undefined,
-    warmUp: WarmUp | undefined,
+    tools: ToolClient,
   ) => ReadonlyMap<string, (args: unknown) => unknown>
 }
 
@@ -126,39 +99,11 @@ export interface StartedAgent {
 
 /** Starts the agent, which serves the launchers of local builds, and ahead-of-time compilation. */
 export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise<StartedAgent> {
-  const { clock, log, stateDirectory, version, stops } = basics
-  const { compilers, files, answers } = parts
-  const memoryFile = { file: join(stateDirectory, 'files.json'), version }
-  const saved = readMemory(memoryFile)
-  const reports = new StoredIncludeReports({ log }, { stateDirectory })
-  stops.add(() => reports.close())
-  const seen = { clock, files, processes: compilers.processes, saved, reports, scanLarge: scansInThreads() }
-  const isWindows = process.platform === 'win32'
-  const trees = isWindows
-    ? treesOnWindows({ ...seen, drives: process.env['HG_DRIVES'] })
-    : createTreeBuilder({ ...seen, mayBeShown })
-  const memory = new ScanCacheSaver({ clock, log, trees }, memoryFile)
-  const precompiled = new PrecompiledHeaders({ cache: parts.shared.compiles })
+  const { clock, log, stateDirectory, stops } = basics
   const { self } = parts.mesh
-  const treePacker = new TreePacker({
-    clock,
-    trees,
-    takesTrees: (peer) => peer === self || (!isWindows && (parts.peers.get(peer)?.announcement.takesTrees ?? false)),
-    precompiled,
-    timeZone: process.env['TZ'],
-    sharesDebugInfo: basics.settings.sharedDebugInfo,
-  })
-  const client = clientComponents(basics, parts, treePacker, precompiled)
-  const qualifications = startQualification(basics, { ...client, peers: parts.elsewhere })
-  const compatible = {
-    get byDefault() {
-      return basics.settings.compatible // `hg config` changes it while the node runs.
-    },
-    compilers: qualifications,
-    drivers: new DriverQueries({ clock, processes: compilers.processes }),
-    ledger: new CompatibleLedger({ clock }),
-  }
-  const components = { ...client, compatible, toolFor: createTools({ ...client, compatible }) }
+  const client = clientComponents(basics, parts)
+  const tools = createClients(client)
+  const components = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
   const verification = startVerification(basics, parts, components)
   const executor = expectingStores(
     parts.shared.compiles,
@@ -175,28 +120,18 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const { attention, cores } = parts
   const sources = startSourceRecords(basics, parts.jobs)
   const speculator = startSpeculator(basics, { ...components, sources, executor, attention, cores }, ahead)
-  const { followLibrary: library = '' } = parts
-  // LD_PRELOAD splits at spaces and colons, and expands `$`.
-  const canFollow = process.platform === 'linux' && existsSync(library) && !/[\s:$]/.test(library)
   const agent: AgentComponents = {
     ...components,
     executor: speculator ?? executor,
-    wrappers: new FollowedWrappers(components, { library: canFollow ? library : undefined }),
+    wrappers: tools.wrappers,
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
     describe: describeCall,
   }
-  const warmUp = isWindows
-    ? undefined
-    : new WarmUp(
-        { clock, log, tool: compilerTool(components), toolchains: compilers.toolchains },
-        { path: process.env['PATH'] ?? '', scratchParent: scratchParent(stateDirectory), fileView: client.fileView },
-      )
-  stops.add(() => warmUp?.stop())
   const handlers = new Map([
-    ...answers(ahead, speculator, warmUp),
+    ...parts.answers(ahead, speculator, tools),
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
-    ...qualificationAnswers(qualifications),
+    ...tools.answers,
     ['last-guess', (source: unknown) => sources.lastGuess(String(source)) ?? null],
     ['peer-failures', () => client.peerFailures.all()],
   ])
@@ -206,7 +141,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
       clock,
       log,
       serveLauncher: (launcher) => {
-        warmUp?.noteCall(launcher.hello)
+        tools.noteCall(launcher.hello)
         return parts.attention.during(() => serveLauncher(agent, launcher))
       },
       serveBuild: (launcher) => parts.builds.serve(launcher, answer),
@@ -214,12 +149,11 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     },
     { stateDirectory },
   )
-  for (const service of [memory, server]) {
-    stops.add(() => service.stop())
-    await service.start()
-  }
+  await tools.start()
+  stops.add(() => server.stop())
+  await server.start()
   const forget = () => {
-    trees.forget()
+    tools.forget()
     client.folderEvents?.clear()
   }
   return { server, ahead, sampling: verification.totals, forget }
@@ -237,12 +171,7 @@ function expectingStores(cache: SharedCache['compiles'], inner: Executor): Execu
 }
 
 /** Creates the components shared by the tools and executors. */
-function clientComponents(
-  basics: NodeBasics,
-  parts: AgentParts,
-  treePacker: TreePacker,
-  precompiled: PrecompiledHeaders,
-) {
+function clientComponents(basics: NodeBasics, parts: AgentParts) {
   const { clock, random, log, settings, stateDirectory } = basics
   const { mesh, sessions, peers, elsewhere, compilers, files, shared, jobs, localSlots, lightSlots, freeCores } = parts
   const { processes, toolchains } = compilers
@@ -269,23 +198,17 @@ function clientComponents(
   })
   for (const slots of [localSlots, lightSlots]) slots.subscribe(() => dispatcher.localSlotFreed())
   return {
-    clock,
-    random,
-    log,
+    ...basics,
+    self: mesh.self,
     privacy: parts.privacy,
     reasonText,
-    files: localFiles,
     fileView: fileView(),
     toolchains,
     toolchainsInUse,
-    ltoCompilers: compilers.ltoCompilers,
     processes,
     scratchFolder: scratchParent(stateDirectory),
     launcherPath: parts.launcher,
-    linkedCompiles: new LinkedCompiles({ clock, processes }),
-    driverDecisions: new DriverDecisions({ clock, processes }),
-    nativeTuning: new NativeTuning({ clock, processes, files: localFiles }),
-    implicitOptions: new ImplicitOptions({ clock, processes, files: localFiles }),
+    followLibrary: parts.followLibrary,
     localSlots,
     lightSlots,
     jobs,
@@ -312,18 +235,13 @@ function clientComponents(
     layouts: shared.layouts,
     cacheRules: shared.compiles,
     previousActions: new PreviousActions(),
-    localOnlyLookups: new LookupThrottle(),
     compileLookups: new LookupThrottle(),
     quiet: shared.quiet,
     compileOn: withOwnWorker(clock, createRemoteCompile({ clock, sessions }), parts.own),
-    treePacker,
-    diagnosticsProbe: new DiagnosticsProbe({ clock }),
     peers: () => elsewhere.alive(),
-    programFiles: new ProgramFiles({ files: process.platform === 'win32' ? filesAmongDrives(files) : files, clock }),
-    // Version 0.1.0 announces no version.
-    honoursFormat: (peer: PeerId) => peer === mesh.self || peers.get(peer)?.announcement.version !== undefined,
-    precompiled,
-    links: process.platform === 'win32' ? undefined : linkComponents({ clock, log, stateDirectory }, parts),
+    elsewhere,
+    announcementOf: (peer: PeerId) => peers.get(peer)?.announcement,
+    linkResults: shared.links,
   }
 }
 
@@ -341,18 +259,4 @@ function startSpawners({ clock, stops }: NodeBasics, { launcher }: AgentParts): 
   const spawners = new Spawners({ launcherPath: launcher })
   stops.add(() => spawners.stop())
   return spawners.run
-}
-
-function linkComponents(
-  { clock, log, stateDirectory }: Pick<NodeBasics, 'clock' | 'log' | 'stateDirectory'>,
-  { files, compilers: { processes }, shared }: AgentParts,
-): LinkComponents {
-  const inputs = new LinkInputs({ clock, files, processes })
-  const verdicts = new LinkerVerdicts({
-    clock,
-    log,
-    file: systemStateFile(join(stateDirectory, 'probed-linkers')),
-    probe: (link) => probeLinker({ files, processes, inputs, temporaryFolder: temporaryFolder(stateDirectory) }, link),
-  })
-  return { inputs, results: shared.links, costs: new LinkCosts(), verdicts }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { CACHE_RELAY_MAX_BYTES, CACHE_RELAY_MEMORY_SHARE } from '../base/cache-limits.ts'
 import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base/limits.ts'
 import { makeFolder } from '../base/make-folder.ts'
+import { type StateFileName, stateFile } from '../base/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
@@ -30,7 +31,6 @@ import { memoryBytes } from './machine/machine-memory.ts'
 import { ownBuffers } from './machine/spare-memory.ts'
 import { openStorages } from './make-storage.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { type StateFileName, stateFile } from './settings/state-files.ts'
 
 /** The local store, which holds only what its rules allow. */
 export type RuledCache = Cache & { readonly rules: ResultRules }

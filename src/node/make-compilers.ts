@@ -1,14 +1,10 @@
 import { join } from 'node:path'
 import { TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits.ts'
 import { pause } from '../base/repeat.ts'
-import { allHomes } from '../base/user-home.ts'
 import { toolchainProcessesUntil } from '../toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
-import { LtoCompilers } from '../tools/cc/lto/lto-compilers.ts'
-import { condaFolders } from '../tools/cc/toolchain/conda-folders.ts'
-import { versionedLlvmFolders } from '../tools/cc/toolchain/llvm-folders.ts'
-import { ToolchainWatch } from '../tools/cc/toolchain/toolchain-watch.ts'
-import { kindOf } from '../tools/registry.ts'
+import { ToolchainWatch } from '../toolchain/toolchain-watch.ts'
+import { kindOf, TOOLS } from '../tools/registry.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export type Compilers = ReturnType<typeof makeCompilers>
@@ -29,7 +25,7 @@ export function makeCompilers(
 ) {
   const probing = new AbortController()
   const processes = toolchainProcessesUntil(probing.signal)
-  const moreFolders = () => [...versionedLlvmFolders(), ...condaFolders(allHomes())]
+  const moreFolders = () => Object.values(TOOLS).flatMap(({ toolchains }) => toolchains.moreFolders?.() ?? [])
   const init = { cacheFile: join(stateDirectory, 'toolchains.json'), moreFolders }
   const untilIdle = async (stopping: AbortSignal | undefined) => {
     if (!isBusy() && !isGathering()) return
@@ -43,7 +39,7 @@ export function makeCompilers(
   stops.add(() => toolchains.stop())
   /** Cancels all running probes. */
   const cancelProbes = () => probing.abort(new Error('the node is stopping'))
-  return { processes, toolchains, watch, ltoCompilers: new LtoCompilers({ clock, processes }), cancelProbes }
+  return { processes, toolchains, watch, cancelProbes }
 }
 
 /** How often to check whether the build has ended. */

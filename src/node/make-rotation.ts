@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net'
+import { stateFile } from '../base/state-files.ts'
 import { ROTATE_PROTOCOL } from '../protocols/key-rotation.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'
@@ -12,7 +13,6 @@ import { FirstMeetings } from './rotation/first-meetings.ts'
 import { keyStore } from './rotation/key-file.ts'
 import { receiveKey, rotateKey } from './rotation/key-rotation.ts'
 import type { RunningNode } from './running-node.ts'
-import { stateFile } from './settings/state-files.ts'
 
 export interface RotationParts {
   readonly mesh: Libp2pMesh

@@ -1,5 +1,6 @@
 import assert from 'node:assert'
 import { withDeadline } from '../base/deadline.ts'
+import { stateFile } from '../base/state-files.ts'
 import { STORAGE_FLUSH_STOP_MS } from '../base/storage-limits.ts'
 import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { parseBucketUrl } from '../cache/remote/bucket.ts'
@@ -12,7 +13,6 @@ import { ResultFolders } from '../scheduler/privacy/result-folders.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
 import { digestOfKey, makeDestinations } from './make-destinations.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { stateFile } from './settings/state-files.ts'
 
 export interface StorageParts {
   readonly localStore: LocalStore

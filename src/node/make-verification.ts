@@ -1,7 +1,9 @@
 import { arch, platform } from 'node:os'
 import { fields, text } from '../base/shape.ts'
+import { stateFile } from '../base/state-files.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
+import { scratchCompiler } from '../scheduler/verification/scratch-compile.ts'
 import {
   createVerification,
   type Verification,
@@ -14,11 +16,9 @@ import { JOBS_LISTED_MAX } from '../status/job-listing.ts'
 import type { BuildChecks } from '../status/verification.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
-import { scratchCompiler } from '../tools/cc/plans/scratch-compile.ts'
 import { batteryWatch } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { stateFile } from './settings/state-files.ts'
 
 export interface VerificationParts {
   readonly mesh: { readonly self: PeerId }

@@ -22,8 +22,6 @@ import { LentSlots } from '../scheduler/worker/lent-slots.ts'
 import { lastCalls } from '../status/last-calls.ts'
 import { LostPeers } from '../status/lost-peers.ts'
 import { meshStatus, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
-import { readTarget } from '../toolchain/targets.ts'
-import { programMakers } from '../tools/cc/plans/target-peers.ts'
 import { answers } from './answers.ts'
 import { gatheringOf } from './gathering.ts'
 import { joinMesh, portOf, startTrust } from './join-mesh.ts'
@@ -279,12 +277,12 @@ async function startParts(
     // Compiles for peers are not subtracted: local builds take priority.
     freeCores: () => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used,
     builds,
-    answers: (ahead, speculator, warmUp) =>
+    answers: (ahead, speculator, tools) =>
       answers({
         builds,
         ahead,
         speculator,
-        warmUp,
+        tools,
         facts,
         mesh: seen,
         lost,
@@ -301,11 +299,6 @@ async function startParts(
         now: () => clock.wallTime(),
         neighbours: rotation.neighbours,
         trust,
-        programMakers: (word) => {
-          const target = readTarget(word)
-          const able = target === undefined ? [] : programMakers(elsewhere.alive(), target)
-          return able.map(({ announcement }) => announcement.name)
-        },
         stop: () => ending.resolve('done'),
         more: [
           ...more,

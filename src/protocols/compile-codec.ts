@@ -18,7 +18,6 @@ import {
 import { added, amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape } from '../base/shape.ts'
 import { isOnDrive } from '../base/windows-path.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
-import type { Sdk } from '../tools/cc/preprocessed/sdk.ts'
 import { type CodecFailure, type Fields, frameReader } from './cbor-fields.ts'
 import {
   CACHE_MODES,
@@ -27,6 +26,7 @@ import {
   type CompileRequest,
   type ContentsHeader,
   type ReplyOutput,
+  type Sdk,
   WORKER_REFUSALS,
   type WorkerRefusal,
 } from './compile.ts'

@@ -3,7 +3,6 @@ import type { TreeFile, TreeLink } from '../action/input-tree.ts'
 import type { RunUsage } from '../action/runner.ts'
 import type { Sha256Hex } from '../base/digest.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
-import type { Sdk } from '../tools/cc/preprocessed/sdk.ts'
 import type { Producer } from './producer.ts'
 
 /** Spec: docs/protocols/compile.md. One request at a time per session; sessions are reused. */
@@ -166,3 +165,13 @@ export type CompileEnd =
       readonly kept: boolean
     }
   | { readonly status: 'refused'; readonly code: WorkerRefusal }
+
+/**
+ * The Apple SDK named by `-isysroot`. Even for preprocessed source, clang reads its version, records it in the object
+ * and derives the default deployment target from it. See clang's DarwinSDKInfo.
+ */
+export interface Sdk {
+  readonly folder: string
+  /** Digest of its `SDKSettings.json`. */
+  readonly settings: Sha256Hex
+}

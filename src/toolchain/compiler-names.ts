@@ -1,5 +1,5 @@
 import { parseCompilerName } from '../base/compiler-name.ts'
-import type { CompilerFamily } from '../tools/cc/calls/invocation.ts'
+import type { CompilerFamily } from './toolchain.ts'
 
 /** `cc` and `c++` are missing because they can link to either family; resolve them first. */
 const FAMILIES: ReadonlyMap<string, CompilerFamily> = new Map([

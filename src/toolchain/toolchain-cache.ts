@@ -4,9 +4,9 @@ import { readJson } from '../base/json.ts'
 import { TOOLCHAIN_PATHS_MAX } from '../base/limits.ts'
 import { replaceFile } from '../base/replace-file.ts'
 import { added, fields, flag, list, number, type Shape, text, word } from '../base/shape.ts'
-import { FAMILIES, FAMILY_NAMES } from '../tools/cc/families/families.ts'
 import type { ConfigFolder } from './config-folders.ts'
 import type { AnyToolchain, ToolchainId } from './toolchain.ts'
+import { FAMILY_NAMES } from './toolchain.ts'
 import type { FileStamp } from './toolchain-files.ts'
 import type { ProgramFromPath, ToolchainDependencies } from './toolchain-kind.ts'
 
@@ -34,12 +34,7 @@ function toolchainsIn(saved: unknown): readonly KnownToolchain[] {
   if (!isListOfAny(saved)) return []
   // Version 0.1 also saved programs that it could not identify.
   const known = saved.filter((each) => !isUnidentified(each))
-  return known.every(isKnown) ? known.filter(hasVersionScheme).slice(0, TOOLCHAIN_PATHS_MAX) : []
-}
-
-/** Versions before 0.4 did not record it, so their clangs are identified again. */
-function hasVersionScheme({ toolchain: { family, versionScheme } }: KnownToolchain): boolean {
-  return versionScheme !== undefined || family === undefined || !FAMILIES[family].identity.isBasedOnLlvm
+  return known.every(isKnown) ? known.slice(0, TOOLCHAIN_PATHS_MAX) : []
 }
 
 /** Saves the toolchains. Returns false without writing if the file belongs to a later version, which still needs it. */

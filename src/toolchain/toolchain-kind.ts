@@ -8,6 +8,10 @@ import type { ToolchainProcesses } from './toolchain-process.ts'
 export interface ToolchainKind {
   /** Undefined for another program of that name, which must not be run to find that out. Rejects if it is unclear. */
   identify(components: ToolchainComponents, driver: string): Promise<IdentifiedToolchain<AnyToolchain> | undefined>
+  /** Whether a driver behaves differently when it is invoked through `link`. */
+  dependsOnName?(components: ToolchainComponents, toolchain: AnyToolchain, link: string): Promise<boolean>
+  /** The directories to search besides PATH. */
+  moreFolders?(): readonly string[]
   /** Lists the drivers of a tool that is too costly to identify before a build or a peer uses it. */
   findOnDemand?(pathFolders: readonly string[]): readonly string[]
   /** How long calls wait for an identification, if not TOOLCHAIN_PATIENCE_MS. */
@@ -18,6 +22,8 @@ export interface ToolchainKind {
   readonly shippingProbe: ToolchainProbe
   /** The files to ship besides those of its identity and their shared libraries. */
   shippedWith?(toolchain: AnyToolchain, parts: readonly string[]): readonly string[]
+  /** The names of the programs that a worker fetches only when a client needs them. */
+  optionalPrograms?(toolchain: AnyToolchain): readonly string[]
 }
 
 /** The kind of the toolchain with this driver. */

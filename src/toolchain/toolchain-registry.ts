@@ -1,4 +1,4 @@
-import { basename, delimiter, dirname } from 'node:path'
+import { delimiter, dirname } from 'node:path'
 import { STORES } from '../action/shown-paths.ts'
 import type { Clock } from '../base/clock.ts'
 import { withDeadline } from '../base/deadline.ts'
@@ -13,10 +13,8 @@ import {
 import type { Logger } from '../base/log.ts'
 import type { PathState } from '../base/path-states.ts'
 import { isOtherTool } from '../base/tool-names.ts'
-import { FAMILIES } from '../tools/cc/families/families.ts'
 import { selectsOtherLibraries } from './compiler-libraries.ts'
 import { ConfigFolderWatch } from './config-folders.ts'
-import { askDriverMode } from './driver-mode.ts'
 import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
 import { originFolders } from './loaded-libraries.ts'
 import { pathFolders, programFolders } from './program-folders.ts'
@@ -268,7 +266,10 @@ export class ToolchainRegistry {
       if (started !== path) return this.#adopt(path, own, await this.#current(started))
       if (found !== undefined && found.driver !== path) {
         const linked = await this.#current(found.driver)
-        if (linked === undefined || (await this.#isAlias(path, linked.toolchain))) return this.#adopt(path, own, linked)
+        const { dependsOnName } = this.#kindOf(linked?.toolchain.driver ?? path)
+        const differs =
+          linked && (await dependsOnName?.(this.#probing(linked.toolchain.driver), linked.toolchain, path))
+        if (!differs) return this.#adopt(path, own, linked)
       }
       const assemblerFolder = this.#assemblers.folderFor(path)
       const identified = found && (await this.#kindOf(path).identify(this.#probing(path), path))
@@ -298,19 +299,6 @@ export class ToolchainRegistry {
     if (entry === undefined || !this.#isValid(entry)) await this.#identify(path).done
     const found = this.#entries.get(path)
     return found?.toolchain === undefined ? undefined : found
-  }
-
-  /** Whether a driver behaves the same when invoked by `link`. clang derives its target and language from that name. */
-  async #isAlias(link: string, { family, driver, target, cxx }: AnyToolchain): Promise<boolean> {
-    if (
-      !family ||
-      !FAMILIES[family].driver.dependsOnItsName ||
-      basename(link) === basename(driver) ||
-      isOtherTool(driver)
-    )
-      return true
-    const mode = await askDriverMode(this.#probing(driver), link)
-    return mode.target === target && mode.cxx === cxx
   }
 
   #adopt(path: string, own: FileStamp, found: KnownToolchain | undefined): AnyToolchain | undefined {

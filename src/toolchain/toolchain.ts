@@ -1,8 +1,11 @@
 import type { Sha256Hex } from '../base/digest.ts'
-import type { CompilerFamily } from '../tools/cc/calls/invocation.ts'
 
 /** A compiler identified by its behaviour and content, not its name. */
 export type ToolchainId = Sha256Hex & { readonly __toolchain: true }
+
+/** The families that stored toolchains and manifests name. clang is first, as some builds of it also print a gcc version. */
+export const FAMILY_NAMES = ['clang', 'gcc'] as const
+export type CompilerFamily = (typeof FAMILY_NAMES)[number]
 
 /** Whose version numbers a clang reports: those of LLVM, of Xcode, or of a Swift toolchain. */
 export type VersionScheme = 'llvm' | 'apple' | 'swift'

@@ -1,12 +1,21 @@
 import type { LocalReason, ReasonText } from '../action/local-reason.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
+import type { NodeDescription } from '../protocols/announcement.ts'
+import type { PeerId } from '../protocols/mesh.ts'
+import type { WrapperFollower } from '../scheduler/agent/agent.ts'
 import type { Call } from '../scheduler/calls/call.ts'
+import type { LauncherHello } from '../scheduler/calls/launcher-connection.ts'
 import type { Described, Tool } from '../scheduler/planning/tool.ts'
+import type { WorkerHealth } from '../scheduler/worker/worker-health.ts'
 import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
+import type { RequestHandler } from '../scheduler/worker/worker-tool.ts'
+import type { ToolchainManifest } from '../toolchain/shipping/manifest.ts'
+import type { AnyToolchain, ToolchainId } from '../toolchain/toolchain.ts'
 import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
+import type { ClientHost, WorkerHost } from './host.ts'
 
 /** All that is special about one tool. */
-export interface ToolDefinition<Components> {
+export interface ToolDefinition {
   readonly programs: {
     readonly names: readonly string[]
     /** A compiler is also caught outside PATH, and `hgbuild NAME …` is a single call instead of a build. */
@@ -14,12 +23,52 @@ export interface ToolDefinition<Components> {
     /** The programs that start it during builds, besides shells, make and the like. */
     readonly startedBy: readonly string[]
   }
+  /** The extensions of the sources whose compiles are guessed from build files. */
+  readonly guessedExtensions?: readonly string[]
   readonly toolchains: ToolchainKind
-  /** Called once for each node. Returns what plans a call. */
-  client(components: Components): (call: Call) => Tool
+  /** Each half is created once for a node, and builds its own components. */
+  client(host: ClientHost): ToolClient
+  worker(host: WorkerHost): ToolWorker
   /** Describes a call that ran without a plan, by its command line alone. */
   describe(call: Call): Described
-  readonly worker: WorkerRules
+  /** The sources that a command line names, if they can be others than its subject. For reports only. */
+  sourcesIn?(args: readonly string[]): readonly string[]
+}
+
+/** The half that serves this machine's builds. */
+export interface ToolClient {
+  toolFor(call: Call): Tool
+  /** Handlers for the requests of `hg` and `hgbuild`, by request name. */
+  readonly answers?: readonly (readonly [string, (args: unknown) => unknown])[]
+  /** Only the default tool gets the calls of unknown programs. */
+  readonly wrappers?: WrapperFollower | undefined
+  /** Called with what `hgbuild` says about a build. */
+  buildBegins?(beginning: unknown): void
+  /** Called for the calls of every tool. */
+  noteCall?(hello: LauncherHello): void
+  treeRefused?(peer: PeerId, toolchain: ToolchainId): void
+  /** Drops the cached information about local files. */
+  forget?(): void
+  start?(): Promise<void>
+}
+
+/** The half that serves peers. */
+export interface ToolWorker {
+  readonly rules: WorkerRules
+  /** A protocol of its own. */
+  readonly requests?: RequestHandler
+  /** The default tool's toolchain that stands in for one that is not installed. */
+  equivalentOf?(id: ToolchainId): Promise<AnyToolchain | undefined>
+  /** The default tool describes its toolchains to peers. The others are announced by their ids. */
+  announce?(usable: UsableToolchains): Pick<NodeDescription, 'toolchains' | 'withdrawn'>
+  /** Not called on a node without slots. */
+  start?(): Promise<void>
+}
+
+export interface UsableToolchains {
+  readonly installed: readonly AnyToolchain[]
+  readonly shipped: readonly ToolchainManifest[]
+  readonly withdrawn: ReturnType<WorkerHealth['withdrawn']>
 }
 
 /** A tool's explanations. Labels are the same for all tools, because a summary counts them together. */

@@ -1,29 +1,45 @@
 import type { ToolName } from '../base/tool-names.ts'
-import { toolOf } from '../base/tool-names.ts'
+import { DEFAULT_TOOL, TOOL_NAMES, toolOf } from '../base/tool-names.ts'
 import type { Call } from '../scheduler/calls/call.ts'
-import type { Described, Tool } from '../scheduler/planning/tool.ts'
-import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
+import type { Described } from '../scheduler/planning/tool.ts'
 import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
-import type { CcClientComponents } from './cc/definition.ts'
 import { CC } from './cc/definition.ts'
-import type { TidyClientComponents } from './clang-tidy/definition.ts'
 import { CLANG_TIDY } from './clang-tidy/definition.ts'
-import type { RustcClientComponents } from './rustc/components.ts'
+import type { ToolClient, ToolDefinition } from './definition.ts'
+import type { ClientHost } from './host.ts'
 import { RUSTC } from './rustc/definition.ts'
 
 /** After a change here or to a tool's `programs`, run scripts/write-tool-programs.ts. */
 export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY, rustc: RUSTC } as const
 
-/** Creates the client's half of every tool. Returns the function that picks one for a call. */
-export function createTools(
-  components: CcClientComponents & TidyClientComponents & RustcClientComponents,
-): (call: Call) => Tool {
-  const clients: Partial<Record<ToolName, (call: Call) => Tool>> = {}
-  return (call) => {
-    const name = toolOf(call.hello.compiler)
-    clients[name] ??= TOOLS[name].client(components)
-    return clients[name](call)
-  }
+/** Creates the client's half of every tool, and combines them. */
+export function createClients(host: ClientHost) {
+  const clients = forEachTool((tool) => tool.client(host))
+  const all = Object.values(clients)
+  return {
+    toolFor: (call: Call) => clients[toolOf(call.hello.compiler)].toolFor(call),
+    answers: all.flatMap(({ answers = [] }) => answers),
+    wrappers: clients[DEFAULT_TOOL].wrappers,
+    buildBegins(beginning) {
+      for (const client of all) client.buildBegins?.(beginning)
+    },
+    noteCall(hello) {
+      for (const client of all) client.noteCall?.(hello)
+    },
+    treeRefused(peer, toolchain) {
+      for (const client of all) client.treeRefused?.(peer, toolchain)
+    },
+    forget() {
+      for (const client of all) client.forget?.()
+    },
+    async start() {
+      for (const client of all) await client.start?.()
+    },
+  } satisfies ToolClient
+}
+
+export function forEachTool<T>(create: (tool: ToolDefinition) => T): Readonly<Record<ToolName, T>> {
+  return Object.fromEntries(TOOL_NAMES.map((name) => [name, create(TOOLS[name])])) as Record<ToolName, T>
 }
 
 export function describeCall(call: Call): Described {
@@ -34,6 +50,6 @@ export function kindOf(driver: string): ToolchainKind {
   return TOOLS[toolOf(driver)].toolchains
 }
 
-export function rulesOf(driver: string): WorkerRules {
-  return TOOLS[toolOf(driver)].worker
+export function sourcesIn([program = '', ...args]: readonly string[]): readonly string[] {
+  return TOOLS[toolOf(program)].sourcesIn?.(args) ?? []
 }

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import { prerequisites } from '../../src/action/make-rule.ts'
 import type { CompileInvocation } from '../../src/tools/cc/calls/invocation.ts'
-import { prerequisites } from '../../src/tools/cc/includes/reported-includes.ts'
 import { runCommand } from '../lab/command.ts'
 
 /** Longest any compiler may think about one file's headers. */

@@ -1,6 +1,6 @@
 import type { FileStat } from '../../base/sync-files.ts'
+import { absolutePath, folderOf } from '../../base/textual-path.ts'
 import { amongDrives, isOnDrive } from '../../base/windows-path.ts'
-import { absolutePath, folderOf } from '../../tools/cc/includes/header-name.ts'
 
 /** The paths that a result depends on, spelled as the program uses them. */
 export interface InputPaths {

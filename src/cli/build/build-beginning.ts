@@ -2,7 +2,6 @@ import { basename, resolve } from 'node:path'
 import { allowsRemote } from '../../base/switches.ts'
 import { type NamedDestinations, namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { namedFolders } from '../../scheduler/privacy/named-paths.ts'
-import type { ChosenCompilers } from '../../tools/cc/warm-up.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
 interface BuildCommand {
@@ -12,7 +11,10 @@ interface BuildCommand {
 }
 
 /** What the node is told when a build begins. */
-export interface BuildBeginning extends ChosenCompilers {
+export interface BuildBeginning {
+  /** The names of the compilers in its `CC` and `CXX`. */
+  readonly cc?: string | undefined
+  readonly cxx?: string | undefined
   readonly build: string
   readonly command: string
   readonly words: readonly string[]

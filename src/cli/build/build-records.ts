@@ -37,7 +37,7 @@ export async function writeRecords(
   })
   await write(compileCommands, 'the compile commands', async (file) => {
     const commands = (await ask('build-commands', isCommandList, { build })) ?? []
-    const { updatedDatabase } = await import('./compilation-database.ts')
+    const { updatedDatabase } = await import('../cc/compilation-database.ts')
     return updatedDatabase(file, commands)
   })
 }

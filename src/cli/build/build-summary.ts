@@ -1,15 +1,15 @@
 import { countedReason } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
+import { compatibleLines } from '../cc/compatible-lines.ts'
+import { thinLtoLines } from '../cc/thin-lto-hint.ts'
 import { lostDuringBuild } from '../lost-notices.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
 import { cachedCodeLines } from './cached-code-notice.ts'
 import { checkResults } from './check-results.ts'
-import { compatibleLines } from './compatible-lines.ts'
 import { missedPeers } from './missed-peers.ts'
-import { thinLtoLines } from './thin-lto-hint.ts'
 
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8

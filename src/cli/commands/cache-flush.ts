@@ -1,7 +1,7 @@
 import { silentLog } from '../../base/log.ts'
+import { stateFile } from '../../base/state-files.ts'
 import { decodeUnsent } from '../../cache/remote/unsent-uploads.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
-import { stateFile } from '../../node/settings/state-files.ts'
 import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { isPostponedUploads } from '../../status/storage-listing.ts'
 import type { Command, Context } from '../command.ts'

@@ -5,7 +5,7 @@ import { size } from '../../node/settings/setting-kinds.ts'
 import { parseValue, resolveSettings, settingNamed, sourceOf } from '../../node/settings/settings.ts'
 import { SettingsError } from '../../node/settings/settings-error.ts'
 import { NAMED_SETTINGS, SETTINGS, type Setting } from '../../node/settings/settings-table.ts'
-import { COMPATIBLE_TERMS } from '../../tools/cc/compatible/opt-in.ts'
+import { OPTED_IN } from '../cc/compatible-hints.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -30,7 +30,7 @@ export const configSet: Command = {
     if (setting === SETTINGS.meshKey) await readMeshKey(String(value)) // Otherwise the next start would fail.
     const { isValid } = await edit(context, setting.key, setting.kind === size ? typed : value)
     context.terminal.out(`set ${setting.key} to ${shown(setting, value)} in ${configFile(context.stateDirectory)}\n`)
-    if (setting === SETTINGS.compatible && value === true) context.terminal.err(`from now on, ${COMPATIBLE_TERMS}\n`)
+    if (setting === SETTINGS.compatible && value === true) context.terminal.err(OPTED_IN)
     if (isValid) await apply(context, setting.key)
     return EXIT.ok
   },

@@ -1,5 +1,5 @@
 import type { WorkerStatus } from '../../status/snapshot.ts'
-import { failureHints, hasClang, probesAt, withdrawalHint } from '../compatible-hints.ts'
+import { failureHints, hasClang, probesAt, withdrawalHint } from '../cc/compatible-hints.ts'
 import type { LocalCompile } from './compile-checks.ts'
 import { compilerMismatch, sameVersion } from './explanations.ts'
 import { compilerName, type LocalCompiler } from './local-compiler.ts'

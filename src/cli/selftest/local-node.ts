@@ -5,7 +5,6 @@ import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import type { Shape } from '../../base/shape.ts'
 import { isJobList, type JobStatus } from '../../status/job-listing.ts'
-import type { ProbeStatus } from '../../status/probe-listing.ts'
 import {
   type BuildSummary,
   isBuildSummary,
@@ -14,9 +13,10 @@ import {
   type WorkerStatus,
 } from '../../status/snapshot.ts'
 import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
+import type { ProbeStatus } from '../../tools/cc/compatible/probe-listing.ts'
 import { AgentError, type AskAgent } from '../agent-client.ts'
+import { probesOf } from '../cc/compatible-hints.ts'
 import { CommandError } from '../command-error.ts'
-import { probesOf } from '../compatible-hints.ts'
 import { EXIT } from '../exit-codes.ts'
 
 /** What the self-test asks the node on this machine. */

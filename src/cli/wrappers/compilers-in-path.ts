@@ -1,10 +1,8 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { isTargetTriple } from '../../base/compiler-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { realName, wrappedCompiler } from '../../base/wrapper-record.ts'
-import { hasDriverMarkerSync } from '../../tools/cc/toolchain/driver-marker.ts'
-import { targetPrefix } from './compiler-commands.ts'
+import { isOtherProgram } from '../cc/compiler-programs.ts'
 import { compilersInPath, isProgram } from './programs-in-path.ts'
 
 /**
@@ -34,15 +32,6 @@ export function compilerAt(program: string, launcher: string | undefined): strin
   if (compiler !== undefined) return isProgram(compiler) ? compiler : undefined
   if (isOtherProgram(program)) return undefined
   return launcher !== undefined && realpathSync(program) === realpathSync(launcher) ? undefined : program
-}
-
-/**
- * Whether a program is only named like a cross compiler. A prefix that is no triple may be a target, as in `avr-gcc`, so the
- * file decides. Programs such as `c99-gcc` and `afl-clang` call a compiler, and so reach a wrapper anyway.
- */
-export function isOtherProgram(program: string): boolean {
-  const prefix = targetPrefix(program)
-  return prefix !== undefined && !isTargetTriple(prefix) && !hasDriverMarkerSync(program)
 }
 
 /**

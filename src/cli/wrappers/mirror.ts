@@ -2,9 +2,9 @@ import { readdirSync, realpathSync, statSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { programName } from '../../base/program-name.ts'
+import { isOtherProgram } from '../cc/compiler-programs.ts'
 import { isBuildTool } from './build-tools.ts'
 import { targetPrefix } from './compiler-commands.ts'
-import { isOtherProgram } from './compilers-in-path.ts'
 
 /** A directory of wrappers, and the real directory that it mirrors. */
 export interface Mirror {

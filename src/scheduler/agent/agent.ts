@@ -191,6 +191,7 @@ function record(
         key: lookup.key,
         toolchain,
         invocation,
+        env: planned.recipeEnv?.(),
         files,
         hello,
         compatible,

@@ -1,15 +1,17 @@
 import type { TreeFile } from '../../action/input-tree.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
-import type { CompileInvocation } from '../../tools/cc/calls/invocation.ts'
 import type { JobPlace } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
+import type { CallFiles } from '../planning/tool.ts'
 
 /** A build's compile whose inputs are all known, after its launcher has exited. */
 export interface EndedCompile {
   readonly key: ActionKey
   readonly toolchain: ToolchainId
-  readonly invocation: CompileInvocation
+  readonly invocation: CallFiles
+  /** The variables that its recipe keeps. Undefined if it gets no recipe. */
+  readonly env: readonly string[] | undefined
   /** Every file that it may read, the source first. */
   readonly files: readonly TreeFile[]
   readonly hello: LauncherHello

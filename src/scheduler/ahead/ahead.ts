@@ -9,7 +9,6 @@ import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
-import { exchangesInterfaces } from '../../tools/cc/includes/module-inputs.ts'
 import type { BuildObserver, EndedCompile } from '../agent/build-observer.ts'
 import type { BuildMemory } from './build-memory.ts'
 import type { BuildsUnderWay } from './builds-under-way.ts'
@@ -150,8 +149,7 @@ export class Ahead implements BuildObserver {
     builds.noteCall(compile.hello)
     const savedSince = (at: number) => compile.files.some(({ path }) => (this.#saved.get(path) ?? 0) > at)
     const use = this.#made.settle(compile, savedSince)
-    // Only the build system knows the order of such compiles, and a save may change which interfaces they need.
-    if (!exchangesInterfaces(compile.invocation, compile.files)) memory.add(compile, use)
+    if (compile.env !== undefined) memory.add(compile, use)
     this.#forgotten = new AgingMap(FORGOTTEN_MAX / 2)
     this.#broken.clear() // The build reports any errors itself.
     return use === 'ready'

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
-import { isBelowAny } from '../../action/shown-paths.ts'
+import { isBelowAny, isInstalled } from '../../action/shown-paths.ts'
 import {
   AHEAD_VAIN_BUILDS,
   RECIPE_ARGS_MAX_BYTES,
@@ -22,8 +22,6 @@ import { nulSeparated, type Tables } from '../../base/tables.ts'
 import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
-import { relevantEnvironment } from '../../tools/cc/calls/environment.ts'
-import { isInstalled } from '../../tools/cc/includes/system-headers.ts'
 import type { EndedCompile } from '../agent/build-observer.ts'
 import type { EarlierCompile } from '../speculation/earlier-compiles.ts'
 import type { Affected, RecalledHello, Recipe } from './recipe.ts'
@@ -239,7 +237,7 @@ export class BuildMemory {
     const reads = new Uint32Array(own.map(({ path }) => this.#numberOf(path)))
     const onePerFolder = new Map(own.map(({ folder, path }) => [folder, path]))
     for (const path of onePerFolder.values()) this.#noteFolder(path, startedAt)
-    const env = [...relevantEnvironment(caller.env), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
+    const env = [...(compile.env ?? []), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
     this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts)
     // A new command line resets the count of unused results. A cache hit says nothing about the cost of a compile.

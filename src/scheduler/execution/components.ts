@@ -44,7 +44,7 @@ export interface ExecutorComponents {
   /** The fixed part of the time after which a job on a peer is overdue. */
   readonly overdueMarginMs: number
   readonly compileOn: RemoteCompile
-  readonly treePacker: { refusedBy(peer: PeerId, toolchain: { readonly id: ToolchainId }): void }
+  readonly treeRefused: (peer: PeerId, toolchain: ToolchainId) => void
   readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }
   readonly peerFailures?: Pick<PeerFailures, 'retrying' | 'onSuccess'> | undefined
   readonly refusals?: PeerRefusals | undefined

@@ -79,7 +79,7 @@ function afterError(
   inputs: Shipment,
   error: unknown,
 ): Declined {
-  const { log, nameOf, reputation, treePacker } = components
+  const { log, nameOf, reputation, treeRefused } = components
   log.info('a peer did not compile', { peer: nameOf(peer), why: messageOf(error) })
   // A timeout of the policy is short, and no fault of a peer that has other work.
   if (error instanceof DeadlineError && error.reason.afterMs === policy.timeoutMs) return lost(peer, 'busy')
@@ -97,7 +97,7 @@ function afterError(
   if (refusal === 'busy') {
     if (policy.priority === 'build') reputation.busy(peer)
   } else if (refusal === 'tree-refused' && inputs.kind === 'tree') {
-    treePacker.refusedBy(peer, { id: action.command.toolchain })
+    treeRefused(peer, action.command.toolchain)
   } else if (refusal === undefined || inputs.kind !== 'project') {
     // A peer announces its compilers, but not whether they can link, so it may refuse a project in good faith.
     reputation.failed(peer)

@@ -1,8 +1,6 @@
 import type { LocalReason } from '../../action/local-reason.ts'
 import type { Random } from '../../base/random.ts'
 import type { InputCheckComponents } from '../../cache/inputs/input-check.ts'
-import type { CompileInvocation } from '../../tools/cc/calls/invocation.ts'
-import type { FileReader } from '../../tools/cc/calls/local-files.ts'
 import type { Call, LauncherCall } from '../calls/call.ts'
 import type { ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Outcome, Plan, PrepareLocalRun } from '../execution/action.ts'
@@ -46,13 +44,23 @@ export interface Described {
 export interface Planned extends Plan, Described {
   readonly kind: 'action'
   /** Set for the compile of one translation unit, which may be repeated ahead of the next build. */
-  readonly invocation?: CompileInvocation | undefined
+  readonly invocation?: CallFiles | undefined
+  /** Whether the compiler's dependency file names every file that it finds, so that a guess may run on the user's files. */
+  readonly listsAllInputs?: boolean
+  /** The variables with which to repeat it when a file is saved. Undefined if only its build may run it. */
+  readonly recipeEnv?: () => readonly string[] | undefined
   /** Set with `invocation`. */
   readonly ahead?: AheadPlan | undefined
   /** Set if the build probably repeats this call for other sources, so that those calls can be guessed. */
   readonly series?: Series | undefined
   /** Called after a cache miss. */
   readonly onMiss?: () => void
+}
+
+/** As the command line names them. */
+export interface CallFiles {
+  readonly source: string
+  readonly output: string
 }
 
 /** What it takes to repeat a compile when one of its files is saved. */
@@ -65,8 +73,8 @@ export interface AheadPlan {
 }
 
 /** Calls that differ only in their source, which is their last argument. Each is known by its `output`. */
-export interface Series extends Pick<CompileInvocation, 'source' | 'output'> {
-  all(): readonly Pick<CompileInvocation, 'source' | 'output'>[]
+export interface Series extends CallFiles {
+  all(): readonly CallFiles[]
 }
 
 /** A call that runs locally just as it is, and is not cached. */
@@ -103,7 +111,6 @@ export interface ToolComponents
     >,
     Pick<InputCheckComponents, 'folderEvents'> {
   readonly random: Random
-  readonly files: FileReader
   /** The node's view of the file system. A launcher in a container or a sandbox has another. */
   readonly fileView: string
   readonly temporaryFolder: string

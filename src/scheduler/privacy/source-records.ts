@@ -1,4 +1,4 @@
-import { isAbsolute, normalize, sep } from 'node:path'
+import { extname, isAbsolute, normalize, sep } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { inFolder } from '../../base/file-name.ts'
@@ -8,7 +8,7 @@ import type { Logger } from '../../base/log.ts'
 import type { Tables } from '../../base/tables.ts'
 import type { TablesKind } from '../../base/tables-file.ts'
 import { parseSubject } from '../../base/tool-names.ts'
-import { inputKind } from '../../tools/cc/calls/source-language.ts'
+import { GUESSED_EXTENSIONS } from '../../base/tool-programs.ts'
 import type { CalledWith, JobRecord } from '../calls/job-log.ts'
 import type { MarkerFiles } from './marker.ts'
 
@@ -93,6 +93,5 @@ export class SourceRecords {
 
 /** Whether a file is named like a source, and not like a header. */
 export function isSourceName(name: string): boolean {
-  const kind = inputKind(name, undefined, false)
-  return 'language' in kind && !kind.header
+  return GUESSED_EXTENSIONS.has(extname(name).slice(1))
 }

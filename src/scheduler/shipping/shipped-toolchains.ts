@@ -16,7 +16,7 @@ import {
 } from '../../toolchain/shipping/manifest.ts'
 import { omitsAny, programsIn, withPrograms } from '../../toolchain/shipping/optional-programs.ts'
 import { DiskFullError, type StoredToolchain, type ToolchainStore } from '../../toolchain/shipping/toolchain-store.ts'
-import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
 import { ShippedToolchain, type ShippedToolchainComponents } from './shipped-toolchain.ts'
 import { combinedBytes, receivedPercent, storedBytes } from './stored-sizes.ts'
@@ -133,7 +133,7 @@ export class ShippedToolchains {
   }
 
   /** The toolchains to announce. */
-  offered(): readonly AnyToolchain[] {
+  offered(): readonly ToolchainManifest[] {
     return this.#usable().map(({ manifest }) => manifest)
   }
 

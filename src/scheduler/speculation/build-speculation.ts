@@ -4,7 +4,6 @@ import { inFolder } from '../../base/file-name.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
-import type { CompileInvocation } from '../../tools/cc/calls/invocation.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
@@ -13,7 +12,7 @@ import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
 import type { PlacementPeer } from '../placing/peer-loads.ts'
 import { capacity, freeSlots, throughput, usablePeers } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
-import type { Planned } from '../planning/tool.ts'
+import type { CallFiles, Planned } from '../planning/tool.ts'
 import type { Steps } from './build-files/build-file.ts'
 import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import type { GuessedJob } from './early-compile.ts'
@@ -39,7 +38,6 @@ export type BuildSpeculationComponents = GuessComponents &
 
 /** The peers that may get a compile like one of the build's calls. Without a cost, those that may get any. */
 type PeersFor = (like: Seen, costMs?: number) => readonly PlacementPeer[]
-type CallFiles = Pick<CompileInvocation, 'source' | 'output'>
 
 /** Build files are read for this long at a time. */
 const SLICE_MS = 4

@@ -1,7 +1,6 @@
 import { formatName } from '../../action/diagnostic-format.ts'
+import { prerequisites } from '../../action/make-rule.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import { FAMILIES } from '../../tools/cc/families/families.ts'
-import { prerequisites } from '../../tools/cc/includes/reported-includes.ts'
 import type { Job, Produced } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import type { CompiledInPlace } from '../planning/compile-in-place.ts'
@@ -21,11 +20,14 @@ export type LocalGuessComponents = ExecutorComponents & {
  * Whether a compile like this one can be guessed on this machine. Other recipes may create and remove a header while it
  * runs, so the compiler must report every file that it found.
  */
-export function canGuessLocally({ call, invocation, comparison, reader }: Job & Pick<Planned, 'invocation'>): boolean {
-  if (!call.options.fallback || invocation === undefined || comparison?.redirectedTo === undefined) return false
-  const { family, dependency, needsTree } = invocation
-  const listsAll = FAMILIES[family].dependencies.listsProbedHeaders && !dependency?.args.includes('-MMD')
-  return listsAll && needsTree === undefined && formatName(reader.ownFormat) === formatName(reader.format)
+export function canGuessLocally({
+  call,
+  listsAllInputs,
+  comparison,
+  reader,
+}: Job & Pick<Planned, 'listsAllInputs'>): boolean {
+  if (!call.options.fallback || !listsAllInputs || comparison?.redirectedTo === undefined) return false
+  return formatName(reader.ownFormat) === formatName(reader.format)
 }
 
 /** Compiles a guess in a local slot. Undefined if the build has to compile it itself. */

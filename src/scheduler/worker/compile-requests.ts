@@ -1,4 +1,3 @@
-import { OwnFiles } from '../../action/own-files.ts'
 import type { CompilerRunner, RunRequest } from '../../action/runner.ts'
 import type { ByteBudget } from '../../base/byte-budget.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -17,12 +16,12 @@ import type { MeshSession } from '../../protocols/mesh.ts'
 import { requestedTool } from '../../protocols/older-peers.ts'
 import { receiveBytes, sendBytes } from '../../protocols/transfer.ts'
 import { TreeDecoder, TreeEntryBudget } from '../../protocols/tree-dictionary.ts'
-import { confirmedRuns } from './confirmed-runs.ts'
+import { OwnFiles } from './own-files.ts'
 import { findRunnable, type RunnableToolchainComponents } from './runnable-toolchain.ts'
 import { type Contents, TreeIntake } from './tree-intake.ts'
 import type { WorkerCache } from './worker-cache.ts'
 import type { RequestedTree, RunnableToolchain } from './worker-rules.ts'
-import { refused, type WorkerTool, type WorkRequest } from './worker-tool.ts'
+import { type RequestHandler, refused, type WorkRequest } from './worker-tool.ts'
 
 export interface CompileRequestsComponents extends Omit<RunnableToolchainComponents, 'own'> {
   readonly clock: Clock
@@ -38,13 +37,12 @@ export interface CompileRequestsComponents extends Omit<RunnableToolchainCompone
 }
 
 /** Receives the requests of all tools, and applies each tool's rules. Spec: docs/protocols/compile.md */
-export function compileRequests(components: CompileRequestsComponents): WorkerTool {
+export function compileRequests(components: CompileRequestsComponents): RequestHandler {
   const { clock, runner, contents, files, inputs: memory } = components
   const budget = new TreeEntryBudget()
   const own = new OwnFiles({ files, clock, runner })
   const trees = runner.takesTrees ? new TreeIntake({ clock, contents, own, memory }) : undefined
   const lookup = { ...components, own }
-  const runConfirmed = confirmedRuns(components)
 
   const ofText = (
     session: MeshSession,
@@ -63,7 +61,7 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
         const run = async (signal: AbortSignal) => {
           const text = { path, bytes: await decompress(packed, bytes) }
           const compiler = runnable.toolchain.driver
-          return runConfirmed(request, runnable, { compiler, files: [text] }, signal)
+          return components.rulesOf(compiler).run(request, runnable, { compiler, files: [text] }, signal)
         }
         return { run }
       }
@@ -94,12 +92,10 @@ export function compileRequests(components: CompileRequestsComponents): WorkerTo
           if (part === undefined) throw refused('tree-refused')
           const { view } = runnable.runner
           const { tree, files, release } = await trees.take(session, received, part, receiving)
-          // To accept a gcc installation that this machine lacks, clang needs only one file of it to exist.
-          const marks = tree.folders.flatMap(runnable.markersOf).map((path) => ({ path, bytes: new Uint8Array() }))
-          const placed = { compiler, tree: { ...tree, view }, files: [...files, ...marks] }
+          const placed = { compiler, tree: { ...tree, view }, files }
           return {
             run: (signal) =>
-              runConfirmed(request, runnable, { ...placed, ...earlyOutput(session, request, signal) }, signal),
+              rules.run(request, runnable, { ...placed, ...earlyOutput(session, request, signal) }, signal),
             release,
           }
         }

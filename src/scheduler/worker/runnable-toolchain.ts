@@ -1,16 +1,12 @@
 import { realpathSync } from 'node:fs'
-import type { OwnFiles } from '../../action/own-files.ts'
 import type { CompilerRunner } from '../../action/runner.ts'
 import { toolchainFolder } from '../../action/shown-paths.ts'
 import { ifThere } from '../../base/if-there.ts'
 import type { CompileRequest, WorkerRefusal } from '../../protocols/compile.ts'
-import { anyGccMarkerFiles, gccMarkerFile } from '../../toolchain/gcc-installation.ts'
-import { ltoCompilerIn } from '../../toolchain/shipping/optional-programs.ts'
-import type { AnyToolchain, Toolchain, ToolchainId } from '../../toolchain/toolchain.ts'
-import { hasFamily } from '../../toolchain/toolchain.ts'
+import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
 import { isNameOf } from '../../toolchain/toolchain-driver.ts'
-import { FAMILIES } from '../../tools/cc/families/families.ts'
 import type { ShippedToolchains } from '../shipping/shipped-toolchains.ts'
+import type { OwnFiles } from './own-files.ts'
 import type { WorkerHealth } from './worker-health.ts'
 import type { RunnableToolchain, WorkerRules } from './worker-rules.ts'
 
@@ -23,8 +19,6 @@ export interface RunnableToolchainComponents {
   }
   readonly own: Pick<OwnFiles, 'partToPlace'>
   readonly fitness: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
-  /** Without it, installed compilers take no LTO partitions. */
-  readonly ltoCompilers?: { digestOf(toolchain: Toolchain): Promise<string | undefined> } | undefined
   readonly shipped?: Pick<ShippedToolchains, 'withId' | 'used'> | undefined
 }
 
@@ -50,8 +44,7 @@ export async function findRunnable(
       runner,
       answersTo: () => true, // `partToPlace` links the name to the driver.
       partToPlace: (tree, compiler) => root.partToPlace(tree, compiler),
-      markersOf: anyGccMarkerFiles,
-      ltoCompiler: async () => ltoCompilerIn(copy.manifest)?.digest,
+      manifest: copy.manifest,
       objection: async () => undefined,
       doubt: () => void runner.renew(),
       ended: async () => {
@@ -81,7 +74,7 @@ async function isInstalledAndFit(
 }
 
 function installed(
-  { runner, toolchains, own, fitness, ltoCompilers }: RunnableToolchainComponents,
+  { runner, toolchains, own, fitness }: RunnableToolchainComponents,
   toolchain: AnyToolchain,
 ): RunnableToolchain {
   return {
@@ -96,12 +89,6 @@ function installed(
     // The sandbox exposes the directory around the name. For a link outside the installation, that could be a project.
     answersTo: (compiler) => isNameOf(compiler, toolchain.driver) && isInInstallation(compiler, toolchain.driver),
     partToPlace: (tree, compiler) => own.partToPlace(tree, compiler),
-    markersOf: (folder) => [gccMarkerFile(folder) ?? anyGccMarkerFiles(folder)].flat(),
-    ltoCompiler: async () => {
-      if (!hasFamily(toolchain)) return undefined
-      const hasOne = FAMILIES[toolchain.family].driver.ltoInterface === 'lto-wrapper'
-      return hasOne && toolchain.equivalenceArgs === undefined ? ltoCompilers?.digestOf(toolchain) : undefined
-    },
     objection: () => fitness.objection(toolchain),
     doubt: (why) => fitness.doubt(toolchain, why),
     ended: async (exitCode, stderr) => {

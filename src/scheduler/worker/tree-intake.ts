@@ -1,5 +1,4 @@
-import type { TreeFile } from '../../action/input-tree.ts'
-import type { OwnFiles, PlacedPart } from '../../action/own-files.ts'
+import type { PlacedPart, TreeFile } from '../../action/input-tree.ts'
 import type { RunRequest, RunTree } from '../../action/runner.ts'
 import type { ByteBudget } from '../../base/byte-budget.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -10,6 +9,7 @@ import { decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import { receiveBytes } from '../../protocols/transfer.ts'
 import type { ReceivedTree } from '../../protocols/tree-dictionary.ts'
+import type { OwnFiles } from './own-files.ts'
 import { refused } from './worker-tool.ts'
 
 /** The worker's blob store. */

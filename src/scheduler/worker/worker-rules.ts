@@ -1,5 +1,4 @@
-import type { InputTree, TreeFile } from '../../action/input-tree.ts'
-import type { PlacedPart } from '../../action/own-files.ts'
+import type { InputTree, PlacedPart, TreeFile } from '../../action/input-tree.ts'
 import type { CompilerRunner, RunRequest, RunResult } from '../../action/runner.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
 import type { CompileRequest, TreeInput, WorkerRefusal } from '../../protocols/compile.ts'
@@ -21,8 +20,6 @@ export interface WorkerRules {
     placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early'>,
     signal: AbortSignal,
   ): Promise<RunResult>
-  /** The arguments that make the driver print its decision for a request that has passed `refusal`. */
-  dryRunArgs?(request: CompileRequest, toolchain: AnyToolchain): readonly string[] | undefined
   /** Whether a shipped toolchain has all that a request needs. By default, it does. */
   suitsCopy?(request: CompileRequest, manifest: ToolchainManifest): boolean
   /** Whether a request uses no directory of its toolchain, which can therefore be anywhere. */
@@ -38,15 +35,13 @@ export interface RequestedTree extends Pick<InputTree, 'folders'> {
 /** A toolchain with the sandbox that it runs in on this worker. It is either installed here or was shipped. */
 export interface RunnableToolchain {
   readonly toolchain: AnyToolchain
+  /** Set if it was shipped. */
+  readonly manifest?: ToolchainManifest
   readonly runner: Pick<CompilerRunner, 'run' | 'view'>
   /** Whether a client's name for its compiler can start this one. */
   answersTo(compiler: string): boolean
   /** What the sandbox lacks of a tree. Undefined if the tree conflicts with what the sandbox has. */
   partToPlace(tree: InputTree, compiler: string): PlacedPart | undefined
-  /** Empty files by which clang recognizes a gcc installation in this directory of a tree. */
-  markersOf(folder: string): readonly string[]
-  /** The digest of its lto1, if it has one. */
-  ltoCompiler(): Promise<string | undefined>
   /** Why it may not run at the moment. */
   objection(): Promise<WorkerRefusal | undefined>
   /** Reports that a compile could not be started. */

@@ -5,7 +5,7 @@ import type { MeshSession } from '../../protocols/mesh.ts'
 import type { WorkerCacheJob } from './worker-cache.ts'
 
 /** Reads the requests of one protocol, and validates their actions without trusting the client. */
-export interface WorkerTool {
+export interface RequestHandler {
   readonly protocol: string
   /** Begins a session. `read` gets the first frame of each request, and throws if that is no request. */
   open(session: MeshSession): { read(frame: Uint8Array): WorkRequest; close?(): void }

@@ -24,7 +24,7 @@ import { sendBytes } from '../../protocols/transfer.ts'
 import type { RecentClients } from '../peers/recent-clients.ts'
 import type { LentSlot, LentSlots } from './lent-slots.ts'
 import { type Admission, WorkerQueue } from './worker-queue.ts'
-import { refusalFor, refused, type WorkerTool, type WorkRequest } from './worker-tool.ts'
+import { type RequestHandler, refusalFor, refused, type WorkRequest } from './worker-tool.ts'
 
 export interface WorkerComponents {
   readonly clock: Clock
@@ -44,14 +44,14 @@ export interface WorkerComponents {
 /** Runs the actions of peers. Every tool's requests take the same steps: validate, admit, receive the inputs, queue, run, reply. */
 export class Worker {
   readonly #components: WorkerComponents
-  readonly #tools: readonly WorkerTool[]
+  readonly #tools: readonly RequestHandler[]
   readonly #queue: WorkerQueue
   readonly #stopping = new AbortController()
   readonly #serving = new RunningTasks()
   #running = 0
 
   /** Serves the protocols of `tools` from now on. */
-  constructor(components: WorkerComponents, tools: readonly WorkerTool[]) {
+  constructor(components: WorkerComponents, tools: readonly RequestHandler[]) {
     this.#components = components
     this.#tools = tools
     this.#queue = new WorkerQueue(components)
@@ -82,7 +82,7 @@ export class Worker {
     await this.#serving.ended()
   }
 
-  async #serve(tool: WorkerTool, session: MeshSession): Promise<void> {
+  async #serve(tool: RequestHandler, session: MeshSession): Promise<void> {
     // Nothing runs for a client that is gone, or after this node has stopped.
     const over = AbortSignal.any([session.closed, this.#stopping.signal])
     const reader = tool.open(session)

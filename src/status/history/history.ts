@@ -18,7 +18,7 @@ import { nulSeparated, type Row, type Tables } from '../../base/tables.ts'
 import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
 import type { AheadTotals } from '../../scheduler/ahead/made-results.ts'
 import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
-import { namedSources } from '../../tools/cc/calls/named-sources.ts'
+import { sourcesIn } from '../../tools/registry.ts'
 import { isJobStatus, type JobStatus, jobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
 import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
@@ -287,7 +287,7 @@ export class History {
         Number(record.link === true),
       )
     const words = command.join('\0')
-    const hasSources = compile || (!record.link && namedSources(command.slice(1)).length > 0)
+    const hasSources = compile || (!record.link && sourcesIn(command).length > 0)
     if (!hasSources || words.length > HISTORY_COMMAND_MAX_BYTES) return
     this.#tables.get('INSERT INTO commands VALUES (?, ?, ?)').run(lastInsertRowid, cwd, words)
   }

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path'
 import { inFolder } from '../../base/file-name.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
-import { namedSources } from '../../tools/cc/calls/named-sources.ts'
+import { sourcesIn } from '../../tools/registry.ts'
 
 /**
  * The id of a file's last job, and the file's real path. An absolute `name` matches only that file, however the build
@@ -42,8 +42,8 @@ function candidates(tables: Tables, fileName: string): readonly Candidate[] {
   return [
     ...subjects.map(({ id, source }) => ({ id: Number(id), path: String(source), onlyPreprocessed: false })),
     ...commands.flatMap(({ id, cwd, words }) => {
-      const args = nulSeparated(words).slice(1)
-      return namedSources(args)
+      const args = nulSeparated(words)
+      return sourcesIn(args)
         .filter((source) => source.endsWith(fileName))
         .map((source) => ({
           id: Number(id),

@@ -7,7 +7,6 @@ import type { KindOf } from '../toolchain-kind.ts'
 import type { ToolchainProcesses } from '../toolchain-process.ts'
 import { isManifest, type ToolchainFile, type ToolchainManifest } from './manifest.ts'
 import { probeInstalled } from './manifest-probe.ts'
-import { optionalPrograms } from './optional-programs.ts'
 
 export interface ManifestComponents {
   readonly kindOf: KindOf
@@ -35,7 +34,7 @@ export async function makeManifest(components: ManifestComponents, toolchain: An
   ])
   const found = new FoundPaths()
   for (const path of [...parts, ...libraries.files]) found.add(path)
-  const optional = optionalParts(toolchain, parts)
+  const optional = optionalParts(kind.optionalPrograms?.(toolchain) ?? [], parts)
 
   const stamps: FileStamp[] = []
   const files: ToolchainFile[] = []
@@ -63,8 +62,7 @@ export async function makeManifest(components: ManifestComponents, toolchain: An
 }
 
 /** The names of the optional programs by their real paths. One that shares its file with another part is required. */
-function optionalParts(toolchain: AnyToolchain, parts: readonly string[]): ReadonlyMap<string, string> {
-  const names = optionalPrograms(toolchain)
+function optionalParts(names: readonly string[], parts: readonly string[]): ReadonlyMap<string, string> {
   const named = parts.map((part) => [realpathSync.native(part), posix.basename(part)] as const)
   const required = new Set(named.flatMap(([path, name]) => (names.includes(name) ? [] : path)))
   return new Map(named.filter(([path]) => !required.has(path)))

@@ -1,6 +1,5 @@
 import { posix } from 'node:path'
-import type { InputTree, TreeLink } from '../../action/input-tree.ts'
-import type { PlacedPart } from '../../action/own-files.ts'
+import type { InputTree, PlacedPart, TreeLink } from '../../action/input-tree.ts'
 import { isAtOrBelow } from '../../action/shown-paths.ts'
 import { followLinks } from '../../action/tree-links.ts'
 import type { ToolchainManifest } from './manifest.ts'

@@ -4,6 +4,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
 import type { ToolComponents } from '../../scheduler/planning/tool.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
+import type { FileReader } from './calls/local-files.ts'
 import type { DriverQueries } from './compatible/driver-queries.ts'
 import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
 import type { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
@@ -38,6 +39,7 @@ export interface LinkComponents {
 
 /** What the tool for C and C++ uses of a node. */
 export interface CcComponents extends ToolComponents {
+  readonly files: FileReader
   readonly toolchains: Pick<ToolchainRegistry, 'byDriver' | 'runsOtherPrograms' | 'pathStatesOf'>
   readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>
   readonly compatible?: CompatibleComponents | undefined

@@ -1,10 +1,11 @@
 import type { RunRequest, RunResult } from '../../action/runner.ts'
 import { STDOUT_NAME } from '../../base/file-name.ts'
 import type { CompileRequest, WorkerRefusal } from '../../protocols/compile.ts'
-import type { RunnableToolchain } from '../../scheduler/worker/worker-rules.ts'
+import type { RunnableToolchain, WorkerRules } from '../../scheduler/worker/worker-rules.ts'
 import { refused } from '../../scheduler/worker/worker-tool.ts'
 import { isShippedVariable } from '../cc/calls/environment.ts'
 import { NO_FILES } from '../cc/calls/local-files.ts'
+import { withGccMarkers } from '../cc/worker/gcc-markers.ts'
 import { DATABASE_NAME } from './compilation-database.ts'
 import { compileOf, configArgs, requestedAction, runArgs, TIDY_VARIABLES } from './tidy-action.ts'
 import { parseConfig } from './tidy-config.ts'
@@ -58,3 +59,5 @@ export async function runTidy(
   if (!(await ended(exitCode))) throw refused('toolchain-missing')
   return { ...run, exitCode, signal: undefined, stdout: new Uint8Array(), stderr: new Uint8Array(), outputs }
 }
+
+export const TIDY_RULES: WorkerRules = { refusal: tidyRefusal, run: withGccMarkers(runTidy) }

@@ -1,12 +1,11 @@
 import { subjectOf } from '../../base/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
-import type { RustcClientComponents } from './components.ts'
 import { rustcComponents } from './components.ts'
 import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
 import { RUSTC_RULES } from './rustc-rules.ts'
 import { rustcTool } from './rustc-tool.ts'
 
-export const RUSTC: ToolDefinition<RustcClientComponents> = {
+export const RUSTC: ToolDefinition = {
   // With `RUSTC_WRAPPER=hgbuild`, a call of clippy must not pass for a whole build.
   programs: {
     names: ['rustc', 'clippy-driver'],
@@ -16,11 +15,12 @@ export const RUSTC: ToolDefinition<RustcClientComponents> = {
   toolchains: RUSTC_TOOLCHAINS,
   client(components) {
     const tool = rustcTool(rustcComponents(components))
-    return () => tool
+    return { toolFor: () => tool }
   },
   describe({ hello, env }) {
     const source = env.has('CARGO_CRATE_NAME') ? hello.args.find((arg) => arg.endsWith('.rs')) : undefined
     return { subject: source ? subjectOf(source, 'rustc') : hello.tool, isCompile: source !== undefined }
   },
-  worker: RUSTC_RULES,
+  worker: () => ({ rules: RUSTC_RULES }),
+  sourcesIn: (args) => args.filter((arg) => arg.endsWith('.rs') && !arg.startsWith('-')),
 }

@@ -37,7 +37,6 @@ function asked(cache: Cache | undefined): AskAgent {
     clock: systemClock,
     now: unused,
     nameOf: unused,
-    programMakers: unused,
     history,
     lastCall: unused,
     activity,

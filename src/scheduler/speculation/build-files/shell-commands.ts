@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { baseName, withSuffix } from '../../../base/file-name.ts'
 import { programName } from '../../../base/program-name.ts'
-import { inputKind } from '../../../tools/cc/calls/source-language.ts'
+import { isSourceName } from '../../privacy/source-records.ts'
 import { type ListedCompile, UNKNOWN } from './build-file.ts'
 
 /** A simple command of a shell script. */
@@ -67,10 +67,9 @@ function unquoted(token: string): string {
   return token.startsWith('\\') && !(process.platform === 'win32' && /\w/.test(token)) ? token.slice(1) : token
 }
 
-/** Whether a file name is that of a source which gcc or clang compiles. */
+/** Whether an argument names a source. */
 export function isSource(name: string): boolean {
-  const kind = inputKind(name, undefined, false)
-  return !name.startsWith('-') && 'language' in kind && !kind.header
+  return !name.startsWith('-') && isSourceName(name)
 }
 
 /** Recipes often print the command before they run it. */

@@ -1,5 +1,6 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { baseName, isPrecompiledName, withSuffix } from '../../../base/file-name.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-allowlist/assembler.ts'
 import { FRONTEND_OPTIONS } from '../option-allowlist/inner-names.ts'
@@ -10,7 +11,7 @@ import {
   noteDependencyArgs,
   noteDependencyOption,
 } from './dependency-options.ts'
-import type { ClassifiedOption, CompilerFamily, Language, ModuleUse } from './invocation.ts'
+import type { ClassifiedOption, Language, ModuleUse } from './invocation.ts'
 import { type ModuleOptions, moduleEffects } from './module-options.ts'
 import { canCompile, inputKind, isAssembly } from './source-language.ts'
 

@@ -1,8 +1,9 @@
 import { sha256 } from '../../../base/digest.ts'
 import { baseName, inFolder, isDevice, isFileName } from '../../../base/file-name.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { CommandLine } from './command-line.ts'
-import type { ClassifiedOption, CompilerCall, CompilerFamily, SeparateCalls } from './invocation.ts'
+import type { ClassifiedOption, CompilerCall, SeparateCalls } from './invocation.ts'
 import type { FileReader } from './local-files.ts'
 import { outputsCollide } from './named-files.ts'
 

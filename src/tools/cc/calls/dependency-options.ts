@@ -1,6 +1,7 @@
 import { baseName, isDevice, withSuffix } from '../../../base/file-name.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { CompilerFamily, DependencyOutput } from './invocation.ts'
+import type { DependencyOutput } from './invocation.ts'
 
 /** The dependency file options of a call, collected while its arguments are parsed. */
 export interface DependencyOptions {

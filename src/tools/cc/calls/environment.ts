@@ -46,9 +46,10 @@ const RELEVANT_VARIABLES: readonly string[] = [
 
 /** Filters a call's `NAME=value` variables down to those that can affect the compile. */
 export function relevantEnvironment(variables: readonly string[]): readonly string[] {
-  const heeded = new Set([...SHIPPED_VARIABLES, ...RELEVANT_VARIABLES])
-  return variables.filter((variable) => heeded.has(variable.slice(0, variable.indexOf('='))))
+  return variables.filter((variable) => HEEDED_VARIABLES.has(variable.slice(0, variable.indexOf('='))))
 }
+
+const HEEDED_VARIABLES = new Set([...SHIPPED_VARIABLES, ...RELEVANT_VARIABLES])
 
 /** The longest value that is sent: enough for a dozen long include directories. Other values are far shorter. */
 const VALUE_MAX_LENGTH = 4_096

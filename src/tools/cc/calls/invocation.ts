@@ -1,7 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-
-/** The command-line dialect of a compiler, which selects the option table. */
-export type CompilerFamily = 'gcc' | 'clang'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 
 /** A source language, by its `-x` name. */
 export type Language =

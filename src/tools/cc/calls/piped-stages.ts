@@ -1,7 +1,7 @@
 import { asBuffer } from '../../../base/bytes.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { writesListing } from '../option-allowlist/assembler.ts'
-import type { CompilerFamily } from './invocation.ts'
 
 /**
  * Adds `-pipe`, so that gcc's assembler runs concurrently with the compiler, which saves a fifth of a small compile's

@@ -1,5 +1,5 @@
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { CompilerFamily } from './invocation.ts'
 
 /** Whether the compiler records its options in the output, even those that only affect diagnostics or how it runs. */
 export function recordsOptions(family: CompilerFamily, args: readonly string[]): boolean {

@@ -1,7 +1,8 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { baseName } from '../../../base/file-name.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { CompilerFamily, Language } from './invocation.ts'
+import type { Language } from './invocation.ts'
 
 export interface LanguageTraits {
   /** The language before preprocessing. Assembly uses the search path of `.S` files. */
@@ -78,6 +79,10 @@ const EXTENSIONS: ReadonlyMap<string, InputKind> = new Map<string, InputKind>([
   ...kinds('f for ftn fpp F FOR FTN f90 F90 f95 F95 f03 F03 f08 F08', { refused: 'unknown-language' }),
   ...kinds('ads adb d di go mod def cu cui cl hip cppi bc ll ast rs', { refused: 'unknown-language' }),
 ])
+
+export const SOURCE_EXTENSIONS = [...EXTENSIONS].flatMap(([name, kind]) =>
+  'language' in kind && !kind.header ? name : [],
+)
 
 /** Input kinds by the value of `-x`. */
 const NAMES: ReadonlyMap<string, InputKind> = new Map<string, InputKind>([

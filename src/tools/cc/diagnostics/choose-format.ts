@@ -1,5 +1,6 @@
-import { type DiagnosticsFormat, isDiagnosticsFormat, WITH_LINKS } from '../../../action/diagnostic-format.ts'
-import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
+import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
+import { type CompilerFamily, majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
+import { recordsOptions } from '../calls/recorded-options.ts'
 import { FAMILIES } from '../families/families.ts'
 import { DECIDES_LINKS, LAST_WITH_PLAIN_LINKS, showsLinks } from './gcc-links.ts'
 import type { MessageLocale } from './message-locale.ts'
@@ -82,3 +83,26 @@ function columnsIn(variable: string | undefined): number {
 const RECORDS_OPTIONS = /^-[fg]record-(?:gcc-switches|command-line)|^-fembed-bitcode/
 /** Assembly and preprocessed sources, for which clang warns that the format options are unused. */
 const IS_ASSEMBLED = /\.(?:s|m?ii?)$|^(?:-x)?(?:assembler|(?:[a-z+-]+-)?cpp-output)$/
+
+/** Validates a format received from a peer. Any other option or variable could change the object that gets cached. */
+export function isDiagnosticsFormat({ args, env }: DiagnosticsFormat, family: CompilerFamily): boolean {
+  if (args.includes(WITH_LINKS) && !FAMILIES[family].diagnostics.hasLinks) return false
+  return args.every((option) => OPTION.test(option)) && env.every((variable) => VARIABLE.test(variable))
+}
+
+const OPTION = /^(?:-fdiagnostics-(?:color|urls)=always|-fcolor-diagnostics|-fmessage-length=\d{1,9})$/
+
+const VARIABLE = /^(?:LC_ALL=C|GCC_COLORS=[\w;:=-]{0,1000})$/
+
+/** The only format option that gcc records in debug info. */
+export const WITH_LINKS = '-fdiagnostics-urls=always'
+
+/** Removes options that would be recorded in the output of `call`. Getting the full format then takes a second run. */
+export function withoutRecordedOptions(
+  format: DiagnosticsFormat,
+  family: CompilerFamily,
+  call: readonly string[],
+): DiagnosticsFormat {
+  if (!format.args.includes(WITH_LINKS) || !recordsOptions(family, call)) return format
+  return { ...format, args: format.args.filter((option) => option !== WITH_LINKS) }
+}

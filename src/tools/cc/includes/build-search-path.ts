@@ -1,7 +1,7 @@
-import type { CompilerFamily } from '../calls/invocation.ts'
+import { absolutePath } from '../../../base/textual-path.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { CPATH_MARK, type DefaultSearchPath } from './default-search-path.ts'
-import { absolutePath } from './header-name.ts'
 import type { IncludeOptions } from './include-options.ts'
 import type { SearchFolder, SearchPath } from './search-path.ts'
 

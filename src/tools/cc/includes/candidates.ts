@@ -1,7 +1,7 @@
+import { absolutePath } from '../../../base/textual-path.ts'
 import { isAmongDrives, UNKNOWN_DRIVE } from '../../../base/windows-path.ts'
 import type { SearchStart } from './directive-scan.ts'
 import { frameworkHeaders } from './frameworks.ts'
-import { absolutePath } from './header-name.ts'
 import type { SearchFolder, SearchPath } from './search-path.ts'
 
 /** The including file, which determines where `"x"` and `#include_next` start searching. */

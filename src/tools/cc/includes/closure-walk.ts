@@ -1,12 +1,13 @@
 import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
+import { absolutePath } from '../../../base/textual-path.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'
 import type { ClockMacro, ComputedRequest, IncludeRequest } from './directive-scan.ts'
 import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
-import { absolutePath } from './header-name.ts'
 import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
 import type { IncludeGraph, IncludeNode, Resolution } from './include-graph.ts'
-import type { FileEntry, KnownFiles } from './known-files.ts'
+import type { KnownFiles } from './known-files.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
 const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }

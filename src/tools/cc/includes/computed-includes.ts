@@ -1,10 +1,11 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { INCLUDE_DEFINITIONS_MAX } from '../../../base/limits.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { ComputedRequest, IncludeRequest, SearchStart } from './directive-scan.ts'
 import { FileFacts } from './file-facts.ts'
 import { decodeName } from './header-name.ts'
-import type { FileEntry, KnownFiles } from './known-files.ts'
+import type { KnownFiles } from './known-files.ts'
 import {
   type Definition,
   type Definitions,

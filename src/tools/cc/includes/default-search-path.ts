@@ -1,11 +1,12 @@
 import type { Sha256Hex } from '../../../base/digest.ts'
-import { argsByKind, driverCommands } from '../../../toolchain/driver-commands.ts'
+import { folderOf } from '../../../base/textual-path.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { isAppleTarget } from '../calls/call-target.ts'
-import type { CompilerFamily, Language } from '../calls/invocation.ts'
+import type { Language } from '../calls/invocation.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
-import { folderOf } from './header-name.ts'
+import { argsByKind, driverCommands } from '../toolchain/driver-commands.ts'
 
 /** The directories that a compiler searches without any include options. */
 export interface DefaultSearchPath {
@@ -24,7 +25,7 @@ export interface DefaultSearchPath {
   readonly decision?: TargetDecision
 }
 
-/** What clang decides for the options that select a target (toolchain/driver-decision.ts). */
+/** What clang decides for the options that select a target (tools/cc/toolchain/driver-decision.ts). */
 export interface TargetDecision {
   readonly digest: Sha256Hex
   /** Set if it depends on the gcc that clang finds, and so does not follow from the toolchain and the options. */

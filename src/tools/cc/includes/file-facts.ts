@@ -1,6 +1,7 @@
 import { AgingMap } from '../../../base/aging-map.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { DirectiveScan } from './directive-scan.ts'
-import type { FileEntry, KnownFiles } from './known-files.ts'
+import type { KnownFiles } from './known-files.ts'
 
 /** Macros that files are searched for. A project has a few. */
 const MACROS_MAX = 256

@@ -1,6 +1,7 @@
-import type { CompilerFamily, Language } from '../calls/invocation.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { Language } from '../calls/invocation.ts'
 import type { OpaqueReason } from './directive-scan.ts'
-import type { FileEntry } from './known-files.ts'
 import type { PrecompiledSources } from './precompiled-sources.ts'
 import type { SearchPath } from './search-path.ts'
 

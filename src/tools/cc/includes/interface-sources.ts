@@ -1,4 +1,4 @@
-import { type BitstreamRecord, bitstreamRecords } from '../../../toolchain/formats/bitstream-records.ts'
+import { type BitstreamRecord, bitstreamRecords } from '../thin-lto/bitstream-records.ts'
 
 /** Block IDs and record codes of clang's AST files, from `clang/Serialization/ASTBitCodes.h`. */
 const CONTROL_BLOCK = 15

@@ -12,9 +12,6 @@ export interface ScannedFile {
 /** Reads, hashes and scans a file off the main thread. Undefined if that fails; never rejects. */
 export type ScanLarge = (path: string) => Promise<ScannedFile | undefined>
 
-/** A smaller file is scanned in about the time that a thread takes to start. */
-export const LARGE_SCAN_MIN_BYTES = 8 * 1024 * 1024
-
 /** scripts/bundle-programs.ts puts the bundled program beside the bundle of this file. */
 const PROGRAM = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 'scan-thread.ts' : 'scan-thread.js')
 

@@ -1,12 +1,13 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
+import { absolutePath } from '../../../base/textual-path.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { CompileInvocation, ModuleUse } from '../calls/invocation.ts'
 import { isModuleInterface, moduleFiles } from '../calls/module-map.ts'
 import type { DirectiveScan } from './directive-scan.ts'
-import { absolutePath } from './header-name.ts'
 import { interfaceSources } from './interface-sources.ts'
-import type { FileEntry, KnownFiles } from './known-files.ts'
+import type { KnownFiles } from './known-files.ts'
 
 export interface ModuleInputsComponents {
   readonly files: Pick<KnownFiles, 'lookup' | 'content' | 'bytes' | 'scan'>

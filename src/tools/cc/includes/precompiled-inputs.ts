@@ -1,9 +1,9 @@
 import type { Clock } from '../../../base/clock.ts'
 import { PRECOMPILED_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { absolutePath } from '../../../base/textual-path.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { Language } from '../calls/invocation.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
-import { absolutePath } from './header-name.ts'
 import type { KnownFiles } from './known-files.ts'
 
 export interface PrecompiledInputsComponents {

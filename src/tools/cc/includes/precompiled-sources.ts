@@ -3,8 +3,9 @@ import { AgingMap } from '../../../base/aging-map.ts'
 import { PRECOMPILED_KNOWN_MAX } from '../../../base/cache-limits.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { Language } from '../calls/invocation.ts'
-import type { FileEntry, KnownFiles } from './known-files.ts'
+import type { KnownFiles } from './known-files.ts'
 
 /** What a precompiled header was made from. */
 export interface PrecompiledSource {

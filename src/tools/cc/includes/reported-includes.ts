@@ -1,3 +1,4 @@
+import { prerequisites } from '../../../action/make-rule.ts'
 import { REPORTED_INCLUDES_AT_ONCE_MAX } from '../../../base/limits.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
@@ -50,11 +51,4 @@ export class ReportedIncludes {
     const answer = await (processes ?? this.#processes).ask(argv, { cwd, env: Object.fromEntries(env) })
     return answer?.exitCode === 0 ? prerequisites(answer.stdout) : undefined
   }
-}
-
-/** Returns the unescaped prerequisites of a make rule. */
-export function prerequisites(rule: string): readonly string[] {
-  const joined = rule.replace(/\\\r?\n/g, ' ')
-  const args = joined.slice(joined.indexOf(': ') + 2).match(/(?:\\.|[^\s\\])+/g) ?? []
-  return args.map((word) => word.replace(/\\([\s#\\:])/g, '$1').replaceAll('$$', '$'))
 }

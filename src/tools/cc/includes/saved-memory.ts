@@ -1,24 +1,17 @@
 import { asBuffer } from '../../../base/bytes.ts'
-import { isSha256, type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { isSha256, sha256 } from '../../../base/digest.ts'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import { parseJson } from '../../../base/json.ts'
 import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
 import { listOf } from '../../../base/list-of.ts'
 import { added, cleanText, count, fields, flag, list, number, text } from '../../../base/shape.ts'
 import type { FileMark } from '../../../base/sync-files.ts'
+import type { SavedEntry } from '../../../cache/inputs/file-cache.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 import { type DirectiveScan, SCAN_RULES_VERSION } from './directive-scan.ts'
 import { scanFromRow, scanToRow } from './saved-scan.ts'
 
-/** A file's digest and scan with its `stat` at the time. The file had settled, so any later change shows in `stat`. */
-export interface SavedFile {
-  readonly path: string
-  readonly mark: FileMark
-  readonly digest: Sha256Hex
-  readonly bytes: number
-  /** Undefined if the file was never scanned. */
-  readonly scan: DirectiveScan | undefined
-}
+export type SavedFile = SavedEntry<DirectiveScan>
 
 /** The settled `stat` of a directory that a default search path depends on. */
 export interface SavedFolder {

@@ -1,7 +1,8 @@
+import { absolutePath, folderOf } from '../../../base/textual-path.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
-import type { Folder } from './folder-cache.ts'
-import { absolutePath, folderOf } from './header-name.ts'
-import type { FileEntry, KnownFiles } from './known-files.ts'
+import type { KnownFiles } from './known-files.ts'
 
 type Files = Pick<KnownFiles, 'folder' | 'refreshFolder' | 'lookup'>
 

@@ -4,14 +4,15 @@ import type { Clock } from '../../../base/clock.ts'
 import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
 import { isSettled } from '../../../base/settled.ts'
 import { isSameFile, type SyncFiles } from '../../../base/sync-files.ts'
+import { absolutePath } from '../../../base/textual-path.ts'
 import { isAmongDrives } from '../../../base/windows-path.ts'
-import { SELECTS_INSTALLATION } from '../../../toolchain/driver-decision.ts'
-import type { ToolchainId } from '../../../toolchain/toolchain.ts'
+import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import type { ClassifiedOption, CompilerFamily, Language } from '../calls/invocation.ts'
+import type { ClassifiedOption, Language } from '../calls/invocation.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
+import { SELECTS_INSTALLATION } from '../toolchain/driver-decision.ts'
 import { buildSearchPath } from './build-search-path.ts'
 import {
   type DefaultSearchPath,
@@ -22,7 +23,6 @@ import {
   searchPathArgs,
   type TargetDecision,
 } from './default-search-path.ts'
-import { absolutePath } from './header-name.ts'
 import { type IncludeOptions, includeOptions } from './include-options.ts'
 import type { KnownFiles } from './known-files.ts'
 import { sanitizerLists } from './sanitizer-lists.ts'

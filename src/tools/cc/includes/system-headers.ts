@@ -1,5 +1,4 @@
 import { posix } from 'node:path'
-import { isOfMachine } from '../../../action/shown-paths.ts'
 import { isNormalPath } from '../../../base/normal-path.ts'
 
 /** Whether a header is under `/usr`, so that its path does not depend on the project's directory. */
@@ -20,11 +19,3 @@ export function isStandardHeader(path: string): boolean {
 const STANDARD = /^\/usr\/(?:lib\/[^/]+\/)?include\/(?:assert\.h$|(?:[^/]+\/)?c\+\+\/)/
 /** The same headers in one of Apple's SDKs. */
 const STANDARD_IN_SDK = /\.sdk\/usr\/include\/(?:_?assert\.h$|c\+\+\/)/
-
-/** Whether a path belongs to the operating system or a package manager, and so differs between machines. */
-export function isInstalled(path: string): boolean {
-  const normal = /\/[./]/.test(path) ? posix.normalize(path) : path // Most paths are normal, and this runs for every header.
-  return isSystemHeader(normal) || isOfMachine(normal) || INSTALLED.test(normal)
-}
-
-const INSTALLED = /^\/(?:lib|lib64|bin|sbin|opt\/(?:homebrew|local)|Library|Applications|System|nix\/store)\//

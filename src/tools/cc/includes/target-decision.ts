@@ -1,8 +1,8 @@
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import { driverCommands } from '../../../toolchain/driver-commands.ts'
-import { decisionIn, mayCallLibgccAtomics } from '../../../toolchain/driver-decision.ts'
+import { absolutePath, folderOf } from '../../../base/textual-path.ts'
+import { driverCommands } from '../toolchain/driver-commands.ts'
+import { decisionIn, mayCallLibgccAtomics } from '../toolchain/driver-decision.ts'
 import type { TargetDecision } from './default-search-path.ts'
-import { absolutePath, folderOf } from './header-name.ts'
 
 export interface TargetDecisionComponents {
   readonly disk: Pick<SyncFiles, 'stat' | 'list'>

@@ -1,7 +1,8 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
-import type { FileEntry, KnownFiles } from '../includes/known-files.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { KnownFiles } from '../includes/known-files.ts'
 
 /** Returns a function that applies `read` to a file, once for each content. It returns undefined for an unreadable file. */
 export function oncePerContent<T>(

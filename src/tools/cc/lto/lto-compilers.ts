@@ -11,6 +11,7 @@ import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts
 export interface LtoCompilersComponents {
   readonly clock: Pick<Clock, 'wallTime'>
   readonly processes: ToolchainProcesses
+  readonly digests?: FileDigests
 }
 
 /** Identifies lto1, which compiles gcc's partitions. It is not part of a toolchain's ID, which older nodes compare too. */
@@ -20,9 +21,9 @@ export class LtoCompilers {
   readonly #paths = new AgingMap<string, string>(TOOLCHAIN_PATHS_MAX / 2)
   readonly #prepared = new AgingMap<string, true>(TOOLCHAIN_PATHS_MAX / 2)
 
-  constructor({ clock, processes }: LtoCompilersComponents) {
+  constructor({ clock, processes, digests }: LtoCompilersComponents) {
     this.#processes = processes
-    this.#digests = new FileDigests({ clock })
+    this.#digests = digests ?? new FileDigests({ clock })
   }
 
   /** The digest of a toolchain's lto1 as it is now. Undefined if it has none. Never rejects. */

@@ -6,12 +6,13 @@ import type { Action, Policy, RemotePlan } from '../../../scheduler/execution/ac
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import { printed } from '../../../scheduler/remote/remote-result.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { withOwnLocale } from '../calls/environment.ts'
+import { relevantEnvironment, withOwnLocale } from '../calls/environment.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
-import { importsModules } from '../includes/module-inputs.ts'
+import { FAMILIES } from '../families/families.ts'
+import { exchangesInterfaces, importsModules } from '../includes/module-inputs.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
 import { comparisonOf } from './comparison.ts'
 import { withCompatible } from './compatible-plan.ts'
@@ -61,6 +62,15 @@ export async function planCompile(
     subject: source,
     isCompile: true,
     invocation,
+    listsAllInputs:
+      FAMILIES[invocation.family].dependencies.listsProbedHeaders &&
+      !invocation.dependency?.args.includes('-MMD') &&
+      invocation.needsTree === undefined,
+    // Only the build system knows the order of compiles with modules, and a save may change which interfaces they need.
+    recipeEnv: () =>
+      exchangesInterfaces(invocation, identity?.description.tree.files ?? [])
+        ? undefined
+        : relevantEnvironment(hello.env),
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },

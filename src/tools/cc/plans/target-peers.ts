@@ -1,7 +1,7 @@
 import type { AnnouncedToolchain, Announcement } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import { makesFor, readTarget, runsOn, type Target } from '../../../toolchain/targets.ts'
-import type { CompilerFamily } from '../calls/invocation.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 
 export interface AnnouncedPeer {
   readonly id: PeerId

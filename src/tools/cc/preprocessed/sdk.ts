@@ -1,16 +1,7 @@
-import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { sha256 } from '../../../base/digest.ts'
 import { SDK_SETTINGS_MAX_BYTES } from '../../../base/limits.ts'
+import type { Sdk } from '../../../protocols/compile.ts'
 import type { ClassifiedOption } from '../calls/invocation.ts'
-
-/**
- * The Apple SDK named by `-isysroot`. Even for preprocessed source, clang reads its version, records it in the object
- * and derives the default deployment target from it. See clang's DarwinSDKInfo.
- */
-export interface Sdk {
-  readonly folder: string
-  /** Digest of its `SDKSettings.json`. */
-  readonly settings: Sha256Hex
-}
 
 interface Reader {
   read(path: string, maxBytes: number): Uint8Array | undefined

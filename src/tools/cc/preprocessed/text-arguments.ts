@@ -1,12 +1,13 @@
 import { baseName, isFileName, withSuffix } from '../../../base/file-name.ts'
 import { ARGUMENTS_MAX } from '../../../base/limits.ts'
-import type { CompileInvocation, CompilerFamily, OptionStage } from '../calls/invocation.ts'
+import type { Sdk } from '../../../protocols/compile.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { CompileInvocation, OptionStage } from '../calls/invocation.ts'
 import { canCompile, isAssembly, isLanguage, isPreprocessed } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
 import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 import { standsForSource } from './preprocess.ts'
-import type { Sdk } from './sdk.ts'
 
 /** A worker's command in preprocessed mode. */
 export interface RemoteArguments {

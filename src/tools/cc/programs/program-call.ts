@@ -2,10 +2,10 @@ import { withCause } from '../../../action/local-reason.ts'
 import { baseName, isDevice, isFileName, withSuffix } from '../../../base/file-name.ts'
 import { OUTPUTS_MAX } from '../../../base/limits.ts'
 import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { LOCAL_REASONS } from '../../reasons.ts'
 import { type CommandLine, parseCommandLine } from '../calls/command-line.ts'
 import { dependencyOutput } from '../calls/dependency-options.ts'
-import type { CompilerFamily } from '../calls/invocation.ts'
 import { unsafeLinkOption } from './link-args.ts'
 
 /** A compiler call that a peer of another platform runs in full, including the link. */

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../base/clock.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { SEARCH_ANSWERS_MAX, TOOLCHAIN_FRESH_MS } from '../../../base/limits.ts'
-import { decisionIn, dryRunArgs, mayCallLibgccAtomics } from '../../../toolchain/driver-decision.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
+import { decisionIn, dryRunArgs, mayCallLibgccAtomics } from './driver-decision.ts'
 import { QueryCache } from './query-cache.ts'
 
 export interface DecisionQuery {

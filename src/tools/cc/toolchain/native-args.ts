@@ -1,4 +1,4 @@
-import type { CompilerFamily } from '../calls/invocation.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 
 /**
  * Candidate replacements for the `native` options, best first, derived from the command line of the compiler proper.

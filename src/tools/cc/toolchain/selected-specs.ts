@@ -1,7 +1,7 @@
 import { SEARCH_PATHS_MAX } from '../../../base/limits.ts'
-import { driverCommands } from '../../../toolchain/driver-commands.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
+import { driverCommands } from './driver-commands.ts'
 import { QueryCache } from './query-cache.ts'
 import { type DryRun, dryRun, isCurrent, type SpecsCall, type SpecsQueryComponents } from './specs-queries.ts'
 

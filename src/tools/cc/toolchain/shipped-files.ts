@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
+import type { ToolchainFile, ToolchainManifest } from '../../../toolchain/shipping/manifest.ts'
 import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 
@@ -23,3 +24,20 @@ function localeFiles(): readonly string[] {
 }
 
 const LOCALES = '/usr/lib/locale'
+
+/** The programs that a worker can do without. The probe is C, so even g++ needs the compiler for that. */
+export function optionalPrograms({ family }: Pick<AnyToolchain, 'family'>): readonly string[] {
+  const { compilers, ltoCompiler } = family ? FAMILIES[family].shipping : {}
+  return [compilers?.cxx ?? [], ltoCompiler ?? []].flat()
+}
+
+/** The file that generates code during links; undefined if the toolchain needs none, or this copy lacks it. */
+export function ltoCompilerIn({ family, files }: ToolchainManifest): ToolchainFile | undefined {
+  const { ltoCompiler } = family ? FAMILIES[family].shipping : {}
+  return ltoCompiler === undefined ? undefined : files.find(({ optional }) => optional === ltoCompiler)
+}
+
+export function servesLto(manifest: ToolchainManifest): boolean {
+  if (manifest.family === undefined) return false
+  return FAMILIES[manifest.family].shipping.ltoCompiler === undefined || ltoCompilerIn(manifest) !== undefined
+}

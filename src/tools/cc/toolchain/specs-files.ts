@@ -1,17 +1,11 @@
 import { isAbsolute } from 'node:path'
 import { OPTION_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
-import {
-  type AddedOption,
-  addedOptions,
-  areEquivalentCommands,
-  argsByKind,
-  driverCommands,
-} from '../../../toolchain/driver-commands.ts'
 import type { FileReader } from '../calls/local-files.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { isSpecsOption, withoutSpecs } from '../calls/specs-options.ts'
 import { FAMILIES } from '../families/families.ts'
+import { type AddedOption, addedOptions, areEquivalentCommands, argsByKind, driverCommands } from './driver-commands.ts'
 import { QueryCache } from './query-cache.ts'
 import {
   askDriver,

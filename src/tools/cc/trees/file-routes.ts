@@ -1,8 +1,9 @@
 import type { TreeFile, TreeLink } from '../../../action/input-tree.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { TREE_FILES_KNOWN_MAX } from '../../../base/limits.ts'
-import { absolutePath } from '../includes/header-name.ts'
-import type { FileEntry, KnownFiles } from '../includes/known-files.ts'
+import { absolutePath } from '../../../base/textual-path.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { KnownFiles } from '../includes/known-files.ts'
 import { type FolderRoute, type FolderRoutes, inside } from './folder-routes.ts'
 
 /** How a path resolves to a file. Immutable: it is replaced when the file or any step towards it changes. */

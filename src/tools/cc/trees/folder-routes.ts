@@ -1,6 +1,6 @@
 import type { TreeLink } from '../../../action/input-tree.ts'
-import type { Folder } from '../includes/folder-cache.ts'
-import { absolutePath, folderOf } from '../includes/header-name.ts'
+import { absolutePath, folderOf } from '../../../base/textual-path.ts'
+import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 
 /** How a path resolves to a directory. It is replaced when any step changes, so routes can be compared by identity. */

@@ -6,8 +6,8 @@ import {
   seenSomeFolder,
   unclear,
 } from '../../../base/path-states.ts'
-import type { Folder } from '../includes/folder-cache.ts'
-import type { FileEntry } from '../includes/known-files.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { ExaminedPaths } from './closure-tree.ts'
 
 /** The last observed state of every path that a tree was derived from. While these are unchanged, so is the tree. */

@@ -1,9 +1,9 @@
 import { sha256 } from '../../../base/digest.ts'
 import type { PathState } from '../../../base/path-states.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
+import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
-import type { Folder } from '../includes/folder-cache.ts'
-import type { FileEntry } from '../includes/known-files.ts'
 import type { FoundTree } from './closure-tree.ts'
 import { foundPathStates } from './found-path-states.ts'
 

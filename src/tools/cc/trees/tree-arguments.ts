@@ -1,5 +1,6 @@
 import { baseName, isDevice, withSuffix } from '../../../base/file-name.ts'
-import type { CompileInvocation, CompilerFamily } from '../calls/invocation.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
 import { NO_FILES } from '../calls/local-files.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'

@@ -1,49 +1,57 @@
 import { delimiter } from 'node:path'
-import { asked, isDiagnosticsFormat, PLAIN_FORMAT, withoutRecordedOptions } from '../../../action/diagnostic-format.ts'
+import { asked, PLAIN_FORMAT } from '../../../action/diagnostic-format.ts'
 import type { RunRequest, RunResult } from '../../../action/runner.ts'
+import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
 import { refusalFor, refused } from '../../../scheduler/worker/worker-tool.ts'
-import { dryRunArgs } from '../../../toolchain/driver-decision.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
-import { compilesCxx } from '../calls/call-target.ts'
-import { parseCommandLine } from '../calls/command-line.ts'
+import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { isShippedVariable } from '../calls/environment.ts'
 import { mentionsPipe, pipedStages } from '../calls/piped-stages.ts'
+import { isDiagnosticsFormat, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { FAMILIES } from '../families/families.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
 import { sdkIn } from '../preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
 import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../thin-lto/backend-args.ts'
 import { hasCompilerFor } from '../toolchain/needed-programs.ts'
+import { ltoCompilerIn } from '../toolchain/shipped-files.ts'
 import { checkedTreeOutputs } from '../trees/tree-arguments.ts'
+import { confirmedRuns } from './confirmed-runs.ts'
 import { equivalentToolchainRefusal } from './equivalence-refusal.ts'
+import { withGccMarkers } from './gcc-markers.ts'
 import { linkedCompiler, relocatedClang } from './relocated-compiler.ts'
 
+interface CcRulesComponents {
+  readonly clock: Pick<Clock, 'now'>
+  readonly ltoCompilers: { digestOf(toolchain: AnyToolchain): Promise<string | undefined> }
+}
+
 /** How a worker runs gcc and clang for a peer. */
-export const CC_RULES: WorkerRules = {
-  async refusal(request, runnable, tree, files) {
-    const { sdk, lto1 } = request
-    if (sdk !== undefined && sdkIn(sdk.folder, files)?.settings !== sdk.settings) return 'toolchain-missing'
-    if (lto1 !== undefined && (await runnable.ltoCompiler()) !== lto1) return 'toolchain-missing'
-    return refusalOf(request, runnable, tree)
-  },
-  run: compile,
-  dryRunArgs({ args, cwd }, toolchain) {
-    const { family, driver } = toolchain
-    if (family === undefined || isBackendCall(args)) return undefined
-    const isCxx = compilesCxx({ family, tool: driver, toolchain, args, cwd, env: new Map() })
-    const [source] = parseCommandLine(family, args, isCxx).sources
-    return source?.language && dryRunArgs(family, args, source.language)
-  },
-  // An SDK is a directory of this machine, which a shipped toolchain cannot see.
-  suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
-  ignoresLocation: ({ args }) => isBackendCall(args),
-  relocated: (own, input, { args, calledAs }) => ({
-    ...own,
-    ...(linkedCompiler(own, { ...input, args }) ?? relocatedClang(own, { ...input, args, calledAs })),
-  }),
+export function ccRules({ clock, ltoCompilers }: CcRulesComponents): WorkerRules {
+  const ltoCompilerOf = async ({ toolchain, manifest }: RunnableToolchain) => {
+    if (manifest !== undefined) return ltoCompilerIn(manifest)?.digest
+    const hasOne = toolchain.family && FAMILIES[toolchain.family].driver.ltoInterface === 'lto-wrapper'
+    return hasOne && toolchain.equivalenceArgs === undefined ? ltoCompilers.digestOf(toolchain) : undefined
+  }
+  return {
+    async refusal(request, runnable, tree, files) {
+      const { sdk, lto1 } = request
+      if (sdk !== undefined && sdkIn(sdk.folder, files)?.settings !== sdk.settings) return 'toolchain-missing'
+      if (lto1 !== undefined && (await ltoCompilerOf(runnable)) !== lto1) return 'toolchain-missing'
+      return refusalOf(request, runnable, tree)
+    },
+    run: withGccMarkers(confirmedRuns(clock, compile)),
+    // An SDK is a directory of this machine, which a shipped toolchain cannot see.
+    suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
+    ignoresLocation: ({ args }) => isBackendCall(args),
+    relocated: (own, input, { args, calledAs }) => ({
+      ...own,
+      ...(linkedCompiler(own, { ...input, args }) ?? relocatedClang(own, { ...input, args, calledAs })),
+    }),
+  }
 }
 
 /** Checks a request against the same option allowlist that the client used. Undefined if it may run. */

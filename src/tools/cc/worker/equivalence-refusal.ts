@@ -2,8 +2,8 @@ import type { TreeFile } from '../../../action/input-tree.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import type { RequestedTree } from '../../../scheduler/worker/worker-rules.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
-import { gccMarkerFile } from '../../../toolchain/gcc-installation.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { gccMarkerFile } from './gcc-markers.ts'
 
 /**
  * Why an equivalent toolchain refuses a compile that it would do for its own platform: the object would differ from the

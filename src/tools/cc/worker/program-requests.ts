@@ -9,7 +9,7 @@ import { PROGRAM_PROTOCOL, type ProgramRequest } from '../../../protocols/progra
 import { decodeProgramRequest } from '../../../protocols/program-codec.ts'
 import { receiveBytes } from '../../../protocols/transfer.ts'
 import { askForContents, split } from '../../../scheduler/worker/tree-intake.ts'
-import { refused, type WorkerTool, type WorkRequest } from '../../../scheduler/worker/worker-tool.ts'
+import { type RequestHandler, refused, type WorkRequest } from '../../../scheduler/worker/worker-tool.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
 import { readTarget } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -27,7 +27,7 @@ export interface ProgramRequestsComponents {
 }
 
 /** The worker's half of `--target`: compiles and links with this machine's compiler and libraries. Spec: docs/protocols/program.md */
-export function programRequests(components: ProgramRequestsComponents): WorkerTool {
+export function programRequests(components: ProgramRequestsComponents): RequestHandler {
   const read = (session: MeshSession, request: ProgramRequest): WorkRequest => ({
     unaskedBytes: request.sentBytes,
     async validate() {

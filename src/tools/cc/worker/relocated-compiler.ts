@@ -1,6 +1,5 @@
 import { posix } from 'node:path'
-import type { InputTree } from '../../../action/input-tree.ts'
-import type { PlacedPart } from '../../../action/own-files.ts'
+import type { InputTree, PlacedPart } from '../../../action/input-tree.ts'
 import type { CompilerRunner } from '../../../action/runner.ts'
 import { followLinks } from '../../../action/tree-links.ts'
 import { parseCompilerName } from '../../../base/compiler-name.ts'

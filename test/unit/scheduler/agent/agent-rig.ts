@@ -20,7 +20,7 @@ import { JobCosts, JobMemory } from '../../../../src/scheduler/placing/job-costs
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { RemoteError, type RemoteResult } from '../../../../src/scheduler/remote/remote-result.ts'
-import type { CcClientComponents } from '../../../../src/tools/cc/definition.ts'
+import { type CcClientComponents, ccTools } from '../../../../src/tools/cc/client.ts'
 import { CC } from '../../../../src/tools/cc/definition.ts'
 import { DiagnosticsProbe } from '../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
 import { LtoCompilers } from '../../../../src/tools/cc/lto/lto-compilers.ts'
@@ -122,10 +122,11 @@ export function agentBench({
   const compileLookups = new LookupThrottle()
   for (let vain = 0; unlucky && vain < 10; vain += 1) compileLookups.note(false)
   const components: AgentComponents & CcClientComponents = {
-    // Tests copy these components and replace some.
     reasonText,
+    treeRefused: (peer) => refusedTrees.add(peer),
+    // Tests copy these components and replace some.
     toolFor(call) {
-      return CC.client(this)(call)
+      return ccTools(this)(call)
     },
     clock,
     random: systemRandom,
@@ -186,7 +187,6 @@ export function agentBench({
       pack: async () => tree,
       packLocalOnly: async () => tree,
       mayGoTo: (peer) => !refusedTrees.has(peer),
-      refusedBy: (peer) => refusedTrees.add(peer),
     },
     treeFiles,
     pendingOutputs: new PendingOutputs({ files: treeFiles }),

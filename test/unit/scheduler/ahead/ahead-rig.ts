@@ -12,7 +12,7 @@ import { IdleSlots } from '../../../../src/scheduler/ahead/idle-slots.ts'
 import type { AheadTotals } from '../../../../src/scheduler/ahead/made-results.ts'
 import { AheadNews } from '../../../../src/scheduler/ahead/news.ts'
 import type { KnownPeer, PeerTableListener } from '../../../../src/scheduler/peers/peer-table.ts'
-import type { CompileInvocation } from '../../../../src/tools/cc/calls/invocation.ts'
+import { relevantEnvironment } from '../../../../src/tools/cc/calls/environment.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
 import { announcementOf } from '../peers/announcements.ts'
@@ -35,7 +35,8 @@ export function endedCompile(
   return {
     key: sha256(`${source} as built`) as string as ActionKey,
     toolchain: GCC.id,
-    invocation: { source, output } as CompileInvocation,
+    invocation: { source, output },
+    env: relevantEnvironment((facts.hello ?? hello).env),
     files: paths.map((path) => ({ path, digest: sha256(path), bytes: 1, mtimeSeconds: 1 })),
     hello: { ...hello, env: [...hello.env, 'SECRET=1', 'HG_BUILD=b'] },
     compatible: false,

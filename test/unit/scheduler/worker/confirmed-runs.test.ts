@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RunRequest } from '../../../../src/action/runner.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { CONFIRMED_MS, confirmedRuns } from '../../../../src/scheduler/worker/confirmed-runs.ts'
 import type { RunnableToolchain } from '../../../../src/scheduler/worker/worker-rules.ts'
-import { decisionIn } from '../../../../src/toolchain/driver-decision.ts'
 import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
-import { CC_RULES } from '../../../../src/tools/cc/worker/compile-rules.ts'
+import { decisionIn } from '../../../../src/tools/cc/toolchain/driver-decision.ts'
+import { ccRules } from '../../../../src/tools/cc/worker/compile-rules.ts'
+import { CONFIRMED_MS } from '../../../../src/tools/cc/worker/confirmed-runs.ts'
 
 const ON_CLIENT =
   ' "/opt/clang" "-cc1" "-isysroot" "pi" "-internal-isystem" "pi/include" "-target-feature" "+outline-atomics"'
@@ -52,13 +52,14 @@ function worker() {
     runner: { run, view: 0 },
     answersTo: () => true,
     partToPlace: (tree) => tree,
-    markersOf: () => [],
-    ltoCompiler: async () => undefined,
     objection: async () => undefined,
     doubt: assert.fail,
     ended: async () => true,
   }
-  const confirmed = confirmedRuns({ clock: { now: () => machine.now }, rulesOf: () => CC_RULES })
+  const confirmed = ccRules({
+    clock: { now: () => machine.now },
+    ltoCompilers: { digestOf: async () => undefined },
+  }).run
   const input = { kind: 'text', path: 'a.c', bytes: 0, sentBytes: 0 } as const
   const request = { toolchain: id, cwd: '/p', env: [], outputs: [], input, decision: decisionIn(ON_CLIENT) }
   const compile = (line: string) =>

@@ -6,6 +6,7 @@ import { type Sha256Hex, sha256 } from '../../../../src/base/digest.ts'
 import { INPUTS_HELD_MAX_BYTES } from '../../../../src/base/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { Slots } from '../../../../src/base/slots.ts'
+import { toolOf } from '../../../../src/base/tool-names.ts'
 import type { MeshSession, PeerId } from '../../../../src/protocols/mesh.ts'
 import { RecentClients } from '../../../../src/scheduler/peers/recent-clients.ts'
 import { createRemoteCompile, type RemoteCompile } from '../../../../src/scheduler/remote/remote-compile.ts'
@@ -17,7 +18,9 @@ import { Worker } from '../../../../src/scheduler/worker/worker.ts'
 import type { WorkerCache } from '../../../../src/scheduler/worker/worker-cache.ts'
 import type { WorkerHealth } from '../../../../src/scheduler/worker/worker-health.ts'
 import type { Toolchain, ToolchainId } from '../../../../src/toolchain/toolchain.ts'
-import { rulesOf } from '../../../../src/tools/registry.ts'
+import { ccRules } from '../../../../src/tools/cc/worker/compile-rules.ts'
+import { TIDY_RULES } from '../../../../src/tools/clang-tidy/tidy-requests.ts'
+import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { sessionPair } from '../../status/session-pair.ts'
 
@@ -123,8 +126,13 @@ export function workerBench({
   const clients = new RecentClients({ clock })
   const lentSlots = new LentSlots({ slots: new Slots(slots), own }, { cores: slots })
   const inputs = new ByteBudget(INPUTS_HELD_MAX_BYTES)
+  const rules = {
+    cc: ccRules({ clock, ltoCompilers: { digestOf: async () => LTO1 } }),
+    'clang-tidy': TIDY_RULES,
+    rustc: RUSTC_RULES,
+  }
   const compiles = compileRequests({
-    rulesOf,
+    rulesOf: (driver) => rules[toolOf(driver)],
     clock,
     inputs,
     runner: {
@@ -150,7 +158,6 @@ export function workerBench({
     files,
     cache,
     fitness,
-    ltoCompilers: { digestOf: async () => LTO1 },
   })
   const mesh = {
     handle: (_protocol: string, given: typeof handler) => {

@@ -1,8 +1,8 @@
 import { asBuffer } from '../../../../base/bytes.ts'
 import { INCLUDE_FILE_MAX_BYTES } from '../../../../base/limits.ts'
 import type { SyncFiles } from '../../../../base/sync-files.ts'
+import { absolutePath } from '../../../../base/textual-path.ts'
 import { type Archive, readArchive } from '../../../../toolchain/formats/archive.ts'
-import { absolutePath } from '../../includes/header-name.ts'
 import type { ObjectTime } from './debug-map.ts'
 
 /** The times that a link would record now. A debug map names an object by its path, or as `ARCHIVE(MEMBER)`. */

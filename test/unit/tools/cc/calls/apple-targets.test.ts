@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
+import type { CompilerFamily } from '../../../../../src/toolchain/toolchain.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 
 const MAC = 'arm64-apple-darwin24.5.0'

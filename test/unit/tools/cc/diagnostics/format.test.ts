@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  asked,
-  formatName,
-  isDiagnosticsFormat,
-  PLAIN_FORMAT,
-  withoutRecordedOptions,
-} from '../../../../../src/action/diagnostic-format.ts'
+import { asked, formatName, PLAIN_FORMAT } from '../../../../../src/action/diagnostic-format.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { type Audience, diagnosticsFormatFor } from '../../../../../src/tools/cc/diagnostics/choose-format.ts'
+import {
+  type Audience,
+  diagnosticsFormatFor,
+  isDiagnosticsFormat,
+  withoutRecordedOptions,
+} from '../../../../../src/tools/cc/diagnostics/choose-format.ts'
 import { DiagnosticsProbe } from '../../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
 import { isEnglishLocale, localeByName } from '../../../../../src/tools/cc/diagnostics/message-locale.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FolderCache } from '../../../../../src/tools/cc/includes/folder-cache.ts'
+import { FolderCache } from '../../../../../src/cache/inputs/folder-cache.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 
 function lacks(names: readonly string[], name: string): boolean {

@@ -2,11 +2,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import {
-  LARGE_SCAN_MIN_BYTES,
-  type ScanLarge,
-  scansInThreads,
-} from '../../../../../src/tools/cc/includes/large-scans.ts'
+import { LARGE_SCAN_MIN_BYTES } from '../../../../../src/cache/inputs/file-cache.ts'
+import { type ScanLarge, scansInThreads } from '../../../../../src/tools/cc/includes/large-scans.ts'
 import { treeBench, treeBenchOver } from '../trees/tree-rig.ts'
 import { scanOf } from './scan-of.ts'
 

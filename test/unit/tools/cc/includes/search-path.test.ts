@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
+import type { CompilerFamily } from '../../../../../src/toolchain/toolchain.ts'
 import { buildSearchPath } from '../../../../../src/tools/cc/includes/build-search-path.ts'
 import { candidatesFor } from '../../../../../src/tools/cc/includes/candidates.ts'
 import {

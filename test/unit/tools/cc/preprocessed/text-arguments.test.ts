@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { ARGUMENTS_MAX, PATH_MAX_BYTES } from '../../../../../src/base/limits.ts'
-import type { CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
+import type { CompilerFamily } from '../../../../../src/toolchain/toolchain.ts'
 import { checkRemoteArguments, remoteArguments } from '../../../../../src/tools/cc/preprocessed/text-arguments.ts'
 import { compileOf } from '../calls/compile-of.ts'
 

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { QUERY_RETRY_MS } from '../../../../../src/base/limits.ts'
-import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import type { CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
+import type { CompilerFamily, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { NativeTuning } from '../../../../../src/tools/cc/toolchain/native-tuning.ts'
 
 const GCC_NATIVE =

@@ -4,7 +4,7 @@ import { sha256 } from '../../../../../src/base/digest.ts'
 import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../../../src/base/limits.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
 import type { Toolchain, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { ToolchainWatch } from '../../../../../src/tools/cc/toolchain/toolchain-watch.ts'
+import { ToolchainWatch } from '../../../../../src/toolchain/toolchain-watch.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 
 function gcc(version: string): Toolchain {

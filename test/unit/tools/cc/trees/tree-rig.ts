@@ -1,8 +1,8 @@
 import type { Clock } from '../../../../../src/base/clock.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
+import type { CompilerFamily, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { Answer, ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
-import type { CompileInvocation, CompilerFamily } from '../../../../../src/tools/cc/calls/invocation.ts'
+import type { CompileInvocation } from '../../../../../src/tools/cc/calls/invocation.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 import { NOTHING_SAVED, type SavedMemory } from '../../../../../src/tools/cc/includes/saved-memory.ts'
 import {

@@ -1,9 +1,11 @@
 import { writeFile } from 'node:fs/promises'
-import { delimiter, join } from 'node:path'
+import { basename, delimiter, join } from 'node:path'
+import { inScratchFolder } from '../../../toolchain/scratch-folder.ts'
+import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
+import type { ProbeComponents } from '../../../toolchain/toolchain-probe.ts'
+import { askToIdentify } from '../../../toolchain/toolchain-question.ts'
+import { FAMILIES } from '../families/families.ts'
 import { driverCommands } from './driver-commands.ts'
-import { inScratchFolder } from './scratch-folder.ts'
-import type { ProbeComponents } from './toolchain-probe.ts'
-import { askToIdentify } from './toolchain-question.ts'
 
 /** How a driver handles `-c x.c`. For clang this depends on the name it is invoked by, for gcc on how it was built. */
 export interface DriverMode {
@@ -24,6 +26,17 @@ export function askDriverMode(
     const [command = []] = driverCommands(stderr)
     return { target: /^Target: (\S+)/m.exec(stderr)?.[1], cxx: compilesCxx(command) }
   })
+}
+
+/** clang derives its target and language from the name that it is invoked by. */
+export async function dependsOnName(
+  components: ProbeComponents,
+  { family, driver, target, cxx }: AnyToolchain,
+  link: string,
+): Promise<boolean> {
+  if (!family || !FAMILIES[family].driver.dependsOnItsName || basename(link) === basename(driver)) return false
+  const mode = await askDriverMode(components, link)
+  return mode.target !== target || mode.cxx !== cxx
 }
 
 function compilesCxx([program = '', ...args]: readonly string[]): boolean | undefined {

@@ -3,8 +3,8 @@ import { isJobList, JOBS_LISTED_MAX } from '../../status/job-listing.ts'
 import { type BuildSummary, isWorkerList } from '../../status/snapshot.ts'
 import { OPT_IN } from '../../tools/cc/compatible/opt-in.ts'
 import type { AskAgent } from '../agent-client.ts'
-import { compatibleHints, hasClang, probesOf } from '../compatible-hints.ts'
-import { isNewHint } from './new-hint.ts'
+import { isNewHint } from '../build/new-hint.ts'
+import { compatibleHints, hasClang, probesOf } from './compatible-hints.ts'
 
 /** Hints for a build whose compiler no peer has. A node shows each once, unless only the setting is missing. */
 export async function compatibleLines(

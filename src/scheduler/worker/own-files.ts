@@ -1,12 +1,12 @@
-import type { Clock } from '../base/clock.ts'
-import { isBelow } from '../base/is-below.ts'
-import { TOOLCHAIN_FRESH_MS } from '../base/limits.ts'
-import type { SyncFiles } from '../base/sync-files.ts'
-import { crossInstallation } from '../toolchain/gcc-installation.ts'
-import { KnownFiles } from '../tools/cc/includes/known-files.ts'
-import type { InputTree, TreeFile } from './input-tree.ts'
-import type { CompilerRunner } from './runner.ts'
-import { headerFolder } from './shown-paths.ts'
+import type { InputTree, PlacedPart, TreeFile } from '../../action/input-tree.ts'
+import type { CompilerRunner } from '../../action/runner.ts'
+import { headerFolder } from '../../action/shown-paths.ts'
+import type { Clock } from '../../base/clock.ts'
+import { isBelow } from '../../base/is-below.ts'
+import { TOOLCHAIN_FRESH_MS } from '../../base/limits.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
+import { FileCache } from '../../cache/inputs/file-cache.ts'
+import { crossInstallation } from '../../toolchain/gcc-installation.ts'
 
 export interface OwnFilesComponents {
   readonly files: SyncFiles
@@ -14,21 +14,18 @@ export interface OwnFilesComponents {
   readonly runner: Pick<CompilerRunner, 'shows' | 'cede' | 'addEmptyFolder' | 'hasCeded'>
 }
 
-/** The part of a tree that the worker has to create in the sandbox. */
-export type PlacedPart = Pick<InputTree, 'files' | 'links' | 'folders'>
-
 /**
  * Compares trees with the worker's own files that its sandbox exposes. Checks each file once per TOOLCHAIN_FRESH_MS.
  */
 export class OwnFiles {
   readonly #components: OwnFilesComponents
-  readonly #view: KnownFiles
+  readonly #view: FileCache
   /** Directories that this machine lacked. Sandboxes show them as empty, whatever is installed there later. */
   readonly #emptyFolders: string[] = []
 
   constructor(components: OwnFilesComponents) {
     this.#components = components
-    this.#view = new KnownFiles(components)
+    this.#view = new FileCache(components)
   }
 
   /**

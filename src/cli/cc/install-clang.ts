@@ -1,4 +1,4 @@
-import type { WorkerStatus } from '../status/snapshot.ts'
+import type { WorkerStatus } from '../../status/snapshot.ts'
 
 type Machine = Pick<WorkerStatus, 'os' | 'toolchains'>
 

@@ -1,7 +1,8 @@
-import { type Sha256Hex, sha256 } from '../base/digest.ts'
-import type { CompilerFamily, Language } from '../tools/cc/calls/invocation.ts'
-import { FAMILIES } from '../tools/cc/families/families.ts'
-import { matchOption, type OptionMatch } from '../tools/cc/option-allowlist/option.ts'
+import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { Language } from '../calls/invocation.ts'
+import { FAMILIES } from '../families/families.ts'
+import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 import { driverCommands } from './driver-commands.ts'
 
 // A driver's decision is the commands that it would run for a set of options, without their paths. It shows the effect

@@ -1,6 +1,6 @@
-import { added, fields, list, nullable, number, type Shaped, text } from '../base/shape.ts'
-import type { ProbeState } from '../tools/cc/compatible/qualifications.ts'
-import { VERDICTS_MAX } from '../tools/cc/compatible/verdicts.ts'
+import { added, fields, list, nullable, number, type Shaped, text } from '../../../base/shape.ts'
+import type { ProbeState } from './qualifications.ts'
+import { VERDICTS_MAX } from './verdicts.ts'
 
 /** One probe of a peer's compiler for `--compatible`. */
 const isProbeStatus = fields({

@@ -1,7 +1,7 @@
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
-import { compatibleHints, probesAt, probesOf, withdrawalHint } from '../compatible-hints.ts'
+import type { CheckContext, Diagnosis } from '../doctor/diagnosis.ts'
 import { listed } from '../terminal/wording.ts'
-import type { CheckContext, Diagnosis } from './diagnosis.ts'
+import { compatibleHints, probesAt, probesOf, withdrawalHint } from './compatible-hints.ts'
 
 /** Reports on the peers that can help only with a compatible compiler. */
 export async function checkCompatible({ ask, settings }: CheckContext): Promise<readonly Diagnosis[]> {

@@ -1,7 +1,7 @@
 import type { BuildSummary } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
+import { isNewHint } from '../build/new-hint.ts'
 import { elapsed } from '../terminal/wording.ts'
-import { isNewHint } from './new-hint.ts'
 
 /** A quicker link is no reason to change a project's flags. */
 const LINK_MIN_MS = 5_000

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { decode, encode } from 'cborg'
-import { FORMAT_VERSIONS, formatOf, hasFormat, type StoredName } from '../../base/format-versions.ts'
-import type { Logger } from '../../base/log.ts'
-import { type StateFile, systemStateFile } from '../../base/saved-state.ts'
-import { ifNewer } from './stored-formats.ts'
+import { ifNewer } from '../node/settings/stored-formats.ts'
+import { FORMAT_VERSIONS, formatOf, hasFormat, type StoredName } from './format-versions.ts'
+import type { Logger } from './log.ts'
+import { type StateFile, systemStateFile } from './saved-state.ts'
 
 export type StateFileName = Extract<StoredName, `${string}.cbor`>
 

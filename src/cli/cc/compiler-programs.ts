@@ -1,9 +1,12 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { isTargetTriple } from '../../base/compiler-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { compilerFamily } from '../../toolchain/compiler-names.ts'
 import { FAMILIES } from '../../tools/cc/families/families.ts'
-import { isProgram } from './programs-in-path.ts'
+import { hasDriverMarkerSync } from '../../tools/cc/toolchain/driver-marker.ts'
+import { targetPrefix } from '../wrappers/compiler-commands.ts'
+import { isProgram } from '../wrappers/programs-in-path.ts'
 
 /** The paths at which CMake finds `clang-scan-deps` for these compilers: beside each clang, or beside its real file. */
 export function moduleScanners(compilers: readonly string[]): readonly string[] {
@@ -17,4 +20,13 @@ export function moduleScanners(compilers: readonly string[]): readonly string[] 
     })
   })
   return [...new Set(candidates)].filter(isProgram).sort()
+}
+
+/**
+ * Whether a program is only named like a cross compiler. A prefix that is no triple may be a target, as in `avr-gcc`, so the
+ * file decides. Programs such as `c99-gcc` and `afl-clang` call a compiler, and so reach a wrapper anyway.
+ */
+export function isOtherProgram(program: string): boolean {
+  const prefix = targetPrefix(program)
+  return prefix !== undefined && !isTargetTriple(prefix) && !hasDriverMarkerSync(program)
 }

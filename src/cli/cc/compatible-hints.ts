@@ -1,11 +1,16 @@
-import type { UnfitReason } from '../sandbox/sandbox-proof.ts'
-import { isClang } from '../scheduler/peers/offered-version.ts'
-import { isProbeListing, type OwnClang, type ProbeListing, type ProbeStatus } from '../status/probe-listing.ts'
-import type { WorkerStatus } from '../status/snapshot.ts'
-import { OPT_IN } from '../tools/cc/compatible/opt-in.ts'
-import type { AskAgent } from './agent-client.ts'
+import type { UnfitReason } from '../../sandbox/sandbox-proof.ts'
+import { isClang } from '../../scheduler/peers/offered-version.ts'
+import type { WorkerStatus } from '../../status/snapshot.ts'
+import { COMPATIBLE_TERMS, OPT_IN } from '../../tools/cc/compatible/opt-in.ts'
+import {
+  isProbeListing,
+  type OwnClang,
+  type ProbeListing,
+  type ProbeStatus,
+} from '../../tools/cc/compatible/probe-listing.ts'
+import type { AskAgent } from '../agent-client.ts'
+import { listed } from '../terminal/wording.ts'
 import { installClang } from './install-clang.ts'
-import { listed } from './terminal/wording.ts'
 
 /** Why peers without this machine's compiler do not help, and what would change that. */
 export interface CompatibleHint {
@@ -161,3 +166,6 @@ function hasFailedAll(peer: Machine, probes: readonly ProbeStatus[]): boolean {
 function namesOf(machines: readonly Machine[]): string {
   return listed(machines.map(({ name }) => name))
 }
+
+/** What `hg config set compatible true` prints. */
+export const OPTED_IN = `from now on, ${COMPATIBLE_TERMS}\n`

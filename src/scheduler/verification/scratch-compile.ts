@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { killGroup } from '../../../base/child-processes.ts'
-import { PRINTED_MAX_BYTES } from '../../../base/limits.ts'
-import { lowerPriority } from '../../../base/lower-priority.ts'
-import { inScratchFolder } from '../../../toolchain/scratch-folder.ts'
-import type { Redirected } from '../calls/reproducibility.ts'
+import { killGroup } from '../../base/child-processes.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { lowerPriority } from '../../base/lower-priority.ts'
+import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
+import type { Redirected } from '../../tools/cc/calls/reproducibility.ts'
 
 export interface ScratchCommand {
   readonly compiler: string

@@ -1,5 +1,12 @@
-import { unlessMalformed } from '../../base/bytes.ts'
-import { BitReader, type Block, ENTER_BLOCK, enterBlock, RECORD_WIDTH, topLevelBlocks } from './bitstream.ts'
+import { unlessMalformed } from '../../../base/bytes.ts'
+import {
+  BitReader,
+  type Block,
+  ENTER_BLOCK,
+  enterBlock,
+  RECORD_WIDTH,
+  topLevelBlocks,
+} from '../../../toolchain/formats/bitstream.ts'
 
 /** A record of an LLVM bitstream. */
 export interface BitstreamRecord {

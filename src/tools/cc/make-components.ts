@@ -1,0 +1,105 @@
+import { join } from 'node:path'
+import { oncePerObject } from '../../base/once-per-object.ts'
+import { systemStateFile } from '../../base/saved-state.ts'
+import { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
+import type { ClientHost } from '../host.ts'
+import { localFiles } from './calls/local-files.ts'
+import { DriverQueries } from './compatible/driver-queries.ts'
+import { startQualification } from './compatible/start-qualification.ts'
+import type { LinkComponents } from './components.ts'
+import { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
+import { scansInThreads } from './includes/large-scans.ts'
+import { LinkInputs } from './links/link-inputs.ts'
+import { probeLinker } from './links/mach-o/linker-probe.ts'
+import { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
+import { LtoCompilers } from './lto/lto-compilers.ts'
+import { CompatibleLedger } from './plans/compatible-ledger.ts'
+import { LinkCosts } from './plans/link-costs.ts'
+import { TreePacker } from './plans/tree-packer.ts'
+import { ProgramFiles } from './programs/program-inputs.ts'
+import { DriverDecisions } from './toolchain/driver-decisions.ts'
+import { ImplicitOptions } from './toolchain/implicit-options.ts'
+import { LinkedCompiles } from './toolchain/linked-compiles.ts'
+import { NativeTuning } from './toolchain/native-tuning.ts'
+import { StoredIncludeReports } from './trees/include-reports.ts'
+import { readMemory, ScanCacheSaver } from './trees/scan-cache-saver.ts'
+import { mayBeShown } from './trees/shown-folders.ts'
+import { createTreeBuilder } from './trees/tree-builder.ts'
+import { filesAmongDrives, treesOnWindows } from './trees/trees-on-windows.ts'
+
+/** Builds the components for C and C++ once for a node, since other tools build on them. */
+export const ccComponents = oncePerObject((host: ClientHost) => {
+  const {
+    clock,
+    log,
+    self,
+    settings,
+    stateDirectory,
+    version,
+    stops,
+    processes,
+    announcementOf,
+    treeFiles: files,
+  } = host
+  const memoryFile = { file: join(stateDirectory, 'files.json'), version }
+  const saved = readMemory(memoryFile)
+  const reports = new StoredIncludeReports({ log }, { stateDirectory })
+  stops.add(() => reports.close())
+  const seen = { clock, files, processes, saved, reports, scanLarge: scansInThreads() }
+  const isWindows = process.platform === 'win32'
+  const trees = isWindows
+    ? treesOnWindows({ ...seen, drives: process.env['HG_DRIVES'] })
+    : createTreeBuilder({ ...seen, mayBeShown })
+  const scanCache = new ScanCacheSaver({ clock, log, trees }, memoryFile)
+  const precompiled = new PrecompiledHeaders({ cache: host.cache })
+  const treePacker = new TreePacker({
+    clock,
+    trees,
+    takesTrees: (peer) => peer === self || (!isWindows && (announcementOf(peer)?.takesTrees ?? false)),
+    precompiled,
+    timeZone: process.env['TZ'],
+    sharesDebugInfo: settings.sharedDebugInfo,
+  })
+  stops.add(() => scanCache.stop())
+  return {
+    ...host,
+    files: localFiles,
+    trees,
+    scanCache,
+    treePacker,
+    precompiled,
+    compatible: {
+      get byDefault() {
+        return settings.compatible
+      },
+      compilers: startQualification(host),
+      drivers: new DriverQueries({ clock, processes }),
+      ledger: new CompatibleLedger({ clock }),
+    },
+    ltoCompilers: new LtoCompilers({ clock, processes, digests: host.toolchains.digests }),
+    linkedCompiles: new LinkedCompiles({ clock, processes }),
+    driverDecisions: new DriverDecisions({ clock, processes }),
+    nativeTuning: new NativeTuning({ clock, processes, files: localFiles }),
+    implicitOptions: new ImplicitOptions({ clock, processes, files: localFiles }),
+    diagnosticsProbe: new DiagnosticsProbe({ clock }),
+    programFiles: new ProgramFiles({ files: isWindows ? filesAmongDrives(files) : files, clock }),
+    localOnlyLookups: new LookupThrottle(),
+    // Version 0.1.0 announces no version.
+    honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,
+    links: isWindows ? undefined : linkComponents(host),
+  }
+})
+
+function linkComponents(host: ClientHost): LinkComponents {
+  const { clock, log, stateDirectory, temporaryFolder, processes, treeFiles: files } = host
+  const inputs = new LinkInputs({ clock, files, processes })
+  const verdicts = new LinkerVerdicts({
+    clock,
+    log,
+    file: systemStateFile(join(stateDirectory, 'probed-linkers')),
+    probe: (link) => probeLinker({ files, processes, inputs, temporaryFolder }, link),
+  })
+  return { inputs, results: host.linkResults, costs: new LinkCosts(), verdicts }
+}

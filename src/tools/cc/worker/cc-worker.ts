@@ -1,0 +1,70 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { arch, platform } from 'node:os'
+import { join } from 'node:path'
+import type { CompilerRunner } from '../../../action/runner.ts'
+import { isOtherTool } from '../../../base/tool-names.ts'
+import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
+import { createSandboxRunner } from '../../../sandbox/sandbox-runner.ts'
+import { isClang } from '../../../scheduler/peers/offered-version.ts'
+import type { ToolWorker, UsableToolchains } from '../../definition.ts'
+import type { WorkerHost } from '../../host.ts'
+import { ToolchainDescriptions } from '../equivalence/toolchain-descriptions.ts'
+import { LtoCompilers } from '../lto/lto-compilers.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
+import { servesLto } from '../toolchain/shipped-files.ts'
+import { ccRules } from './compile-rules.ts'
+import { EquivalentToolchains } from './equivalent-toolchains.ts'
+import { ProgramCompilers } from './program-compilers.ts'
+import { programRequests } from './program-requests.ts'
+
+/** Serves compiles, also with equivalent toolchains, and the whole programs of `hgbuild --target`. */
+export function ccWorker(host: WorkerHost): ToolWorker {
+  const probing = { ...host, temporaryFolder: host.scratchFolder }
+  const descriptions = new ToolchainDescriptions(probing)
+  const equivalents = new EquivalentToolchains({ ...probing, descriptions, machine: { arch: arch(), os: platform() } })
+  let programRunner: Promise<CompilerRunner> | undefined
+  const runner = () => {
+    const init = { helper: host.sandboxHelper, workFolder: join(host.stateDirectory, 'work', 'programs') }
+    programRunner ??= createSandboxRunner(host, { ...init, shownFolders: headerFolders() })
+    return programRunner
+  }
+  host.stops.add(async () => (await programRunner)?.stop())
+  host.stops.add(() => equivalents.stop())
+  return {
+    rules: ccRules({ ...host, ltoCompilers: new LtoCompilers({ ...host, digests: host.toolchains.digests }) }),
+    requests: programRequests({ ...host, runner, compilers: new ProgramCompilers(host) }),
+    equivalentOf: (id) => equivalents.byId(id),
+    announce: (usable) => announced(usable, equivalents.offered()),
+    start: () => equivalents.start(),
+  }
+}
+
+function announced({ installed, shipped, withdrawn }: UsableToolchains, equivalent: readonly AnnouncedToolchain[]) {
+  // An equivalent toolchain generates no code for links.
+  const withLto = new Set([...installed, ...shipped.filter(servesLto)].map(({ id }) => id))
+  // Only installed compilers serve as compatible ones: an equivalent toolchain refuses other targets.
+  const llvmMajors = new Map(installed.map((toolchain) => [toolchain.id, llvmMajorOf(toolchain)]))
+  const own = [...installed, ...shipped].filter(({ driver }) => !isOtherTool(driver))
+  const all = [...own, ...equivalent].map(({ id, version, target }) => ({
+    id,
+    version,
+    target,
+    ...(withLto.has(id) && { compilesPartitions: true }),
+    ...(isClang({ version }) && { llvmMajor: llvmMajors.get(id) ?? 0 }),
+  }))
+  return {
+    toolchains: [...new Map(all.map((toolchain) => [toolchain.id, toolchain])).values()],
+    withdrawn: withdrawn.map((toolchain) => {
+      const { id, version, target, reason } = toolchain
+      return { id, version, target, reason, ...(isClang(toolchain) && { llvmMajor: llvmMajorOf(toolchain) ?? 0 }) }
+    }),
+  }
+}
+
+/**
+ * The system header directories, including those of cross targets. Compiles of a client's input tree cannot see them.
+ */
+function headerFolders(): readonly string[] {
+  const ofTargets = existsSync('/usr') ? readdirSync('/usr').filter((name) => /-.*-/.test(name)) : []
+  return ['/usr/include', '/usr/local/include', ...ofTargets.map((name) => `/usr/${name}/include`)].filter(existsSync)
+}

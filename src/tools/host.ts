@@ -1,0 +1,58 @@
+import type { ByteBudget } from '../base/byte-budget.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Logger } from '../base/log.ts'
+import type { Random } from '../base/random.ts'
+import type { SyncFiles } from '../base/sync-files.ts'
+import type { CompileCache } from '../cache/compile-cache.ts'
+import type { LinkResults } from '../cache/link-results.ts'
+import type { BlobStore } from '../cache/store/blob-store.ts'
+import type { Announcement } from '../protocols/announcement.ts'
+import type { Mesh, PeerId } from '../protocols/mesh.ts'
+import type { ExecutorComponents } from '../scheduler/execution/components.ts'
+import type { PeerTable } from '../scheduler/peers/peer-table.ts'
+import type { Dispatcher } from '../scheduler/placing/dispatcher.ts'
+import type { ToolComponents } from '../scheduler/planning/tool.ts'
+import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
+import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
+
+/** What a node offers to both halves of a tool. */
+interface Host {
+  readonly clock: Clock
+  readonly random: Random
+  readonly log: Logger
+  readonly stateDirectory: string
+  readonly scratchFolder: string
+  readonly processes: ToolchainProcesses
+  readonly toolchains: ToolchainRegistry
+  /** The steps to take when the node stops. */
+  readonly stops: { add(step: () => unknown): void }
+}
+
+export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponents, 'costs' | 'compileOn'> {
+  readonly self: PeerId
+  readonly version: string
+  /** `hg config` changes some of them while the node runs. */
+  readonly settings: { readonly compatible: boolean; readonly sharedDebugInfo: boolean; readonly meshKey?: unknown }
+  readonly treeFiles: SyncFiles
+  readonly cache: CompileCache
+  readonly linkResults: LinkResults
+  readonly dispatcher: Dispatcher
+  readonly quiet: { readonly isQuiet: boolean }
+  /** The peers that run on other machines. */
+  readonly elsewhere: Pick<PeerTable, 'schedulable' | 'subscribe'>
+  readonly announcementOf: (peer: PeerId) => Announcement | undefined
+  /** The native launcher, and the library that follows wrappers. */
+  readonly launcherPath: string | undefined
+  readonly followLibrary: string | undefined
+}
+
+export interface WorkerHost extends Host {
+  readonly mesh: Mesh
+  readonly peers: PeerTable
+  readonly blobs: BlobStore
+  /** Memory for inputs on their way. */
+  readonly inputs: ByteBudget
+  readonly sandboxHelper: string
+  /** Called when there are more toolchains to announce. */
+  readonly changed: () => void
+}
