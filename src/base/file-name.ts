@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path'
 import { PATH_MAX_BYTES } from './limits.ts'
-import { isDeviceName } from './windows-path.ts'
+import { amongDrives, isAmongDrives, isDeviceName } from './windows-path.ts'
 
 /** The last component of a path. */
 export function baseName(path: string, platform: NodeJS.Platform = process.platform): string {
@@ -53,4 +53,27 @@ export const STDOUT_NAME = '-'
 /** Whether an argument can only be a file name: not an option, not an `@file`, and within the path length limit. */
 export function isFileName(arg: string): boolean {
   return arg !== '' && !/^[-@]/.test(arg) && !arg.endsWith('/') && Buffer.byteLength(arg) <= PATH_MAX_BYTES
+}
+
+/**
+ * Removes `//` and `/./` from a path. `..` stays, because after a symlink it does not cancel the previous component.
+ */
+export function tidyPath(path: string): string {
+  if (!path.includes('//') && !path.includes('./')) return path
+  return path.replace(/\/(?:\.?\/)+/g, '/').replace(/^(?:\.\/)+(?=.)/, '')
+}
+
+/**
+ * Joins `path` to `cwd` textually, as the compiler does. On Windows, `cwd` and the result use the POSIX-style form of
+ * `windows-path.ts`.
+ */
+export function absolutePath(cwd: string, path: string): string {
+  if (isAmongDrives(cwd)) return tidyPath(amongDrives(cwd, path))
+  return tidyPath(path.startsWith('/') ? path : `${cwd}/${path}`)
+}
+
+/** Returns the directory part of a path as a compiler computes it: everything before the last slash. */
+export function folderOf(path: string): string {
+  const slash = path.lastIndexOf('/')
+  return slash <= 0 ? '/' : path.slice(0, slash)
 }

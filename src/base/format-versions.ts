@@ -52,3 +52,9 @@ export function formatOf(stored: unknown): number {
   const marked: unknown = Array.isArray(stored) ? stored[0] : stored
   return hasFormat(marked) ? marked.format : 1
 }
+
+/** Returns a message about `subject` if it has a newer format than this version can read. */
+export function ifNewer(what: StoredName, subject: string, format: number): string | undefined {
+  if (format <= FORMAT_VERSIONS[what]) return undefined
+  return `${subject} has format ${format}, from a newer version of hybridgrid; this version reads format ${FORMAT_VERSIONS[what]}`
+}

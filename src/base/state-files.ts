@@ -1,7 +1,6 @@
 import { join } from 'node:path'
 import { decode, encode } from 'cborg'
-import { ifNewer } from '../node/settings/stored-formats.ts'
-import { FORMAT_VERSIONS, formatOf, hasFormat, type StoredName } from './format-versions.ts'
+import { FORMAT_VERSIONS, formatOf, hasFormat, ifNewer, type StoredName } from './format-versions.ts'
 import type { Logger } from './log.ts'
 import { type StateFile, systemStateFile } from './saved-state.ts'
 

@@ -1,10 +1,10 @@
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../base/digest.ts'
+import { folderOf } from '../../base/file-name.ts'
 import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX, INCLUDE_SCANS_MAX } from '../../base/limits.ts'
 import { FINE_GRANULE_MS, isLargeSettled, isSettled } from '../../base/settled.ts'
 import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../../base/sync-files.ts'
-import { folderOf } from '../../base/textual-path.ts'
 import { type Folder, FolderCache } from './folder-cache.ts'
 
 /** The digest and size of a file when it was read. */

@@ -1,9 +1,9 @@
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
+import { folderOf } from '../../base/file-name.ts'
 import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../../base/limits.ts'
 import { isSettled } from '../../base/settled.ts'
 import type { FileStat, SyncFiles } from '../../base/sync-files.ts'
-import { folderOf } from '../../base/textual-path.ts'
 
 /** The cached state of the directory at a path. */
 export interface Folder {

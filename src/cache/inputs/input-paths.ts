@@ -1,5 +1,5 @@
+import { absolutePath, folderOf } from '../../base/file-name.ts'
 import type { FileStat } from '../../base/sync-files.ts'
-import { absolutePath, folderOf } from '../../base/textual-path.ts'
 import { amongDrives, isOnDrive } from '../../base/windows-path.ts'
 
 /** The paths that a result depends on, spelled as the program uses them. */

@@ -1,19 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HybridgridError } from '../../base/errors.ts'
-import { FORMAT_VERSIONS, type StoredName } from '../../base/format-versions.ts'
+import { ifNewer, type StoredName } from '../../base/format-versions.ts'
 import { ifThere } from '../../base/if-there.ts'
 
 /** Returns a message if `text` is marked with a newer format than this version can read. */
 export function newerFormat(what: StoredName, path: string, text: string | undefined): string | undefined {
   const format = Number(/^format *= *(\d{1,9})\s*$/m.exec(text ?? '')?.[1] ?? 1)
   return ifNewer(what, `the ${what} ${path}`, format)
-}
-
-/** Returns a message about `subject` if it has a newer format than this version can read. */
-export function ifNewer(what: StoredName, subject: string, format: number): string | undefined {
-  if (format <= FORMAT_VERSIONS[what]) return undefined
-  return `${subject} has format ${format}, from a newer version of hybridgrid; this version reads format ${FORMAT_VERSIONS[what]}`
 }
 
 /** Like `newerFormat`, for a state directory and the cache in it. */

@@ -1,4 +1,4 @@
-import { absolutePath } from '../../../base/textual-path.ts'
+import { absolutePath } from '../../../base/file-name.ts'
 import { isAmongDrives, UNKNOWN_DRIVE } from '../../../base/windows-path.ts'
 import type { SearchStart } from './directive-scan.ts'
 import { frameworkHeaders } from './frameworks.ts'

@@ -1,5 +1,5 @@
+import { absolutePath } from '../../../base/file-name.ts'
 import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
-import { absolutePath } from '../../../base/textual-path.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'

@@ -1,5 +1,5 @@
 import type { Sha256Hex } from '../../../base/digest.ts'
-import { folderOf } from '../../../base/textual-path.ts'
+import { folderOf } from '../../../base/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { isAppleTarget } from '../calls/call-target.ts'
 import type { Language } from '../calls/invocation.ts'

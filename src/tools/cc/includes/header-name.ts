@@ -1,3 +1,5 @@
+import { tidyPath } from '../../../base/file-name.ts'
+
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** Decodes `latin1` (one character per byte) as UTF-8. Returns undefined if it is invalid or contains a NUL. */
@@ -14,4 +16,9 @@ export function decodeName(latin1: string): string | undefined {
 /** Copies a Latin-1 substring, because a V8 slice would keep the whole source text in memory. */
 export function ownString(latin1: string): string {
   return Buffer.from(latin1, 'latin1').toString('latin1')
+}
+
+/** Joins `folder` and `name` textually. */
+export function joinedPath(folder: string, name: string): string {
+  return tidyPath(folder.endsWith('/') ? folder + name : `${folder}/${name}`)
 }

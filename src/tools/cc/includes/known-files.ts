@@ -3,9 +3,11 @@ import type { DirectiveScan } from './directive-scan.ts'
 import type { ScanLarge } from './large-scans.ts'
 import { scanDirectives } from './scan-directives.ts'
 
+export type KnownFilesComponents = FileCacheComponents<DirectiveScan> & { readonly scanLarge?: ScanLarge | undefined }
+
 /** A file cache that knows each file's preprocessor directives. */
 export class KnownFiles extends FileCache<DirectiveScan> {
-  constructor(components: FileCacheComponents<DirectiveScan> & { readonly scanLarge?: ScanLarge | undefined }) {
+  constructor(components: KnownFilesComponents) {
     super(components, { scan: scanDirectives, scanLarge: components.scanLarge })
   }
 }

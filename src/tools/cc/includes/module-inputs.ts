@@ -1,7 +1,7 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
-import { absolutePath } from '../../../base/textual-path.ts'
+import { absolutePath } from '../../../base/file-name.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { CompileInvocation, ModuleUse } from '../calls/invocation.ts'
 import { isModuleInterface, moduleFiles } from '../calls/module-map.ts'

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts'
+import { absolutePath } from '../../../base/file-name.ts'
 import { PRECOMPILED_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
-import { absolutePath } from '../../../base/textual-path.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { Language } from '../calls/invocation.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'

@@ -1,4 +1,4 @@
-import { absolutePath, folderOf } from '../../../base/textual-path.ts'
+import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'

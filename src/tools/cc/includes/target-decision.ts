@@ -1,5 +1,5 @@
+import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import { absolutePath, folderOf } from '../../../base/textual-path.ts'
 import { driverCommands } from '../toolchain/driver-commands.ts'
 import { decisionIn, mayCallLibgccAtomics } from '../toolchain/driver-decision.ts'
 import type { TargetDecision } from './default-search-path.ts'

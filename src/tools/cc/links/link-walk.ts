@@ -1,6 +1,6 @@
-import { isDevice } from '../../../base/file-name.ts'
-import { absolutePath, folderOf, joinedPath } from '../../../base/textual-path.ts'
+import { absolutePath, folderOf, isDevice } from '../../../base/file-name.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import { joinedPath } from '../includes/header-name.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 import type { LinkPart } from './link-part.ts'
 import type { LinkerAnswer } from './linker-answers.ts'

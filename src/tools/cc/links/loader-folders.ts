@@ -1,5 +1,6 @@
+import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import { absolutePath, folderOf, joinedPath } from '../../../base/textual-path.ts'
+import { joinedPath } from '../includes/header-name.ts'
 
 /** bfd reads the first of these that exists; the first is below its usual installation prefix. */
 const CONFIGURATIONS = ['/usr/etc/ld.so.conf', '/etc/ld.so.conf']

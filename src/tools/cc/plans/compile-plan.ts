@@ -66,11 +66,7 @@ export async function planCompile(
       FAMILIES[invocation.family].dependencies.listsProbedHeaders &&
       !invocation.dependency?.args.includes('-MMD') &&
       invocation.needsTree === undefined,
-    // Only the build system knows the order of compiles with modules, and a save may change which interfaces they need.
-    recipeEnv: () =>
-      exchangesInterfaces(invocation, identity?.description.tree.files ?? [])
-        ? undefined
-        : relevantEnvironment(hello.env),
+    recipeEnv: () => recipeEnvironment(invocation, identity?.description.tree.files ?? [], hello.env),
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },
@@ -82,6 +78,15 @@ export async function planCompile(
     comparison: comparisonOf(invocation, toolchain, tree),
     deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),
   })
+}
+
+/** Only the build system knows the order of compiles with modules, and a save may change which interfaces they need. */
+export function recipeEnvironment(
+  invocation: CompileInvocation,
+  files: readonly { readonly path: string }[],
+  env: readonly string[],
+): readonly string[] | undefined {
+  return exchangesInterfaces(invocation, files) ? undefined : relevantEnvironment(env)
 }
 
 /** Sends the input tree to peers that take it, and preprocessed source to the others. */

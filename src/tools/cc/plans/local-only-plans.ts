@@ -1,6 +1,5 @@
 import { announcedReason } from '../../../action/local-reason.ts'
-import { STDOUT_NAME } from '../../../base/file-name.ts'
-import { absolutePath } from '../../../base/textual-path.ts'
+import { absolutePath, STDOUT_NAME } from '../../../base/file-name.ts'
 import { actionKey } from '../../../cache/action-key.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { Action, CachePolicy, Outcome } from '../../../scheduler/execution/action.ts'

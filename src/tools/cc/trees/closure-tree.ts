@@ -1,5 +1,5 @@
 import type { InputTree } from '../../../action/input-tree.ts'
-import { absolutePath, folderOf } from '../../../base/textual-path.ts'
+import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'

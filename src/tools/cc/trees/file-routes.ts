@@ -1,7 +1,7 @@
 import type { TreeFile, TreeLink } from '../../../action/input-tree.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
+import { absolutePath } from '../../../base/file-name.ts'
 import { TREE_FILES_KNOWN_MAX } from '../../../base/limits.ts'
-import { absolutePath } from '../../../base/textual-path.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 import { type FolderRoute, type FolderRoutes, inside } from './folder-routes.ts'

@@ -1,5 +1,5 @@
 import type { TreeLink } from '../../../action/input-tree.ts'
-import { absolutePath, folderOf } from '../../../base/textual-path.ts'
+import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
-import { folderOf, joinedPath } from '../../../base/textual-path.ts'
+import { folderOf } from '../../../base/file-name.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { joinedPath } from '../includes/header-name.ts'
 
 /** A program other than a compiler that parses sources with clang's libraries. */
 export interface Frontend {

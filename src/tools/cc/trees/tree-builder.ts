@@ -1,9 +1,9 @@
 import type { InputTree } from '../../../action/input-tree.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { absolutePath } from '../../../base/file-name.ts'
 import { isUnchangedSince } from '../../../base/settled.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import { absolutePath } from '../../../base/textual-path.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
@@ -13,8 +13,7 @@ import { FAMILIES } from '../families/families.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
 import type { IncludeClosure, UnresolvedReason } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
-import { KnownFiles } from '../includes/known-files.ts'
-import type { ScanLarge } from '../includes/large-scans.ts'
+import { KnownFiles, type KnownFilesComponents } from '../includes/known-files.ts'
 import { ModuleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
@@ -37,7 +36,7 @@ export interface TreeBuilderComponents {
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
-  readonly scanLarge?: ScanLarge | undefined
+  readonly scanLarge?: KnownFilesComponents['scanLarge']
   readonly reports?: IncludeReports | undefined
 }
 

@@ -42,7 +42,8 @@ for (const [args, parts] of [
         slotFor(call.launcher ?? assert.fail(), localSlots).then(() => new Promise(() => undefined)),
     }
     const files = { ...components.files, exists: () => true }
-    const served = serveLauncher({ ...components, executor, files }, launcher)
+    const replaced = { ...components, executor, files }
+    const served = serveLauncher(replaced, launcher)
     await setImmediate()
     assert.equal(localSlots.used, parts)
     launcher.end()

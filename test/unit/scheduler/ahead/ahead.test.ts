@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { CompileInvocation } from '../../../../src/tools/cc/calls/invocation.ts'
+import { recipeEnvironment } from '../../../../src/tools/cc/plans/compile-plan.ts'
 import { compileOf } from '../../tools/cc/trees/tree-rig.ts'
 import { aheadBench, keyAhead, PROJECT } from './ahead-rig.ts'
 
@@ -18,10 +20,18 @@ test('a saved source is compiled at once, and nothing else', async () => {
 
 test('a source that imports modules is left to the build, but not one that only has a module map', async () => {
   const { clock, compiled, build, save } = aheadBench()
+  const buildWith = (invocation: CompileInvocation, headers: readonly string[]) =>
+    build([invocation.source], headers, {
+      env: recipeEnvironment(
+        invocation,
+        headers.map((path) => ({ path })),
+        [],
+      ),
+    })
   const mapped = (source: string) => compileOf(['-fmodules-ts', '-fmodule-mapper=map', '-c', source], PROJECT)
-  await build(['a.cc'], ['all.h'], { invocation: mapped('a.cc') })
-  await build(['b.cc'], ['all.h', 'm.gcm'], { invocation: mapped('b.cc') })
-  await build(['c.cc'], ['all.h'], { invocation: compileOf(['-fmodule-file=m=m.pcm', '-c', 'c.cc'], PROJECT, 'clang') })
+  await buildWith(mapped('a.cc'), ['all.h'])
+  await buildWith(mapped('b.cc'), ['all.h', 'm.gcm'])
+  await buildWith(compileOf(['-fmodule-file=m=m.pcm', '-c', 'c.cc'], PROJECT, 'clang'), ['all.h'])
   save('all.h')
   await clock.run(2_000)
   assert.deepEqual(compiled, ['a.cc'])

@@ -1,7 +1,7 @@
 import { asBuffer } from '../../../../base/bytes.ts'
+import { absolutePath } from '../../../../base/file-name.ts'
 import { INCLUDE_FILE_MAX_BYTES } from '../../../../base/limits.ts'
 import type { SyncFiles } from '../../../../base/sync-files.ts'
-import { absolutePath } from '../../../../base/textual-path.ts'
 import { type Archive, readArchive } from '../../../../toolchain/formats/archive.ts'
 import type { ObjectTime } from './debug-map.ts'
 
