@@ -14,17 +14,18 @@ const [NEWLINE, BACKSLASH] = [10, 92]
 
 /**
  * Splits the output of a group's process as it arrives. clang never detaches a source's dependency collector, so the nth
- * text is followed by n rules, of which only the first is its own.
+ * source has n rules, of which only the first is its own. They follow the text, except that newer versions hold the
+ * output of `-frewrite-includes` back until after them.
  */
 export class GroupOutput {
   readonly #ruleStart: Buffer
-  readonly #stdouts: Omit<SourceOutput, 'stderr'>[] = []
+  readonly #texts: Buffer[] = []
+  readonly #rules: string[] = []
   #stderr = ''
   /** The text or rule that is being read. Its last bytes are kept apart, because they may begin a delimiter. */
   #chunks: Buffer[] = []
   #tail: Buffer = Buffer.of()
-  #text: Buffer | undefined
-  #texts = 0
+  #sources = 0
   #rulesLeft = 0
 
   constructor(target: string) {
@@ -41,14 +42,18 @@ export class GroupOutput {
     if (stream === 'stdout') this.#readStdout(Buffer.concat([this.#tail, bytes]))
     else this.#stderr += asBuffer(bytes).toString('latin1')
     const complete: SourceOutput[] = []
-    for (let [next] = this.#stdouts; next !== undefined; [next] = this.#stdouts) {
-      const end = this.#stderr.indexOf(GRAPH_END)
-      if (end < 0) break
-      complete.push({ ...next, stderr: this.#stderr.slice(0, end + 1) })
+    for (;;) {
+      const [[text], [rule], end] = [this.#texts, this.#rules, this.#stderr.indexOf(GRAPH_END)]
+      if (text === undefined || rule === undefined || end < 0) return complete
+      complete.push({ text, rule, stderr: this.#stderr.slice(0, end + 1) })
       this.#stderr = this.#stderr.slice(end + GRAPH_END.length)
-      this.#stdouts.shift()
+      for (const queue of [this.#texts, this.#rules]) queue.shift()
     }
-    return complete
+  }
+
+  /** Returns the last source if its text came last. Call this only if the process has succeeded. */
+  end(): readonly SourceOutput[] {
+    return this.push('stdout', this.#ruleStart)
   }
 
   #readStdout(bytes: Buffer): void {
@@ -58,13 +63,13 @@ export class GroupOutput {
       this.#chunks = []
       rest = rest.subarray(end + (this.#rulesLeft === 0 ? this.#ruleStart.length : 1))
       if (this.#rulesLeft === 0) {
-        this.#text = Buffer.concat(chunks)
-        this.#texts += 1
-        this.#rulesLeft = this.#texts
+        const text = Buffer.concat(chunks)
+        if (text.length > 0 || this.#sources > 0) this.#texts.push(text)
+        this.#sources += 1
+        this.#rulesLeft = this.#sources
         continue
       }
-      if (this.#text) this.#stdouts.push({ text: this.#text, rule: Buffer.concat(chunks).toString('latin1') })
-      this.#text = undefined
+      if (this.#rulesLeft === this.#sources) this.#rules.push(Buffer.concat(chunks).toString('latin1'))
       this.#rulesLeft -= 1
     }
     const kept = this.#rulesLeft === 0 ? this.#ruleStart.length : Number(rest.at(-1) === BACKSLASH)

@@ -65,7 +65,7 @@ export async function probeGroups(
   const cwd = await mkdtemp(join(temporaryFolder, 'hg-groups-'))
   try {
     for (const [name, text] of Object.entries({ ...HEADERS, ...SOURCES })) {
-      await makeFolder(dirname(join(cwd, name)))
+      makeFolder(dirname(join(cwd, name)))
       await writeFile(join(cwd, name), text)
     }
     for (const [name, target] of Object.entries(LINKS)) await symlink(target, join(cwd, name))

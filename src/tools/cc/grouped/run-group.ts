@@ -48,17 +48,20 @@ export async function runGroup<T extends GroupSource>(
     const dependencies = dependency && dependencyFile(source, dependency.args, prerequisites)
     return dependency && !dependencies ? 'alone' : { text, dependencies }
   }
-  const onOutput = (stream: 'stdout' | 'stderr', bytes: Uint8Array) => {
-    if (stopping.signal.aborted) return
-    for (const printed of output.push(stream, bytes)) {
+  const report = (complete: readonly SourceOutput[]) => {
+    for (const printed of complete) {
       const source = left.shift()
       if (source !== undefined && !stopping.signal.aborted) onResult(source, resultOf(source, printed))
     }
+  }
+  const onOutput = (stream: 'stdout' | 'stderr', bytes: Uint8Array) => {
+    if (!stopping.signal.aborted) report(output.push(stream, bytes))
     if (output.heldBytes > INPUT_MAX_BYTES) stopping.abort()
   }
 
   const all = [...argv, ...sources.map(({ source }) => source)]
   const child = await runInNode(all, { cwd, env, maxBytes: 0, onOutput }, AbortSignal.any([signal, stopping.signal]))
+  if (child?.exitCode === 0) report(output.end())
   return child?.cpuMs
 }
 
