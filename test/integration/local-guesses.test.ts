@@ -88,7 +88,7 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
       },
       timeZone: undefined,
     }),
-    totals: { started: 0, used: 0, usedMs: 0, unusedMs: 0 },
+    totals: { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 },
     async compileInPlace(job, signal) {
       edit(beforeCompiler)
       const compiled = await compileInPlace(components, job, signal)

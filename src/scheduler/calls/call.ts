@@ -24,6 +24,8 @@ export type LauncherCall = Call & { readonly launcher: LauncherConnection }
 
 export interface GuessedCall {
   readonly cancelled: AbortSignal
+  /** Set during a build. Resolves when that asks for it. */
+  readonly asked?: Promise<void>
   readonly onText?: (text: EarlyText) => void
   /** Its scan may reuse what another one has seen since then. A change in between only makes the guess useless. */
   readonly scannedAfter?: number
@@ -34,6 +36,8 @@ export interface EarlyText {
   readonly text: Uint8Array
   /** Preprocesses it once more. Undefined if that fails. */
   again(): Promise<Uint8Array | undefined>
+  /** Set if it was made in a group with others. Calls `withdraw` if such texts turn out to be unreliable. */
+  readonly onGroupsRejected?: ((withdraw: () => void) => void) | undefined
 }
 
 /** Limits how many jobs of one call run on this machine at once, to what the plain call would run. */

@@ -154,6 +154,8 @@ export interface PreparedRun {
 export interface RemotePlan {
   /** Does what `peer` needs done first, such as preprocessing; without a peer, what all need. Resolves to a reason if it cannot. */
   prepare?(peer?: PeerId): Promise<LocalReason | undefined>
+  /** Whether preparing several actions like this one for `peer` at the same moment costs less. */
+  prefersBatches?(peer: PeerId): boolean
   /** The action in the form that a peer takes; undefined if that form has not been prepared. */
   actionFor(action: Action, peer: PeerId): Action | undefined
   /** Receives the request's `earlyOutput`, at most once for each attempt. */

@@ -6,20 +6,21 @@ import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
-import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
 import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
 import type { PlacementPeer } from '../placing/peer-loads.ts'
-import { capacity, freeSlots, throughput, usablePeers } from '../placing/placement.ts'
+import { capacity, freeSlots, throughput } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
-import type { Steps } from './build-files/build-file.ts'
+import { BATCH_MAX, Batch } from './batch.ts'
 import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import type { GuessedJob } from './early-compile.ts'
 import { planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
+import { type GuessPeers, guessPeers } from './guess-peers.ts'
 import { Guesses } from './guesses.ts'
+import { inSlices } from './in-slices.ts'
 import type { BuildCommand, ListingsComponents } from './listings.ts'
 import { canGuessLocally } from './local-guess.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
@@ -36,11 +37,6 @@ export type BuildSpeculationComponents = GuessComponents &
     readonly cores: number
   }
 
-/** The peers that may get a compile like one of the build's calls. Without a cost, those that may get any. */
-type PeersFor = (like: Seen, costMs?: number) => readonly PlacementPeer[]
-
-/** Build files are read for this long at a time. */
-const SLICE_MS = 4
 /** How often to look for room, or for an output's directory, without an event. */
 const TICK_MS = 100
 /** A build that has called no compiler for this long was killed, or is doing something else. */
@@ -75,14 +71,16 @@ export class BuildSpeculation {
   readonly #began: number
   #mustPredict = false
   #hasMore = false
-  readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0 }
+  readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0, guessed: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
   /** The cost of the candidates, and the slots of the peers that could take them. */
   #backlog = { ms: 0, slots: 0 }
   /** The guesses that have not started yet, and those that may run locally. */
-  readonly #waiting = new Set<Guess>()
+  readonly #waiting = new Map<Guess, Candidate>()
   readonly #local = new Set<Guess>()
+  /** The latest batch, if the latest guess was of a kind that is prepared in batches. */
+  #batch: Batch | undefined
   #hasFailed = false
   #awake = new AbortController()
   #loop: Promise<void> | undefined
@@ -181,6 +179,7 @@ export class BuildSpeculation {
       while (!this.#stopping.signal.aborted && clock.now() - this.#calledAt < SILENT_MS) {
         this.#awake = new AbortController()
         const isBusy = !this.#hasFailed && (await this.#step())
+        if (!isBusy) this.#batch?.close()
         await (isBusy ? clock.sleep(0) : pause(clock, TICK_MS, this.#awake.signal)) // Launchers come first.
       }
       this.guesses.dropAll()
@@ -193,46 +192,37 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const { dispatcher, relativeSpeeds } = this.#components
-    const all = dispatcher.peers()
-    const placements = new Map(
-      [...this.#examples, ...this.#unlearned.slice(-1)].map((seen) => [seen, placementOf(this.#components, seen.job)]),
-    )
-    const peersFor: PeersFor = (like, costMs) => {
-      const job = placements.get(like)
-      if (job === undefined) return []
-      const compatible = job.compatible && costMs === undefined ? { ...job.compatible, clientMs: 0 } : job.compatible
-      const guess = { ...job, kind: 'guess', costMs: costMs ?? 0, compatible, tried: NOBODY } as const
-      const usable = usablePeers(guess, all, { relativeSpeed: relativeSpeeds.local })
-      return 'to' in usable ? [] : usable.filter(({ id }) => job.only?.has(id) !== false)
-    }
-    const peers = [...new Set([...placements.keys()].flatMap((like) => peersFor(like)))]
+    const usable = guessPeers(this.#components, [...this.#examples, ...this.#unlearned.slice(-1)])
     // Build files are only read for a peer that could use them.
-    if (peers.length > 0 && ((await this.#updateForecast()) || (await this.#guessOne(peers, peersFor)))) return true
+    if (usable.peers.length > 0 && ((await this.#updateForecast()) || (await this.#guessOne(usable)))) return true
     if (this.#waiting.size === 0) this.#backlog.ms = 0
     return this.#checkOne()
   }
 
   /** Learns from the build's latest calls. Resolves to whether the candidates were renewed. */
   async #updateForecast(): Promise<boolean> {
+    const { clock } = this.#components
     for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
-      if (await this.#inSlices(this.#forecast.learn(seen))) this.#mustPredict = true
+      if (await inSlices(clock, this.#forecast.learn(seen), this.#stopping.signal)) this.#mustPredict = true
     const isDue = this.#mustPredict || (this.#hasMore && this.#candidates.size < PREDICTIONS_MAX / 2)
     if (isDue) await this.#predict()
     return isDue
   }
 
   /** Resolves to whether a guess was started. */
-  async #guessOne(peers: readonly PlacementPeer[], peersFor: PeersFor): Promise<boolean> {
+  async #guessOne({ peers, mayGet }: GuessPeers): Promise<boolean> {
     const { clock, costs, cores, dispatcher, relativeSpeeds, treeFiles } = this.#components
-    const { failures, vainScans, compiles, running, mostRunning } = this.#counts
+    const { failures, vainScans, compiles, running, mostRunning, guessed } = this.#counts
     const sumOf = (figure: (peer: PlacementPeer) => number) => peers.reduce((sum, peer) => sum + figure(peer), 0)
     const slots = sumOf(capacity)
     const free = sumOf((peer) => Math.max(0, freeSlots(peer)))
-    const room = free + READY_PER_SLOT * slots
+    const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : free + READY_PER_SLOT * slots
+    // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
+    const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
     const isHopeful = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
     if (this.coresForCalls < 0 && this.#components.lightSlots.used > 0) return false
-    if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles })) return false
+    if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
+      return false
 
     const all = [...this.#candidates.values()]
     for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
@@ -244,9 +234,7 @@ export class BuildSpeculation {
     const exists = (folder: string) =>
       folders.get(folder) ?? folders.set(folder, treeFiles.stat(folder) !== undefined).get(folder)
     const accepts = ({ id, like, costMs, basis }: Candidate) =>
-      this.guesses.mayAdd(basis, { slots, compiles }) &&
-      exists(dirname(id)) === true &&
-      peersFor(like, costMs).length > 0
+      this.guesses.mayAdd(basis, { slots, compiles }) && exists(dirname(id)) === true && mayGet(like, costMs)
     const critical = criticalGuess(
       all,
       workMs / (throughput(peers) + localJobs),
@@ -258,13 +246,19 @@ export class BuildSpeculation {
       nextGuess(all, {
         position: this.#forecast.position,
         idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
+        queuedMs: this.#batch ? totalCost([...this.#waiting.values()]) / throughput(peers) : 0,
         localJobs,
         hasIdleSlot: free > this.#waiting.size,
         speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
         accepts,
       })
-    if (next !== undefined) await this.#start(next, critical && { isLocal: this.#localRoom(critical, peers) > 0 })
-    return next !== undefined
+    if (next === undefined) return false
+    const prefersBatches = peers.every(({ id }) => next.like.job.remote?.prefersBatches?.(id))
+    if (!prefersBatches) this.#batch?.close()
+    if (!this.#batch?.isOpen)
+      this.#batch = prefersBatches ? new Batch(clock, { guessed, throughput: throughput(peers) }) : undefined
+    await this.#start(next, critical && { isLocal: this.#localRoom(critical, peers) > 0 })
+    return true
   }
 
   /**
@@ -297,7 +291,7 @@ export class BuildSpeculation {
       })
       return candidateOf(this.#components, prediction, due)
     }
-    const all = await this.#inSlices(this.#forecast.predictions(candidateFor))
+    const all = await inSlices(this.#components.clock, this.#forecast.predictions(candidateFor), this.#stopping.signal)
     this.#predicted = new Map(all.toReversed().map((candidate) => [candidate.id, candidate]))
     this.#examples = new Set(all.map(({ like }) => like))
     const open = all.filter(
@@ -315,7 +309,7 @@ export class BuildSpeculation {
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
   async #start(candidate: Candidate, critical: { readonly isLocal: boolean } | undefined): Promise<void> {
     const { attention, tasks } = this.#components
-    const { id, isMaybe } = candidate
+    const { id, isMaybe, costMs } = candidate
     this.#candidates.delete(id)
     const guess = new Guess(this.#components, helloOf(candidate))
     this.guesses.add(id, guess)
@@ -328,7 +322,7 @@ export class BuildSpeculation {
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
     if (critical?.isLocal && canGuessLocally(job)) this.#local.add(guess)
-    this.#waiting.add(guess)
+    this.#waiting.set(guess, candidate)
     void guess.started.then(() => {
       this.#waiting.delete(guess)
       if (guess.localRun === undefined) this.#local.delete(guess)
@@ -339,7 +333,10 @@ export class BuildSpeculation {
       backlogMs: () => this.#backlog.ms / (critical ? UNCERTAINTY : 1),
       localRoom: () => (this.#local.has(guess) ? Number.POSITIVE_INFINITY : 0),
     }
-    void tasks.track(attention.during(() => guess.run(job, terms)).then((end) => this.#onEnd(candidate, guess, end)))
+    this.#counts.guessed += 1
+    const arrive = critical && costMs >= LOCAL_GUESS_MIN_MS ? undefined : this.#batch?.add(costMs)
+    const running = attention.during(() => guess.run(job, terms, arrive))
+    void tasks.track(running.then((end) => this.#onEnd(candidate, guess, end)))
   }
 
   async #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): Promise<void> {
@@ -377,20 +374,8 @@ export class BuildSpeculation {
     this.#redo(id, guess)
     return true
   }
-
-  async #inSlices<T>(steps: Steps<T>): Promise<T> {
-    const { clock } = this.#components
-    for (let since = clock.now(); ; ) {
-      const step = steps.next()
-      if (step.done) return step.value
-      if (clock.now() - since < SLICE_MS) continue
-      await clock.sleep(0, this.#stopping.signal)
-      since = clock.now()
-    }
-  }
 }
 
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
-const NOBODY: ReadonlySet<never> = new Set()
 const WOKEN = new Error('there is something else to do')

@@ -33,6 +33,8 @@ export async function planGuess(
 export interface EarlyCompileInit extends Omit<GuessedCall, 'onText'> {
   readonly hello: LauncherHello
   readonly realPath: (path: string) => string
+  /** Returns a function that withdraws the job's cached results. That is kept for long, and must not hold the job. */
+  readonly withdrawalOf?: (job: GuessedJob) => () => void
 }
 
 export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt'> {
@@ -49,6 +51,8 @@ export class EarlyCompile {
   readonly planned: Promise<GuessedJob | undefined>
   /** Whether its result was passed on to the cache. */
   isStored = false
+  /** Set if it was preprocessed in a group. */
+  group: { isRejected: boolean } | undefined
   readonly #init: EarlyCompileInit
   #job: GuessedJob | undefined
   #validity: Promise<boolean> | undefined
@@ -66,13 +70,14 @@ export class EarlyCompile {
 
   /** Preprocesses doubtful source again, and compares. */
   async confirmText(): Promise<boolean> {
+    if (this.group?.isRejected) return false
     return (await this.#confirm?.().catch(() => false)) ?? true // An error is no proof.
   }
 
   /** Whether its inputs were those of its key all the while. It has one result, so this is checked once. */
-  isValid(produced: Produced, ended: Moment): Promise<boolean> {
+  async isValid(produced: Produced, ended: Moment): Promise<boolean> {
     this.#validity ??= this.#job?.caching?.isValid(produced, ended) ?? Promise.resolve(false)
-    return this.#validity
+    return (await this.#validity) && !this.group?.isRejected
   }
 
   /** Runs the planned job. It writes nothing but the cache. */
@@ -98,5 +103,15 @@ export class EarlyCompile {
     const inputs = this.#job?.action.inputs
     assert(inputs?.kind === 'tree', 'a guess has a key, and so an input tree')
     this.#confirm = doubtsAbout(text, inputs, { cwd: this.#init.hello.cwd, realPath: this.#init.realPath })
+    if (text.onGroupsRejected === undefined) return
+    this.group ??= { isRejected: false }
+    text.onGroupsRejected(rejection(this.group, this.#job && this.#init.withdrawalOf?.(this.#job)))
+  }
+}
+
+function rejection(group: { isRejected: boolean }, withdraw: (() => void) | undefined): () => void {
+  return () => {
+    group.isRejected = true
+    withdraw?.()
   }
 }

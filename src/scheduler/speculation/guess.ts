@@ -10,6 +10,7 @@ import type { Answered, Attempt, Executor, Job, Outcome, Produced } from '../exe
 import { GUESSED_LOCALLY } from '../execution/fallback-executor.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { PlanningComponents } from '../planning/tool.ts'
+import type { Arrive } from './batch.ts'
 import type { GuessedJob } from './early-compile.ts'
 import { EarlyCompile } from './early-compile.ts'
 import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
@@ -17,6 +18,8 @@ import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
 /** What became of the guesses that were sent to peers. Times are those that the peers spent. */
 export interface GuessTotals {
   started: number
+  /** Those of them that shared their preprocessor with others. */
+  grouped: number
   used: number
   usedMs: number
   unusedMs: number
@@ -83,6 +86,8 @@ export class Guess {
     this.#compile = new EarlyCompile(components, {
       hello,
       cancelled: this.#cancelled.signal,
+      asked: this.#asked.promise,
+      withdrawalOf: (job) => withdrawalOf(components, job),
       scannedAfter: components.clock.now() - SCAN_REUSE_MS,
       realPath: (path) => components.buildFiles.realPath(path),
     })
@@ -109,10 +114,15 @@ export class Guess {
   async run(
     job: GuessedJob,
     terms: Pick<DispatchJob, 'isCritical' | 'backlogMs'> & Required<Pick<DispatchJob, 'localRoom'>>,
+    arrive?: Arrive,
   ): Promise<GuessEnd> {
     const { log, executor } = this.#components
     const remote: Job['remote'] = job.remote && {
       ...job.remote,
+      prepare: async (peer) => {
+        if (arrive !== undefined) await Promise.race([arrive(), this.#asked.promise, this.started])
+        return job.remote?.prepare?.(peer)
+      },
       placement: (given, tried) => {
         const { remoteOnly: _, ...placed } = job.remote?.placement?.(given, tried) ?? given
         // It is preprocessed before it is placed, so that cost can no longer be saved.
@@ -121,6 +131,7 @@ export class Guess {
       },
     }
     this.#needsPeer = true
+    void this.started.then(arrive)
     // The rules for --no-cache and --recache are for the job that takes it over.
     const cache = job.call.options.cache ? job.policy.cache : undefined
     try {
@@ -150,6 +161,7 @@ export class Guess {
   /** Offers the request to the call that will take it over, which never sees an answer that was not judged. */
   #sent(attempt: Attempt, usesCache: boolean): void {
     this.#components.totals.started += 1
+    if (this.#compile.group !== undefined) this.#components.totals.grouped += 1
     this.#sentAt = attempt.since
     this.#lease = attempt.lease
     this.#judged = attempt.outcome.then((outcome) => this.#judge(outcome, usesCache)).catch(() => TRY_AGAIN) // It was cancelled.
@@ -243,6 +255,15 @@ export class Guess {
     this.#cancelled.abort(NOT_WANTED)
     this.#lease?.release()
     this.#attempt.resolve(undefined)
+  }
+}
+
+function withdrawalOf({ cacheRules, privacy }: GuessComponents, job: GuessedJob): () => void {
+  const keys = [job.action.identity, ...(job.action.alternatives ?? [])].flatMap((each) => each?.key ?? [])
+  const allowed = privacy.destinationsOf(job)
+  return () => {
+    for (const key of keys)
+      cacheRules.overrule(key, undefined, 'mesh', typeof allowed === 'string' ? undefined : allowed)
   }
 }
 

@@ -45,10 +45,14 @@ export class Guesses {
    * A build earns guesses by needing compiles, so that wrong ones cost only a part of what it costs itself. The size of the
    * mesh counts only for compiles that its goals need: the others may be a whole project beside one small target.
    */
-  mayAdd(basis: Listing['basis'], { slots, compiles }: { readonly slots: number; readonly compiles: number }): boolean {
+  mayAdd(
+    basis: Listing['basis'],
+    { slots, compiles }: { readonly slots: number; readonly compiles: number },
+    count = 1,
+  ): boolean {
     const hasRoom = this.#held.size < slots + GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES
     const earned = compiles - this.#wrong + (basis === 'goals' ? slots : 1)
-    return hasRoom && this.#held.size + this.#stored.size < ALLOWANCE * earned
+    return hasRoom && this.#held.size + this.#stored.size + count <= ALLOWANCE * earned
   }
 
   add(id: string, guess: Guess): void {

@@ -20,7 +20,7 @@ const GIVE_UP_TIMES = 2
  * first attempt, so that errors, lost peers and slow peers are handled as always.
  */
 export class Speculator implements Executor {
-  readonly totals: GuessTotals = { started: 0, used: 0, usedMs: 0, unusedMs: 0 }
+  readonly totals: GuessTotals = { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 }
   readonly #components: BuildSpeculationComponents
   /** By build ID, the oldest first. */
   readonly #builds = new Map<string, BuildSpeculation>()

@@ -8,6 +8,8 @@ import type { FileReader } from './calls/local-files.ts'
 import type { DriverQueries } from './compatible/driver-queries.ts'
 import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
 import type { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
+import type { GroupVerdicts } from './grouped/group-verdicts.ts'
+import type { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import type { LinkInputs } from './links/link-inputs.ts'
 import type { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
 import type { LtoCompilers } from './lto/lto-compilers.ts'
@@ -29,6 +31,12 @@ export interface CompatibleComponents {
   readonly ledger: CompatibleLedger
 }
 
+/** What a node needs to preprocess guesses in groups. */
+export interface GroupComponents {
+  readonly verdicts: GroupVerdicts
+  readonly processes: Pick<PreprocessorGroups, 'preprocess'>
+}
+
 /** What a node needs to cache links. */
 export interface LinkComponents {
   readonly inputs: LinkInputs
@@ -43,6 +51,7 @@ export interface CcComponents extends ToolComponents {
   readonly toolchains: Pick<ToolchainRegistry, 'byDriver' | 'runsOtherPrograms' | 'pathStatesOf'>
   readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>
   readonly compatible?: CompatibleComponents | undefined
+  readonly groups?: GroupComponents | undefined
   readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
   readonly driverDecisions: Pick<DriverDecisions, 'of'>
   readonly nativeTuning: Pick<NativeTuning, 'concrete'>

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { oncePerObject } from '../../base/once-per-object.ts'
 import { systemStateFile } from '../../base/saved-state.ts'
+import { stateFile } from '../../base/state-files.ts'
 import { PrecompiledHeaders } from '../../cache/precompiled-headers.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
@@ -8,8 +9,11 @@ import type { ClientHost } from '../host.ts'
 import { localFiles } from './calls/local-files.ts'
 import { DriverQueries } from './compatible/driver-queries.ts'
 import { startQualification } from './compatible/start-qualification.ts'
-import type { LinkComponents } from './components.ts'
+import type { GroupComponents, LinkComponents } from './components.ts'
 import { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
+import { GroupVerdicts } from './grouped/group-verdicts.ts'
+import { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
+import { probeGroups } from './grouped/probe.ts'
 import { scansInThreads } from './includes/large-scans.ts'
 import { LinkInputs } from './links/link-inputs.ts'
 import { probeLinker } from './links/mach-o/linker-probe.ts'
@@ -88,9 +92,18 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     localOnlyLookups: new LookupThrottle(),
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,
+    groups: isWindows ? undefined : groupComponents(host),
     links: isWindows ? undefined : linkComponents(host),
   }
 })
+
+function groupComponents(host: ClientHost): GroupComponents {
+  const { clock, log, stateDirectory, stops } = host
+  const file = stateFile(log, stateDirectory, 'groups.cbor')
+  const verdicts = new GroupVerdicts({ clock, log, file, probe: (...args) => probeGroups(host, ...args) })
+  stops.add(() => verdicts.stop())
+  return { verdicts, processes: new PreprocessorGroups(host) }
+}
 
 function linkComponents(host: ClientHost): LinkComponents {
   const { clock, log, stateDirectory, temporaryFolder, processes, treeFiles: files } = host

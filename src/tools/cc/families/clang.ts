@@ -69,6 +69,7 @@ export const CLANG: Family = {
     workerFlags: [],
     unfitNames: ['__COUNTER__'],
     takesMacSdk: true,
+    takesSeveralSources: true,
   },
   diagnostics: {
     dependsOnLocale: false,

@@ -147,6 +147,8 @@ interface PreprocessedTraits {
   readonly unfitNames: readonly string[]
   /** Whether `-isysroot` can be sent to a Mac that has the same SDK. */
   readonly takesMacSdk: boolean
+  /** Whether one process can preprocess several sources. */
+  readonly takesSeveralSources: boolean
 }
 
 /** Warnings and errors. */

@@ -71,6 +71,7 @@ export const GCC: Family = {
     // Through `_Pragma`, it comes too late for later conditions. gcc itself refuses `__COUNTER__` in a condition.
     unfitNames: ['pop_macro'],
     takesMacSdk: false,
+    takesSeveralSources: false,
   },
   diagnostics: {
     dependsOnLocale: true,

@@ -21,6 +21,7 @@ import type { CcComponents } from '../components.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
 import { checkSyntax, type ExpandedSource, expandSource } from './compatible-source.ts'
+import { mayGroup } from './grouped-preprocessor.ts'
 import { canRunCompiler } from './local-preprocessor.ts'
 
 type CompilePlan = Planned & { readonly invocation: CompileInvocation; readonly remote: RemotePlan }
@@ -53,7 +54,14 @@ export async function withCompatible(
   const defaults = await compatible.drivers.defaults({ ...client, invocation })
   if (defaults === undefined) return plan
   const alternatives = compilers.map((compiler) => alternativeOf(action, compiler))
-  const remote = compatibleRemote(components, compatible.ledger, { call, plan, defaults, llvmMajor, alternatives })
+  const remote = compatibleRemote(components, compatible.ledger, {
+    call,
+    toolchain,
+    plan,
+    defaults,
+    llvmMajor,
+    alternatives,
+  })
   return { ...plan, remote, action: { ...action, alternatives } }
 }
 
@@ -77,6 +85,7 @@ function isStoredByCcache(env: Call['env']): boolean {
 
 interface CompatibleJob {
   readonly call: Call
+  readonly toolchain: Toolchain
   readonly plan: CompilePlan
   readonly defaults: DriverDefaults
   readonly llvmMajor: number
@@ -87,13 +96,14 @@ interface CompatibleJob {
 function compatibleRemote(
   components: CcComponents,
   ledger: CompatibleLedger,
-  { call, plan, defaults, llvmMajor, alternatives }: CompatibleJob,
+  { call, toolchain, plan, defaults, llvmMajor, alternatives }: CompatibleJob,
 ): RemotePlan {
   const { clock, peers } = components
   const { invocation, remote: exact, reader } = plan
   const { toolchain: own, outputs: ownOutputs } = plan.action.command
   const [main = invocation.output] = ownOutputs
   const clientKey = `${own} ${invocation.language}`
+  const groupedKey = `${clientKey} grouped`
   const keyOf = ({ toolchain }: Alternative) => `${clientKey} ${toolchain}`
   /** The user has ruled out the local compiler, so neither cost nor earlier outcomes count. */
   const isForced = !call.options.fallback || call.options.peer !== undefined
@@ -116,10 +126,10 @@ function compatibleRemote(
     if (hashesSourcePath(object)) return 'text-unfit'
     const verdict = diagnosticsVerdict(answer.stderr)
     if (verdict === 'doubtful' || answer.stdout.length > 0) return 'remote-printed'
-    const { written, warned } = expanded
+    const { written, warned, isGrouped, cpuMs, isElapsed } = expanded
     const checked = verdict === 'silent' && !warned ? SILENT : await checkSyntax(components, call, invocation, reader)
     if (checked === undefined) return 'remote-printed'
-    ledger.noteClientCost(clientKey, expanded.cpuMs + checked.cpuMs, expanded.isElapsed ? 'elapsed' : 'cpu')
+    ledger.noteClientCost(isGrouped ? groupedKey : clientKey, cpuMs + checked.cpuMs, isElapsed ? 'elapsed' : 'cpu')
     return {
       result: { outputs: new Map([[main, object], ...(written ?? [])]), stdout: answer.stdout, stderr: checked.stderr },
       readFrom: written && 'files',
@@ -134,6 +144,7 @@ function compatibleRemote(
           ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
           : {
               clientMs: source !== undefined ? 0 : ledger.clientMs(clientKey),
+              batchedMs: ledger.clientMs(groupedKey) || undefined,
               slackMs: ledger.slackMs(call.options.build),
             }
       const compatible = { toolchains: usable().map(({ toolchain }) => toolchain), ...costs }
@@ -147,11 +158,16 @@ function compatibleRemote(
       if (source === undefined) {
         const begun = clock.now()
         plan.caching?.watchInputs()
-        source = await expandSource(components, call, invocation, plan.action)
+        source = await expandSource(components, call, { invocation, toolchain }, plan.action)
         call.times.preprocessMs = clock.now() - begun
       }
       return typeof source === 'string' ? source : undefined
     },
+
+    prefersBatches: (peer) =>
+      compilerAt(peer) === undefined
+        ? exact.prefersBatches?.(peer) === true
+        : mayGroup(components, call, toolchain, []),
 
     actionFor(action, peer) {
       const compatible = compilerAt(peer)

@@ -9,10 +9,10 @@ import type { CompileInvocation } from '../calls/invocation.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../compatible/commands.ts'
 import { compatibleText } from '../compatible/compatible-text.ts'
 import type { CcComponents } from '../components.ts'
-import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
+import { type PreprocessorInit, type PreprocessorRun, runCompiler, runPreprocessor } from './local-preprocessor.ts'
 
 /** A source as the client's compiler has expanded it. */
-export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'> {
+export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'>, Pick<PreprocessorRun, 'isGrouped'> {
   readonly shipment: Shipment
   /** The dependency file that preprocessing wrote, if any. Undefined if another call may have written it. */
   readonly written: ReadonlyMap<string, Uint8Array> | undefined
@@ -26,14 +26,20 @@ export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'>
 export async function expandSource(
   components: CcComponents,
   call: Call,
-  invocation: CompileInvocation,
+  { invocation, toolchain }: Pick<PreprocessorInit, 'invocation' | 'toolchain'>,
   { command, inputs }: Action,
 ): Promise<ExpandedSource | LocalReason> {
   const { clock, privacy } = components
   const others = command.outputs.slice(1)
   const tree = inputs?.kind === 'tree' ? inputs.tree : undefined
-  const run = await runPreprocessor(components, call, { invocation, argsFor: preprocessArgs, others })
-  const { child, others: written } = run ?? {}
+  const run = await runPreprocessor(components, call, {
+    invocation,
+    toolchain,
+    mode: [],
+    argsFor: preprocessArgs,
+    others,
+  })
+  const { child, others: written, isGrouped } = run ?? {}
   if (child?.overflowed) return 'input-too-large'
   if (child?.exitCode !== 0) return 'preprocess-failed'
   const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(child.stdout)], tree)
@@ -45,6 +51,7 @@ export async function expandSource(
     madeAt: clock.now(),
     shipment,
     written,
+    isGrouped,
     warned: child.stderr.length > 0,
     cpuMs: child.cpuMs,
     isElapsed: child.isElapsed,

@@ -19,6 +19,7 @@ import { withCompatible } from './compatible-plan.ts'
 import { withDecision } from './decision-plan.ts'
 import { linkObject, writeOutputs } from './delivery.ts'
 import { readerOf } from './diagnostics.ts'
+import { mayGroup } from './grouped-preprocessor.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
 import { type Preprocessed, preprocess } from './preprocess.ts'
 import type { PackedTree } from './tree-packer.ts'
@@ -128,6 +129,10 @@ function remotePlan(
       }
       return typeof text === 'string' ? text : undefined
     },
+
+    prefersBatches: (peer) =>
+      !treePacker.mayGoTo(peer, toolchain) &&
+      mayGroup(components, call, toolchain, FAMILIES[toolchain.family].preprocessed.args),
 
     actionFor(action, peer) {
       const asText = typeof text === 'object' ? text : undefined

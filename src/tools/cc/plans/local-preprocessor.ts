@@ -6,8 +6,10 @@ import type { Call } from '../../../scheduler/calls/call.ts'
 import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import { watchOutputs } from '../../../scheduler/execution/pending-outputs.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
+import { runInGroup } from './grouped-preprocessor.ts'
 
 type Files = ReadonlyMap<string, Uint8Array>
 
@@ -18,10 +20,15 @@ export interface PreprocessorRun {
   readonly others: Files | undefined
   /** Those of them that are not in their places, and have to be delivered with the object. */
   readonly unwritten: Files
+  /** Whether it shared its process with other sources. */
+  readonly isGrouped?: boolean | undefined
 }
 
 export interface PreprocessorInit {
   readonly invocation: CompileInvocation
+  readonly toolchain: Toolchain
+  /** What follows `-E` in `argsFor`. */
+  readonly mode: readonly string[]
   readonly argsFor: (invocation: CompileInvocation) => readonly string[]
   /** The outputs to read back. */
   readonly others: readonly string[]
@@ -38,15 +45,7 @@ export async function runPreprocessor(
   call: Call,
   init: PreprocessorInit,
 ): Promise<PreprocessorRun | undefined> {
-  if (call.launcher === undefined) {
-    const run = call.guess && (await runElsewhere(components, call, init))
-    const again = async () => {
-      const { child } = (await runElsewhere(components, call, init)) ?? {}
-      return child?.exitCode === 0 ? child.stdout : undefined
-    }
-    if (run?.child.exitCode === 0) call.guess?.onText?.({ text: run.child.stdout, again })
-    return run
-  }
+  if (call.launcher === undefined) return call.guess && runForGuess(components, call, init)
   const { treeFiles, pendingOutputs } = components
   const { invocation, argsFor, others } = init
   const { cwd } = call.hello
@@ -56,14 +55,32 @@ export async function runPreprocessor(
   return child && { child, others: writing.shared ? undefined : freshOutputs(), unwritten: new Map() }
 }
 
+async function runForGuess(
+  components: CcComponents,
+  call: Call,
+  init: PreprocessorInit,
+): Promise<PreprocessorRun | undefined> {
+  const { dependency, extraOutputs } = init.invocation
+  if (extraOutputs.length > 0 || (dependency !== undefined && isDevice(dependency.path))) return undefined
+  const alone = () => runElsewhere(components, call, init)
+  const run = await runInGroup(components, call, init, alone)
+  const again = async () => {
+    const { child } = (await alone()) ?? {}
+    return child?.exitCode === 0 ? child.stdout : undefined
+  }
+  const onGroupsRejected = (withdraw: () => void) => components.groups?.verdicts.onRejected(init.toolchain, withdraw)
+  if (run?.child.exitCode === 0)
+    call.guess?.onText?.({ text: run.child.stdout, again, ...(run.isGrouped && { onGroupsRejected }) })
+  return run
+}
+
 /** A guess must not write into the project, so its dependency file goes to a temporary directory. */
 async function runElsewhere(
   components: CcComponents,
   call: Call,
   { invocation, argsFor }: PreprocessorInit,
 ): Promise<PreprocessorRun | undefined> {
-  const { dependency, extraOutputs } = invocation
-  if (extraOutputs.length > 0 || (dependency !== undefined && isDevice(dependency.path))) return undefined
+  const { dependency } = invocation
   const run = (given: CompileInvocation) => runCompiler(components, call, argsFor(given), INPUT_MAX_BYTES)
   if (dependency === undefined) {
     const child = await run(invocation)

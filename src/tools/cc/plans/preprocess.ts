@@ -6,6 +6,7 @@ import { preprocessedFiles } from '../../../scheduler/privacy/named-paths.ts'
 import { type Packed, textShipment } from '../../../scheduler/remote/shipment.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import { isExact, preprocessCommand, textObjection } from '../preprocessed/preprocess.ts'
 import { sdkFolder, sdkIn } from '../preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../preprocessed/shippable-text.ts'
@@ -75,10 +76,11 @@ async function msvcVersionArgs(
 async function preprocessed(
   components: CcComponents,
   call: Call,
-  { invocation, toolchain: { version } }: TreeJob,
+  { invocation, toolchain }: TreeJob,
   others: readonly string[],
 ): Promise<(Omit<PreprocessorRun, 'child'> & { readonly text: ShippableText }) | LocalReason> {
   const { files, privacy } = components
+  const { version, family } = toolchain
   const { cwd } = call.hello
   if (!canRunCompiler(call)) return 'preprocess-failed'
   const read = (name: string) => files.read(inFolder(cwd, name), INPUT_MAX_BYTES)
@@ -93,7 +95,8 @@ async function preprocessed(
     return bytes === undefined ? 'preprocess-failed' : { text: checked(bytes), others: written, unwritten: new Map() }
   }
   const argsFor = (given: typeof invocation) => preprocessCommand(given) ?? []
-  const run = await runPreprocessor(components, call, { invocation, argsFor, others })
+  const mode = FAMILIES[family].preprocessed.args
+  const run = await runPreprocessor(components, call, { invocation, toolchain, mode, argsFor, others })
   if (run?.child.overflowed) return 'input-too-large'
   if (run?.child.exitCode !== 0 || run.child.stderr.length > 0) return 'preprocess-failed'
   return { ...run, text: checked(run.child.stdout) }

@@ -140,7 +140,7 @@ suite('a serial build', POSIX, () => {
     for (const stem of STEMS) makers.push(await compile(stem))
     assert.deepEqual(makers, ['asked', 'asked', ...Array(6).fill('guessed')])
     assert.deepEqual([stemsGuessed(), peak.most >= 4], ['cdefgh', true])
-    assert.deepEqual(speculator.totals, { started: 6, used: 6, usedMs: 6 * COMPILE_MS, unusedMs: 0 })
+    assert.deepEqual(speculator.totals, { started: 6, grouped: 0, used: 6, usedMs: 6 * COMPILE_MS, unusedMs: 0 })
     assert.ok(ended.every(({ place, phases }) => place.at === 'peer' && phases.compileMs === COMPILE_MS))
   })
 

@@ -1,0 +1,55 @@
+import type { Clock } from '../../base/clock.ts'
+
+/** Guesses wait for each other this long at most, since one of them may hang in its cache lookup. */
+const WAIT_MAX_MS = 500
+export const BATCH_MAX = 48
+/** A batch gives the peers at most this much to do. With longer compiles, preparing them matters less than their order. */
+const WORK_MAX_MS = 2_000
+
+/** A guess calls this when it is ready to be prepared, or never will be. Resolves when its whole batch is. Safe to repeat. */
+export type Arrive = () => Promise<void>
+
+export interface BatchInit {
+  /** How many guesses the build has had. Batches begin small, so that the first compiles start at once. */
+  readonly guessed: number
+  /** How many local cores the peers are worth. */
+  readonly throughput: number
+}
+
+/** Guesses that are prepared at the same moment, so that their tool can share work between them. */
+export class Batch {
+  readonly #clock: Clock
+  readonly #complete = Promise.withResolvers<void>()
+  readonly #expected = new Set<Arrive>()
+  readonly #left: { guesses: number; ms: number }
+
+  constructor(clock: Clock, { guessed, throughput }: BatchInit) {
+    this.#clock = clock
+    this.#left = { guesses: Math.min(BATCH_MAX, guessed + 1), ms: WORK_MAX_MS * throughput }
+  }
+
+  get isOpen(): boolean {
+    return this.#left.guesses > 0
+  }
+
+  add(costMs: number): Arrive {
+    const arrive = () => {
+      this.#expected.delete(arrive)
+      if (!this.isOpen && this.#expected.size === 0) this.#complete.resolve()
+      return this.#complete.promise
+    }
+    this.#expected.add(arrive)
+    this.#left.ms -= costMs
+    if (this.#left.ms <= 0 || this.#left.guesses <= 1) this.close()
+    else this.#left.guesses -= 1
+    return arrive
+  }
+
+  /** No more guesses will be added. Safe to repeat. */
+  close(): void {
+    if (!this.isOpen) return
+    this.#left.guesses = 0
+    if (this.#expected.size === 0) this.#complete.resolve()
+    else void this.#clock.sleep(WAIT_MAX_MS).then(this.#complete.resolve)
+  }
+}
