@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { sha256 } from './digest.ts'
+import { SOCKET_NAME } from './launcher-constants.ts'
 
 /**
  * The address that the agent listens on: a Unix socket in the state directory, or a named pipe on Windows. A Unix
@@ -31,6 +32,5 @@ export function nearAgent<T>(
   }
 }
 
-const SOCKET_NAME = 'agent.sock'
 /** The longest path that fits in `sun_path` everywhere, leaving room for the NUL: macOS has 104 bytes, Linux 108. */
 const ADDRESS_MAX_BYTES = 103

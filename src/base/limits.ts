@@ -22,28 +22,28 @@ export const PLACES_COMPARED_MAX_BYTES = 1 * MIB
 export const LAUNCHERS_MAX = 4096
 /** The agent sends a waiting launcher a message at least this often. */
 export const LAUNCHER_KEEPALIVE_MS = 2_000
-/** A launcher compiles locally after this much silence: five missed keep-alives. Mirrored in launcher-limits.h. */
+/** A launcher compiles locally after this much silence: five missed keep-alives. */
 export const LAUNCHER_SILENCE_MS = 10_000
-/** A launcher's pending and temporary files: several times OUTPUTS_MAX. Mirrored in launcher-limits.h. */
+/** A launcher's pending and temporary files: several times OUTPUTS_MAX. */
 export const LAUNCHER_FILES_MAX = 64
-/** A launcher's children: a preprocessor, a compile and a hedge, with headroom. Mirrored in launcher-limits.h. */
+/** A launcher's children: a preprocessor, a compile and a hedge, with headroom. */
 export const LAUNCHER_CHILDREN_MAX = 8
-/** Output that a launcher buffers: PRINTED_MAX_BYTES per stream, with headroom. Mirrored in launcher-limits.h. */
+/** Output that a launcher buffers: PRINTED_MAX_BYTES per stream, with headroom. */
 export const LAUNCHER_PRINT_MAX_BYTES = 16 * MIB
 
-/** The compiler paths appended to a compiler wrapper: a hundred long ones. Mirrored in launcher-limits.h. */
+/** The compiler paths appended to a compiler wrapper: a hundred long ones. */
 export const WRAPPER_RECORD_MAX_BYTES = 64 * KIB
 
 // --- local compiles that no node schedules
 
 /**
  * Available memory needed to start a compiler while others run: enough for cc1plus on typical sources, plus some for
- * the machine's user. Mirrored in launcher-limits.h.
+ * the machine's user.
  */
 export const LOCAL_MEMORY_MIN_BYTES = 512 * MIB
 /**
  * A waiting compile starts anyway if no other has started for this long, since the running ones may be waiting for it.
- * Few compiles take longer. Mirrored in launcher-limits.h.
+ * Few compiles take longer.
  */
 export const LOCAL_PATIENCE_MS = 60_000
 

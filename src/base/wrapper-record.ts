@@ -1,11 +1,9 @@
 import { closeSync, fstatSync, openSync, readlinkSync, readSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { WRAPPER_MARK } from './launcher-constants.ts'
 import { WRAPPER_RECORD_MAX_BYTES } from './limits.ts'
 
-/**
- * A compiler wrapper ends with the wrapped compilers' paths, their length and this mark. Mirrored in wrapper-record.c.
- */
-const MARK = Buffer.from('hg-stands-in', 'latin1')
+const MARK = Buffer.from(WRAPPER_MARK, 'latin1')
 const LENGTH_BYTES = 4
 /** Stops symlink loops, at the same depth as Linux. */
 const LINKS_MAX = 40

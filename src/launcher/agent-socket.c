@@ -17,12 +17,11 @@
 #include "crc32.h"
 #include "descriptors.h"
 #include "fatal.h"
-#include "launcher-limits.h"
+#include "constants.h"
 #include "received.h"
 #include "signals.h"
 #include "text.h"
 
-#define SOCKET_NAME "agent.sock"
 #ifndef MSG_NOSIGNAL
 #define MSG_NOSIGNAL 0 /* macOS has SO_NOSIGPIPE instead. */
 #endif

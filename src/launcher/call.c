@@ -73,7 +73,7 @@ static struct call read_nice(char **argv) {
 static bool is_followed(char **argv) { return argv[1] != NULL && strcmp(argv[1], FOLLOWED_OPTION) == 0 && argv[2] != NULL; }
 
 /* The compiler that we act as within a link (src/tools/cc/lto/lto-tool.ts), or NULL. */
-static char *link_compiler(void) { return getenv("HG_LINK_COMPILER"); }
+static char *link_compiler(void) { return getenv(COMPILER_VARIABLE); }
 
 /* `argv` begins with the compiler. */
 static struct call read_followed(char **argv) {

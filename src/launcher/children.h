@@ -8,7 +8,7 @@
 #include <poll.h>
 #endif
 
-#include "launcher-limits.h"
+#include "constants.h"
 
 enum stream_use { INHERIT, SEND, DISCARD };
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "text.h"
-#include "tool-programs.h"
+#include "constants.h"
 
 static const char *const COMPILERS[] = C_COMPILER_NAMES;
 static const char *const OTHER_COMPILERS[] = OTHER_COMPILER_NAMES;

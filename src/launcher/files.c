@@ -10,7 +10,7 @@
 
 #include "crc32.h"
 #include "descriptors.h"
-#include "launcher-limits.h"
+#include "constants.h"
 #include "text.h"
 
 struct pending {

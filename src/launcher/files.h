@@ -5,12 +5,7 @@
 #include "platform.h"
 
 /* The functions below return 0 or an errno. After an error, call `drop_files`. */
-/*
- * Flags for `mode`, which otherwise applies to a new file, less the umask. They preserve the permissions and owner of
- * an existing file, or of an existing empty file.
- */
-#define KEEPS_RIGHTS 010000
-#define KEEPS_RIGHTS_IF_EMPTY 020000
+/* `mode` applies to a new file, less the umask. It may have KEEPS_RIGHTS or KEEPS_RIGHTS_IF_EMPTY. */
 int begin_file(const char *path, uint32_t mode, uint64_t size);
 int add_to_file(const unsigned char *bytes, size_t count);
 /* Fills the current file from `from`, which must have exactly the remaining size and this CRC-32. */

@@ -11,11 +11,9 @@
 #include <unistd.h>
 
 #include "compiler-name.h"
+#include "constants.h"
 #include "text.h"
 #include "wrapper-record.h"
-
-/* What a shell would search when PATH is not set. */
-#define DEFAULT_PATH "/usr/local/bin:/usr/bin:/bin"
 
 /* Whether the file is this executable: a manual link to the launcher, which has no wrapper record. */
 static bool is_own(const struct stat *file) {

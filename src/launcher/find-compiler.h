@@ -12,10 +12,8 @@
 #ifndef HG_FIND_COMPILER_H
 #define HG_FIND_COMPILER_H
 
+#include "constants.h"
 #include "platform.h"
-
-/* The recursion guard, set for everything the launcher starts: a colon-separated list of the compilers found so far. */
-#define GUARD_VARIABLE "HG_LAUNCHER_ACTIVE"
 
 /* The absolute path of the program that `called_as` would run without hgbuild, or NULL. */
 char *find_compiler(const char *called_as);

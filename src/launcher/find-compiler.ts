@@ -1,5 +1,6 @@
 import { posix, win32 } from 'node:path'
 import { isAnyCompilerName } from '../base/compiler-name.ts'
+import { DEFAULT_PATH, GUARD_VARIABLE } from '../base/launcher-constants.ts'
 import { type PathContext, pathWithoutMirrors } from '../base/path-mirrors.ts'
 
 /** The system access that the compiler search needs. */
@@ -21,9 +22,6 @@ export interface OwnScript {
   /** The compiler that the script wraps, which is the only clue if the script was copied or linked elsewhere. */
   readonly madeFor: string | undefined
 }
-
-/** The recursion guard, set for everything a launcher starts: a colon-separated list of the compilers found so far. */
-export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'
 
 /** Whether this is a compiler's name: `gcc`, `aarch64-linux-gnu-g++-12`, `/usr/bin/clang-14`. */
 export function looksLikeCompiler(arg: string): boolean {
@@ -96,6 +94,3 @@ function searchPath(finder: CompilerFinder, name: string, ownFolder: string | un
   }
   return guarded
 }
-
-/** What a shell would search when PATH is not set. */
-const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'

@@ -12,7 +12,7 @@
 #include "descriptors.h"
 #include "ending.h"
 #include "find-compiler.h"
-#include "launcher-limits.h"
+#include "constants.h"
 #include "prints.h"
 #include "process-state.h"
 #include "progress-line.h"
@@ -117,8 +117,7 @@ static enum next receive_next_step(struct run *run, int timeout_ms) {
   return AGENT_GONE;
 }
 
-/* Mirrored in src/cli/build/build-summary.ts. */
-static const unsigned char LOST[] = "hybridgrid: the node stopped during the build; the rest was compiled locally\n";
+static const unsigned char LOST[] = "hybridgrid: " NODE_STOPPED "\n";
 
 static bool is_quiet(char **changes) {
   bool quiet = getenv("HG_QUIET") != NULL;

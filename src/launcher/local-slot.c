@@ -13,7 +13,7 @@
 
 #include "agent-socket.h"
 #include "descriptors.h"
-#include "launcher-limits.h"
+#include "constants.h"
 #include "monotonic.h"
 #include "signals.h"
 #include "text.h"
@@ -23,8 +23,6 @@
 #endif
 
 enum {
-  /* Mirrors LOCAL_SLOTS_EXTRA in src/node/node.ts. */
-  SLOTS_EXTRA = 1,
   POLL_MS = 25,
   /* Stopped compilers are counted once per this many polls. */
   POLLS_PER_STOPPED_COUNT = 40
@@ -139,7 +137,7 @@ static bool needs_no_slot(char *const *args) {
 
 /* Returns false if the agent is heard from first. */
 static bool wait_for_slot(int fd) {
-  int count = usable_cores() + SLOTS_EXTRA;
+  int count = usable_cores() + LOCAL_SLOTS_EXTRA;
   int stopped = 0;
   int64_t progress_at = now_ms();
   struct stat before, now;

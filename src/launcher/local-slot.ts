@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
 import { sha256 } from '../base/digest.ts'
 import { errnoOf } from '../base/errors.ts'
+import { LOCAL_SLOTS_EXTRA } from '../base/launcher-constants.ts'
 import { LOCAL_MEMORY_MIN_BYTES, LOCAL_PATIENCE_MS } from '../base/limits.ts'
 import { makeFolder } from '../base/make-folder.ts'
 
@@ -58,9 +59,6 @@ function needsNoSlot(args: readonly string[]): boolean {
   return args.includes('-') || args.includes('-E') || !args.some((arg) => !arg.startsWith('-'))
 }
 
-/** Mirrors LOCAL_SLOTS_EXTRA in src/node/node.ts. */
-const SLOTS_EXTRA = 1
-
 /** Implements each slot as a socket name: only one process can listen on it, and it is released on exit. */
 export function machineSlots(): LocalSlots {
   // Prefer the UID, because a user may have no passwd entry. Windows only has names.
@@ -68,7 +66,7 @@ export function machineSlots(): LocalSlots {
   const file = join(folder, 'slots')
   const name = `hybridgrid-slot-${sha256(folder).slice(0, 16)}`
   return {
-    slots: availableParallelism() + SLOTS_EXTRA,
+    slots: availableParallelism() + LOCAL_SLOTS_EXTRA,
     freeMemoryBytes: freemem,
     take: (slot) => listenAt(`${name}-${slot}`),
     takenAt: () => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0,

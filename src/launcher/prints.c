@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "descriptors.h"
-#include "launcher-limits.h"
+#include "constants.h"
 #include "signals.h"
 #include "wire.h"
 

@@ -9,15 +9,10 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "constants.h"
 #include "fatal.h"
 #include "printable.h"
 #include "text.h"
-
-/*
- * Decimal numbers: the open file limit, the masks of ignored and of blocked signals (bit 0 is signal 1), then each open
- * descriptor.
- */
-#define STATE_VARIABLE "HG_PROCESS_STATE"
 
 enum {
   SIGNAL_LAST = 64,

@@ -5,10 +5,8 @@
 #ifndef HG_PROCESS_STATE_H
 #define HG_PROCESS_STATE_H
 
+#include "constants.h"
 #include "platform.h"
-
-/* Runs a command in the recorded state. It is an option because argv[0] is lost under emulators such as qemu. */
-#define RESTORE_OPTION "--restore-process-state"
 
 /* Writes the state of this process into its environment. */
 void record_process_state(void);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "launcher-limits.h"
+#include "constants.h"
 
 enum { RECEIVE_BYTES = 64 * 1024 };
 

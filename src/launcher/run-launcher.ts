@@ -5,12 +5,13 @@ import { constants as system } from 'node:os'
 import { agentFolders, connectToAgent } from '../base/agent-connection.ts'
 import { systemClock } from '../base/clock.ts'
 import { errnoOf } from '../base/errors.ts'
+import { EXIT_NO_FALLBACK, EXIT_NOT_FOUND, EXIT_NOT_RUNNABLE, GUARD_VARIABLE } from '../base/launcher-constants.ts'
 import { printable } from '../base/printable.ts'
 import { stateFolder } from '../base/state-folder.ts'
 import { isOff } from '../base/switches.ts'
 import { databaseHome } from '../base/user-home.ts'
 import { endOf } from './child-processes.ts'
-import { type CompilerFinder, findCompiler, GUARD_VARIABLE } from './find-compiler.ts'
+import { type CompilerFinder, findCompiler } from './find-compiler.ts'
 import { printAll } from './held-prints.ts'
 import { machineSlots, takeLocalSlot } from './local-slot.ts'
 import { type CompileCall, readCall } from './read-call.ts'
@@ -30,7 +31,7 @@ export async function runLauncher(argv: readonly string[], init: LauncherInit): 
   const hgbuild = [process.execPath, init.hgbuildFile]
   if (parsed.kind === 'hgbuild') return execProgram([...hgbuild, ...parsed.argv], process.env)
   if (parsed.kind === 'no-compiler')
-    return fatal(EXIT.notFound, `no compiler ${parsed.tool}${/[/\\]/.test(parsed.tool) ? '' : ' in PATH'}`)
+    return fatal(EXIT_NOT_FOUND, `no compiler ${parsed.tool}${/[/\\]/.test(parsed.tool) ? '' : ' in PATH'}`)
   const { call } = parsed
   const guard = call.env[GUARD_VARIABLE]
   const env = { ...call.env, [GUARD_VARIABLE]: guard ? `${guard}:${call.compiler}` : call.compiler }
@@ -52,9 +53,6 @@ function components(socket: Socket, env: NodeJS.ProcessEnv): ServeAgentComponent
     findProgram: (name) => findCompiler(machine, name, { ownFolder: undefined, madeFor: undefined }),
   }
 }
-
-/** Mirrored in fatal.h. */
-const EXIT = { noFallback: 111, notRunnable: 126, notFound: 127 } as const
 
 const FALLBACK_MESSAGES = {
   'no-node': {
@@ -110,7 +108,7 @@ async function end(ending: Ending, call: CompileCall, env: NodeJS.ProcessEnv): P
   if ('becomes' in ending) return execProgram(ending.becomes, env)
   if ('alone' in ending) {
     const { error, hint } = FALLBACK_MESSAGES[ending.alone]
-    if (isOff(env['HG_FALLBACK'])) return fatal(EXIT.noFallback, error, hint)
+    if (isOff(env['HG_FALLBACK'])) return fatal(EXIT_NO_FALLBACK, error, hint)
     if (call.announcesPlace && env['HG_QUIET'] === undefined)
       printAll(2, Buffer.from(`[local ${ending.alone}] ${error}\n`))
     if (!ending.hasSlot) await takeLocalSlot(systemClock, call.args, machineSlots())
@@ -126,7 +124,7 @@ async function execProgram(argv: readonly string[], env: NodeJS.ProcessEnv): Pro
   for (const signal of INTERRUPTS) process.on(signal, pass)
   child.once('error', (error) => {
     const missing = errnoOf(error) === 'ENOENT'
-    fatal(missing ? EXIT.notFound : EXIT.notRunnable, `cannot run ${program}: ${error.message}`)
+    fatal(missing ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, `cannot run ${program}: ${error.message}`)
   })
   const how = await endOf(child)
   for (const signal of INTERRUPTS) process.off(signal, pass)

@@ -4,7 +4,7 @@
 #include "children.h"
 #include "commands.h"
 #include "ending.h"
-#include "launcher-limits.h"
+#include "constants.h"
 #include "monotonic.h"
 #include "signals.h"
 

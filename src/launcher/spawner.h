@@ -2,7 +2,7 @@
 #ifndef HG_SPAWNER_H
 #define HG_SPAWNER_H
 
-#define SPAWNER_OPTION "--spawn-for-node"
+#include "constants.h"
 
 /* Serves `run` and `kill` commands on descriptor 3 until that is closed. */
 _Noreturn void serve_as_spawner(void);

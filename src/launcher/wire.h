@@ -1,32 +1,9 @@
-/* Encodes and decodes frames. Spec: src/protocols/launcher-messages.ts; mirrored in src/protocols/launcher-codec.ts. */
+/* Encodes and decodes frames. Spec: src/protocols/launcher-messages.ts. */
 #ifndef HG_WIRE_H
 #define HG_WIRE_H
 
+#include "constants.h"
 #include "platform.h"
-
-#define LAUNCHER_PROTOCOL_VERSION 3
-
-enum { HELLO = 0x01, EXITED = 0x03, OUTPUT = 0x04, FAILED = 0x05, BUILD = 0x06, GAVE_UP = 0x07 };
-enum {
-  RUN = 0x41,
-  EXEC = 0x42,
-  WRITE = 0x43,
-  DATA = 0x44,
-  COMMIT = 0x45,
-  TEMPORARY = 0x46,
-  PRINT = 0x47,
-  EXIT = 0x48,
-  KILL = 0x49,
-  KEEPALIVE = 0x4a,
-  COPY = 0x4c,
-  COMPARE = 0x4d,
-  SHOW = 0x4e,
-  FLUSH = 0x4f
-};
-enum { STDERR_IS_TERMINAL = 1, ANNOUNCES_PLACE = 2, JOBSERVER_IS_CLOSED = 4, STREAMS_ARE_SEPARATE = 8, STDOUT_IS_TERMINAL = 16 };
-enum { HAS_SCREEN = 1 };
-enum operation { FAILED_RUN = 1, FAILED_WRITE = 2, FAILED_COMMIT = 3 };
-#define NO_RUN UINT32_MAX
 
 /* A growable buffer. Initialize it with zeroes. */
 struct bytes {

@@ -12,16 +12,11 @@
 #include <sys/auxv.h>
 #endif
 
-#include "launcher-limits.h"
+#include "constants.h"
 #include "text.h"
 #include "wire.h"
 
-/*
- * A wrapper ends with its compilers' paths, their total length, and this marker. Mirrored in
- * src/base/wrapper-record.ts.
- */
-#define MARK "hg-stands-in"
-enum { LENGTH_BYTES = 4, MARK_BYTES = sizeof MARK - 1, LINKS_MAX = 40 };
+enum { LENGTH_BYTES = 4, MARK_BYTES = sizeof WRAPPER_MARK - 1, LINKS_MAX = 40 };
 
 char *absolute(char *path) {
   if (path[0] == '/') return path;
@@ -73,7 +68,7 @@ static char *recorded(const char *file, const char *name) {
   int fd = open(file, O_RDONLY | O_CLOEXEC);
   if (fd < 0) return NULL;
   off_t end_at = lseek(fd, 0, SEEK_END) - (off_t)sizeof end;
-  if (read_at(fd, end_at, end, sizeof end) && memcmp(end + LENGTH_BYTES, MARK, MARK_BYTES) == 0) {
+  if (read_at(fd, end_at, end, sizeof end) && memcmp(end + LENGTH_BYTES, WRAPPER_MARK, MARK_BYTES) == 0) {
     struct fields head = {end, end + LENGTH_BYTES, false};
     uint32_t length = take_u32(&head);
     if (length > 0 && length <= WRAPPER_RECORD_MAX_BYTES) names = reallocate(NULL, length + 1);

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { ByteBudget } from '../base/byte-budget.ts'
 import { systemClock } from '../base/clock.ts'
 import { INPUTS_HELD_MEMORY_SHARE } from '../base/idle-limits.ts'
+import { LOCAL_SLOTS_EXTRA } from '../base/launcher-constants.ts'
 import { INPUTS_HELD_MAX_BYTES } from '../base/limits.ts'
 import { systemRandom } from '../base/random.ts'
 import { settingsFolder } from '../base/settings-folder.ts'
@@ -50,8 +51,6 @@ import { untilIdle } from './until-idle.ts'
 
 /** Short local tasks (preprocessing) get an extra slot, because one of them seldom keeps a core busy. */
 const LIGHT_SLOTS_EXTRA = 1
-/** One more local compile than there are cores, so that no core idles between two compiles. */
-const LOCAL_SLOTS_EXTRA = 1
 
 /** Idle time before a restart with a new identity. A running build calls the compiler more often than this. */
 const RENEWAL_IDLE_MS = 5_000

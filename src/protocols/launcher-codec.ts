@@ -143,9 +143,17 @@ export function decodeToLauncher(bytes: Uint8Array): ToLauncher {
   return message
 }
 
-// Frame types. The two directions use disjoint values, so an echo is detected. Mirrored in src/launcher/wire.h.
-const FROM = { hello: 0x01, query: 0x02, exited: 0x03, output: 0x04, failed: 0x05, build: 0x06, gaveUp: 0x07 } as const
-const TO = {
+// Frame types. The two directions use disjoint values, so an echo is detected.
+export const FROM = {
+  hello: 0x01,
+  query: 0x02,
+  exited: 0x03,
+  output: 0x04,
+  failed: 0x05,
+  build: 0x06,
+  gaveUp: 0x07,
+} as const
+export const TO = {
   run: 0x41,
   exec: 0x42,
   write: 0x43,
@@ -163,19 +171,20 @@ const TO = {
   flush: 0x4f,
 } as const
 
-const STDERR_IS_TERMINAL = 1
-const ANNOUNCES_PLACE = 2
-const JOBSERVER_IS_CLOSED = 4
-const STREAMS_ARE_SEPARATE = 8
-const STDOUT_IS_TERMINAL = 16
+export const STDERR_IS_TERMINAL = 1
+export const ANNOUNCES_PLACE = 2
+export const JOBSERVER_IS_CLOSED = 4
+export const STREAMS_ARE_SEPARATE = 8
+export const STDOUT_IS_TERMINAL = 16
 /** Launchers up to 0.3.0 may also set the next bit, which is ignored. */
-const HAS_SCREEN = 1
+export const HAS_SCREEN = 1
 /** The run ID in a `failed` message that is not about a `run`. */
-const NO_RUN = 0xffffffff
+export const NO_RUN = 0xffffffff
 
 const STREAM_USES = byteEnum<StreamUse>({ inherit: 0, send: 1, discard: 2 })
 const STREAMS = byteEnum<'stdout' | 'stderr'>({ stdout: 1, stderr: 2 })
-const OPERATIONS = byteEnum<'run' | 'write' | 'commit'>({ run: 1, write: 2, commit: 3 })
+export const OPERATION_CODES = { run: 1, write: 2, commit: 3 }
+const OPERATIONS = byteEnum(OPERATION_CODES)
 
 const FROM_DECODERS: ReadonlyMap<number, (fields: FieldReader) => FromLauncher> = new Map([
   [FROM.hello, decodeHello],

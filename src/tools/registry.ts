@@ -9,7 +9,7 @@ import type { ToolClient, ToolDefinition } from './definition.ts'
 import type { ClientHost } from './host.ts'
 import { RUSTC } from './rustc/definition.ts'
 
-/** After a change here or to a tool's `programs`, run scripts/write-tool-programs.ts. */
+/** After a change here or to a tool's `programs`, run scripts/write-generated-sources.ts. */
 export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY, rustc: RUSTC } as const
 
 /** Creates the client's half of every tool, and combines them. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { toolProgramFiles } from '../../scripts/tool-programs.ts'
+import { generatedSources } from '../../scripts/generated-sources.ts'
 import { DEFAULT_TOOL, TOOL_NAMES } from '../../src/base/tool-names.ts'
 import {
   AMBIENT_EXCEPTIONS,
@@ -86,8 +86,8 @@ describe('the source is tidy', () => {
     }
   })
 
-  test("the launchers' lists are those of the definitions", () => {
-    for (const [path, text] of Object.entries(toolProgramFiles()))
+  test('the generated sources are up to date', () => {
+    for (const [path, text] of Object.entries(generatedSources()))
       assert.equal(readFileSync(join(ROOT, path), 'utf8'), text)
   })
 

@@ -1,3 +1,4 @@
+import { NODE_STOPPED } from '../../base/launcher-constants.ts'
 import { countedReason } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
@@ -66,8 +67,7 @@ export async function printSummary(
 ): Promise<BuildSummary | undefined> {
   const counts = await ask('build-summary', isBuildSummary, { build }).catch(() => undefined)
   const bypassed = counts?.compiles === 0 && !counts.linksCached && !counts.probes ? findMissed() : undefined
-  // Mirrored in src/launcher/known-build.c.
-  if (counts === undefined) report('the node stopped during the build; the rest was compiled locally')
+  if (counts === undefined) report(NODE_STOPPED)
   else report(bypassed ?? summaryLine(counts, ms))
   if (counts?.compatible)
     report(

@@ -1,5 +1,6 @@
 import { constants } from 'node:os'
 import { resolve } from 'node:path'
+import { RESTORE_OPTION, STATE_VARIABLE } from '../../base/launcher-constants.ts'
 import { findProgram, isProgram } from '../wrappers/programs-in-path.ts'
 import type { CommandRun } from './run-command.ts'
 
@@ -14,8 +15,8 @@ export interface ProcessState {
 
 /** Takes the state out of the environment. Undefined on Windows and without the native launcher. */
 export function takeProcessState(env: Record<string, string | undefined>): ProcessState | undefined {
-  const recorded = env.HG_PROCESS_STATE
-  delete env.HG_PROCESS_STATE
+  const recorded = env[STATE_VARIABLE]
+  delete env[STATE_VARIABLE]
   if (recorded === undefined || !/^\d+(?: \d+){2,}$/.test(recorded)) return undefined
   const [, ignored = 0n, blocked = 0n, ...open] = recorded.split(' ').map(BigInt)
   return {
@@ -38,8 +39,8 @@ export function inProcessState(state: ProcessState, launcher: string, command: C
     ? isProgram(resolve(program))
     : env['PATH'] === undefined || findProgram(program, env['PATH'].replace(/(?<=^|:)(?=:|$)/g, '.')) !== undefined
   if (!exists) return command
-  const withState = { ...env, HG_PROCESS_STATE: state.recorded }
-  return { ...command, words: [launcher, '--restore-process-state', ...words], env: withState }
+  const withState = { ...env, [STATE_VARIABLE]: state.recorded }
+  return { ...command, words: [launcher, RESTORE_OPTION, ...words], env: withState }
 }
 
 const NAMES: ReadonlyMap<number, string> = new Map(

@@ -1,4 +1,5 @@
 import { delimiter, join, resolve } from 'node:path'
+import { DEFAULT_PATH } from '../../base/launcher-constants.ts'
 import { programName } from '../../base/program-name.ts'
 import { parseSwitch } from '../../base/switches.ts'
 import { isOtherTool } from '../../base/tool-names.ts'
@@ -9,9 +10,6 @@ import { type CompilersFolder, mirrorsIn } from './compilers-folder.ts'
 import { isShellSafe } from './compilers-root.ts'
 import { findProgram } from './programs-in-path.ts'
 import { rewriteArguments, rewriteEnvironment } from './rewrite-compilers.ts'
-
-/** The search path that a shell uses when PATH is unset. Mirrored in find-compiler.c. */
-const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
+import { TABLE_MARK, TABLE_MAX_BYTES } from '../../base/launcher-constants.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { BUILD_TOOL_NAMES, foldersOf, preloadableTools, SHELL, shellLoader } from './build-tools.ts'
@@ -96,9 +97,9 @@ function listed(pairs: Iterable<readonly [program: string, note: string]>): stri
 /** The library's bytes with `text` embedded; undefined if the text does not fit. */
 function copyWith(library: string, text: string): Buffer | undefined {
   const copy = readFileSync(library)
-  const at = copy.indexOf(MARK) + MARK.length
+  const at = copy.indexOf(TABLE_MARK) + TABLE_MARK.length
   const written = Buffer.from(text)
-  if (at < MARK.length || written.length > WRITTEN_MAX_BYTES - MARK.length) return undefined
+  if (at < TABLE_MARK.length || written.length > TABLE_MAX_BYTES - TABLE_MARK.length) return undefined
   written.copy(copy, at)
   return copy
 }
@@ -131,7 +132,4 @@ function isLoaded(file: string): boolean {
   return stdout?.length === 0 && stderr.length === 0
 }
 
-/** The marker and size of the library's configuration area. Mirrored in src/launcher/preload. */
-const MARK = 'hg-written-here:'
-const WRITTEN_MAX_BYTES = 48 * 1024
 const STAMP_DIGITS = 16

@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "../constants.h"
+
 /* The header of this library, which the linker provides. */
 extern const ElfW(Ehdr) __ehdr_start __attribute__((visibility("hidden")));
 
@@ -78,8 +80,7 @@ static const char *find_text(const struct program *program, const ElfW(Shdr) *se
 }
 
 enum driver driver_in(const char *path) {
-  /* Mirrored as `driverMarker` in src/tools/cc/families. */
-  static const char *const MARKERS[] = {"executing gcc version", "Clang Integrated Assembler", NULL};
+  static const char *const MARKERS[] = DRIVER_MARKERS;
   struct program program;
   ElfW(Shdr) section;
   if (!open_program(&program, path)) return UNSUITABLE;

@@ -3,18 +3,18 @@
 #include <stddef.h>
 #include <string.h>
 
-/*
- * Layout: this marker, the library's path, key/value pairs, an empty string. Mirrored in src/cli/wrappers/preload.ts.
- */
-#define MARK "hg-written-here:"
-enum { TABLE_MAX_BYTES = 48 * 1024 };
+#include "../constants.h"
 
-static const char table[TABLE_MAX_BYTES] = MARK;
+/*
+ * Layout: the marker, the library's path, key/value pairs, an empty string. Written by src/cli/wrappers/preload.ts.
+ */
+
+static const char table[TABLE_MAX_BYTES] = TABLE_MARK;
 
 const char *own_path(void) {
   const char *patched = table;
   __asm__("" : "+r"(patched)); /* Prevents constant folding: the table is patched after linking. */
-  return patched + sizeof MARK - 1;
+  return patched + sizeof TABLE_MARK - 1;
 }
 
 static const char *next_string(const char *string) { return string + strlen(string) + 1; }

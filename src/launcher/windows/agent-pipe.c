@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "../agent-socket.h"
-#include "../launcher-limits.h"
+#include "../constants.h"
 #include "../received.h"
 #include "../text.h"
 #include "drives.h"

@@ -6,7 +6,7 @@
 
 #include <windows.h>
 
-#include "../launcher-limits.h"
+#include "../constants.h"
 
 /*
  * Call `children_events` before waiting and `serve_children` after. The latter returns false if the connection is lost.

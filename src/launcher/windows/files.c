@@ -5,7 +5,7 @@
 #include <windows.h>
 
 #include "../crc32.h"
-#include "../launcher-limits.h"
+#include "../constants.h"
 #include "../text.h"
 #include "wide.h"
 

@@ -6,15 +6,13 @@
 #include <string.h>
 #include <windows.h>
 
-#include "../launcher-limits.h"
+#include "../constants.h"
 #include "../text.h"
 #include "../wire.h"
 #include "../wrapper-record.h"
 #include "wide.h"
 
-/* Mirrored in ../wrapper-record.c and src/base/wrapper-record.ts. */
-#define MARK "hg-stands-in"
-enum { LENGTH_BYTES = 4, MARK_BYTES = sizeof MARK - 1 };
+enum { LENGTH_BYTES = 4, MARK_BYTES = sizeof WRAPPER_MARK - 1 };
 
 static bool is_program(const char *path) {
   wchar_t *wide_path = wide(path);
@@ -67,7 +65,7 @@ static char *record_of(const char *path) {
   char *names = NULL;
   GetFileSizeEx(file, &size);
   int64_t end_at = size.QuadPart - (int64_t)sizeof end;
-  if (read_at(file, end_at, end, sizeof end) && memcmp(end + LENGTH_BYTES, MARK, MARK_BYTES) == 0) {
+  if (read_at(file, end_at, end, sizeof end) && memcmp(end + LENGTH_BYTES, WRAPPER_MARK, MARK_BYTES) == 0) {
     struct fields head = {end, end + LENGTH_BYTES, false};
     uint32_t length = take_u32(&head);
     if (length > 0 && length <= WRAPPER_RECORD_MAX_BYTES) {

@@ -5,13 +5,10 @@
 #include <string.h>
 #include <windows.h>
 
-#include "../launcher-limits.h"
+#include "../constants.h"
 #include "../text.h"
 #include "agent-pipe.h"
 #include "wide.h"
-
-/* Mirrors LOCAL_SLOTS_EXTRA in src/node/node.ts. */
-enum { SLOTS_EXTRA = 1 };
 
 /* Queries and piped compiles need no slot: they could deadlock waiting for the compiler that feeds them. */
 static bool needs_no_slot(char *const *args) {
@@ -31,7 +28,7 @@ bool take_local_slot(char *const *args) {
   DWORD count = 0;
   if (may_run || needs_no_slot(args)) return true;
   GetSystemInfo(&machine);
-  while (count < machine.dwNumberOfProcessors + SLOTS_EXTRA && count < MAXIMUM_WAIT_OBJECTS - 1) {
+  while (count < machine.dwNumberOfProcessors + LOCAL_SLOTS_EXTRA && count < MAXIMUM_WAIT_OBJECTS - 1) {
     wchar_t *name = wide(text("Local\\hybridgrid-slot-%lu", (unsigned long)count));
     slots[count] = CreateMutexW(NULL, FALSE, name);
     if (slots[count] == NULL) return true;

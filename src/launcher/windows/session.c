@@ -3,7 +3,7 @@
 #include "../agent-socket.h"
 #include "../commands.h"
 #include "../ending.h"
-#include "../launcher-limits.h"
+#include "../constants.h"
 #include "agent-pipe.h"
 #include "children.h"
 #include "interrupts.h"

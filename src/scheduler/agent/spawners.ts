@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
+import { SPAWNER_OPTION } from '../../base/launcher-constants.ts'
 import { encodeToLauncher, LauncherFrames } from '../../protocols/launcher-codec.ts'
 import type { RunInNode } from '../planning/run-in-node.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
-/** Mirrors src/launcher/spawner.h. */
-const SPAWNER_OPTION = '--spawn-for-node'
 const GONE = new Error('the spawner is gone')
 
 interface Spawner {

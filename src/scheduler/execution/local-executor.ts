@@ -1,6 +1,7 @@
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { announcedReason, type LocalReason, type ReasonText, withCause } from '../../action/local-reason.ts'
 import { STDOUT_NAME } from '../../base/file-name.ts'
+import { EXIT_NO_FALLBACK } from '../../base/launcher-constants.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { toolOf } from '../../base/tool-names.ts'
 import { withStdoutAsOutput } from '../../cache/compile-result.ts'
@@ -110,11 +111,8 @@ export async function refuseFallback(
 ): Promise<void> {
   launcher.print('stderr', `hgbuild: error: not compiled in the mesh: ${withCause(why, cause)} (${reason})\n`)
   launcher.print('stderr', '  hint: without --no-fallback it would have been compiled locally\n')
-  await launcher.exit(NO_FALLBACK_EXIT)
+  await launcher.exit(EXIT_NO_FALLBACK)
 }
-
-/** Exit code of a call that `--no-fallback` kept from running locally. Mirrored in launcher.c. */
-const NO_FALLBACK_EXIT = 111
 
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(

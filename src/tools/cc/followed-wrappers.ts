@@ -1,5 +1,6 @@
 import { announcedReason } from '../../action/local-reason.ts'
 import type { Clock } from '../../base/clock.ts'
+import { CALL_VARIABLE, LIBRARY_VARIABLE } from '../../base/launcher-constants.ts'
 import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import { isOtherTool } from '../../base/tool-names.ts'
@@ -29,9 +30,6 @@ interface Running {
   handOver(): void
 }
 
-/** Mirrored in follow.h. */
-const CALL_VARIABLE = 'HG_WRAPPER_CALL'
-const LIBRARY_VARIABLE = 'HG_WRAPPER_LIBRARY'
 /** Each level keeps a launcher waiting. Real chains have two: a project's script, and the wrapper of its SDK. */
 const DEPTH_MAX = 4
 

@@ -53,7 +53,7 @@ interface IdentityTraits {
   readonly isSelfContained: boolean
   /** Whether it has a version of LLVM, which decides what is compatible with it. */
   readonly isBasedOnLlvm: boolean
-  /** Text in the file of every driver of this family. Mirrored in src/launcher/preload/program-file.c. */
+  /** Text in the file of every driver of this family. */
   readonly driverMarker: string
   /** Further text that the real driver's own file contains, and a program that merely starts it does not. */
   readonly driverSignature?: (versionOutput: string) => string | undefined

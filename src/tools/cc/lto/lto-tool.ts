@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { inFolder } from '../../../base/file-name.ts'
+import { COMPILER_VARIABLE } from '../../../base/launcher-constants.ts'
 import type { Slot } from '../../../base/slots.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../../scheduler/calls/call.ts'
@@ -26,8 +27,6 @@ const SPLITTERS: Readonly<Record<Family['driver']['ltoInterface'], Splitter>> = 
 
 /** Tells which link an inner call belongs to. */
 const LINK_VARIABLE = 'HG_LINK'
-/** Makes the launcher act for this program. Mirrored in call.c. */
-const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
 const ENV_PROGRAM = '/usr/bin/env'
 /** These show the commands of a link, or keep its temporary files. */
 const SHOWS_STEPS = /^(?:-v|--verbose|-###|--?save-temps.*|-time.*|-Wl,(?:.*,)?-(?:v|debug|-?plugin-opt=-.*)(?:,.*)?)$/s

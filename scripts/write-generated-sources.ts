@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { toolProgramFiles } from './tool-programs.ts'
+import { generatedSources } from './generated-sources.ts'
 
-for (const [path, text] of Object.entries(toolProgramFiles()))
+for (const [path, text] of Object.entries(generatedSources()))
   writeFileSync(join(import.meta.dirname, '..', path), text)

@@ -1,0 +1,32 @@
+// What the native launchers and the TypeScript code agree on. Every export becomes a macro in src/launcher/constants.h.
+
+export const SOCKET_NAME = 'agent.sock'
+/** The search path that a shell uses when PATH is unset. */
+export const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'
+/** One more local compile than there are cores, so that no core idles between two compiles. */
+export const LOCAL_SLOTS_EXTRA = 1
+
+/** The exit code of a call that `--no-fallback` kept from running locally. */
+export const EXIT_NO_FALLBACK = 111
+export const EXIT_NOT_RUNNABLE = 126
+export const EXIT_NOT_FOUND = 127
+export const NODE_STOPPED = 'the node stopped during the build; the rest was compiled locally'
+
+/** The recursion guard, set for everything a launcher starts: a colon-separated list of the compilers found so far. */
+export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'
+/** Names a followed wrapper's call to the agent. */
+export const CALL_VARIABLE = 'HG_WRAPPER_CALL'
+/** The path of the library that follows wrappers. */
+export const LIBRARY_VARIABLE = 'HG_WRAPPER_LIBRARY'
+/** Makes the launcher act for this program within a link. */
+export const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
+export const STATE_VARIABLE = 'HG_PROCESS_STATE'
+/** Runs a command in the recorded state. It is an option because argv[0] is lost under emulators such as qemu. */
+export const RESTORE_OPTION = '--restore-process-state'
+export const SPAWNER_OPTION = '--spawn-for-node'
+
+/** A compiler wrapper ends with the wrapped compilers' paths, their length and this mark. */
+export const WRAPPER_MARK = 'hg-stands-in'
+/** The marker and size of the preload library's configuration area. */
+export const TABLE_MARK = 'hg-written-here:'
+export const TABLE_MAX_BYTES = 48 * 1024
