@@ -39,6 +39,7 @@ export class Slots {
     return this.#queue.size
   }
 
+  /** Adds slots, or removes some if `count` is negative. Their holders keep them. */
   grow(count: number): void {
     this.#total += count
     this.#serve()

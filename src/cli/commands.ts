@@ -13,9 +13,11 @@ import { meshKeyNew, meshKeyShow } from './commands/mesh-key.ts'
 import { meshKeyRotate } from './commands/mesh-key-rotate.ts'
 import { networkForget, networkList, networkTrust } from './commands/network.ts'
 import { nodeLogs } from './commands/node-logs.ts'
+import { nodeRestart } from './commands/node-restart.ts'
 import { nodeStart } from './commands/node-start.ts'
 import { nodeStatusCommand } from './commands/node-status.ts'
 import { nodeStop } from './commands/node-stop.ts'
+import { pause, resume } from './commands/pause.ts'
 import { peerBlock, peerUnblock } from './commands/peer.ts'
 import { peers } from './commands/peers.ts'
 import { selftest } from './commands/selftest.ts'
@@ -28,7 +30,18 @@ import { watch } from './commands/watch.ts'
 import { why } from './commands/why.ts'
 
 export const SECTIONS: CommandSections = {
-  'Run a node': [nodeStart, nodeStop, nodeStatusCommand, nodeLogs, serviceInstall, serviceRemove, serviceStatus],
+  'Run a node': [
+    nodeStart,
+    nodeStop,
+    nodeRestart,
+    nodeStatusCommand,
+    nodeLogs,
+    pause,
+    resume,
+    serviceInstall,
+    serviceRemove,
+    serviceStatus,
+  ],
   'See what happens': [peers, top, watch, statsCommand, jobs, toolchains],
   'Find a problem': [why, doctor, selftest],
   'Manage the cache': [cacheStats, cacheVerify, cacheClear, cacheFlush, cacheExport, cacheImport],

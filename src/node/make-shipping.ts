@@ -33,6 +33,7 @@ export interface ShippingParts {
   readonly runner: Pick<CompilerRunner, 'sandbox' | 'takesTrees'>
   readonly sandboxHelper: string
   readonly contentFolder: string
+  readonly isAvailable: () => boolean
   readonly isInstalled: (toolchain: ToolchainReference) => Promise<boolean>
   /** Called when the announcement has to change. */
   readonly changed: () => void
@@ -67,11 +68,15 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
     : undefined
 
   const isConfined = runner.sandbox.kind === 'namespaces' && runner.takesTrees
-  const fetchesToolchains = isConfined && settings.slots > 0 && settings.toolchainSize > 0
-  const shipped = isClosed && fetchesToolchains ? makeShipped(basics, parts) : undefined
+  const canFetch = isConfined && settings.toolchainSize > 0
+  const shipped = isClosed && canFetch ? makeShipped(basics, parts) : undefined
   const isBlocked = (peer: string) => distrusted.isBlocked(peer)
   if (isClosed) new ToolchainServer({ clock, mesh, isBlocked, own, shipped: (request) => shipped?.file(request) })
-  const announced = () => ({ shipsToolchains: offered(), fetchesToolchains, fetchedPercent: shipped?.fetchedPercent })
+  const announced = () => ({
+    shipsToolchains: offered(),
+    fetchesToolchains: canFetch && parts.isAvailable(),
+    fetchedPercent: shipped?.fetchedPercent,
+  })
   const allCompilers = () => toolchains.ofAllTools().filter(({ driver }) => TOOL_PROGRAMS[toolOf(driver)].isCompiler)
   const gaps = () => {
     const installed = toolchains.all()
@@ -89,6 +94,7 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
     installed: allCompilers,
     own,
     shipped,
+    isAvailable: parts.isAvailable,
     gaps,
   })
   return { inUse, shipped, answers, announced }
@@ -117,6 +123,7 @@ function makeShipped(basics: NodeBasics, parts: ShippingParts): ShippedToolchain
     startRunner,
     kindOf,
     isInstalled,
+    isAvailable: parts.isAvailable,
     maxBytes: settings.toolchainSize,
     changed,
   })

@@ -29,6 +29,8 @@ export interface WorkerParts {
   readonly runner: CompilerRunner
   readonly compilers: Compilers
   readonly slots: LentSlots
+  /** Whether the machine takes work from others at present. */
+  readonly isAvailable: () => boolean
   readonly onPeakMemory: (bytes: number) => void
   readonly files: SyncFiles
   readonly cache: Cache
@@ -43,7 +45,7 @@ export interface WorkerParts {
 /** Creates the worker, which compiles for peers, and its health check. */
 export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const { clock, log, stateDirectory, stops } = basics
-  const { mesh, peers, runner, compilers, slots, files, cache, shared, clients, inputs, changed, onPeakMemory } = parts
+  const { mesh, runner, compilers, files, cache, shared, inputs, changed } = parts
   const { processes, toolchains, watch } = compilers
   const proved = {
     kindOf,
@@ -57,13 +59,13 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const fitness = new WorkerHealth({ clock, log, runner, toolchains: { all }, prove: sandboxProof(proved), changed })
   const host = { ...basics, ...parts, processes, toolchains, blobs: cache.blobs, scratchFolder: proved.temporaryFolder }
   const tools = forEachTool((tool) => tool.worker(host))
-  const identified = basics.settings.slots > 0 ? identifyOnDemand({ peers, toolchains, changed }) : undefined
+  const identified = identifyOnDemand({ ...parts, toolchains })
   const shipping = makeShipping(basics, {
     ...parts,
     distrusted: shared.provenance.distrusted,
     contentFolder: cache.blobs.folder,
     isInstalled: async ({ id, driver }) => {
-      await identified?.()
+      await identified()
       // A path from a peer is looked up only among known compilers, since identifying a program runs it.
       const own = toolchains.knows(driver) ? await toolchains.ofProgram(driver) : undefined
       return own?.id === id && own.driver === driver && (await fitness.objection(own)) !== 'toolchain-missing'
@@ -86,7 +88,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     inputs,
   })
   const isBlocked = (peer: string) => shared.provenance.distrusted.isBlocked(peer)
-  const worker = new Worker({ clock, log, mesh, slots, clients, isBlocked, inputs, sent, onPeakMemory }, [
+  const worker = new Worker({ ...parts, clock, log, isBlocked, sent }, [
     compiles,
     ...Object.values(tools).flatMap(({ requests }) => requests ?? []),
   ])

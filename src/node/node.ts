@@ -9,7 +9,7 @@ import { systemRandom } from '../base/random.ts'
 import { settingsFolder } from '../base/settings-folder.ts'
 import { Slots } from '../base/slots.ts'
 import { systemSyncFiles } from '../base/system-sync-files.ts'
-import type { NodeDescription } from '../protocols/announcement.ts'
+import { ABILITIES, type NodeDescription } from '../protocols/announcement.ts'
 import { SessionPool } from '../protocols/session-pool.ts'
 import { createSandboxRunner } from '../sandbox/sandbox-runner.ts'
 import { JobLog } from '../scheduler/calls/job-log.ts'
@@ -34,6 +34,7 @@ import { machineMemory, memoryBytes } from './machine/machine-memory.ts'
 import { MemorySlots } from './machine/memory-slots.ts'
 import { heapMaxBytes, ownHeap, returnSpareMemory } from './machine/spare-memory.ts'
 import { startAgent } from './make-agent.ts'
+import { answerPause, followAvailability, startAvailability } from './make-availability.ts'
 import { openCache, shareCache } from './make-cache.ts'
 import { makeCompilers } from './make-compilers.ts'
 import { shareActivity, startHistory } from './make-history.ts'
@@ -102,7 +103,14 @@ async function startParts(
   const memorySlots = new MemorySlots({ clock, slots, memory })
   const localSlots = new Slots(cpu.cores + LOCAL_SLOTS_EXTRA)
   const lightSlots = new Slots(cpu.cores + LIGHT_SLOTS_EXTRA)
-  const lentSlots = new LentSlots({ slots, own: localSlots }, { cores: Math.max(cpu.cores, settings.slots) })
+  const lentSlots = new LentSlots(
+    { slots, own: localSlots },
+    {
+      get cores() {
+        return Math.max(cpu.cores, settings.slots)
+      },
+    },
+  )
   const files = systemSyncFiles()
 
   const inviter = await makeInviter(basics)
@@ -114,7 +122,7 @@ async function startParts(
   stops.add(() => runner.stop())
   const compilers = makeCompilers(basics, {
     changed: () => {
-      if (settings.slots > 0) fitness.begin()
+      if (isAvailable()) fitness.begin()
       announcer.changed()
     },
     isBusy: () => worker.running > 0 || !shared.quiet.isQuiet,
@@ -132,6 +140,10 @@ async function startParts(
   const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter)
   const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, meshKey: inviter.meshKey })
+  const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }
+  const coLocated = new CoLocatedNodes({ peers, self, isHere: (peer) => mesh.isHere(peer) })
+  const availability = startAvailability(basics, coLocated, sandboxHelper)
+  const isAvailable = () => availability.slots > 0
   const clients = new RecentClients({ clock })
   const changed = () => announcer.changed()
   const inputs = new ByteBudget(Math.min(INPUTS_HELD_MAX_BYTES, INPUTS_HELD_MEMORY_SHARE * memoryBytes()))
@@ -143,6 +155,7 @@ async function startParts(
     runner,
     compilers,
     slots: lentSlots,
+    isAvailable,
     onPeakMemory: (bytes) => memorySlots.record(bytes),
     files,
     cache,
@@ -151,10 +164,7 @@ async function startParts(
     changed,
   })
   const running = () => worker.running + localSlots.used
-  const machine = new MachineLoad(
-    { clock, cpu, memory, running: () => running() + lentSlots.lent },
-    { slots: settings.slots },
-  )
+  const machine = new MachineLoad({ clock, cpu, memory, running: () => running() + lentSlots.lent }, availability)
 
   let httpPort = 0
   const describe = (): NodeDescription => ({
@@ -173,12 +183,9 @@ async function startParts(
     ...shipping.announced(),
     sandboxed: runner.sandbox.kind !== 'none',
     takesTrees: runner.takesTrees && settings.trees,
-    makesPrograms: settings.slots > 0,
-    takesProgramDigests: true,
-    listsIncludes: true,
-    scansModules: true,
-    confirmsDecisions: true,
-    tellsCompilers: true,
+    makesPrograms: isAvailable(),
+    ...ABILITIES,
+    unavailable: availability.reason,
     failing: fitness.trouble !== undefined,
     user: settings.slots > 0 ? self.user : undefined,
     coordinatorRole: settings.coordinatorRole,
@@ -188,8 +195,6 @@ async function startParts(
     cacheBytes: settings.cacheSize,
     httpPort,
   })
-  const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }
-  const coLocated = new CoLocatedNodes({ peers, self, isHere: (peer) => mesh.isHere(peer) })
   const coordinator = new Coordinator({ peers, self })
   const attention = new Attention({ clock })
   const announcer = new Announcer({ clock, log, mesh, peers, clients, attention, describe })
@@ -225,6 +230,7 @@ async function startParts(
     leavesWhenIdle: settings.idleExitMs > 0,
     sandboxMissing: runner.sandbox.kind === 'none' ? runner.sandbox.why : null,
     failing: fitness.trouble ?? null,
+    pausedUntil: availability.pausedUntil,
     unsafe: whyUnsafe() ?? null,
   })
 
@@ -252,7 +258,7 @@ async function startParts(
       takesTrees: runner.takesTrees,
       // Leave the cores that other programs use.
       free: () => {
-        if (fitness.trouble !== undefined) return 0
+        if (fitness.trouble !== undefined || !isAvailable()) return 0
         return Math.min(lentSlots.idle + lentSlots.lent, Math.floor(cpu.cores - machine.loadByOthers))
       },
       freeMemoryBytes: () => machine.freeMemoryBytes,
@@ -304,6 +310,7 @@ async function startParts(
           ...shipping.answers,
           ...rotation.answers,
           ...storage,
+          ['pause', (args) => answerPause(availability, args)],
           ['invite', () => inviter.invite(portOf(mesh))],
         ],
       }),
@@ -339,7 +346,8 @@ async function startParts(
   })
   stops.add(() => compilers.watch.stop())
   await compilers.watch.start()
-  if (settings.slots > 0) await offering.start()
+  await followAvailability(basics, { availability, slots, worker, offering, changed })
+  stops.add(() => announcer.leave())
 
   const stopping = new AbortController()
   const busy = () => server.busy > 0 || worker.running + lentSlots.lent > 0
@@ -374,6 +382,7 @@ async function startParts(
     networks: () => trust?.list(),
     idle: ending.promise,
     rekeyed: rotation.rekeyed,
+    settingsChanged: () => availability.update(),
     stop: () => stops.stop(),
   }
 }

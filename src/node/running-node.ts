@@ -47,6 +47,8 @@ export interface RunningNode {
   readonly idle: Promise<NodeEnding>
   /** Resolves when a rotation has stored a new mesh key, with static peers to add. The node must then be restarted. */
   readonly rekeyed: Promise<readonly string[]>
+  /** Applies the settings that may change while it runs. */
+  settingsChanged(): void
   /** Stops every component. Safe to call twice. */
   stop(): Promise<void>
 }

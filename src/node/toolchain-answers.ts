@@ -21,6 +21,7 @@ export interface ToolchainAnswersComponents {
   readonly installed: () => readonly AnyToolchain[]
   readonly own: Pick<OwnManifests, 'failures'> | undefined
   readonly shipped: ShippedToolchains | undefined
+  readonly isAvailable: () => boolean
   readonly gaps: () => readonly Gap[]
 }
 
@@ -35,7 +36,7 @@ export function toolchainAnswers(
     installed: installed().map((each) => installedStatus(each, own?.failures.get(each.driver))),
     ...(shipped === undefined ? await listStored(stateDirectory) : await listShipped(shipped)),
     maxBytes,
-    fetches: shipped !== undefined,
+    fetches: shipped !== undefined && components.isAvailable(),
     lacking: gaps().map(gapStatus),
   })
   const remove = (name: string) =>

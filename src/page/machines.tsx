@@ -1,6 +1,6 @@
 import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
-import { busySlots, jobsOn } from '../status/machine-jobs.ts'
+import { busySlots, jobsOn, unavailableLabel } from '../status/machine-jobs.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 import { counted, dayAndTime, span } from './labels.ts'
 import type { Mesh } from './store.ts'
@@ -44,7 +44,7 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
                 {node.failing ? (
                   <span class="bad">cannot compile</span>
                 ) : (
-                  `${busySlots(node, activity.values())} of ${node.slots} busy`
+                  unavailableLabel(node) ?? `${busySlots(node, activity.values())} of ${node.slots} busy`
                 )}
               </td>
               <td class="files">{filesOn(node.name, activity.values())}</td>

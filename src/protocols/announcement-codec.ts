@@ -94,6 +94,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
   const withdrawn = fields.has('withdrawn')
     ? field(fields, 'withdrawn', added(isToolchainList))?.map(decodeWithdrawn)
     : before?.withdrawn
+  const unavailable = read('unavailable', added(isMachineWord))
   return {
     name: read('name', isName),
     version: read('version', added(isVersion)),
@@ -117,6 +118,7 @@ export function decodeAnnouncement(frame: Uint8Array, before?: Announcement): An
         : before.shipsToolchains,
     ...(withdrawn && { withdrawn }),
     ...(tools && { tools }),
+    ...(unavailable && { unavailable }),
     fetchesToolchains: read('fetchesToolchains', added(flag)) ?? false,
     fetchedPercent: read('fetchedPercent', added(countUpTo(100))),
     sandboxed: read('sandboxed', flag),

@@ -38,6 +38,9 @@ export const WITHDRAWN_TOOLCHAINS_MAX = 8
 export const SHIPPED_TOOLCHAINS_MAX = 8
 export const SHIPPED_DRIVER_MAX_BYTES = 1024
 
+/** Why a node takes no work from others. `leaving` is in its last announcement when it is stopped on purpose. */
+export type Unavailable = 'paused' | 'paused-by-another-user' | 'on-battery' | 'leaving'
+
 /** A node's capabilities and load: the part of an announcement that is the same for every recipient. */
 export interface NodeDescription {
   readonly name: string
@@ -91,6 +94,8 @@ export interface NodeDescription {
   readonly tellsCompilers: boolean
   /** Whether compiles for peers currently fail on it, in which case it has no slots. Not sent by the first release. */
   readonly failing: boolean
+  /** An `Unavailable`, or one of a later version. It then has no slots. Versions before 0.6 do not send it. */
+  readonly unavailable?: string | undefined
   /**
    * The user ID that it runs as, if it can offer cores: nodes of several users on one machine share the cores.
    * Undefined on Windows and for older versions.
@@ -118,3 +123,12 @@ export interface Announcement extends NodeDescription {
    */
   readonly nextMs: number | undefined
 }
+
+/** What every node of this version can do, and some earlier ones cannot. */
+export const ABILITIES = {
+  takesProgramDigests: true,
+  listsIncludes: true,
+  scansModules: true,
+  confirmsDecisions: true,
+  tellsCompilers: true,
+} as const

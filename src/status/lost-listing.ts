@@ -3,7 +3,7 @@ import { fields, list, nullable, number, type Shaped, text } from '../base/shape
 /** How many losses a node remembers. In a mesh of short-lived machines, more would bury the live ones. */
 export const LOSSES_MAX = 16
 
-/** A machine that stopped answering, because its node ended or the network failed. */
+/** A machine that stopped answering, because its node crashed or the network failed. */
 const isLostPeer = fields({
   id: text,
   name: text,

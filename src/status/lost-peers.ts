@@ -24,7 +24,10 @@ const MISSED_FOR_MS = 86_400_000
 export class LostPeers {
   readonly #components: LostPeersComponents
   /** The members of the peer table. `loss` is set while one is silent or disconnected, but may still recover. */
-  readonly #members = new Map<PeerId, { readonly name: string; readonly loss: Loss | undefined }>()
+  readonly #members = new Map<
+    PeerId,
+    { readonly name: string; readonly loss?: Loss | undefined; readonly isLeaving?: boolean }
+  >()
   #losses: readonly Loss[] = []
 
   constructor(components: LostPeersComponents) {
@@ -59,7 +62,7 @@ export class LostPeers {
   #joined(id: PeerId): void {
     const { clock, log, peers } = this.#components
     const name = peers.get(id)?.announcement.name ?? id
-    this.#members.set(id, { name, loss: undefined })
+    this.#members.set(id, { name, isLeaving: peers.get(id)?.announcement.unavailable === 'leaving' })
     // A machine that was set up again has a new id.
     const missing = this.#losses.filter(({ returnedAt }) => returnedAt === null)
     const ended = missing.find((loss) => loss.id === id) ?? missing.find((loss) => loss.name === name)
@@ -70,13 +73,19 @@ export class LostPeers {
   #changed(id: PeerId): void {
     const peer = this.#components.peers.get(id)
     if (peer === undefined) return
-    const { name } = peer.announcement
-    this.#members.set(id, { name, loss: isSchedulable(peer) ? undefined : this.#lossOf(id) })
+    const { name, unavailable } = peer.announcement
+    const isLeaving = unavailable === 'leaving'
+    this.#members.set(id, { name, isLeaving, loss: isLeaving || isSchedulable(peer) ? undefined : this.#lossOf(id) })
   }
 
   #left(id: PeerId): void {
     const loss = this.#lossOf(id)
+    const { isLeaving } = this.#members.get(id) ?? {}
     this.#members.delete(id)
+    if (isLeaving) {
+      this.#components.log.info('a machine left the mesh', { name: loss.name, peer: id })
+      return
+    }
     this.#losses = [...this.#losses.filter((earlier) => earlier.id !== id), loss].slice(-LOSSES_MAX)
     this.#components.log.info('lost contact with a machine', { name: loss.name, peer: id })
   }

@@ -16,3 +16,8 @@ export function jobsOn(machine: string, activity: Iterable<NodeActivity>): reado
 export function busySlots({ name, slots, running }: WorkerStatus, activity: Iterable<NodeActivity>): number {
   return Math.max(running, Math.min(slots, jobsOn(name, activity).length))
 }
+
+/** Why a machine takes no work from others, as in `paused` or `on battery`. */
+export function unavailableLabel({ unavailable }: Pick<WorkerStatus, 'unavailable'>): string | undefined {
+  return unavailable?.replaceAll('-', ' ')
+}

@@ -39,6 +39,8 @@ const isWorkerStatus = fields({
   sandboxed: flag,
   /** Whether its compiles for peers are failing; it accepts none until they work again. */
   failing: added(flag),
+  /** Why it takes no work from others, such as `paused` or `on-battery`. Absent if there is no such reason. */
+  unavailable: added(text),
   /** Round trip from the answering node; null for itself and before it was measured. */
   latencyMs: nullable(number),
   /** A `FoundBy`, or one of a later version; null for the answering node. */
@@ -84,6 +86,9 @@ export const isNodeStatus = fields({
   leavesWhenIdle: added(flag),
   /** Why it cannot compile for peers at present; null if it can. */
   failing: added(nullable(text)),
+  /** Why it takes no work from others, and when a pause ends by itself. */
+  unavailable: added(text),
+  pausedUntil: added(nullable(number)),
   /** Why it sends nothing to peers until the user acts, with the remedy; null if all is well. */
   unsafe: added(nullable(text)),
 })
@@ -148,6 +153,7 @@ export type NodeFacts = Pick<
   | 'leavesWhenIdle'
   | 'failing'
   | 'unsafe'
+  | 'pausedUntil'
 >
 
 /** One node and its announcement. */
@@ -192,6 +198,7 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
     coordinatorRole: node.announcement.coordinatorRole,
     sandboxed: node.announcement.sandboxed,
     failing: node.announcement.failing,
+    ...(node.announcement.unavailable && { unavailable: node.announcement.unavailable }),
     latencyMs: node === self || node.latencyMs === undefined ? null : round(node.latencyMs, 2),
     foundBy: node.foundBy ?? null,
     foundInMs: node.foundInMs === undefined ? null : Math.round(node.foundInMs),
@@ -203,7 +210,7 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
 
 /** What `hg node status` shows. */
 export function nodeStatus(facts: NodeFacts, mesh: SeenMesh): NodeStatus {
-  const { name, slots, running, queued, httpPort } = mesh.self.announcement
+  const { name, slots, running, queued, httpPort, unavailable } = mesh.self.announcement
   return {
     ...facts,
     name,
@@ -211,6 +218,7 @@ export function nodeStatus(facts: NodeFacts, mesh: SeenMesh): NodeStatus {
     running,
     queued,
     httpPort,
+    ...(unavailable && { unavailable }),
     coordinator: coordinatorOf(mesh),
     peers: mesh.peers.length,
     meshSlots: sum([mesh.self, ...mesh.peers], 'slots'),

@@ -10,6 +10,7 @@ export const EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['workers', '`hg peers` lists the machines'],
   ['start', '`hg node start` starts this machine’s node'],
   ['stop', '`hg node stop` stops this machine’s node'],
+  ['restart', '`hg node restart` restarts this machine’s node'],
   ['status', '`hg node status` shows this machine’s node, and `hg peers` the mesh'],
   ['build', BUILD],
   ['make', BUILD],

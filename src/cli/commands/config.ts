@@ -140,7 +140,8 @@ async function apply(context: Context, key: string): Promise<void> {
   const running = node.find((each) => each.name === key)
   const saved = (await nodeSettings({}, { ...context, env: {} }))[name] ?? null
   if (isDeepStrictEqual(running?.value, saved)) return terminal.err('the running node uses this now\n')
-  const without = running?.override ? ` without ${running.override}` : ''
+  if (running?.override === null) return terminal.err('the running node keeps its old value until `hg node restart`\n')
+  const without = running ? ` without ${running.override}` : ''
   terminal.err(
     `the running node keeps its old value until you restart it${without}: run \`hg node stop\`, then ` +
       '`hg node start --detach` (for a service, repeat your `hg service install` command)\n',

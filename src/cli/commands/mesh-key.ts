@@ -15,9 +15,7 @@ export const meshKeyNew: Command = {
     const file = (await nodeSettings({}, context)).meshKey ?? meshKeyFile(context.stateDirectory)
     await asDirectoryOwner(dirname(file), () => newMeshKey(context, file))
     context.terminal.out(`${file}\n`)
-    context.terminal.err(
-      'copy this file to every machine of the mesh, then restart its node (`hg node stop`, `hg node start`)\n',
-    )
+    context.terminal.err('copy this file to every machine of the mesh, then restart its node (`hg node restart`)\n')
     return EXIT.ok
   },
 }

@@ -26,6 +26,7 @@ export const nodeStart: Command = {
     },
     { name: 'background', shape: 'switch', usage: '--background', help: 'used internally by --detach', hidden: true },
     { name: 'by-hand', shape: 'switch', usage: '--by-hand', help: 'used internally by --detach', hidden: true },
+    { name: 'restarted', shape: 'switch', usage: '--restarted', help: 'used by `hg node restart`', hidden: true },
     ...SETTING_FLAGS,
   ],
   run: async ({ flags, words }, context) => {
@@ -36,7 +37,7 @@ export const nodeStart: Command = {
     }
     if (flags.background === true) leaveStarter(context.stateDirectory)
     const starter = starterOf(flags, ownOrigin(context.env))
-    if (flags.detach !== true) return runNode(settings, context, starter, flags)
+    if (flags.detach !== true) return runNode(settings, context, starter, { flags, words })
     await refuseSecond(context)
     const { terminal, interrupted } = context
     const passedOn = [...words.filter((word) => word !== '--detach'), ...(starter === 'user' ? ['--by-hand'] : [])]

@@ -1,10 +1,11 @@
+import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { type Cell, factTable } from '../terminal/text-table.ts'
-import { counted, duration } from '../terminal/wording.ts'
+import { counted, dayAndTime, duration } from '../terminal/wording.ts'
 
 export const nodeStatusCommand: Command = {
   words: ['node', 'status'],
@@ -21,12 +22,16 @@ export const nodeStatusCommand: Command = {
 
 /** Formats the output of `hg node status`. `now` is in milliseconds since 1970. */
 export function statusTable(status: NodeStatus, now: number, paint: Paint = PLAIN): string {
+  const until = status.pausedUntil ? ` until ${dayAndTime(status.pausedUntil, now)}` : ''
   const facts: readonly (readonly [string, Cell])[] = [
     ['name', status.name],
     ['id', status.id],
     ['version', status.version],
     ['up', `${duration(now - status.startedAt)} (process ${status.pid})`],
-    ['slots', `${status.slots}, ${status.running} running, ${status.queued} waiting`],
+    [
+      'slots',
+      `${unavailableLabel(status) ?? status.slots}${until}, ${status.running} running, ${status.queued} waiting`,
+    ],
     [
       'mesh',
       `${counted(status.peers + 1, 'node')}, ${counted(status.meshSlots, 'slot')}; ${status.meshOpen ? 'open to the local network' : 'closed by a key'}`,

@@ -16,6 +16,7 @@ const POLL_MS = 50
 export const nodeStop: Command = {
   words: ['node', 'stop'],
   summary: 'stop this machine’s node',
+  notes: 'Your next `hgbuild` starts it again. To stop compiling for other machines, use `hg pause`.',
   flags: [],
   run: async (_call, context) => {
     let ended: string | undefined

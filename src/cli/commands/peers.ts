@@ -3,6 +3,7 @@ import { GATHERING_MAX_MS } from '../../base/idle-limits.ts'
 import { printable, printableLines } from '../../base/printable.ts'
 import { pause } from '../../base/repeat.ts'
 import { type DistrustStatus, isDistrustList } from '../../status/distrust-listing.ts'
+import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
 import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
@@ -127,7 +128,7 @@ function rowOf(worker: WorkerStatus, paint: Paint): readonly Cell[] {
     os,
     failing === true
       ? { text: 'failing', paint: paint.bad }
-      : { text: `${running}/${slots}`, paint: running > 0 ? paint.good : String },
+      : { text: unavailableLabel(worker) ?? `${running}/${slots}`, paint: running > 0 ? paint.good : String },
     load.toFixed(1),
     latencyMs === null ? '-' : `${latencyMs.toFixed(1)} ms`,
     role,

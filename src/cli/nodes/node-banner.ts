@@ -1,4 +1,5 @@
 import type { Settings } from '../../node/settings/settings-table.ts'
+import { unavailableLabel } from '../../status/machine-jobs.ts'
 import type { NetworkStatus } from '../../status/networks.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { networkLine } from '../network-notices.ts'
@@ -16,7 +17,7 @@ export function nodeBanner(
     ['  id', status.id],
     ['  nodes', `port ${status.port}${otherThan(settings.port, status.port)}`],
     ['  status', `${pages}${otherThan(settings.httpPort, status.httpPort)}`],
-    ['  slots', String(status.slots)],
+    ['  slots', unavailableLabel(status) ?? String(status.slots)],
   ])
   return `node ${status.name} is running\n${rows}${notices(status, networks)
     .map((line) => `  ${line}\n`)

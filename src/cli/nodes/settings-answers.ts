@@ -18,7 +18,10 @@ export interface SettingsAnswersComponents extends Pick<Context, 'stateDirectory
   readonly update: (settings: Settings) => void
 }
 
-/** A running node's handlers for `hg config`. Only `compatible` can change without a restart. */
+/** The settings that change without a restart. */
+export const LIVE_SETTINGS = ['compatible', 'slots', 'workOnBattery'] as const
+
+/** A running node's handlers for `hg config`. */
 export function settingsAnswers(components: SettingsAnswersComponents): ReadonlyMap<string, () => unknown> {
   const { flags, settings, update } = components
   const running = (): RunningSettings =>
@@ -28,8 +31,8 @@ export function settingsAnswers(components: SettingsAnswersComponents): Readonly
       override: sourceOf(setting, { ...components, file: undefined }) ?? null,
     }))
   const reload = async (): Promise<RunningSettings> => {
-    const { compatible } = resolveSettings(await settingsSources(flags, components))
-    update({ ...settings(), compatible })
+    const saved = resolveSettings(await settingsSources(flags, components))
+    update({ ...settings(), ...Object.fromEntries(LIVE_SETTINGS.map((name) => [name, saved[name]])) })
     return running()
   }
   return new Map<string, () => unknown>([

@@ -18,34 +18,43 @@ import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
 import { watchNodeFiles } from './node-files.ts'
-import { settingsAnswers } from './settings-answers.ts'
+import { answerRestart, replaceProcess } from './restart.ts'
+import { LIVE_SETTINGS, settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
 import { makeStateDirectory } from './state-directory.ts'
 import { recordFileView } from './state-directory-owner.ts'
 import { tuneV8 } from './v8-settings.ts'
 
-/** Runs a node in this process until it is stopped. It restarts for a new identity, mesh key or temporary directory. */
+/** Runs a node in this process until it is stopped. It restarts on request, and for a new identity, mesh key or temporary directory. */
 export async function runNode(
   initial: Settings,
   context: Context,
   starter: Starter = 'program',
-  flags: Call['flags'] = {},
+  { flags, words }: Call = { flags: {}, words: [] },
 ): Promise<ExitCode> {
   const { stateDirectory, terminal, interrupted } = context
   let settings = initial
   let node: RunningNode | undefined
-  let restart = Promise.withResolvers<'rekeyed'>()
+  let restart = Promise.withResolvers<'restarted'>()
   const restartWith = (changed: Settings) => {
     // The ports stay, even if they were picked freely: peers and browsers may know them.
     settings = { ...changed, port: node?.port ?? changed.port, httpPort: node?.httpPort || changed.httpPort }
-    restart.resolve('rekeyed')
+    restart.resolve('restarted')
   }
   const update = (changed: Settings) => {
     settings = changed
+    node?.settingsChanged()
+  }
+  let isReplaced = false
+  const replace = (changed: Settings) => {
+    settings = changed
+    isReplaced = true
+    restart.resolve('restarted')
   }
   const answers = new Map([
     ...keyAnswers({ ...context, settings: () => settings, meshKey: () => node?.meshKey, restart: restartWith }),
     ...settingsAnswers({ ...context, flags, settings: () => settings, update }),
+    ['restart', () => answerRestart({ ...context, flags, settings: () => settings, restart: replace })],
   ])
   makeStateDirectory(stateDirectory)
   const log = openLog(logFile(stateDirectory), settings.logLevel)
@@ -61,12 +70,8 @@ export async function runNode(
     recordFileView(stateDirectory)
     const { startNode } = await import('../../node/node.ts') // Lazy: libp2p takes half a second to load.
     tuneV8() // After the import: with changed flags, V8 recompiles Node's built-in modules.
-    const current: Settings = {
-      ...settings,
-      get compatible() {
-        return settings.compatible // `hg config` changes it while the node runs.
-      },
-    }
+    const current = { ...settings }
+    for (const name of LIVE_SETTINGS) Object.defineProperty(current, name, { get: () => settings[name] })
     return startNode(current, {
       stateDirectory,
       // Root keeps its identity key out of another user's directory.
@@ -89,6 +94,7 @@ export async function runNode(
   for (let renewsIdentity = true; ; ) {
     const work = async (): Promise<RunningNode> => {
       await node?.stop() // Under the lock, so that a build waits for this node instead of starting another.
+      if (isReplaced) replaceProcess(words, context)
       restart = Promise.withResolvers()
       return start(renewsIdentity)
     }

@@ -18,6 +18,7 @@ export interface Origin {
  * recognized by what their managers do, because those that older versions installed carry no mark of ours.
  */
 export function starterOf(flags: Call['flags'], { env, execArgv, isChildOfInit }: Origin): Starter {
+  if (flags.restarted === true) return 'program' // A restart must not make the current network trusted.
   if (flags.background === true) return flags['by-hand'] === true ? 'user' : 'program'
   const isService =
     (env.INVOCATION_ID !== undefined && isChildOfInit()) || // A terminal's shell may have inherited the variable.

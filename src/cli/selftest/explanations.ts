@@ -1,6 +1,7 @@
 import { DEFAULT_TOOL } from '../../base/tool-names.ts'
 import { offeredSlots } from '../../node/machine/load.ts'
 import type { JobStatus } from '../../status/job-listing.ts'
+import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { localReason } from '../../status/reasons.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { readTarget, runsOn } from '../../toolchain/targets.ts'
@@ -20,12 +21,17 @@ export function nativeTargets(peer: WorkerStatus): readonly string[] {
 }
 
 /** The cell of a peer that takes no compiles from anyone; undefined if it takes some. */
-export function unavailable({ name, slots, failing, freeMemoryBytes: freeBytes }: WorkerStatus): Cell | undefined {
+export function unavailable(worker: WorkerStatus): Cell | undefined {
+  const { name, slots, failing, freeMemoryBytes: freeBytes } = worker
   if (failing === true) {
     const reason = `${name} takes no compiles because its compiler or its sandbox does not work`
     return fail({ reason, remedy: `run \`hg doctor\` on ${name}` })
   }
   if (slots > 0) return undefined
+  if (worker.unavailable !== undefined) {
+    const remedy = worker.unavailable === 'on-battery' ? `plug ${name} in` : `run \`hg resume\` on ${name}`
+    return skip({ reason: `${name} offers no slots: it is ${unavailableLabel(worker)}`, remedy })
+  }
   if (offeredSlots(1, 0, { totalBytes: Number.POSITIVE_INFINITY, freeBytes }) === 0) {
     const reason = `${name} offers no slots: it has only ${byteSize(freeBytes)} of free memory`
     return fail({ reason, remedy: `close other programs on ${name}; it then offers its slots again` })

@@ -2,7 +2,7 @@ import { printable } from '../../base/printable.ts'
 import type { NodeActivity } from '../../status/activity.ts'
 import type { BuildStatus } from '../../status/history/builds.ts'
 import { buildProgress } from '../../status/history/builds.ts'
-import { busySlots, jobsOn } from '../../status/machine-jobs.ts'
+import { busySlots, jobsOn, unavailableLabel } from '../../status/machine-jobs.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { type Paint, PLAIN } from './paint.ts'
 import { counted, cut, elapsed } from './wording.ts'
@@ -44,7 +44,8 @@ export function topScreen(
     const files = filesOn(node.name, activity, now)
     const busy = busySlots(node, activity)
     const bar = `[${'#'.repeat(Math.min(node.slots, busy))}${'.'.repeat(Math.max(0, node.slots - busy))}]`
-    const load = node.failing === true ? paint.bad('cannot compile') : `${busy}/${node.slots}`
+    const load =
+      node.failing === true ? paint.bad('cannot compile') : (unavailableLabel(node) ?? `${busy}/${node.slots}`)
     return [
       `${paint.strong(printable(node.name).slice(0, width).padEnd(width))}  ${load}  ${cut(bar, Math.max(12, columns - width - 12))}`,
       ...files.map((file) => cut(`  ${file}`, columns)),
@@ -53,7 +54,7 @@ export function topScreen(
   const current = buildsOf(activity).filter(
     ({ endedAt, startedAt }) => endedAt === null && now - startedAt < 6 * 3_600_000,
   )
-  const builds = [...current.map((build) => runningLine(build, now)), ...(last ? [endedLine(last)] : [])]
+  const builds = [...current.map((build) => runningLine(build, now, columns)), ...(last ? [endedLine(last)] : [])]
   const lines = [cut(`hybridgrid  ${head}  (press q to quit)`, columns), '']
   if (builds.length > 0) lines.push(...builds.map((line) => cut(line, columns)), '')
   return [...lines, ...machines].slice(0, rows - 1).join('\n')
@@ -63,11 +64,12 @@ function buildsOf(activity: readonly NodeActivity[]): readonly MachineBuild[] {
   return activity.flatMap(({ name, builds }) => builds.map((build) => ({ ...build, machine: name })))
 }
 
-function runningLine(build: MachineBuild, now: number): string {
+function runningLine(build: MachineBuild, now: number, columns: number): string {
   const progress = buildProgress(build, now)
   const left = progress === undefined ? '' : `, about ${elapsed(progress.leftMs)} left`
   const all = build.expected === null ? '' : ` of ${build.expected.compiles}`
-  return `${build.machine}: ${build.command}: ${build.compiles}${all} compiles, ${build.cached} cached${left}`
+  const counts = `: ${build.compiles}${all} compiles, ${build.cached} cached${left}`
+  return cut(`${build.machine}: ${build.command}`, columns - counts.length) + counts
 }
 
 function endedLine({ machine, command, compiles, cached, startedAt, endedAt, exitCode }: MachineBuild): string {

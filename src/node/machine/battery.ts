@@ -7,21 +7,28 @@ import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 
 const SUPPLIES = '/sys/class/power_supply'
 
-/** How long an answer of `pmset` is used. */
-const PMSET_FRESH_MS = 30_000
+/** How long the answer of a program is used. */
+const ANSWER_FRESH_MS = 30_000
 
-/** Returns a function that tells whether this machine is running on battery. On macOS it gives the last answer, and asks again in the background. */
+export interface BatteryComponents {
+  readonly clock: Pick<Clock, 'now'>
+  readonly processes: ToolchainProcesses
+  /** On Windows, this program reads the power source. */
+  readonly sandboxHelper?: string
+}
+
+/** Returns a function that tells whether this machine is running on battery. On macOS and Windows it gives the last answer, and asks again in the background. */
 export function batteryWatch(
-  { clock, processes }: { readonly clock: Pick<Clock, 'now'>; readonly processes: ToolchainProcesses },
+  { clock, processes, sandboxHelper }: BatteryComponents,
   platform: NodeJS.Platform = process.platform,
 ): () => boolean {
-  if (platform !== 'darwin') return () => onBattery()
+  if (platform !== 'darwin' && platform !== 'win32') return () => onBattery()
   let isOnBattery = false
   let askedAt = Number.NEGATIVE_INFINITY
   return () => {
-    if (clock.now() - askedAt >= PMSET_FRESH_MS) {
+    if (clock.now() - askedAt >= ANSWER_FRESH_MS) {
       askedAt = clock.now()
-      void askBattery(processes, platform).then((answer) => {
+      void askBattery(processes, platform, sandboxHelper).then((answer) => {
         isOnBattery = answer
       })
     }
@@ -33,7 +40,10 @@ export function batteryWatch(
 export async function askBattery(
   processes: ToolchainProcesses,
   platform: NodeJS.Platform = process.platform,
+  sandboxHelper?: string,
 ): Promise<boolean> {
+  if (platform === 'win32' && sandboxHelper !== undefined)
+    return (await processes.ask([sandboxHelper, 'power'], { cwd: '/', env: {} }))?.stdout === 'battery'
   if (platform !== 'darwin') return onBattery()
   const answer = await processes.ask(['/usr/bin/pmset', '-g', 'batt'], { cwd: '/', env: {} })
   return answer?.stdout.includes("drawing from 'Battery Power'") === true

@@ -15,7 +15,7 @@ export interface MachineLoadComponents {
 /** Samples the machine's spare capacity once a second. */
 export class MachineLoad {
   readonly #components: MachineLoadComponents
-  readonly #slots: number
+  readonly #offer: { readonly slots: number }
   #before: CpuTimes
   #runningBefore = 0
   #stopping = new AbortController()
@@ -23,9 +23,9 @@ export class MachineLoad {
   /** Cores in use by anything but our compiles. */
   loadByOthers = 0
 
-  constructor(components: MachineLoadComponents, { slots }: { readonly slots: number }) {
+  constructor(components: MachineLoadComponents, offer: { readonly slots: number }) {
     this.#components = components
-    this.#slots = slots
+    this.#offer = offer
     this.#before = components.cpu.times()
   }
 
@@ -36,7 +36,7 @@ export class MachineLoad {
   /** Slots to offer now: fewer than configured when memory is short. */
   get slots(): number {
     const { running, memory } = this.#components
-    return offeredSlots(this.#slots, running(), memory())
+    return offeredSlots(this.#offer.slots, running(), memory())
   }
 
   async start(): Promise<void> {

@@ -18,26 +18,26 @@ export interface MemorySlotsComponents {
 export class MemorySlots {
   readonly #components: MemorySlotsComponents
   /** The peak memory of the latest compiles, one per slot, oldest first. */
-  readonly #peaks: number[]
+  readonly #peaks: number[] = []
   /** The most memory that was usable since the worker was last idle. */
   #budgetBytes = 0
   #idleSince: number | undefined
 
   constructor(components: MemorySlotsComponents) {
     this.#components = components
-    this.#peaks = Array.from({ length: components.slots.total }, () => MEMORY_PER_COMPILE_BYTES)
     components.slots.subscribe(() => this.#update())
   }
 
   /** Records the peak memory of a compile. A small one counts as typical, because large ones often follow it. */
   record(peakBytes: number): void {
     this.#peaks.push(Math.max(peakBytes, MEMORY_PER_COMPILE_BYTES))
-    this.#peaks.shift()
     this.#update()
   }
 
   #update(): void {
     const { clock, slots, memory } = this.#components
+    while (this.#peaks.length > slots.total) this.#peaks.shift()
+    while (this.#peaks.length < slots.total) this.#peaks.unshift(MEMORY_PER_COMPILE_BYTES)
     if (slots.used === 0) {
       this.#idleSince ??= clock.now()
       this.#budgetBytes = 0

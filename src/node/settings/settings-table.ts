@@ -71,6 +71,16 @@ export const SETTINGS = {
     help: 'How many compiles this machine runs at once for other machines. It offers fewer while memory is short, and none with 0. Your own builds are limited by their `-j`, not by this setting.',
     defaultText: "the number of cores, or the container's CPU quota",
   }),
+  workOnBattery: setting({
+    flag: 'work-on-battery',
+    usage: '--work-on-battery',
+    shape: 'switch',
+    variable: 'HG_WORK_ON_BATTERY',
+    key: 'work-on-battery',
+    kind: onOff,
+    fallback: () => false,
+    help: 'Compile for other machines even while this one runs on battery.',
+  }),
   port: setting({
     flag: 'port',
     usage: '--port PORT',

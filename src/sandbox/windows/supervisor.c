@@ -4,12 +4,14 @@
  * Their user and kernel time, in milliseconds, is written to descriptor 3, which must be open.
  *
  * Without a compiler, the exit code says whether Windows accepts the limits.
+ * `sandbox power` prints `battery` or `mains`, which Node cannot find out.
  */
 #include "../../launcher/platform.h"
 
 #include <io.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <windows.h>
 
 #include "../../launcher/fatal.h"
@@ -50,8 +52,14 @@ static void report_usage(HANDLE job) {
   _write(USAGE_DESCRIPTOR, text, (unsigned)length);
 }
 
+static int print_power_source(void) {
+  SYSTEM_POWER_STATUS power;
+  return fputs(GetSystemPowerStatus(&power) && power.ACLineStatus == 0 ? "battery" : "mains", stdout) < 0;
+}
+
 int main(void) {
   struct command_line line = read_command_line(GetCommandLineW());
+  if (line.args[1] != NULL && strcmp(line.args[1], "power") == 0) return print_power_source();
   if (line.args[1] == NULL || line.args[2] == NULL) fatal(EXIT_NOT_FOUND, NULL, "no limits were given");
   HANDLE job = enter_job((size_t)strtoull(line.args[1], NULL, 10), (DWORD)strtoul(line.args[2], NULL, 10));
   if (line.args[3] == NULL) return job == NULL ? EXIT_NOT_RUNNABLE : 0;

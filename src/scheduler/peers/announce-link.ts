@@ -54,6 +54,11 @@ export class AnnounceLink {
     if (this.#components.clock.now() - since >= ANNOUNCE_WRITE_MS) session?.abort(STUCK)
   }
 
+  /** Resolves when the peer has read that this node is leaving, or the link is stopped. */
+  get ended(): Promise<void> {
+    return this.#loop
+  }
+
   async stop(): Promise<void> {
     this.#stopping.abort(STOPPED)
     await this.#loop
@@ -63,7 +68,7 @@ export class AnnounceLink {
     const { clock, log } = this.#components
     while (!stopping.aborted) {
       try {
-        await this.#announce(stopping)
+        return await this.#announce(stopping)
       } catch (error) {
         if (stopping.aborted) return
         log.debug('could not announce to a peer', { peer: this.#peer, why: messageOf(error) })
@@ -72,13 +77,13 @@ export class AnnounceLink {
     }
   }
 
-  /** Sends announcements over one session until that fails. */
-  async #announce(stopping: AbortSignal): Promise<never> {
+  /** Sends announcements over one session until that fails, or this node leaves. */
+  async #announce(stopping: AbortSignal): Promise<void> {
     const { clock } = this.#components
     const session = await this.#open(stopping)
     let before: Announcement | undefined
     try {
-      for (;;) {
+      while (before?.unavailable !== 'leaving') {
         const { announcement, takesChanges } = await this.#pending.take(stopping)
         const frame = encodeAnnouncement(announcement, takesChanges ? before : undefined)
         before = announcement
@@ -86,6 +91,8 @@ export class AnnounceLink {
         await session.write(frame, stopping)
         this.#writing = undefined
       }
+      await session.close()
+      await session.read(0, stopping) // The peer closes its side once it has read everything.
     } catch (error) {
       this.#writing = undefined
       session.abort(error instanceof Error ? error : new Error(messageOf(error)))

@@ -38,6 +38,7 @@ export class AnnouncementRecipients {
   /** One per connected peer, at most PEERS_MAX. */
   readonly #recipients = new Map<PeerId, Recipient>()
   readonly #ending = new RunningTasks()
+  #isLeaving = false
 
   constructor(components: AnnouncementRecipientsComponents) {
     this.#components = components
@@ -79,6 +80,13 @@ export class AnnouncementRecipients {
     this.#send(this.#audience(audience))
   }
 
+  /** Tells all peers that this node is leaving. Resolves when they have read that, or are removed. */
+  async leave(): Promise<void> {
+    this.#isLeaving = true
+    this.send('all')
+    await Promise.all([...this.#recipients.values()].map(({ link }) => link.ended))
+  }
+
   /** Sends one peer an announcement now. */
   answer(peer: PeerId): void {
     const recipient = this.#recipients.get(peer)
@@ -89,7 +97,11 @@ export class AnnouncementRecipients {
     if (recipients.length === 0) return
     const { attention, clock, describe } = this.#components
     const now = clock.now()
-    const fields = { ...describe(), attentive: attention.isPaid }
+    const fields = {
+      ...describe(),
+      attentive: attention.isPaid,
+      ...(this.#isLeaving && { slots: 0, unavailable: 'leaving' }),
+    }
     const soon = { ...fields, nextMs: ANNOUNCE_INTERVAL_MS }
     const later = { ...fields, nextMs: restMs(this.#recipients.size) }
     for (const recipient of recipients) {

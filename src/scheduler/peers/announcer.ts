@@ -1,3 +1,4 @@
+import { withDeadline } from '../../base/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ANNOUNCE_NEWS_PER_PEER_MS } from '../../base/idle-limits.ts'
 import {
@@ -75,6 +76,12 @@ export class Announcer {
     for (const session of this.#incoming.values()) session.abort(STOPPED)
     await Promise.all([this.#loop, this.#recipients.ended(), this.#ending.ended()])
     this.#loop = undefined
+  }
+
+  /** Tells the peers that this node stops on purpose, so that they do not report it as lost. */
+  async leave(): Promise<void> {
+    const told = withDeadline(this.#components.clock, ANNOUNCE_INTERVAL_MS, undefined, () => this.#recipients.leave())
+    await told.catch(() => undefined) // A silent peer must not delay the stop any longer.
   }
 
   /** Announces a change to all peers. Calls within ANNOUNCE_COALESCE_MS become one announcement. */

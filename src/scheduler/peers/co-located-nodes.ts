@@ -26,6 +26,11 @@ export class CoLocatedNodes {
     return isAnothers && isHere(id)
   }
 
+  /** Whether another user has paused their node, and so wants this machine left alone. */
+  get paused(): boolean {
+    return this.#components.peers.alive().some((peer) => peer.announcement.unavailable === 'paused' && this.has(peer))
+  }
+
   /** Whether another node offers the cores of this machine. */
   get offered(): boolean {
     const { peers, self } = this.#components

@@ -34,6 +34,8 @@ export interface ShippedToolchainsComponents extends ShippedToolchainComponents 
   readonly machine: Pick<Announcement, 'arch' | 'os'>
   /** Whether this machine has the toolchain at the same path, and it works in the sandbox. */
   readonly isInstalled: (toolchain: ToolchainReference) => Promise<boolean>
+  /** Whether the machine takes work from others at present. By default it does. */
+  readonly isAvailable?: () => boolean
   /** The disk space for all shipped toolchains together. */
   readonly maxBytes: number
 }
@@ -231,7 +233,7 @@ export class ShippedToolchains {
   }
 
   #due(clients = this.#components.peers.alive()): Wanted | undefined {
-    if (this.#stopping.signal.aborted) return undefined
+    if (this.#stopping.signal.aborted || this.#components.isAvailable?.() === false) return undefined
     const now = this.#components.clock.now()
     return this.#inUse(clients.filter(isSchedulable)).find(
       (wanted) => !this.#has(wanted.toolchain) && now >= (this.#retries.get(keyOf(wanted))?.at ?? 0),

@@ -37,6 +37,10 @@ export interface WorkerComponents {
   readonly sent?: Pick<SentOutputs, 'add'>
   /** Whether the user has blocked a client. */
   readonly isBlocked?: (peer: PeerId) => boolean
+  /** Whether the machine takes work from others at present. By default it does. */
+  readonly isAvailable?: () => boolean
+  /** Receives the CPU time of each action that ran to its end. */
+  readonly onServed?: (client: PeerId, cpuMs: number) => void
   /** Receives the peak memory of each action, before its slot goes to the next one. */
   readonly onPeakMemory?: (bytes: number) => void
 }
@@ -48,6 +52,8 @@ export class Worker {
   readonly #queue: WorkerQueue
   readonly #stopping = new AbortController()
   readonly #serving = new RunningTasks()
+  /** One for each admitted action. */
+  readonly #evictions = new Set<AbortController>()
   #running = 0
 
   /** Serves the protocols of `tools` from now on. */
@@ -72,6 +78,11 @@ export class Worker {
   async serve(protocol: string, session: MeshSession): Promise<void> {
     const tool = this.#tools.find((each) => each.protocol === protocol)
     if (tool !== undefined) await this.#serving.track(this.#serve(tool, session))
+  }
+
+  /** Refuses the actions that run or wait as busy, so that their clients take them elsewhere. */
+  evictAll(): void {
+    for (const eviction of this.#evictions) eviction.abort(refused('busy'))
   }
 
   /** Ends all that runs and waits, and serves nothing more. Safe to repeat. */
@@ -134,24 +145,30 @@ export class Worker {
 
     // No released client knows a code for this. After this one, it goes elsewhere and tries less and less often.
     if (this.#components.isBlocked?.(session.peer)) return decline('stopping')
+    if (this.#components.isAvailable?.() === false) return decline('busy') // Validating may run a compiler.
     const receive = await request.validate()
     if (typeof receive === 'string') return decline(receive)
     const admission = this.#admit(session.peer, request)
     if (typeof admission === 'string') return decline(admission)
+    const eviction = new AbortController()
+    this.#evictions.add(eviction)
     try {
       const known = await request.cache?.find(over)
       if (known !== undefined) return { result: known, queuedMs: 0, sandboxMs: 0, cached: true }
       const action = await within(COMPILE_TRANSFER_MAX_MS, receive)
       try {
         const arrivedAt = clock.now()
-        const slot = await within(COMPILE_QUEUE_MAX_MS, (signal) => admission.acquire(signal))
+        // Not before the inputs have arrived: the session must stay usable for the refusal.
+        const wanted = AbortSignal.any([over, eviction.signal])
+        const slot = await withDeadline(clock, COMPILE_QUEUE_MAX_MS, wanted, (signal) => admission.acquire(signal))
         const begun = clock.now()
         const counted = slot.recalled === undefined ? 1 : 0
         this.#running += counted
         try {
-          const until = slot.recalled === undefined ? over : AbortSignal.any([over, slot.recalled])
+          const until = slot.recalled === undefined ? wanted : AbortSignal.any([wanted, slot.recalled])
           const result = await withDeadline(clock, COMPILE_WALL_MAX_MS + COMPILE_GRACE_MS, until, action.run)
           this.#components.onPeakMemory?.(result.usage.maxRssBytes)
+          this.#components.onServed?.(session.peer, result.usage.userMs + result.usage.systemMs)
           const sandboxMs = Math.max(0, clock.now() - begun - result.usage.wallMs)
           return { result, queuedMs: begun - arrivedAt, sandboxMs, cached: false }
         } finally {
@@ -162,6 +179,7 @@ export class Worker {
         action.release?.()
       }
     } finally {
+      this.#evictions.delete(eviction)
       admission.leave()
       admission.giveBack()
     }
@@ -170,6 +188,7 @@ export class Worker {
   #admit(peer: PeerId, { unaskedBytes, preemptible, queues }: WorkRequest): Admitted | WorkerRefusal {
     const { clock, inputs, slots } = this.#components
     if (this.#stopping.signal.aborted) return 'stopping'
+    if (this.#components.isAvailable?.() === false) return 'busy'
     const giveBack = inputs.take(unaskedBytes)
     if (giveBack === undefined) return 'busy'
     // What nobody waits for gets an idle slot or none.

@@ -126,7 +126,7 @@ test('a running node takes over `compatible`, and other settings say what it tak
   assert.equal(node.settings.compatible, true)
   await config('unset compatible')
   assert.equal(node.settings.compatible, false)
-  assert.match(await config('set port 1'), /until you restart it: /)
+  assert.match(await config('set port 1'), /until `hg node restart`/)
   assert.match(await config('set slots 2', { HG_SLOTS: '3' }), /HG_SLOTS is set.*\n.*restart it without --slots/)
   assert.match(await config('list'), /^slots +2 +config\.toml; the running node has 7 from --slots$/m)
 })

@@ -25,7 +25,7 @@ function clientOf(peers: readonly Announcement[], facts: Partial<OwnCompilers> =
   const gaps = () => toolchainGaps(peers, { ...own, isUnshippable: () => false, ...facts })
   const unused = { stateDirectory: '', maxBytes: 0, installed: () => [], own: undefined, shipped: undefined }
   return async (name, shape) => {
-    const answer = toolchainAnswers({ ...unused, gaps }).get(name)?.(undefined)
+    const answer = toolchainAnswers({ isAvailable: () => true, ...unused, gaps }).get(name)?.(undefined)
     assert(shape(answer))
     return answer
   }

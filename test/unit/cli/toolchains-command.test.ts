@@ -20,6 +20,7 @@ async function hg(rig: ShippingRig, shipped: ShippedToolchains | undefined, ...a
   const stateDirectory = join(rig.folder, 'pi')
   const own = { failures: new Map([[OWN.driver, 'it has too many files']]) }
   const answers = toolchainAnswers({
+    isAvailable: () => true,
     stateDirectory,
     maxBytes: 4096,
     installed: () => [OWN],

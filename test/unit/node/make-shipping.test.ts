@@ -17,11 +17,16 @@ function roles(changes: Partial<NodeBasics['settings']>, sandbox = 'namespaces')
     mesh: { handle: (protocol: string) => protocols.push(protocol) },
     compilers: { toolchains: {} },
     runner: { sandbox: { kind: sandbox }, takesTrees: true },
+    isAvailable: () => settings.slots > 0,
     changed: () => undefined,
   }
   const { inUse, shipped, announced } = makeShipping(basics as unknown as NodeBasics, parts as unknown as ShippingParts)
   inUse.note(manifestOf('gcc', ['']))
-  return { runs: shipped !== undefined, serves: protocols.length > 0, offers: announced().shipsToolchains.length > 0 }
+  return {
+    runs: shipped !== undefined && announced().fetchesToolchains,
+    serves: protocols.length > 0,
+    offers: announced().shipsToolchains.length > 0,
+  }
 }
 
 const offers = process.platform === 'linux'

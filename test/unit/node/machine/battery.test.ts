@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { batteryWatch, onBattery } from '../../../../src/node/machine/battery.ts'
+import { askBattery, batteryWatch, onBattery } from '../../../../src/node/machine/battery.ts'
 import { settle } from '../../../sim/clock.ts'
 
 /** As Linux tells of what feeds a machine. */
@@ -29,6 +29,15 @@ test('the battery of a mouse feeds no machine, and a desktop has none', (context
   assert.equal(onBattery(supplies(context, { mouse: { ...BATTERY, scope: 'Device' } })), false)
   assert.equal(onBattery(supplies(context, {})), false)
   assert.equal(onBattery('/no/such/folder'), false)
+})
+
+test('Windows asks the sandbox program', async () => {
+  const ask = async (argv: readonly string[]) => ({
+    exitCode: 0,
+    stdout: argv.join(' ') === 'sandbox.exe power' ? 'battery' : '',
+    stderr: '',
+  })
+  assert.equal(await askBattery({ ask }, 'win32', 'sandbox.exe'), true)
 })
 
 test('a Mac asks pmset, at most twice a minute', async () => {

@@ -39,6 +39,7 @@ suite('settings', () => {
       coordinatorRole: false,
       logLevel: 'info',
       trees: true,
+      workOnBattery: false,
       overdueMarginMs: 2_000,
       lookupGraceMs: 0,
       idleExitMs: 0,

@@ -1,0 +1,47 @@
+import { accessSync, constants } from 'node:fs'
+import { messageOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/if-there.ts'
+import { fields, nullable, type Shaped, text } from '../../base/shape.ts'
+import { readMeshKey } from '../../node/settings/mesh-key.ts'
+import type { Settings } from '../../node/settings/settings-table.ts'
+import type { Call, Context } from '../command.ts'
+import { programCommand } from '../package-folder.ts'
+import { nodeSettings } from './node-settings.ts'
+
+/** A node's answer to `hg node restart`: why it would not start again, or null if it restarts. */
+export const isRestartAnswer = fields({ problem: nullable(text) })
+
+export interface RestartComponents extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
+  readonly flags: Call['flags']
+  readonly settings: () => Settings
+  readonly restart: (settings: Settings) => void
+}
+
+/** Restarts the node with its settings as they are saved now, unless it could not start with them. */
+export async function answerRestart(components: RestartComponents): Promise<Shaped<typeof isRestartAnswer>> {
+  const { flags, settings, restart } = components
+  try {
+    const saved = await nodeSettings(flags, components)
+    if (saved.meshKey !== undefined) await readMeshKey(saved.meshKey)
+    else if (settings().meshKey !== undefined) return { problem: 'its mesh key is gone, so the mesh would be open' }
+    const command = programCommand('hg')
+    accessSync(command[0] ?? '', constants.X_OK)
+    accessSync(command.at(-1) ?? '')
+    restart(saved)
+    return { problem: null }
+  } catch (error) {
+    return { problem: messageOf(error) }
+  }
+}
+
+/**
+ * Replaces this process with the installed version of `hg node start`, so that its terminal or service manager keeps
+ * it. Returns on Windows, which cannot do that.
+ */
+export function replaceProcess(words: Call['words'], { env, cwd }: Pick<Context, 'env' | 'cwd'>): void {
+  if (process.platform === 'win32') return
+  ifThere(() => process.chdir(cwd)) // Options may name relative paths.
+  process.removeAllListeners('warning') // execve is experimental.
+  const options = ['--restarted', ...words.filter((word) => word !== '--restarted')]
+  process.execve?.(process.execPath, [...programCommand('hg'), 'node', 'start', ...options], { ...env })
+}

@@ -1,0 +1,93 @@
+import type { Clock } from '../base/clock.ts'
+import type { Logger } from '../base/log.ts'
+import { repeat } from '../base/repeat.ts'
+import type { Unavailable } from '../protocols/announcement.ts'
+import type { Pause, PauseFile } from './settings/pause-file.ts'
+import type { Settings } from './settings/settings-table.ts'
+
+export interface AvailabilityComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly file: PauseFile
+  /** These can change while the node runs. */
+  readonly settings: Pick<Settings, 'slots' | 'workOnBattery'>
+  readonly onBattery: () => boolean
+  /** Whether another user has paused their node on this machine. */
+  readonly isPausedByOther: () => boolean
+}
+
+/** How soon an unplugged cable or the end of a pause is noticed. */
+export const AVAILABILITY_CHECK_MS = 3_000
+
+/** Decides whether this machine takes work from others. */
+export class Availability {
+  readonly #components: AvailabilityComponents
+  readonly #listeners = new Set<() => void>()
+  readonly #stopping = new AbortController()
+  #loop: Promise<void> | undefined
+  #pause: Pause | null
+  #reason: Unavailable | undefined
+  #slots = 0
+
+  constructor(components: AvailabilityComponents) {
+    this.#components = components
+    this.#pause = components.file.read()
+    this.update()
+  }
+
+  /** Why it offers none of its slots at present. */
+  get reason(): Unavailable | undefined {
+    return this.#reason
+  }
+
+  /** The configured slots, or none while there is a `reason`. */
+  get slots(): number {
+    return this.#slots
+  }
+
+  /** When the current pause ends by itself. */
+  get pausedUntil(): number | null {
+    return this.#reason === 'paused' ? (this.#pause?.until ?? null) : null
+  }
+
+  start(): void {
+    const every = { everyMs: AVAILABILITY_CHECK_MS, stopping: this.#stopping.signal }
+    this.#loop ??= repeat(this.#components.clock, every, () => this.update())
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.#loop
+  }
+
+  subscribe(listener: () => void): void {
+    this.#listeners.add(listener)
+  }
+
+  /** Begins or ends a pause. It applies even if this rejects because it could not be saved. */
+  setPause(pause: Pause | null): Promise<void> {
+    this.#pause = pause
+    this.update()
+    return this.#components.file.write(pause)
+  }
+
+  /** Looks at the settings, the time and the battery again. */
+  update(): void {
+    const { log, settings } = this.#components
+    const reason = this.#currentReason()
+    const slots = reason === undefined ? settings.slots : 0
+    if (reason === this.#reason && slots === this.#slots) return
+    if (reason !== this.#reason) log.info(reason ? 'taking no work from others' : 'taking work again', { reason })
+    this.#reason = reason
+    this.#slots = slots
+    for (const listener of this.#listeners) listener()
+  }
+
+  #currentReason(): Unavailable | undefined {
+    const { clock, settings, onBattery, isPausedByOther } = this.#components
+    if (this.#pause !== null && clock.wallTime() < (this.#pause.until ?? Number.POSITIVE_INFINITY)) return 'paused'
+    if (settings.slots === 0) return undefined
+    if (isPausedByOther()) return 'paused-by-another-user'
+    return !settings.workOnBattery && onBattery() ? 'on-battery' : undefined
+  }
+}

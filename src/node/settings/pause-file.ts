@@ -1,0 +1,30 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { ifThere } from '../../base/if-there.ts'
+import { systemStateFile } from '../../base/saved-state.ts'
+import { fields, nullable, number, type Shaped } from '../../base/shape.ts'
+
+/** The user's wish to take no work from others. `until` is in milliseconds since 1970, or null until `hg resume`. */
+export const isPause = fields({ until: nullable(number) })
+export type Pause = Shaped<typeof isPause>
+
+export interface PauseFile {
+  read(): Pause | null
+  write(pause: Pause | null): Promise<void>
+}
+
+/** Keeps a pause across restarts. A file that cannot be understood counts as a pause without an end. */
+export function pauseFile(stateDirectory: string): PauseFile {
+  const path = join(stateDirectory, 'pause.json')
+  const file = systemStateFile(path)
+  return {
+    read() {
+      const bytes = file.read()
+      if (bytes === undefined) return null
+      const stored: unknown = ifThere(() => JSON.parse(Buffer.from(bytes).toString()))
+      return { until: isPause(stored) ? stored.until : null }
+    },
+    write: async (pause) =>
+      pause === null ? rmSync(path, { force: true }) : file.write(Buffer.from(JSON.stringify(pause))),
+  }
+}
