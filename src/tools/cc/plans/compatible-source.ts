@@ -9,7 +9,8 @@ import type { CompileInvocation } from '../calls/invocation.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../compatible/commands.ts'
 import { compatibleText } from '../compatible/compatible-text.ts'
 import type { CcComponents } from '../components.ts'
-import { type PreprocessorInit, type PreprocessorRun, runCompiler, runPreprocessor } from './local-preprocessor.ts'
+import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
+import type { PreprocessorInit, PreprocessorRun } from './preprocessor-run.ts'
 
 /** A source as the client's compiler has expanded it. */
 export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'>, Pick<PreprocessorRun, 'isGrouped'> {

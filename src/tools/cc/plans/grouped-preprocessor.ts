@@ -7,7 +7,7 @@ import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sharedCommand } from '../grouped/group-command.ts'
 import { differenceOf } from '../grouped/run-group.ts'
-import type { PreprocessorInit, PreprocessorRun } from './local-preprocessor.ts'
+import type { PreprocessorInit, PreprocessorRun } from './preprocessor-run.ts'
 
 /** Whether guesses like this call may share a preprocessor. `mode` is what follows `-E`. */
 export function mayGroup(

@@ -6,33 +6,10 @@ import type { Call } from '../../../scheduler/calls/call.ts'
 import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import { watchOutputs } from '../../../scheduler/execution/pending-outputs.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 import { runInGroup } from './grouped-preprocessor.ts'
-
-type Files = ReadonlyMap<string, Uint8Array>
-
-/** A run of the local preprocessor. */
-export interface PreprocessorRun {
-  readonly child: ChildResult
-  /** The call's other outputs, such as its dependency file. Undefined if another call may have written them. */
-  readonly others: Files | undefined
-  /** Those of them that are not in their places, and have to be delivered with the object. */
-  readonly unwritten: Files
-  /** Whether it shared its process with other sources. */
-  readonly isGrouped?: boolean | undefined
-}
-
-export interface PreprocessorInit {
-  readonly invocation: CompileInvocation
-  readonly toolchain: Toolchain
-  /** What follows `-E` in `argsFor`. */
-  readonly mode: readonly string[]
-  readonly argsFor: (invocation: CompileInvocation) => readonly string[]
-  /** The outputs to read back. */
-  readonly others: readonly string[]
-}
+import type { PreprocessorInit, PreprocessorRun } from './preprocessor-run.ts'
 
 /** Whether the local compiler can be run for a call: by its launcher, or by the node for a guess. */
 export function canRunCompiler({ launcher, guess }: Call): boolean {

@@ -11,7 +11,8 @@ import { isExact, preprocessCommand, textObjection } from '../preprocessed/prepr
 import { sdkFolder, sdkIn } from '../preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../preprocessed/shippable-text.ts'
 import { remoteArguments } from '../preprocessed/text-arguments.ts'
-import { canRunCompiler, type PreprocessorRun, runPreprocessor } from './local-preprocessor.ts'
+import { canRunCompiler, runPreprocessor } from './local-preprocessor.ts'
+import type { PreprocessorRun } from './preprocessor-run.ts'
 import type { TreeJob } from './tree-packer.ts'
 
 /** A compile in preprocessed mode. */
