@@ -8,3 +8,12 @@ export function memoizeFor<T>(clock: Pick<Clock, 'now'>, ms: number, make: () =>
     return cached.value
   }
 }
+
+/** Calls `make` at most once, when its value is first needed. */
+export function lazy<T>(make: () => T): () => T {
+  let made: readonly [T] | undefined
+  return () => {
+    made ??= [make()]
+    return made[0]
+  }
+}

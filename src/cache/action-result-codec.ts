@@ -11,7 +11,9 @@ import { asBlobDigest, type BlobDigest } from './digest.ts'
 /** Encodes a result, or returns undefined if it exceeds the limits of `decodeActionResult`. */
 export function encodeActionResult(result: ActionResult): Uint8Array | undefined {
   const bytes = encode({
-    outputs: result.outputs.map(({ path, digest, bytes }) => [path, Buffer.from(digest, 'hex'), bytes]),
+    outputs: result.outputs.map(({ path, digest, bytes, isExecutable }) =>
+      [path, Buffer.from(digest, 'hex'), bytes, isExecutable ?? []].flat(),
+    ),
     stdout: result.stdout,
     stderr: result.stderr,
     producer: result.producer,
@@ -64,12 +66,12 @@ function decodeOutputs(value: unknown): readonly ActionOutput[] | undefined {
 
 function decodeOutput(value: unknown): ActionOutput | undefined {
   if (!Array.isArray(value)) return undefined
-  const [path, named, bytes]: readonly unknown[] = value
+  const [path, named, bytes, isExecutable]: readonly unknown[] = value
   const digest = isDigest(named) ? digestFrom(named) : undefined
   if (!cleanText(path) || path === '') return undefined
   if (Buffer.byteLength(path) > PATH_MAX_BYTES) return undefined
   if (digest === undefined || !count(bytes) || bytes > OUTPUT_MAX_BYTES) return undefined
-  return { path, digest, bytes }
+  return { path, digest, bytes, ...(flag(isExecutable) && { isExecutable }) }
 }
 
 function digestFrom(bytes: Uint8Array): BlobDigest | undefined {

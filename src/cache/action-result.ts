@@ -7,6 +7,8 @@ export interface ActionOutput {
   readonly path: string
   readonly digest: BlobDigest
   readonly bytes: number
+  /** Its mode before the umask: 0o777 or 0o666. Earlier versions drop it, so no signature covers it. */
+  readonly isExecutable?: boolean
 }
 
 /** Who ran the compiler, and when. */

@@ -17,9 +17,8 @@ import { LocalClaims } from './local-claims.ts'
 import { type CacheEntry, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import type { MeshCache } from './mesh/mesh-cache.ts'
 import { type Signatures, signedResult } from './mesh/signatures.ts'
-import { diagnosticsFor } from './relocated-result.ts'
 import type { ResultRules } from './result-rules.ts'
-import { NOT_SHARED, type Sharing, WITH_REPLICAS } from './sharing.ts'
+import { type Sharing, WITH_REPLICAS } from './sharing.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 import { diagnosticsPath, mergedDiagnostics } from './stored-diagnostics.ts'
 
@@ -28,7 +27,7 @@ export interface LookupOptions {
   readonly where?: 'here' | 'mesh'
   /** If only one peer would be queried, this can skip the query because that peer gets the compile and looks by itself. */
   readonly spares?: ((peer: PeerId) => boolean) | undefined
-  readonly sharing?: Sharing | undefined
+  readonly sharing: Sharing
 }
 
 export interface CompileCacheComponents extends LargeOutputsComponents {
@@ -89,7 +88,7 @@ export class CompileCache {
     key: ActionKey,
     outputs: readonly string[],
     signal: AbortSignal,
-    { where = 'mesh', spares, sharing = NOT_SHARED }: LookupOptions = {},
+    { where = 'mesh', spares, sharing }: LookupOptions,
   ): Promise<CacheLookup> {
     const cached = await this.#find(key, outputs, signal)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
@@ -107,7 +106,7 @@ export class CompileCache {
     outputs: readonly string[],
     where: 'here' | 'mesh',
     signal: AbortSignal,
-    sharing = NOT_SHARED,
+    sharing: Sharing,
   ): Promise<CacheHit | undefined> {
     const cached = await this.#find(key, outputs, signal)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
@@ -128,7 +127,13 @@ export class CompileCache {
   }
 
   /** Stores a result locally and queues it for the storage and its replicas, except `from`. Resolves when it can be found locally. */
-  store(key: ActionKey, result: CompileResult, costMs: number, from?: PeerId, sharing = NOT_SHARED): Promise<void> {
+  store(
+    key: ActionKey,
+    result: CompileResult,
+    costMs: number,
+    from: PeerId | undefined,
+    sharing: Sharing,
+  ): Promise<void> {
     return this.#trackStore(async () => {
       const hashing = withLargeDigests(result)
       if (!(await this.#store(key, this.#prevailing(key, hashing ? await hashing : result), costMs))) return
@@ -146,7 +151,7 @@ export class CompileCache {
   }
 
   /** Stores a result once the node is idle, or now if too many are pending. Until then only this node can find it. */
-  async storeLater(key: ActionKey, result: CompileResult, costMs: number, sharing = NOT_SHARED): Promise<void> {
+  async storeLater(key: ActionKey, result: CompileResult, costMs: number, sharing: Sharing): Promise<void> {
     // Uploads run during the build, so that its end does not wait for all of them. A deferred result goes to replicas.
     const mayWait = result.isPrivate || (sharing.replicas && !sharing.storage?.isWritable)
     if (!mayWait || !this.#deferred.add(key, result, costMs)) await this.store(key, result, costMs, undefined, sharing)
@@ -165,20 +170,19 @@ export class CompileCache {
 
   /**
    * Refuses from now on every result for the key that differs from `fresh`; without one, every result made so far.
-   * For the `mesh`, all other nodes are told to do the same, and the result in the storage is overwritten.
+   * As far as `sharing` allows, all other nodes are told to do the same, and the result in the storage is overwritten.
    */
-  overrule(key: ActionKey, fresh: CompileResult | undefined, where: 'here' | 'mesh', sharing = NOT_SHARED): void {
+  overrule(key: ActionKey, fresh: CompileResult | undefined, sharing: Sharing): void {
     const { rules, provenance } = this.#components
     const rule = rules.require(key, fresh && fingerprintOf(outputsOf(fresh)))
     this.#deferred.discard(key)
-    if (where === 'here') return
     if (sharing.replicas) provenance.announce(rule)
     sharing.storage?.withdraw(key)
   }
 
   /** Replaces a key's result here, at its replicas and in every other node's store. */
-  replace(key: ActionKey, result: CompileResult, costMs: number, sharing = NOT_SHARED): Promise<void> {
-    this.overrule(key, result, 'mesh', sharing)
+  replace(key: ActionKey, result: CompileResult, costMs: number, sharing: Sharing): Promise<void> {
+    this.overrule(key, result, sharing)
     return this.store(key, { ...result, replaces: true }, costMs, undefined, sharing)
   }
 
@@ -216,7 +220,7 @@ export class CompileCache {
     key: ActionKey,
     outputs: readonly string[],
     signal: AbortSignal,
-    { spares, sharing }: LookupOptions & { readonly sharing: Sharing },
+    { spares, sharing }: LookupOptions,
   ): Promise<CacheLookup> {
     const release = this.#claims.claim(key)
     const mesh = this.#mesh(sharing)
@@ -324,6 +328,7 @@ export class CompileCache {
         path,
         digest: digestOf(made, path, bytes),
         bytes: bytes.length,
+        ...(made.executables && { isExecutable: made.executables.includes(path) }),
       })),
       stdout,
       stderr,
@@ -341,7 +346,7 @@ export class CompileCache {
     const { localStore } = this.#components
     const found = made.diagnostics === undefined && made.stderr.length === 0 ? undefined : localStore.results.find(key)
     const cacheEntry = found && (await openEntry(localStore, found))
-    const cached = cacheEntry && diagnosticsFor(made, resultOf(cacheEntry))
+    const cached = cacheEntry && (made.moveMessages ?? ((same) => same))(resultOf(cacheEntry))
     return cached === undefined ? made : mergedDiagnostics(made, cached)
   }
 

@@ -1,9 +1,9 @@
-import { isDamaged, isDamagedExtraOutput } from '../tools/cc/calls/expected-outputs.ts'
+import { isDamaged, isDamagedExtraOutput } from '../toolchain/formats/outputs.ts'
 import type { ActionOutput, ActionResult } from './action-result.ts'
 import type { CompileResult } from './compile-result.ts'
 import { type BlobDigest, blobDigest } from './digest.ts'
+import { isNamed } from './lookup.ts'
 import type { CacheEntry } from './mesh/cache-entry.ts'
-import { isNamed } from './relocated-result.ts'
 import { formatOf } from './stored-diagnostics.ts'
 
 /** Whether a result contains the compile's main output, and no file that the compile would not write. */
@@ -34,8 +34,20 @@ export function resultOf({ result, contents }: CacheEntry): CompileResult {
     if (format === undefined) outputs.set(output.path, contents[at] ?? EMPTY)
     else diagnostics.set(format, contents[at] ?? EMPTY)
   }
+  const modes = result.outputs[0]?.isExecutable !== undefined && {
+    executables: result.outputs.flatMap(({ path, isExecutable }) => (isExecutable ? path : [])),
+  }
   const privacy = result.signature === undefined && { isPrivate: true }
-  return { outputs, stdout, stderr, costMs, producer, ...(diagnostics.size > 0 && { diagnostics }), ...privacy }
+  return {
+    outputs,
+    stdout,
+    stderr,
+    costMs,
+    producer,
+    ...(diagnostics.size > 0 && { diagnostics }),
+    ...modes,
+    ...privacy,
+  }
 }
 
 /** An output's digest, computed only if it is not known yet. */

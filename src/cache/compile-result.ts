@@ -7,6 +7,8 @@ import type { CheckableFile } from './store/blob-store.ts'
 export interface CompileResult {
   /** Output contents, by their names on the command line. */
   readonly outputs: ReadonlyMap<string, Uint8Array>
+  /** The outputs that may be executed. Undefined if their modes were not recorded. */
+  readonly executables?: readonly string[] | undefined
   /** Local cache files that hold the large outputs. */
   readonly stored?: StoredOutputs
   /** The output digests computed so far. */
@@ -15,6 +17,8 @@ export interface CompileResult {
   readonly stderr: Uint8Array
   /** Diagnostics by format name (action/diagnostic-format.ts). Replaces `stderr`; see stored-diagnostics.ts. */
   readonly diagnostics?: ReadonlyMap<string, Uint8Array>
+  /** Moves the messages of another stored result of its key to this one's paths, so that their formats can be merged. */
+  readonly moveMessages?: (other: CompileResult) => CompileResult | undefined
   /** The compile's CPU time, if known. */
   readonly costMs?: number
   /** Whether it must stay on this machine. It is stored unsigned, and no version sends an unsigned result to a peer. */

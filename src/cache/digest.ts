@@ -15,3 +15,10 @@ export function blobDigest(bytes: Uint8Array): BlobDigest {
 export function asBlobDigest(digest: Sha256Hex): BlobDigest {
   return digest as BlobDigest
 }
+
+/** Encodes a list unambiguously: the count, then each item prefixed with its length. */
+export function encodeList(list: readonly string[]): string {
+  let text = `${list.length};`
+  for (const item of list) text += `${item.length}:${item}`
+  return text
+}

@@ -1,5 +1,28 @@
-import type { TreeFile } from '../action/input-tree.ts'
-import type { ActionDescription } from './action-key.ts'
+import type { InputTree, TreeFile } from '../action/input-tree.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
+
+/** What a tool tells of an action besides its key, so that a miss can be explained. */
+export interface ActionFacts {
+  readonly toolchain: ToolchainId
+  /** The program as invoked, which may derive its directories and its language from this path. */
+  readonly compiler: string
+  readonly cwd: string
+  readonly args: readonly string[]
+  /** The variables that count, as `NAME=value`. */
+  readonly env: readonly string[]
+  /** Absent paths are left out: if one existed, it would be among the files. */
+  readonly tree: Pick<InputTree, 'files' | 'links' | 'folders'>
+  /** A digest of whatever else it has learned of the file system. */
+  readonly pathStates?: string
+  /** Set unless the files are a source and its headers. */
+  readonly hasNoHeaders?: boolean
+  /** The current date, if the result may depend on it. */
+  readonly date?: string | undefined
+  /** Whether the result may depend on the files' modification times. */
+  readonly usesTimestamp?: boolean
+  /** The project's directory, if the key leaves it out. */
+  readonly root?: string | undefined
+}
 
 /** Why a lookup missed, judged by comparing the action with the previous one for the same build step. */
 export type MissReason =
@@ -25,19 +48,22 @@ export type MissReason =
   | { readonly code: 'other-words' }
 
 /** Picks the difference between two actions that most likely caused the others. */
-export function missReason(before: ActionDescription | undefined, now: ActionDescription): MissReason {
+export function missReason(before: ActionFacts | undefined, now: ActionFacts): MissReason {
   if (before === undefined) return { code: 'first-time' }
   if (before.toolchain !== now.toolchain || before.compiler !== now.compiler) return { code: 'compiler-changed' }
   if (!isSameList(before.args, now.args)) return { code: 'arguments-changed' }
   if (!isSameList(before.env.toSorted(), now.env.toSorted())) return { code: 'environment-changed' }
-  const times = before.usesTimestamp || now.usesTimestamp
-  const source = now.isLink ? undefined : now.tree.files[0]
+  const times = Boolean(before.usesTimestamp || now.usesTimestamp)
+  const source = now.hasNoHeaders ? undefined : now.tree.files[0]
   if (source !== undefined && !isEqualFile(before.tree.files[0], source, times)) return { code: 'source-changed' }
   const headers = changedFiles(before.tree.files, now.tree.files, times)
   const [path] = headers
-  if (path !== undefined) return { code: now.isLink ? 'input-changed' : 'header-changed', path, count: headers.length }
+  if (path !== undefined)
+    return { code: now.hasNoHeaders ? 'input-changed' : 'header-changed', path, count: headers.length }
   if (before.date !== now.date) return { code: 'date-changed' }
-  return hasSamePaths(before, now) ? { code: 'expired' } : { code: 'paths-changed' }
+  return before.pathStates === now.pathStates && hasSamePaths(before, now)
+    ? { code: 'expired' }
+    : { code: 'paths-changed' }
 }
 
 /** The paths of changed and added files, in the order of `now`, followed by those of removed files. */
@@ -58,8 +84,8 @@ function isEqualFile(before: TreeFile | undefined, now: TreeFile, times: boolean
   return !times || before.mtimeSeconds === now.mtimeSeconds
 }
 
-function hasSamePaths({ tree: before }: ActionDescription, { tree: now }: ActionDescription): boolean {
-  const links = ({ links }: ActionDescription['tree']) => links.map(({ path, target }) => `${path}\0${target}`).sort()
+function hasSamePaths({ tree: before }: ActionFacts, { tree: now }: ActionFacts): boolean {
+  const links = ({ links }: ActionFacts['tree']) => links.map(({ path, target }) => `${path}\0${target}`).sort()
   return isSameList(links(before), links(now)) && isSameList(before.folders.toSorted(), now.folders.toSorted())
 }
 

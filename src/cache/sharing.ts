@@ -11,5 +11,4 @@ export interface Sharing {
 
 export const WITH_REPLICAS: Sharing = { replicas: true, storage: undefined }
 
-/** What a caller gets who names no destination. */
 export const NOT_SHARED: Sharing = { replicas: false, storage: undefined }

@@ -232,7 +232,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     folderEvents: startFolderEvents(basics),
     pendingOutputs: new PendingOutputs({ files }),
     cache: shared.compiles,
-    layouts: shared.layouts,
+    recentManifests: shared.recentManifests,
     cacheRules: shared.compiles,
     previousActions: new PreviousActions(),
     compileLookups: new LookupThrottle(),

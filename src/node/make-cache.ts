@@ -8,8 +8,7 @@ import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
-import { KnownLayouts, LAYOUTS_FILE } from '../cache/known-layouts.ts'
-import { LinkResults } from '../cache/link-results.ts'
+import { RECENT_MANIFESTS_FILE, RecentManifests } from '../cache/manifests.ts'
 import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { Claims } from '../cache/mesh/claims.ts'
 import { MeshCache } from '../cache/mesh/mesh-cache.ts'
@@ -25,6 +24,7 @@ import type { SessionPool } from '../protocols/session-pool.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
+import { LinkResults } from '../tools/cc/links/link-results.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { bufferCollector } from './machine/buffer-garbage.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
@@ -124,13 +124,26 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })
   const links = new LinkResults({ ...cache, cache: compiles }, { cacheBytes: settings.cacheSize })
-  const layouts = new KnownLayouts({ clock, log, file: fileNamed(LAYOUTS_FILE) })
-  stops.add(() => layouts.flush())
+  const recentManifests = new RecentManifests({ clock, log, file: fileNamed(RECENT_MANIFESTS_FILE) })
+  stops.add(() => recentManifests.flush())
   const forWorker: Pick<CompileCache, 'look' | 'storeLocally'> = {
     look: async (key, ...rest) => (outside.resultFolders.isMarked(key) ? undefined : compiles.look(key, ...rest)),
     storeLocally: (...args) => compiles.storeLocally(...args),
   }
-  return { ...outside, compiles, forWorker, layouts, links, entries, quiet, members, claims, memory, sent, provenance }
+  return {
+    ...outside,
+    compiles,
+    forWorker,
+    recentManifests,
+    links,
+    entries,
+    quiet,
+    members,
+    claims,
+    memory,
+    sent,
+    provenance,
+  }
 }
 
 /** Root's node under `sudo -E` must not work with machines that the user has blocked. */

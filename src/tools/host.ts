@@ -4,7 +4,6 @@ import type { Logger } from '../base/log.ts'
 import type { Random } from '../base/random.ts'
 import type { SyncFiles } from '../base/sync-files.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
-import type { LinkResults } from '../cache/link-results.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
 import type { Announcement } from '../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../protocols/mesh.ts'
@@ -14,6 +13,7 @@ import type { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import type { ToolComponents } from '../scheduler/planning/tool.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
+import type { LinkResults } from './cc/links/link-results.ts'
 
 /** What a node offers to both halves of a tool. */
 interface Host {

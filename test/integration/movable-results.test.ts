@@ -7,14 +7,15 @@ import { after, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
-import { actionKey } from '../../src/cache/action-key.ts'
 import type { CompileResult } from '../../src/cache/compile-result.ts'
-import { inLayout } from '../../src/cache/layout.ts'
-import { fromStoredForm, toStoredForm } from '../../src/cache/relocated-result.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
+import { actionKey } from '../../src/tools/cc/keys/action-key.ts'
+import { inLayout } from '../../src/tools/cc/keys/layout.ts'
+import type { Site } from '../../src/tools/cc/keys/site.ts'
+import { formAt, siteOf } from '../../src/tools/cc/keys/site.ts'
 import { actionOf, TreePacker, type TreePackerComponents } from '../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
 import { SimRandom } from '../sim/random.ts'
@@ -81,7 +82,7 @@ test('shared debug information may name another folder, but nothing else in an o
     const made = compiledIn(from, tool, project)
     assert.ok(made && before && now)
     assert.equal(before.key, now.key)
-    const result = fromStoredForm(now.site, now.outputs, toStoredForm(before.site, made))
+    const result = fromStoredForm({ ...now.site, sharesDebugInfo: true }, now.outputs, toStoredForm(before.site, made))
     assert.equal(
       fromStoredForm({ ...now.site, sharesDebugInfo: false }, now.outputs, toStoredForm(before.site, made)),
       undefined,
@@ -201,7 +202,7 @@ function compiledIn(folder: string, { tool }: Tool, { args }: MovableProject): C
 /** The key of the call, and where its result may go; undefined where no folder's is good for another. */
 async function packed(folder: string, tool: Tool, project: MovableProject, way = strictWay) {
   const { tree, action } = (await scanned(folder, tool, project, way)) ?? {}
-  const site = tree?.site
+  const site = action && siteOf(action)
   return tree && action && site && { key: actionKey(action), site, outputs: tree.request.outputs }
 }
 
@@ -222,4 +223,12 @@ async function scanned(folder: string, { tool, family }: Tool, { args }: Movable
   const tree = await way.pack({ hello, invocation, toolchain, env: new Map(), shippedEnv: [], movable: true })
   const action = tree && actionOf(tree, { now: 0, wallTime: 0 })
   return tree && action && { tree, action }
+}
+
+function toStoredForm(site: Site | undefined, result: CompileResult): CompileResult {
+  return formAt(site, []).toStored(result) ?? assert.fail('not stored')
+}
+
+function fromStoredForm(site: Site | undefined, outputs: readonly string[], result: CompileResult) {
+  return formAt(site, outputs).fromStored(result)
 }

@@ -28,8 +28,6 @@ const ROOT = join(import.meta.dirname, '../..')
 /** By their whole path in the project. */
 const NAMED_FILE = /(?<![\w./-])(?:(?:src\/[a-z]+|docs|test|scripts)\/[\w/-]+\.(?:ts|c|h|md)|[A-Z]+\.md)\b/g
 const FILES = sources('src/**/*.ts')
-/** Files of the core that still import from a later layer. The list may only shrink. */
-const NOT_YET_LAYERED = readFileSync(join(import.meta.dirname, 'not-yet-layered.txt'), 'utf8').split('\n')
 
 function sources(pattern: string): readonly SourceFile[] {
   return globSync(pattern, { cwd: ROOT }).map((path) => {
@@ -39,7 +37,7 @@ function sources(pattern: string): readonly SourceFile[] {
 }
 
 const RULES: Readonly<Record<string, Rule>> = {
-  'folders import only leftwards': (file) => (NOT_YET_LAYERED.includes(file.path) ? [] : importsLeftwards(file)),
+  'folders import only leftwards': importsLeftwards,
   'agent and worker import nothing of each other': strangersStayApart,
   'libp2p is imported in src/node alone': libp2pOnlyInNode,
   'time and chance are passed in': timeAndChancePassedIn,

@@ -28,7 +28,7 @@ interface ReplicaState {
 }
 
 /** One lookup at a replica. */
-export interface Lookup {
+export interface ReplicaQuery {
   /** The timeout for the first reply. */
   readonly budgetMs: number
   /** Reports that the first reply arrived. */
@@ -50,7 +50,7 @@ export class ReplicaHealth {
   }
 
   /** Starts tracking a lookup. */
-  ask(replica: PeerId): Lookup {
+  ask(replica: PeerId): ReplicaQuery {
     const state = this.#replica(replica)
     const { asked, proven } = state
     const askedAt = this.#clock.now()

@@ -37,7 +37,8 @@ export async function isSigned(
 }
 
 /** The signed bytes: a domain separation prefix, the key and the canonically encoded result without that signature. */
-function statementOf(key: ActionKey, result: ActionResult): Uint8Array | undefined {
+function statementOf(key: ActionKey, whole: ActionResult): Uint8Array | undefined {
+  const result = { ...whole, outputs: whole.outputs.map(({ isExecutable: _, ...output }) => output) }
   const { origin } = result
   const encoded = encodeActionResult(origin ? { ...result, origin: unsigned(origin) } : unsigned(result))
   const prefix = origin ? 'hybridgrid origin 1\0' : 'hybridgrid result 1\0'

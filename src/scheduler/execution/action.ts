@@ -2,19 +2,17 @@ import type { DiagnosticsFormat } from '../../action/diagnostic-format.ts'
 import type { LocalReason } from '../../action/local-reason.ts'
 import type { OnEarlyOutput } from '../../action/runner.ts'
 import type { Slot } from '../../base/slots.ts'
-import type { ActionDescription } from '../../cache/action-key.ts'
 import type { Moment } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import type { Layout } from '../../cache/layout.ts'
-import type { MissReason } from '../../cache/miss-reason.ts'
+import type { Lookup } from '../../cache/lookup.ts'
+import type { Manifest, RecentManifests } from '../../cache/manifests.ts'
+import type { ActionFacts, MissReason } from '../../cache/miss-reason.ts'
 import type { BuildStep } from '../../cache/previous-actions.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
-import type { ExpectedOutput } from '../../tools/cc/calls/expected-outputs.ts'
-import type { Redirected } from '../../tools/cc/calls/reproducibility.ts'
-import type { Site } from '../../tools/cc/keys/moved-dependencies.ts'
 import type { Call } from '../calls/call.ts'
 import type { JobPlace, MadeBy } from '../calls/job-log.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
@@ -49,21 +47,29 @@ export interface Action {
 /** Another toolchain, whose outputs are valid for an action although their bytes may differ. */
 export interface Alternative {
   readonly toolchain: ToolchainId
-  /** The key of its result, which other worktrees do not share. Undefined if the action has no identity. */
-  readonly key: ActionKey | undefined
+  /** Where its result is stored. Undefined if the action has no identity. */
+  readonly lookup: Lookup | undefined
   /** How the job log marks its results. */
   readonly madeBy: MadeBy
 }
 
-/** How the cache knows an action. */
-export interface ActionIdentity {
-  readonly key: ActionKey
-  /** What the key was computed from. */
-  readonly description: ActionDescription
-  /** The project's directory, if the key leaves it out so that other worktrees find the result. */
-  readonly site: Site | undefined
-  /** Its directories that may move independently. Computed only after a miss. */
-  readonly layout?: () => Layout | undefined
+/** How the cache knows an action. A new result is stored under its own key. */
+export interface ActionIdentity extends Lookup {
+  readonly description: ActionFacts
+  /** Where to look, in order; by default, under its own key. Each lookup is computed only when those before it have missed. */
+  readonly lookups?: (manifests: { readonly recent: RecentManifests | undefined }) => AsyncIterable<Lookup>
+  /** Takes this one's place if its key leaves out a directory, and has a result that cannot move. */
+  readonly inDirectory?: (() => ActionIdentity) | undefined
+  /** Where a failure is stored, if that is a result too. It stays on this machine. */
+  readonly failure?: () => Lookup
+  /** Called before the action runs, to lead later lookups on this machine to its key. */
+  readonly onRun?: (recent: RecentManifests) => void
+  /** Stored and shared with a new result, to lead later lookups to its key. */
+  readonly manifest?: ((result: CompileResult) => Manifest | undefined) | undefined
+  /** Whether a worker derives the same key from the request. */
+  readonly isKnownToWorkers?: boolean
+  /** Whether the user accepts a cached result that differs from a run's. */
+  readonly isInexact?: boolean
   /** Its step in the build, by which a miss is explained. */
   readonly step?: BuildStep | undefined
 }
@@ -168,7 +174,7 @@ export interface RemotePlan {
   placement?(job: DispatchJob, tried: ReadonlySet<PeerId>): DispatchJob
 }
 
-export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'identity' | 'inputList'> | LocalReason
+export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'identity'> | LocalReason
 
 export interface CachingPlan {
   /** Starts the plan's `InputCheck`. Called before a program reads the user's files. */
@@ -194,6 +200,14 @@ export interface Comparison {
     /** Whether the inputs of such a result have not changed since the call began. */
     isValid(result: CompileResult): Promise<boolean>
   }
+}
+
+/** A command line that writes a compile's outputs to other paths. */
+export interface Redirected {
+  /** Without the compiler. */
+  readonly args: readonly string[]
+  /** The path of the object, then that of the dependency file if there is one. */
+  readonly paths: readonly string[]
 }
 
 /** Whoever reads a call's diagnostics: a terminal or a pipe, in some locale. */
@@ -252,8 +266,6 @@ export interface Produced {
   readonly readUntil?: number | undefined
   /** Replaces the action's identity, if only the run has shown all inputs. */
   readonly identity?: ActionIdentity | undefined
-  /** Stored with the result, so that the tool can compute that identity next time. */
-  readonly inputList?: { readonly key: ActionKey; readonly result: CompileResult } | undefined
   /** Whether the guess that made it sees to storing it. */
   readonly isStored?: boolean | undefined
   /** A replica of the key that has stored it already. */

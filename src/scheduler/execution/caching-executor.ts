@@ -1,23 +1,13 @@
 import { formatName } from '../../action/diagnostic-format.ts'
-import { actionKey, isKeyComputableByReplicas } from '../../cache/action-key.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import { toStoredForm } from '../../cache/relocated-result.ts'
-import { toNamelessForm } from '../../cache/renamed-result.ts'
+import { manifestResult } from '../../cache/manifests.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { Lease } from '../placing/dispatcher.ts'
 import type { ActionIdentity, Alternative, Executor, Job, Outcome, Produced } from './action.ts'
-import {
-  type Hit,
-  identityOf,
-  isInMesh,
-  lookUp,
-  lookUpAlternatives,
-  type Miss,
-  rememberLayout,
-} from './cache-lookup.ts'
-import { failureSaver } from './cached-failures.ts'
+import { type Hit, lookUp, type Miss } from './cache-lookup.ts'
 import type { ExecutorComponents } from './components.ts'
 import { deliverOrFallBack } from './fallback-executor.ts'
 import { placementOf } from './retrying-executor.ts'
@@ -27,7 +17,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   async function execute(job: Job, signal: AbortSignal): Promise<Outcome> {
     const { identity } = job.action
     if (job.policy.cache === undefined || identity === undefined) return inner.execute(job, signal)
-    const keys = [identity, ...(job.action.alternatives ?? [])].flatMap(({ key }) => key ?? [])
+    const keys = [identity.key, ...(job.action.alternatives ?? []).flatMap(({ lookup }) => lookup?.key ?? [])]
     if (!job.policy.cache.isPrivate) components.privacy.noteResults(keys, job)
     if (!job.call.options.cache) return runWithoutLookup(job, identity, signal)
     let lease: Lease | undefined
@@ -39,15 +29,14 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
       return lease !== undefined
     }
     try {
+      const begun = components.clock.now()
       // The guess that started the job has looked it up, and would now be found instead.
-      const exact = job.started ? MISSED_BY_GUESS : await lookUp(components, job, identity, signal, { where, spares })
-      if (exact.kind === 'other-directory') {
-        if (identity.step) components.previousActions.noteFoundElsewhere(identity.step)
-        return await execute(boundToDirectory(job, identity), signal)
+      const found = job.started ? MISSED_BY_GUESS : await lookUp(components, job, identity, signal, { where, spares })
+      if (!job.started) job.call.times.lookupMs = components.clock.now() - begun
+      if ('key' in found) {
+        const { root: _, ...command } = job.action.command
+        return await execute({ ...job, action: { ...job.action, command, identity: found } }, signal)
       }
-      const hasAlternatives =
-        exact.kind === 'miss' && job.action.alternatives !== undefined && job.started === undefined
-      const found = hasAlternatives ? await orAlternative(job, exact, signal, where) : exact
       if (found.kind === 'miss' && where === 'here' && !job.started) void askMeanwhile(job, identity, signal)
       const outcome = await (found.kind === 'hit'
         ? onHit(job, identity, found, signal)
@@ -62,22 +51,11 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
 
   /** A hit comes too late for this job, but makes the next ones wait for the mesh again. */
   async function askMeanwhile(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<void> {
-    if (await isInMesh(components, job, identity, signal)) components.compileLookups.note(true)
-  }
-
-  async function orAlternative(
-    job: Job,
-    missed: Miss,
-    signal: AbortSignal,
-    where: 'here' | 'mesh',
-  ): Promise<Hit | Miss> {
-    let found: Hit | Miss | undefined
-    try {
-      found = (await lookUpAlternatives(components, job, signal, where)) ?? missed
-      return found
-    } finally {
-      if (found !== missed) missed.end()
-    }
+    // A lookup fails only if the job is cancelled.
+    const found = await lookUp(components, job, identity, signal, { isBackground: true }).catch(() => undefined)
+    if (found === undefined || !('result' in found)) return
+    found.result.stored?.release()
+    if (found.from !== undefined) components.compileLookups.note(true)
   }
 
   async function onHit(
@@ -105,7 +83,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   ): Promise<Outcome> {
     const step = job.policy.priority === 'build' ? identity.step : undefined
     const explained = step && components.previousActions.explainMiss(step, identity.description)
-    rememberLayout(components, identity)
+    if (components.recentManifests) identity.onRun?.(components.recentManifests)
     const running = runAndStore(withReplica(job, identity, lease), identity, signal)
     // Whoever waits for the same action finds the result then, or learns that there is none.
     const end = releasedOnSuspension(job.call.launcher, missed.end)
@@ -122,18 +100,17 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   async function runWithoutLookup(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<Outcome> {
     const { caching, call, policy } = job
     if (caching === undefined) return inner.execute(job, signal)
-    rememberLayout(components, identity)
+    if (components.recentManifests) identity.onRun?.(components.recentManifests)
     const staysHere = !call.options.recache || policy.cache?.isPrivate === true || caching.store !== undefined
-    const keys = identity.site === undefined ? [identity.key] : [identity.key, boundIdentity(identity).key]
+    const keys = [identity.key, identity.inDirectory?.().key ?? []].flat()
     let isOverruled = false
     const overrule = (fresh?: Produced) => {
-      const where = staysHere ? 'here' : 'mesh'
+      const sharing = staysHere ? NOT_SHARED : (policy.cache?.sharing ?? NOT_SHARED)
       const resultOf = (maker?: Alternative) =>
         maker?.toolchain === fresh?.alternative?.toolchain ? fresh?.result : undefined
-      for (const key of keys) components.cacheRules.overrule(key, resultOf(), where, policy.cache?.sharing)
+      for (const key of keys) components.cacheRules.overrule(key, resultOf(), sharing)
       for (const each of job.action.alternatives ?? [])
-        if (each.key !== undefined)
-          components.cacheRules.overrule(each.key, resultOf(each), where, policy.cache?.sharing)
+        if (each.lookup) components.cacheRules.overrule(each.lookup.key, resultOf(each), sharing)
       isOverruled = true
     }
     let store: (() => Promise<void> | undefined) | undefined
@@ -200,38 +177,32 @@ function saverOf(
   produced: Produced,
 ): Save | undefined {
   const { exitCode, format, replica, alternative } = produced
-  const storedAs = alternative ? identityOf(alternative, identity) : (produced.identity ?? identity)
-  if (storedAs === undefined) return undefined
-  const { key, site, step } = storedAs
   const { costMs = 0 } = produced.result
-  const { randomNames = [] } = identity.description
   if (exitCode !== 0) {
-    const call = { key, outputs: job.action.command.outputs, randomNames }
-    const result = job.policy.cache?.isProbe ? toNamelessForm(randomNames, produced.result) : undefined
-    return result && failureSaver(components, job.call, call, { exitCode, result })
+    const failure = identity.failure?.()
+    const result = failure?.exitCode === exitCode ? failure.toStored(produced.result) : undefined
+    return (
+      failure && result && (() => components.cache.storeLocally(failure.key, { ...result, isPrivate: true }, costMs))
+    )
   }
+  const own = produced.identity ?? identity
+  const lookup = alternative ? alternative.lookup : own
+  if (lookup === undefined) return undefined
+  const { key } = lookup
   return async (made, when) => {
-    const nameless = toNamelessForm(randomNames, made)
-    if (nameless === undefined) return
-    const stored = toStoredForm(site, withDiagnosticsIn(nameless, formatName(format)))
+    const stored = lookup.toStored(withDiagnosticsIn(made, formatName(format)))
+    if (stored === undefined) return
     const { cache, cacheRules, privacy } = components
-    const { inputList } = produced
+    const manifest = alternative ? undefined : own.manifest?.(made)
     // The run may have shown more inputs, and other keys.
     const isPrivate = job.policy.cache?.isPrivate || privacy.ofJob(job) !== undefined
-    if (!isPrivate && produced.identity) privacy.noteResults([key, inputList?.key ?? []].flat(), job)
+    if (!isPrivate && (produced.identity || manifest)) privacy.noteResults([key, manifest?.key ?? []].flat(), job)
     const result = isPrivate ? { ...stored, isPrivate } : stored
     if (job.caching?.store !== undefined) return job.caching.store(result, costMs)
     // No peer was asked, so one may have a different result, which must not take this one's place.
-    if (result.isPrivate && step !== undefined) cacheRules.overrule(key, result, 'here')
-    const { sharing } = job.policy.cache ?? {}
-    if (inputList)
-      await cache.store(
-        inputList.key,
-        { ...inputList.result, isPrivate: result.isPrivate === true },
-        0,
-        undefined,
-        sharing,
-      )
+    if (result.isPrivate && own.step !== undefined) cacheRules.overrule(key, result, NOT_SHARED)
+    const { sharing = NOT_SHARED } = job.policy.cache ?? {}
+    if (manifest) await cache.store(manifest.key, manifestResult(manifest, { isPrivate }), 0, undefined, sharing)
     return when === 'later'
       ? cache.storeLater(key, result, costMs, sharing)
       : cache.store(key, result, costMs, replica, sharing)
@@ -246,7 +217,7 @@ function leaseAtReplica(
   replica: PeerId,
 ): Lease | undefined {
   const isElsewhere = job.lease !== undefined && (job.lease.peer !== replica || job.policy.priority !== 'speculative')
-  if (isElsewhere || job.policy.where === 'local' || !isKeyComputableByReplicas(identity.description)) return undefined
+  if (isElsewhere || job.policy.where === 'local' || !identity.isKnownToWorkers) return undefined
   // Without the replica's answer, an alternative's result might be taken although there is an exact one.
   if (components.cacheRules.isRestricted(identity.key) || job.action.alternatives !== undefined) return undefined
   if (job.remote?.actionFor(job.action, replica)?.inputs?.kind !== 'tree' || components.compileLookups.asks())
@@ -255,19 +226,8 @@ function leaseAtReplica(
 }
 
 /** Asks a worker that is a replica of the key to store the result itself, and on `lease` also to look for it first. */
-function withReplica(job: Job, { description }: ActionIdentity, lease: Lease | undefined): Job {
-  if (job.policy.cache?.lookup !== 'exclusive' || !isKeyComputableByReplicas(description)) return job
+function withReplica(job: Job, { isKnownToWorkers }: ActionIdentity, lease: Lease | undefined): Job {
+  if (job.policy.cache?.lookup !== 'exclusive' || !isKnownToWorkers) return job
   const command = { ...job.action.command, cache: lease === undefined ? 'keep' : 'find' } as const
   return { ...job, action: { ...job.action, command }, lease: lease ?? job.lease }
-}
-
-/** The same job under a key that includes the project's directory: the result from another worktree names that worktree. */
-function boundToDirectory(job: Job, identity: ActionIdentity): Job {
-  const { root: _, ...command } = job.action.command
-  return { ...job, action: { ...job.action, command, identity: boundIdentity(identity) } }
-}
-
-function boundIdentity(identity: ActionIdentity): ActionIdentity {
-  const description = { ...identity.description, root: undefined }
-  return { ...identity, key: actionKey(description), description, site: undefined }
 }

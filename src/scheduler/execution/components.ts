@@ -5,7 +5,7 @@ import type { Slots } from '../../base/slots.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
 import type { ToolName } from '../../base/tool-names.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
-import type { KnownLayouts } from '../../cache/known-layouts.ts'
+import type { RecentManifests } from '../../cache/manifests.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
@@ -30,8 +30,7 @@ export interface ExecutorComponents {
   readonly cache: Pick<CompileCache, 'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'>
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
-  /** Finds results from other directories. */
-  readonly layouts?: Pick<KnownLayouts, 'find' | 'remember'>
+  readonly recentManifests?: RecentManifests
   /** Explains cache misses. */
   readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere'>
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */

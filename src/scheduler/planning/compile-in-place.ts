@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
-import { defectiveOutput } from '../../tools/cc/calls/expected-outputs.ts'
+import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
 import type { Job, Produced } from '../execution/action.ts'
 import type { ToolComponents } from './tool.ts'
 

@@ -7,7 +7,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
 import type { SessionPool } from '../../protocols/session-pool.ts'
 import { TreeEncoder } from '../../protocols/tree-dictionary.ts'
-import type { ExpectedOutput } from '../../tools/cc/calls/expected-outputs.ts'
+import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
 import { checked, RemoteError, type RemoteResult, type ReserveMemory, receiveResult } from './remote-result.ts'
 import { type RemoteRequest, type Shipment, sendProject, sendText, sendTree } from './shipment.ts'
 

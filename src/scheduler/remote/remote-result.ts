@@ -7,7 +7,8 @@ import { decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import { receiveBytes } from '../../protocols/transfer.ts'
-import { defectiveOutput, type ExpectedOutput } from '../../tools/cc/calls/expected-outputs.ts'
+import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
+import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
 
 export type RemoteFailure =
   | { readonly code: 'REMOTE_REFUSED'; readonly refusal: WorkerRefusal }

@@ -3,6 +3,7 @@ import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { Call } from '../calls/call.ts'
 import type { JobPlace, JobTimes } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
@@ -236,7 +237,7 @@ export class Guess {
     if (
       key === undefined ||
       !this.#compile.isStored ||
-      !this.#components.cache.has?.(produced?.alternative?.key ?? key)
+      !this.#components.cache.has?.(produced?.alternative?.lookup?.key ?? key)
     )
       return undefined
     return place && { key, place, times: await this.timesFor(place), spentMs: this.spentMs }
@@ -259,11 +260,12 @@ export class Guess {
 }
 
 function withdrawalOf({ cacheRules, privacy }: GuessComponents, job: GuessedJob): () => void {
-  const keys = [job.action.identity, ...(job.action.alternatives ?? [])].flatMap((each) => each?.key ?? [])
+  const keys = [job.action.identity, ...(job.action.alternatives ?? []).map(({ lookup }) => lookup)].flatMap(
+    (each) => each?.key ?? [],
+  )
   const allowed = privacy.destinationsOf(job)
   return () => {
-    for (const key of keys)
-      cacheRules.overrule(key, undefined, 'mesh', typeof allowed === 'string' ? undefined : allowed)
+    for (const key of keys) cacheRules.overrule(key, undefined, typeof allowed === 'string' ? NOT_SHARED : allowed)
   }
 }
 

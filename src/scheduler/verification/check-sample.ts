@@ -1,6 +1,5 @@
 import { withDeadline } from '../../base/deadline.ts'
 import { COMPILE_WALL_MAX_MS } from '../../base/limits.ts'
-import { actionKey } from '../../cache/action-key.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -47,7 +46,7 @@ async function planAgain(components: CheckComponents, { hello, began, key }: Sam
   const allowed = components.privacy.destinationsOf({ call, action: planned.action })
   if (typeof allowed === 'string') return undefined
   const { identity } = planned.action
-  const isSame = identity && (identity.key === key || actionKey({ ...identity.description, root: undefined }) === key)
+  const isSame = identity && (identity.key === key || identity.inDirectory?.().key === key)
   return isSame ? limitedTo(allowed, { ...planned, call }) : undefined
 }
 

@@ -5,7 +5,7 @@ import { killGroup } from '../../base/child-processes.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { lowerPriority } from '../../base/lower-priority.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
-import type { Redirected } from '../../tools/cc/calls/reproducibility.ts'
+import type { Redirected } from '../execution/action.ts'
 
 export interface ScratchCommand {
   readonly compiler: string

@@ -61,7 +61,7 @@ export function verifyingExecutor(components: VerifyingComponents, inner: Execut
 
       const { received, right } = withheld
       // With shared debug information, a cached object may name another worktree.
-      const mayDiffer = outcome.place.at === 'cache' ? job.action.identity?.site?.sharesDebugInfo : !isExact
+      const mayDiffer = outcome.place.at === 'cache' ? job.action.identity?.isInexact : !isExact
       if (right === undefined || mayDiffer) components.verified.add(build, 'incomparable')
       else await onDifference(components, job, outcome, { received, right }, signal)
       const options = { ...call.options, fallback: true, announces: false }

@@ -3,7 +3,7 @@ import type { Logger } from '../../base/log.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import { toStoredForm } from '../../cache/relocated-result.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Job } from '../execution/action.ts'
@@ -65,13 +65,14 @@ export class WrongResults {
   ): Promise<void> {
     const { cache } = this.#components
     // Under any other key, the result is bound to its directory.
-    const site = key === action.identity?.key ? action.identity.site : undefined
-    const stored = toStoredForm(site, withDiagnosticsIn(result, formatName(reader.ownFormat ?? PLAIN_FORMAT)))
-    if (policy.cache?.isPrivate) return cache.overrule(key, stored, 'here')
+    const made = withDiagnosticsIn(result, formatName(reader.ownFormat ?? PLAIN_FORMAT))
+    const stored = key === action.identity?.key ? action.identity.toStored(made) : made
+    const { isPrivate, sharing = NOT_SHARED } = policy.cache ?? {}
+    if (isPrivate) return cache.overrule(key, stored, NOT_SHARED)
     const isCommon = result.stderr.length === 0 || reader.format === undefined || (await reader.isCommon(result.stderr))
     // A result that may not be stored still rules out all others. An unobserved run does not show all its inputs.
-    if (!isCommon || !call.options.cache || comparison?.learnsInputs)
-      return cache.overrule(key, stored, 'mesh', policy.cache?.sharing)
-    await cache.replace(key, stored, result.costMs ?? 0, policy.cache?.sharing)
+    if (!stored || !isCommon || !call.options.cache || comparison?.learnsInputs)
+      return cache.overrule(key, stored, sharing)
+    await cache.replace(key, stored, result.costMs ?? 0, sharing)
   }
 }

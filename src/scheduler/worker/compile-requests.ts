@@ -81,7 +81,7 @@ export function compileRequests(components: CompileRequestsComponents): RequestH
       unaskedBytes: 0,
       preemptible: request.ahead,
       queues: request.queues,
-      cache: components.cache.job(session.peer, request, received),
+      cache: components.cache.job(session.peer, request, received, components.rulesOf(input.compiler)),
       async validate() {
         const runnable = await toolchainFor(lookup, request, received)
         if (typeof runnable === 'string') return runnable

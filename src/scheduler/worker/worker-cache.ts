@@ -3,23 +3,20 @@ import type { RunResult } from '../../action/runner.ts'
 import { CACHE_REPLICAS_TOLERATED, CACHE_WAIT_MS } from '../../base/cache-limits.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
-import { actionKey } from '../../cache/action-key.ts'
 import { whyNothingToStore } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
-import type { ActionKey } from '../../cache/digest.ts'
+import type { Lookup } from '../../cache/lookup.ts'
 import type { Claims } from '../../cache/mesh/claims.ts'
 import { type Member, replicas } from '../../cache/mesh/rendezvous.ts'
-import { fromStoredForm, lookupNames, siteOf, toStoredForm } from '../../cache/relocated-result.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
 import { diagnosticsIn, withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { CacheMode, CompileRequest } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import type { ReceivedTree } from '../../protocols/tree-dictionary.ts'
-import { isDamaged } from '../../tools/cc/calls/expected-outputs.ts'
-import { importsModules } from '../../tools/cc/includes/module-inputs.ts'
-import type { Site } from '../../tools/cc/keys/moved-dependencies.ts'
-import { belowRoot } from '../../tools/cc/keys/tree-root.ts'
+import { isDamaged } from '../../toolchain/formats/outputs.ts'
+import type { WorkerRules } from './worker-rules.ts'
 
 export interface WorkerCacheComponents {
   readonly clock: Clock
@@ -33,7 +30,7 @@ export interface WorkerCacheComponents {
 
 /**
  * Lets a worker that is also a replica of the key look up and store the result itself, which saves the client a lookup
- * and an upload. The worker computes the key from what it compiles, and never trusts a client's key.
+ * and an upload. The tool computes the key from what is compiled; a client's key is never trusted.
  */
 export class WorkerCache {
   readonly #components: WorkerCacheComponents
@@ -43,31 +40,25 @@ export class WorkerCache {
   }
 
   /** The cache's part in one request. Undefined if this node is not a replica of its key. */
-  job(peer: PeerId, request: CompileRequest, tree: ReceivedTree): WorkerCacheJob | undefined {
+  job(peer: PeerId, request: CompileRequest, tree: ReceivedTree, rules: WorkerRules): WorkerCacheJob | undefined {
     const { cache: mode, input, outputs, format = PLAIN_FORMAT } = request
-    if (mode === undefined || input.kind !== 'tree' || request.calledAs !== undefined) return undefined
+    if (mode === undefined || input.kind !== 'tree') return undefined
     const members = this.#components.members()
     if (!members.some(({ id }) => id === peer)) return undefined
-    const site = siteOf(request)
-    if (site !== undefined && belowRoot(site.cwd, site.root) === undefined) return undefined
-    const key = actionKey({ ...request, compiler: input.compiler, tree, date: undefined, usesTimestamp: false })
-    if (!replicas(key, members, CACHE_REPLICAS_TOLERATED).includes(this.#components.self)) return undefined
-    const init = { key, peer, mode, outputs, site, format: formatName(format), imports: importsModules(tree) }
+    const lookup = rules.lookup?.(request, input, tree)
+    if (!lookup || !replicas(lookup.key, members, CACHE_REPLICAS_TOLERATED).includes(this.#components.self))
+      return undefined
+    const init = { ...lookup, peer, mode, outputs, format: formatName(format) }
     return new WorkerCacheJob(this.#components, init)
   }
 }
 
-interface WorkerCacheJobInit {
-  readonly key: ActionKey
+interface WorkerCacheJobInit extends Lookup {
   readonly peer: PeerId
   readonly mode: CacheMode
   readonly outputs: readonly string[]
-  /** Whether the compile imports modules, so that its diagnostics lack lines of their sources. */
-  readonly imports: boolean
   /** The name of the requested diagnostics format. */
   readonly format: string
-  /** The client's project directory, if the key leaves it out. */
-  readonly site: Site | undefined
 }
 
 /** A cached result in place of a run. */
@@ -89,44 +80,48 @@ export class WorkerCacheJob {
    */
   async find(signal: AbortSignal): Promise<CachedRun | undefined> {
     const { clock, claims, cache } = this.#components
-    const { key, peer, mode, outputs, site, format } = this.#init
+    const { key, peer, mode, names, fromStored, format } = this.#init
     if (mode !== 'find') return undefined
     const claim = claims.claim(key, peer)
     this.#claimed = claim.kind === 'yours'
     if (claim.kind === 'running') {
       await withDeadline(clock, CACHE_WAIT_MS, signal, () => claim.ended).catch(() => signal.throwIfAborted())
     }
-    const known = await cache.look(key, lookupNames(site, outputs), 'here', signal)
+    const known = await cache.look(key, names, 'here', signal, NOT_SHARED)
     known?.result.stored?.release() // The bytes in memory are sent, not the files.
-    const result = known && !known.result.isPrivate ? fromStoredForm(site, outputs, known.result) : undefined
+    const result = known && !known.result.isPrivate ? fromStored(known.result) : undefined
     const stderr = result && diagnosticsIn(result, format)
     return stderr && asRun({ ...result, stderr })
   }
 
   /** Whether the result may be stored. */
-  mayStore({ exitCode, stdout, stderr, outputs }: RunResult): boolean {
-    if (this.#init.imports && stderr.length > 0) return false
-    const stdoutBytes = stdout.length
+  mayStore(run: RunResult): boolean {
+    const { exitCode, stdout, outputs } = run
     const [main] = this.#init.outputs
     return (
-      whyNothingToStore({ exitCode, stdoutBytes }) === undefined &&
+      whyNothingToStore({ exitCode, stdoutBytes: stdout.length }) === undefined &&
+      this.#toStored(run) !== undefined &&
       outputs.some(({ path, bytes }) => path === main && !isDamaged(bytes))
     )
   }
 
   /** Stores the result after the reply has been sent. */
-  store({ outputs, stdout, stderr, usage }: RunResult): void {
+  store(run: RunResult): void {
     const { clock, cache, claims } = this.#components
-    const { key, site, format } = this.#init
-    const files = new Map(outputs.map(({ path, bytes }) => [path, bytes]))
-    const result = toStoredForm(site, withDiagnosticsIn({ outputs: files, stdout, stderr }, format))
+    const { key, format } = this.#init
+    const result = this.#toStored(run)
+    if (result === undefined) return
     this.#claimed = false // Others wait until it can be found.
     const store = async () => {
       await clock.sleep(0)
-      await cache.storeLocally(key, result, usage.userMs + usage.systemMs)
+      await cache.storeLocally(key, withDiagnosticsIn(result, format), run.usage.userMs + run.usage.systemMs)
       claims.settle(key)
     }
     void store()
+  }
+
+  #toStored({ outputs, stdout, stderr }: RunResult): CompileResult | undefined {
+    return this.#init.toStored({ outputs: new Map(outputs.map(({ path, bytes }) => [path, bytes])), stdout, stderr })
   }
 
   end(): void {

@@ -1,7 +1,9 @@
 import type { InputTree, PlacedPart, TreeFile } from '../../action/input-tree.ts'
 import type { CompilerRunner, RunRequest, RunResult } from '../../action/runner.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
+import type { Lookup } from '../../cache/lookup.ts'
 import type { CompileRequest, TreeInput, WorkerRefusal } from '../../protocols/compile.ts'
+import type { ReceivedTree } from '../../protocols/tree-dictionary.ts'
 import type { ToolchainManifest } from '../../toolchain/shipping/manifest.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 
@@ -20,6 +22,8 @@ export interface WorkerRules {
     placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early'>,
     signal: AbortSignal,
   ): Promise<RunResult>
+  /** Where the cache has the result of a request, if that follows from the request alone. */
+  lookup?(request: CompileRequest, input: TreeInput, tree: ReceivedTree): Lookup | undefined
   /** Whether a shipped toolchain has all that a request needs. By default, it does. */
   suitsCopy?(request: CompileRequest, manifest: ToolchainManifest): boolean
   /** Whether a request uses no directory of its toolchain, which can therefore be anywhere. */

@@ -4,7 +4,6 @@ import type { LocalReason } from '../../action/local-reason.ts'
 import { absolutePath, STDOUT_NAME } from '../../base/file-name.ts'
 import { isSameFile } from '../../base/sync-files.ts'
 import { subjectOf } from '../../base/tool-names.ts'
-import { actionKey } from '../../cache/action-key.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
@@ -16,6 +15,8 @@ import { VERBATIM_READER, writeFiles } from '../../scheduler/planning/delivery.t
 import type { Planned, Untouched } from '../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { shippedWithoutLocale } from '../cc/calls/environment.ts'
+import { actionKey } from '../cc/keys/action-key.ts'
+import { identityOf } from '../cc/keys/identity.ts'
 import { actionOf, type PackedTree } from '../cc/plans/tree-packer.ts'
 import { pathsAbove } from '../cc/trees/frontend.ts'
 import { DATABASE_NAME } from './compilation-database.ts'
@@ -34,7 +35,7 @@ export async function planSource(components: TidyComponents, call: Call): Promis
   const { hello, options, began } = call
   const scanned = await scan(components, call)
   if (typeof scanned === 'string') return untouchedTidy(call, scanned)
-  const { toolchain, tree, description, key, action, database } = scanned
+  const { toolchain, tree, description, action, database } = scanned
   call.times.treeMs = components.clock.now() - began.now
   const source = resolve(hello.cwd, action.source)
   const output = reportName(source)
@@ -53,7 +54,7 @@ export async function planSource(components: TidyComponents, call: Call): Promis
       inputs: tree.shipment,
       outputs: [{ path: STDOUT_NAME, kind: 'text' }],
       size: { source: output, bytes: sizeOf(tree.shipment.tree), prior: COST },
-      identity: { key, description, site: undefined, step: { cwd: hello.cwd, source: action.source, output } },
+      identity: { ...identityOf(description), step: { cwd: hello.cwd, source: action.source, output } },
     },
     policy: {
       where: 'any',

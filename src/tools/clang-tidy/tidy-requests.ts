@@ -5,6 +5,7 @@ import type { RunnableToolchain, WorkerRules } from '../../scheduler/worker/work
 import { refused } from '../../scheduler/worker/worker-tool.ts'
 import { isShippedVariable } from '../cc/calls/environment.ts'
 import { NO_FILES } from '../cc/calls/local-files.ts'
+import { requestLookup } from '../cc/keys/identity.ts'
 import { withGccMarkers } from '../cc/worker/gcc-markers.ts'
 import { DATABASE_NAME } from './compilation-database.ts'
 import { compileOf, configArgs, requestedAction, runArgs, TIDY_VARIABLES } from './tidy-action.ts'
@@ -60,4 +61,4 @@ export async function runTidy(
   return { ...run, exitCode, signal: undefined, stdout: new Uint8Array(), stderr: new Uint8Array(), outputs }
 }
 
-export const TIDY_RULES: WorkerRules = { refusal: tidyRefusal, run: withGccMarkers(runTidy) }
+export const TIDY_RULES: WorkerRules = { lookup: requestLookup, refusal: tidyRefusal, run: withGccMarkers(runTidy) }

@@ -6,10 +6,15 @@ import { ifThere } from '../../base/if-there.ts'
 import { parseJson } from '../../base/json.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { cleanText, list } from '../../base/shape.ts'
-import { actionKey } from '../../cache/action-key.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import type { ActionIdentity, Produced } from '../../scheduler/execution/action.ts'
+import { encodeList } from '../../cache/digest.ts'
+import { plainForm } from '../../cache/lookup.ts'
+import type { Manifest } from '../../cache/manifests.ts'
+import { findManifest } from '../../cache/manifests.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
+import type { ActionIdentity } from '../../scheduler/execution/action.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
+import { treeFilesDigest } from '../shared/tree-files-digest.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { jobSources, withoutTarget, withTarget } from './crate.ts'
@@ -35,7 +40,7 @@ export interface CrateKey extends ActionIdentity {
 export const CRATE_INPUTS_MAX = 32_768
 const LISTS_MAX = 4
 const LIST_NAME = 'inputs'
-/** Raise this when the rules for inputs change. It also keeps workers from computing keys of their own. */
+/** Raise this when the rules for inputs change. */
 const REVISION = 3
 /** The values of these are not part of a crate's hash. */
 const LOCATIONS: readonly string[] = ['--out-dir', '--extern', '-L']
@@ -48,9 +53,9 @@ export async function keyOf(
 ): Promise<CrateKey> {
   const { call, command, toolchain } = crate
   const { cwd } = call.hello
-  const portable = (paths: string) => withoutTarget(crate, paths)
+  const moved = (paths: string) => withoutTarget(crate, paths)
   const env = keyedVariables(call.env, command.links).map((each) =>
-    each.startsWith('LD_LIBRARY_PATH=') ? portable(each) : each,
+    each.startsWith('LD_LIBRARY_PATH=') ? moved(each) : each,
   )
   const files = [...crate.files]
   const states: string[] = []
@@ -63,27 +68,20 @@ export async function keyOf(
     else states.push(state)
   }
   const args = command.options.flatMap(({ name, args }) =>
-    FORMAT_OPTIONS.includes(name) ? [] : LOCATIONS.includes(name) ? args.map(portable) : args,
+    FORMAT_OPTIONS.includes(name) ? [] : LOCATIONS.includes(name) ? args.map(moved) : args,
   )
   const named = files.map((file) => {
-    const path = portable(file.path)
+    const path = moved(file.path)
     return path === file.path ? file : { ...file, path: `(target)${path.slice(1)}` }
   })
-  const tree = { files: named, links: [], folders: [sha256(states.join('\0'))] }
-  const description = {
-    toolchain: toolchain.id,
-    compiler: toolchain.driver,
-    cwd,
-    args,
-    env,
-    tree,
-    date: undefined,
-    usesTimestamp: false,
-    isLink: true,
-    revision: REVISION,
-  }
+  const { id, driver } = toolchain
+  const pathStates = sha256(states.join('\0'))
+  const head = ['hybridgrid action 1', id, driver, cwd, '', treeFilesDigest(named, 'twins')]
+  const key = sha256([head, args, env.toSorted(), [], [pathStates]].map(encodeList).join('') + REVISION) as ActionKey
+  const tree = { files: named, links: [], folders: [] }
+  const description = { toolchain: id, compiler: driver, cwd, args, env, tree, pathStates, hasNoHeaders: true }
   const step = { cwd, source: command.source, output: command.outputs[0] }
-  return { key: actionKey(description), description, site: undefined, step, inputs }
+  return { ...plainForm(command.outputs), key, description, step, inputs }
 }
 
 export function splitInput(crate: Crate, input: CrateInput): readonly [kind: string, name: string] {
@@ -127,24 +125,21 @@ export async function findKey(components: RustcComponents, crate: Crate, signal:
     const allowed = privacy.destinationsOf(
       jobSources(crate, [...crate.origins, ...namesOf(crate, found.inputs, 'file')]),
     )
-    const [where, sharing] = typeof allowed === 'string' ? (['here'] as const) : (['mesh', allowed] as const)
-    const hit = await cache.look(listKey(found), [LIST_NAME], where, signal, sharing)
-    hit?.result.stored?.release()
-    const inputs = decodeInputs(hit?.result.outputs.get(LIST_NAME))
+    const sharing = typeof allowed === 'string' ? NOT_SHARED : allowed
+    const inputs = decodeInputs(await findManifest(cache, listAt(found), sharing, signal))
     if (inputs === undefined) break
     found = await keyOf(components, crate, inputs)
   }
   return found
 }
 
-/** The entry that leads a lookup from `from` on to `to`. */
-export function inputList(from: CrateKey, to: CrateKey): NonNullable<Produced['inputList']> {
-  const outputs = new Map([[LIST_NAME, Buffer.from(JSON.stringify(to.inputs))]])
-  return { key: listKey(from), result: { outputs, stdout: new Uint8Array(), stderr: new Uint8Array() } }
+/** The manifest that leads a lookup from `from` on to `to`. */
+export function inputList(from: CrateKey, to: CrateKey): Manifest {
+  return { ...listAt(from), bytes: Buffer.from(JSON.stringify(to.inputs)) }
 }
 
-function listKey({ key }: CrateKey): ActionKey {
-  return sha256(`${key} ${LIST_NAME}`) as ActionKey
+function listAt({ key }: CrateKey): Omit<Manifest, 'bytes'> {
+  return { key: sha256(`${key} ${LIST_NAME}`) as ActionKey, name: LIST_NAME }
 }
 
 /** A list may come from a peer. Reading a file of the kernel could block, or never end. */

@@ -7,8 +7,8 @@ import { ACTION_PRINTED_MAX_BYTES } from '../../base/cache-limits.ts'
 import { inFolder } from '../../base/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import { pathsIn } from '../../cache/inputs/input-paths.ts'
-import { renamed, rewrittenIn } from '../../cache/relocated-result.ts'
 import type { Produced } from '../../scheduler/execution/action.ts'
+import { movedOutputs } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { withoutTarget, withTarget } from './crate.ts'
@@ -27,9 +27,9 @@ export function messageFormat({ options }: RustcCommand): DiagnosticsFormat {
 
 /** A result as the cache holds it: by file name, without notices, and without the target directory in the dependency file. */
 export function storedForm(crate: Crate, { outputs, stdout, stderr }: CompileResult): CompileResult {
-  const portable = (bytes: Uint8Array) => Buffer.from(withoutTarget(crate, asBuffer(bytes).toString()))
+  const moved = (bytes: Uint8Array) => Buffer.from(withoutTarget(crate, asBuffer(bytes).toString()))
   const files = [...outputs].map(
-    ([path, bytes]) => [basename(path), path.endsWith('.d') ? portable(bytes) : bytes] as const,
+    ([path, bytes]) => [basename(path), path.endsWith('.d') ? moved(bytes) : bytes] as const,
   )
   return {
     outputs: new Map(files),
@@ -45,7 +45,21 @@ export function deliveredForm(crate: Crate, result: CompileResult): CompileResul
     outDir,
   } = crate.command
   const listed = Buffer.from(withTarget(crate, Buffer.from(result.outputs.get(depFile) ?? []).toString()))
-  return renamed(rewrittenIn(result, new Map([[depFile, listed]])), (name) => `${outDir}/${name}`)
+  return movedOutputs(result, (name) => `${outDir}/${name}`, new Map([[depFile, listed]]))
+}
+
+/** The outputs of a local run that may be executed. Undefined on a file system that says so even of the dependency file. */
+export function executablesOf({ treeFiles }: RustcComponents, { call, command }: Crate): readonly string[] | undefined {
+  const names = command.outputs.filter((name) => {
+    const stat = treeFiles.stat(inFolder(call.hello.cwd, `${command.outDir}/${name}`))
+    return typeof stat === 'object' && (stat.mode & 0o100) !== 0
+  })
+  return names.includes(command.outputs[0]) ? undefined : names
+}
+
+/** A result has no modes if a worker made it, or if an earlier version stored it or passed it on. */
+export function modeIn({ executables }: CompileResult, path: string): number {
+  return (executables?.includes(basename(path)) ?? !/\.(?:d|rmeta|rlib|a)$/.test(path)) ? 0o777 : 0o666
 }
 
 /** The inputs that a dependency file shows. A module may be `NAME.rs` or `NAME/mod.rs`, but having both is an error. */
@@ -75,7 +89,7 @@ export async function placeInCache(
   crate: Crate,
   looked: CrateKey,
   { result, inputs, seen, sent = [] }: CompiledCrate,
-): Promise<Pick<Produced, 'identity' | 'inputList'> | Obstacle> {
+): Promise<Pick<Produced, 'identity'> | Obstacle> {
   const { privacy } = components
   const { targetFolder } = crate
   const contents = [...result.outputs.values(), result.stdout, result.stderr].map(asBuffer)
@@ -96,7 +110,7 @@ export async function placeInCache(
   if (!(await isUnchanged(components, crate, { inputs, read, sent }))) return { reason: 'inputs-changed' }
 
   privacy.ofFilesRead(crate.call, paths)
-  return { identity, inputList: isCovered ? undefined : inputList(looked, identity) }
+  return { identity: isCovered ? identity : { ...identity, manifest: () => inputList(looked, identity) } }
 }
 
 /** Watches the directories that are known before the compile. Most of them are written to during a build. */

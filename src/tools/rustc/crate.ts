@@ -7,6 +7,8 @@ import { InputCheck } from '../../cache/inputs/input-check.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { JobSources } from '../../scheduler/privacy/privacy.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
+import type { PathMap } from '../shared/path-map.ts'
+import { movedText, reversed } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
 import { crateOrigins } from './crate-origins.ts'
 import type { DepInfo } from './dep-info.ts'
@@ -102,18 +104,18 @@ function targetFolderOf(cwd: string, { dependencyFolders, outDir, recordsOutDir 
   return folder && isBelow(outDir, folder) && !isBelow(cwd, folder) && !recordsOutDir ? folder : undefined
 }
 
-/** Stands for the target directory. */
-const PLACEHOLDER = '\x01'
-
-/** Replaces the target directory wherever a path begins with it. */
-export function withoutTarget({ targetFolder }: Crate, paths: string): string {
-  if (targetFolder === undefined) return paths
-  const startsPath = (at: number) => at === 0 || /[\s=:]/.test(paths.charAt(at - 1))
-  return paths.replaceAll(`${targetFolder}/`, (whole, at: number) => (startsPath(at) ? `${PLACEHOLDER}/` : whole))
+/** Leads from the target directory to its placeholder. */
+function targetMap({ targetFolder }: Crate): PathMap {
+  return targetFolder === undefined ? [] : [[`${targetFolder}/`, '\x01/']]
 }
 
-export function withTarget({ targetFolder }: Crate, paths: string): string {
-  return targetFolder === undefined ? paths : paths.replaceAll(`${PLACEHOLDER}/`, () => `${targetFolder}/`)
+/** Replaces the target directory wherever a path begins with it. */
+export function withoutTarget(crate: Crate, paths: string): string {
+  return movedText(paths, targetMap(crate), /[\s=:]/)
+}
+
+export function withTarget(crate: Crate, paths: string): string {
+  return movedText(paths, reversed(targetMap(crate)))
 }
 
 export function outputPaths({ outDir, outputs }: RustcCommand): readonly string[] {

@@ -13,7 +13,7 @@ import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findAssemblerInput, outputPaths } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
-import { listedInputs, messageFormat, placeInCache, storedForm } from './crate-result.ts'
+import { executablesOf, listedInputs, messageFormat, placeInCache, storedForm } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { announcesMetadata, keepingTimeOf, quietCommand, withoutNotices } from './notices.ts'
@@ -157,7 +157,11 @@ async function store(
     ? observedInputs(components, crate, accesses)
     : await inferredInputs(components, crate, info, outputs)
   if ('reason' in found) return found
-  const result = { ...storedForm(crate, { ...child, outputs }), costMs: child.cpuMs }
+  const result = {
+    ...storedForm(crate, { ...child, outputs }),
+    costMs: child.cpuMs,
+    executables: executablesOf(components, crate),
+  }
   const seen = new Set(accesses?.flatMap(({ found, path }) => (found === 'f' ? path : [])))
   const place = await placeInCache(components, crate, looked, { result, inputs: [...listed, ...found], seen })
   if ('reason' in place) return place

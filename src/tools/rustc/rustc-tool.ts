@@ -15,7 +15,7 @@ import { findCrate, outputPaths } from './crate.ts'
 import { crateComparison } from './crate-comparison.ts'
 import type { CrateKey } from './crate-key.ts'
 import { findKey, namesOf } from './crate-key.ts'
-import { deliveredForm, messageFormat, watchInputs } from './crate-result.ts'
+import { deliveredForm, messageFormat, modeIn, watchInputs } from './crate-result.ts'
 import { compileCrate } from './local-run.ts'
 import { quietCommand } from './notices.ts'
 import { RemoteCrate } from './remote-crate.ts'
@@ -92,7 +92,7 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
       if (result.outputs.size !== command.outputs.length) return false
       // Written again, the metadata would be newer than the crates that were compiled from it.
       const outputs = new Map([...result.outputs].filter(([name]) => !remote.announced || name !== command.earlyOutput))
-      const modeOf = (path: string) => (/\.(?:d|rmeta|rlib|a)$/.test(path) ? 0o666 : 0o777)
+      const modeOf = (path: string) => modeIn(result, path)
       return writeFiles(
         components,
         modeOf,

@@ -75,7 +75,7 @@ for (const name of ALL_VERSIONS) {
       const planned = await planSource(components, call)
       assert.ok(planned.kind === 'action' && planned.action.inputs?.kind === 'tree', JSON.stringify(planned))
       const { tree } = planned.action.inputs
-      assert.ok(planned.action.identity?.description.revision, 'no result of 0.4.0 has its key')
+      assert.ok('revision' in (planned.action.identity?.description ?? {}), 'no result of 0.4.0 has its key')
       assert.equal(planned.policy.localReason, 'no-tidy-peers', 'its only peer takes no input trees')
       const toolchain = (await toolchains.byDriver(compiler)) ?? assert.fail(name)
       const known = new Set([...tree.files.map(({ path }) => path), ...toolchains.partsOf(toolchain).map(withoutLinks)])

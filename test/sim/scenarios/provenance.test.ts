@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { CompileResult } from '../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
-import { WITH_REPLICAS } from '../../../src/cache/sharing.ts'
+import { NOT_SHARED, WITH_REPLICAS } from '../../../src/cache/sharing.ts'
 import { keyOf } from '../../unit/cache/actions.ts'
 import type { MemoryStore } from '../../unit/cache/memory-store.ts'
 import { type Built, CachingNode, objectOf } from '../caching-node.ts'
@@ -123,7 +123,7 @@ for (const seed of [1, 2, 3]) {
 
 test('what a node has compiled itself overrules the mesh, and nobody is told', async () => {
   const { world, a, c } = await poisonedMesh(4)
-  for (const key of KEYS) a.cache.overrule(key, resultWith(objectOf(key)), 'here')
+  for (const key of KEYS) a.cache.overrule(key, resultWith(objectOf(key)), NOT_SHARED)
   assert.deepEqual([await objects(world, a), await objects(world, c)], [RIGHT, WRONG], world.story())
 })
 

@@ -1,9 +1,9 @@
 import type { TreeFile } from '../../../src/action/input-tree.ts'
 import { sha256 } from '../../../src/base/digest.ts'
-import type { ActionDescription } from '../../../src/cache/action-key.ts'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
 import type { ActionKey, BlobDigest } from '../../../src/cache/digest.ts'
 import type { ToolchainId } from '../../../src/toolchain/toolchain.ts'
+import type { ActionDescription } from '../../../src/tools/cc/keys/action-key.ts'
 
 export function treeFile(path: string, content = path, mtimeSeconds = 1): TreeFile {
   return { path, digest: sha256(content), bytes: content.length, mtimeSeconds }

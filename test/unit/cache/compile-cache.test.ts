@@ -8,14 +8,15 @@ import { sha256 } from '../../../src/base/digest.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../../../src/base/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
-import { encodeActionResult } from '../../../src/cache/action-result-codec.ts'
+import { decodeActionResult, encodeActionResult } from '../../../src/cache/action-result-codec.ts'
 import { type CacheLookup, CompileCache } from '../../../src/cache/compile-cache.ts'
 import type { CompileResult } from '../../../src/cache/compile-result.ts'
 import { type ActionKey, type BlobDigest, blobDigest } from '../../../src/cache/digest.ts'
 import type { CacheEntry, LocalStore } from '../../../src/cache/mesh/cache-entry.ts'
 import type { Found, MeshCache } from '../../../src/cache/mesh/mesh-cache.ts'
+import { signedResult } from '../../../src/cache/mesh/signatures.ts'
 import { ResultRules } from '../../../src/cache/result-rules.ts'
-import { WITH_REPLICAS } from '../../../src/cache/sharing.ts'
+import { NOT_SHARED, WITH_REPLICAS } from '../../../src/cache/sharing.ts'
 import { diagnosticsIn, withDiagnosticsIn } from '../../../src/cache/stored-diagnostics.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { SimClock } from '../../sim/clock.ts'
@@ -124,15 +125,28 @@ function cacheOverMemory() {
   return { cache, blobs, results, disk, mesh }
 }
 
-test('a caller that names no destination reaches no other machine', async () => {
+test('what is not shared reaches no other machine', async () => {
   const { cache, mesh } = cacheOverMemory()
-  await cache.look(KEY, OUTPUTS, 'mesh', NEVER)
-  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER)
-  await cache.store(KEY, RESULT, 40)
-  await cache.storeLater(KEY, RESULT, 40)
-  await cache.replace(KEY, RESULT, 40)
+  await cache.look(KEY, OUTPUTS, 'mesh', NEVER, NOT_SHARED)
+  await cache.lookUpAndClaim(KEY, OUTPUTS, NEVER, { sharing: NOT_SHARED })
+  await cache.store(KEY, RESULT, 40, undefined, NOT_SHARED)
+  await cache.storeLater(KEY, RESULT, 40, NOT_SHARED)
+  await cache.replace(KEY, RESULT, 40, NOT_SHARED)
   await cache.flush()
   assert.deepEqual(mesh.told, [])
+})
+
+test('a result keeps its file modes, and its signature holds after an earlier version has dropped them', async () => {
+  const { cache, results } = cacheOverMemory()
+  const executables = OUTPUTS.slice(0, 1)
+  await cache.store(KEY, { ...RESULT, executables }, 40, undefined, NOT_SHARED)
+  assert.deepEqual((await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED))?.result.executables, executables)
+  const stored = results.get(KEY) ?? assert.fail()
+  assert.deepEqual(decodeActionResult(encodeActionResult(stored) ?? assert.fail())?.outputs, stored.outputs)
+  const dropped = { ...stored, outputs: stored.outputs.map(({ isExecutable: _, ...output }) => output) }
+  const sign = async (bytes: Uint8Array) => Buffer.from(blobDigest(bytes), 'hex')
+  const [one, other] = [await signedResult({ sign }, KEY, stored), await signedResult({ sign }, KEY, dropped)]
+  assert.deepEqual([one.signature, one.origin], [other.signature, other.origin])
 })
 
 test('a stored result is found, byte for byte', async () => {
@@ -358,7 +372,7 @@ function claimed(sought: CacheLookup): Extract<CacheLookup, { kind: 'miss' }> {
 test('a local look asks no peer; a look in the mesh claims nothing, and stores what it finds', async () => {
   const { cache, mesh } = cacheOverMemory()
   mesh.found = { kind: 'hit', cacheEntry: ENTRY, from: PI }
-  assert.equal(await cache.look(KEY, OUTPUTS, 'here', NEVER), undefined)
+  assert.equal(await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED), undefined)
   assert.deepEqual(mesh.told, [])
   assert.deepEqual(await cache.look(KEY, OUTPUTS, 'mesh', NEVER, WITH_REPLICAS), {
     kind: 'hit',
@@ -367,7 +381,7 @@ test('a local look asks no peer; a look in the mesh claims nothing, and stores w
   })
   await cache.stop()
   assert.deepEqual(mesh.told, ['look', `share ${PI}`])
-  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER), {
+  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED), {
     kind: 'hit',
     result: RESULT,
     from: undefined,
@@ -383,7 +397,7 @@ test('a look in the mesh takes no result for another command line', async () => 
 test('a deferred result is found at once by this node, and by all after it stops', async () => {
   const { cache, mesh } = cacheOverMemory()
   cache.storeLater(KEY, RESULT, 40, WITH_REPLICAS)
-  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER), {
+  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED), {
     kind: 'hit',
     result: RESULT,
     from: undefined,
@@ -391,7 +405,7 @@ test('a deferred result is found at once by this node, and by all after it stops
   assert.deepEqual(mesh.told, [])
   await cache.stop()
   assert.deepEqual(mesh.told, ['share undefined'])
-  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER), {
+  assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED), {
     kind: 'hit',
     result: RESULT,
     from: undefined,
@@ -437,7 +451,7 @@ test('the only peer that could know is not asked when it is to compile, and is o
 test('a result stored only locally is found, and is not replicated', async () => {
   const { cache, mesh } = cacheOverMemory()
   await cache.storeLocally(KEY, RESULT, 40)
-  assert.equal((await cache.look(KEY, OUTPUTS, 'here', NEVER))?.result.costMs, 40)
+  assert.equal((await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED))?.result.costMs, 40)
   assert.deepEqual(mesh.told, [])
 })
 

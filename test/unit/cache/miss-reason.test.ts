@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ACTIONS_KNOWN_MAX } from '../../../src/base/cache-limits.ts'
 import { sha256 } from '../../../src/base/digest.ts'
-import type { ActionDescription } from '../../../src/cache/action-key.ts'
 import { type MissReason, missReason } from '../../../src/cache/miss-reason.ts'
 import { PreviousActions } from '../../../src/cache/previous-actions.ts'
+import type { ActionDescription } from '../../../src/tools/cc/keys/action-key.ts'
 import { ACTION, treeFile, withFiles } from './actions.ts'
 
 const [main, a, b] = [treeFile('/p/main.c'), treeFile('/p/a.h'), treeFile('/p/b.h')]

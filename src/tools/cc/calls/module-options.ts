@@ -1,3 +1,4 @@
+import { isClangInterface } from '../../../toolchain/formats/outputs.ts'
 import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { Language, ModuleUse } from './invocation.ts'
 import { isMapFile } from './module-map.ts'
@@ -25,11 +26,6 @@ interface Call {
   readonly mode: 'preprocess' | 'assembly' | 'object' | 'link'
   readonly sources: readonly { readonly language: Language | undefined }[]
   readonly output: string | undefined
-}
-
-/** Whether a path names a compiled module interface of clang. CMake uses `.bmi` for those of installed libraries. */
-export function isClangInterface(path: string): boolean {
-  return /\.(?:pcm|bmi)$/.test(path)
 }
 
 /** Older versions of clang record the colours and width of diagnostics. Workers check calls without a version. */

@@ -1,14 +1,11 @@
+import type { PathMap } from '../../shared/path-map.ts'
+
 /**
  * The names that a configure tool made up for one test, such as `TryCompile-jLwOcv`. The next run repeats the test
- * under other names of the same length, so the cache knows it with placeholders instead.
+ * under other names of the same length, so the cache knows it with placeholders instead. Each is as long as its name,
+ * so that no offset, column or line break depends on which of the two is used.
  */
-export type RandomNames = readonly RandomName[]
-
-interface RandomName {
-  readonly name: string
-  /** As long as the name, so that no offset, column or line break depends on which of the two is used. */
-  readonly placeholder: string
-}
+export type RandomNames = PathMap
 
 /** Each has its fixed prefix as the only group. */
 const PATTERNS = [
@@ -26,26 +23,17 @@ export function randomNamesOf({ cwd, args }: { readonly cwd: string; readonly ar
   const texts = [cwd, ...args]
   const matches = PATTERNS.flatMap((pattern) => texts.flatMap((text) => [...text.matchAll(pattern)]))
   const prefixes = new Map(matches.map(([name, prefix = '']) => [name, prefix]))
-  const names = [...prefixes].map(([name, prefix], at) => ({
-    name,
-    placeholder: prefix + String(at).padStart(name.length - prefix.length, FILLER),
-  }))
+  const names = [...prefixes].map(
+    ([name, prefix], at) => [name, prefix + String(at).padStart(name.length - prefix.length, FILLER)] as const,
+  )
   return texts.some((text) => hasPlaceholder(text, names)) ? [] : names
 }
 
-export function withPlaceholders(text: string, names: RandomNames): string {
-  return names.reduce((rest, { name, placeholder }) => rest.replaceAll(name, placeholder), text)
-}
-
-export function withNames(text: string, names: RandomNames): string {
-  return names.reduce((rest, { name, placeholder }) => rest.replaceAll(placeholder, name), text)
-}
-
 export function hasRandomName(text: string, names: RandomNames): boolean {
-  return names.some(({ name }) => text.includes(name))
+  return names.some(([name]) => text.includes(name))
 }
 
-/** Whether the text has a placeholder of its own, which `withNames` would replace as well. */
+/** Whether the text has a placeholder of its own, which a move would replace as well. */
 export function hasPlaceholder(text: string, names: RandomNames): boolean {
-  return names.some(({ placeholder }) => text.includes(placeholder))
+  return names.some(([, placeholder]) => text.includes(placeholder))
 }

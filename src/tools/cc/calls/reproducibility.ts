@@ -1,3 +1,4 @@
+import type { Redirected } from '../../../scheduler/execution/action.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { CompileInvocation } from './invocation.ts'
@@ -15,14 +16,6 @@ export function isReproducible({ family, language, args }: CompileInvocation): b
 }
 
 const STAMPED = /^-flto|^--?coverage$|^-f(?:profile-arcs|profile-generate|test-coverage)/
-
-/** A command line that writes a compile's outputs to other paths. */
-export interface Redirected {
-  /** Without the compiler. */
-  readonly args: readonly string[]
-  /** The path of the object, then that of the dependency file if there is one. */
-  readonly paths: readonly string[]
-}
 
 /** Whether a compile gives the same bytes under other output paths. `target` is the toolchain's. */
 export function mayBeRedirected({ family, args, extraOutputs }: CompileInvocation, target: string): boolean {

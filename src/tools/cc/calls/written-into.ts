@@ -1,8 +1,8 @@
+import { isClangInterface } from '../../../toolchain/formats/outputs.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Overwriting } from '../families/family.ts'
 import type { CompileInvocation } from './invocation.ts'
 import { isModuleInterface } from './module-map.ts'
-import { isClangInterface } from './module-options.ts'
 
 /** When the compiler writes into an existing file at `path`, instead of replacing it with a new one. */
 export function whenWrittenInto({ family, mode, output, dependency }: WrittenBy, path: string): Overwriting {

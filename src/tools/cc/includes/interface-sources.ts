@@ -1,4 +1,5 @@
-import { type BitstreamRecord, bitstreamRecords } from '../thin-lto/bitstream-records.ts'
+import { type BitstreamRecord, bitstreamRecords } from '../../../toolchain/formats/bitstream-records.ts'
+import { isWholeInterface } from '../../../toolchain/formats/outputs.ts'
 
 /** Block IDs and record codes of clang's AST files, from `clang/Serialization/ASTBitCodes.h`. */
 const CONTROL_BLOCK = 15
@@ -20,12 +21,6 @@ export function interfaceSources(bytes: Uint8Array): readonly string[] | undefin
   if (!of(CONTROL_BLOCK, IMPORT).every(importsByName)) return undefined
   const paths = of(INPUT_FILES_BLOCK, INPUT_FILE).flatMap(pathsOf)
   return paths.length > 0 && paths.every((path) => /^\/[^\0\uFFFD]+$/.test(path)) ? paths : undefined
-}
-
-/** Whether the bytes are an AST file whose blocks are all complete. */
-export function isWholeInterface(bytes: Uint8Array): boolean {
-  const hasMagic = bytes.length > 4 && Buffer.from(bytes.subarray(0, 4)).toString('latin1') === 'CPCH'
-  return hasMagic && bitstreamRecords(bytes, []) !== undefined
 }
 
 function importsByName({ operands, blob }: BitstreamRecord): boolean {

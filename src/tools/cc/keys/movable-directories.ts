@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import type { InputTree, TreeLink } from '../../../action/input-tree.ts'
 import { inFolder, isPrecompiledName } from '../../../base/file-name.ts'
+import { belowRoot } from '../../shared/path-map.ts'
 import {
   hasDebugInfo,
   isKnown,
@@ -10,7 +11,6 @@ import {
   namesFiles,
   prefixMap,
 } from './movable.ts'
-import { belowRoot } from './tree-root.ts'
 
 export interface DirectoriesQuestion extends MovableQuestion {
   readonly tree: Pick<InputTree, 'files' | 'folders' | 'links'>

@@ -2,11 +2,12 @@ import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
+import { belowRoot } from '../../shared/path-map.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { Site } from './moved-dependencies.ts'
-import { belowRoot, treeRoot } from './tree-root.ts'
+import type { Site } from './site.ts'
+import { treeRoot } from './tree-root.ts'
 
 /** How the sources and headers of a compile depend on file names. */
 export interface FileNaming {

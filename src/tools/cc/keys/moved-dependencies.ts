@@ -1,37 +1,11 @@
-import { posix } from 'node:path'
-import { inFolder } from '../../../base/file-name.ts'
-import { belowRoot } from './tree-root.ts'
-
-/** A project root and the working directory of a compile in it. */
-export interface Site {
-  readonly root: string
-  readonly cwd: string
-  /** Whether the user accepts debug information that names another checkout's directory. */
-  readonly sharesDebugInfo?: boolean
-  /** The object's path, if its content does not depend on that path. */
-  readonly freeName?: string | undefined
-}
-
 /**
  * Rewrites a dependency file for another checkout exactly as the compiler would have written it there, including line
- * breaks, which depend on the length of the paths. Returns undefined if the result is not certain.
+ * breaks, which depend on the length of the paths. Returns undefined if that is not certain, or `move` is not.
  */
-export function movedDependencies(text: string, from: Site, to: Site): string | undefined {
-  return renamedDependencies(text, (name) => {
-    if (name.startsWith('/') && belowRoot(name, from.root) === undefined)
-      return name.includes(from.root) ? undefined : name
-    // A path that leaves the project root may resolve differently in another checkout.
-    if (belowRoot(posix.normalize(inFolder(from.cwd, name)), from.root) === undefined) return undefined
-    const moved = name.startsWith('/') ? to.root + name.slice(from.root.length) : name
-    return moved.includes(from.root, to.root.length) ? undefined : moved
-  })
-}
-
-/** Like `movedDependencies`, with any renaming. `rename` returns undefined for a name that it is not sure of. */
-export function renamedDependencies(text: string, rename: (name: string) => string | undefined): string | undefined {
+export function movedDependencies(text: string, move: (name: string) => string | undefined): string | undefined {
   const rule = readRule(text)
   if (rule === undefined) return undefined
-  const [targets, names] = [rule.targets.map(rename), rule.names.map(rename)]
+  const [targets, names] = [rule.targets.map(move), rule.names.map(move)]
   if (!targets.every(isName) || !names.every(isName)) return undefined
   // `-MQ` escapes a space and `-MT` does not, so an absolute target may even have been read as several.
   if (targets.some((name) => name.includes(' '))) return undefined

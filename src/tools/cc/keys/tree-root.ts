@@ -1,12 +1,7 @@
 import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
 import { isPrecompiledName } from '../../../base/file-name.ts'
-
-/** The rest of `path` after `root`, either `''` or `/…`; undefined if the path is outside `root`. */
-export function belowRoot(path: string, root: string): string | undefined {
-  if (!path.startsWith(root)) return undefined
-  return path.length === root.length || path.charAt(root.length) === '/' ? path.slice(root.length) : undefined
-}
+import { belowRoot } from '../../shared/path-map.ts'
 
 /**
  * The directory that moves as a whole when a project is checked out elsewhere: the deepest one that contains the

@@ -7,7 +7,8 @@ import { loadedLibraries } from '../../../toolchain/loaded-libraries.ts'
 import { driverFolders, pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import { hasRandomName, type RandomNames, randomNamesOf, withNames, withPlaceholders } from '../calls/random-names.ts'
+import { movedText, reversed } from '../../shared/path-map.ts'
+import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import { joinedPath } from '../includes/header-name.ts'
 import type { KnownFiles } from '../includes/known-files.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
@@ -73,10 +74,10 @@ export class LinkerAnswers {
     const { toolchain, compiler, cwd, epoch } = query
     // Configure tests that differ only in their random names share an answer.
     const names = randomNamesOf({ cwd, args: question.args })
-    const key = sha256(withPlaceholders(JSON.stringify([toolchain, compiler, cwd, question.args, question.env]), names))
+    const key = sha256(movedText(JSON.stringify([toolchain, compiler, cwd, question.args, question.env]), names))
     const ask = async () => ({ names, answer: await this.#ask(query, question).catch(() => undefined) })
     const cached = this.#cache.get(key, ask, ({ answer }, ageMs) => this.#isValid(answer, ageMs, epoch))
-    const own = (found: CachedQuery) => found.answer && renamed(found.answer, found.names, names)
+    const own = (found: CachedQuery) => found.answer && movedAnswer(found.answer, found.names, names)
     return cached instanceof Promise ? cached.then(own) : own(cached)
   }
 
@@ -160,11 +161,11 @@ export class LinkerAnswers {
 }
 
 /** An answer for a test with other random names. Undefined if the driver itself searches a directory with such a name. */
-function renamed(answer: LinkerAnswer, from: RandomNames, to: RandomNames): LinkerAnswer | undefined {
-  if (from.every(({ name }, at) => name === to[at]?.name)) return answer
+function movedAnswer(answer: LinkerAnswer, from: RandomNames, to: RandomNames): LinkerAnswer | undefined {
+  if (from.every(([name], at) => name === to[at]?.[0])) return answer
   const { call, ...rest } = answer
   if (hasRandomName(JSON.stringify(rest), from)) return undefined
-  return { ...rest, call: JSON.parse(withNames(withPlaceholders(JSON.stringify(call), from), to)) }
+  return { ...rest, call: JSON.parse(movedText(JSON.stringify(call), [...from, ...reversed(to)])) }
 }
 
 function findProgram(name: string, inPath: readonly string[]): string | undefined {

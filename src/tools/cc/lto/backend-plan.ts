@@ -4,7 +4,6 @@ import type { TreeFile } from '../../../action/input-tree.ts'
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
-import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
@@ -13,6 +12,8 @@ import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import { printed } from '../../../scheduler/remote/remote-result.ts'
 import type { TreeShipment } from '../../../scheduler/remote/shipment.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { ActionDescription } from '../keys/action-key.ts'
+import { identityOf } from '../keys/identity.ts'
 import {
   type BackendOptions,
   backendArgs,
@@ -82,7 +83,7 @@ export async function planBackend(
   const compiler = toolchain.driver
   const contents: TreeShipment['contents'] = (at) =>
     at === 0 ? portable : files[at] && inputs[at - 1]?.read(files[at].digest)
-  const description: ActionDescription = { ...command, compiler, tree, date: undefined, usesTimestamp: false }
+  const description: ActionDescription = { ...command, compiler, tree }
   const step = { cwd, source: subject, output: subject }
   const check = new InputCheck(components, call.began)
   const paths = {
@@ -106,7 +107,7 @@ export async function planBackend(
       localOutputs: [local.output],
       origins,
       size: { source: inFolder(cwd, subject), bytes: (await module.contents())?.bytes ?? 0, prior: LTO_COST },
-      identity: { key: actionKey(description), description, site: undefined, step },
+      identity: { ...identityOf(description), step },
     },
     policy: { where: 'any', priority: 'build', retries: true, hedges: true, cache: { lookup: 'mesh', store: 'now' } },
     reader: PLAIN_READER,

@@ -3,7 +3,6 @@ import type { LocalReason } from '../../../action/local-reason.ts'
 import { isGuarded, NOTHING_MORE } from '../../../action/shown-paths.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
-import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
@@ -14,6 +13,8 @@ import { printed } from '../../../scheduler/remote/remote-result.ts'
 import { type TextShipment, textShipment } from '../../../scheduler/remote/shipment.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { shippedWithoutLocale } from '../calls/environment.ts'
+import type { ActionDescription } from '../keys/action-key.ts'
+import { identityOf } from '../keys/identity.ts'
 import { readerOf } from '../plans/diagnostics.ts'
 import { LTO_COST } from './lto-cost.ts'
 import { readLtoObject } from './lto-object.ts'
@@ -58,7 +59,7 @@ export async function planPartition(
     { path: 'lto1', digest: lto1, bytes: 0, mtimeSeconds: 0 },
   ]
   const tree = { files, links: [], folders: [] }
-  const description: ActionDescription = { ...command, compiler: 'lto1', tree, date: undefined, usesTimestamp: false }
+  const description: ActionDescription = { ...command, compiler: 'lto1', tree }
   const step = { cwd, source: subject, output: subject }
   const noneIsAble = components.peers().length > 0 && ablePeers(components, toolchain).size === 0
   const check = new InputCheck(components, call.began)
@@ -74,7 +75,7 @@ export async function planPartition(
       localOutputs: [staged],
       origins: partition.sources,
       size: { source: inFolder(cwd, subject), bytes, prior: LTO_COST },
-      identity: { key: actionKey(description), description, site: undefined, step },
+      identity: { ...identityOf(description), step },
     },
     policy: {
       where: 'any',

@@ -1,6 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { sha256 } from '../../../base/digest.ts'
-import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
@@ -18,6 +17,8 @@ import type { DriverDefaults } from '../compatible/driver-defaults.ts'
 import { compileNeeds, targetArgs } from '../compatible/options.ts'
 import { callsUnknownBuiltin, diagnosticsVerdict } from '../compatible/worker-output.ts'
 import type { CcComponents } from '../components.ts'
+import type { ActionDescription } from '../keys/action-key.ts'
+import { identityOf } from '../keys/identity.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
 import { checkSyntax, type ExpandedSource, expandSource } from './compatible-source.ts'
@@ -68,9 +69,9 @@ export async function withCompatible(
 /** The key of a compatible compiler's result names both compilers, so that no exact lookup finds it. */
 function alternativeOf({ identity }: Action, { id, version }: AnnouncedToolchain): Alternative {
   // Version 0.3 paired different versions of LLVM. It used another prefix, so none of its results is found.
-  const keyOf = (own: ActionDescription) =>
-    actionKey({ ...own, toolchain: sha256(`same-llvm ${own.toolchain} ${id}`) as ToolchainId, root: undefined })
-  return { toolchain: id, key: identity && keyOf(identity.description), madeBy: { compatible: version } }
+  const lookupOf = (own: ActionDescription) =>
+    identityOf({ ...own, toolchain: sha256(`same-llvm ${own.toolchain} ${id}`) as ToolchainId, root: undefined })
+  return { toolchain: id, lookup: identity && lookupOf(identity.description), madeBy: { compatible: version } }
 }
 
 /** Whether a call accepts the objects of compatible compilers. `--verify` asks for the local compiler's bytes. */

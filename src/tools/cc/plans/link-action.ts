@@ -1,6 +1,5 @@
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
-import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
@@ -8,6 +7,7 @@ import type { Call } from '../../../scheduler/calls/call.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
+import { type ActionDescription, actionKey } from '../keys/action-key.ts'
 import type { FileSnapshot, LinkInputs, LinkSnapshot } from '../links/link-inputs.ts'
 import { isReplaceable, type LinkInvocation, parseLink } from '../links/link-invocation.ts'
 import { linkEnvironment } from '../links/linker-question.ts'
@@ -60,20 +60,13 @@ export async function linkAction(
     // PATH counts through the programs that it leads to.
     env: [linkEnvironment(new Map([...env, ['PATH', '']])), ...variables(env, RECORDED), ...jobserverOf(link, call)],
     tree: { files: found.files, links: [], folders: [] },
-    date: undefined,
-    usesTimestamp: false,
-    isLink: true,
+    hasNoHeaders: true,
   }
   const paths = joinPaths(found.paths, responses.paths, { probed: pathsIn(cwd, [compiler]) })
   return { ...found, paths, description, key: actionKey(description) }
 }
 
-/** The key of a link that prints. Its messages depend on the locale, and on the sources that they quote. */
-export function keyWithMessages(action: LinkAction, call: Call, quoted: FileSnapshot): ActionKey {
-  return actionKey(withMessages(action, call, quoted.files))
-}
-
-/** What that key is computed from. */
+/** A link that prints. Its messages depend on the locale, and on the sources that they quote. */
 export function withMessages(
   { description }: LinkAction,
   { env }: Call,

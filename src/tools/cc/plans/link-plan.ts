@@ -3,7 +3,7 @@ import { whyNothingToStore } from '../../../cache/cacheable.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
-import { type LinkKeys, QUOTED_SOURCES_MAX } from '../../../cache/link-results.ts'
+import { plainForm } from '../../../cache/lookup.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../../scheduler/calls/call.ts'
@@ -12,10 +12,12 @@ import { writeFiles } from '../../../scheduler/planning/delivery.ts'
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents, LinkComponents } from '../components.ts'
+import { actionKey } from '../keys/action-key.ts'
 import type { LinkInvocation } from '../links/link-invocation.ts'
+import { type LinkKeys, QUOTED_SOURCES_MAX } from '../links/link-results.ts'
 import { quotedSources } from '../links/quoted-sources.ts'
 import { hasSerialLto } from '../links/serial-lto.ts'
-import { isDeliverable, keyWithMessages, type LinkAction, linkAction, linkOf, mayWrite } from './link-action.ts'
+import { isDeliverable, type LinkAction, linkAction, linkOf, mayWrite, withMessages } from './link-action.ts'
 import { linkReader } from './link-diagnostics.ts'
 import { ReportedLink } from './reported-link.ts'
 import { planTestLink } from './test-link-plan.ts'
@@ -80,7 +82,7 @@ async function planCached(
   const { description, outputs } = action
   const names = await links.results.quotedBy(action.key, call.launcher.closed)
   const quoted = names && links.inputs.ofFiles(cwd, names)
-  const key = quoted ? keyWithMessages(action, call, quoted) : action.key
+  const key = quoted ? actionKey(withMessages(action, call, quoted.files)) : action.key
   call.times.treeMs = components.clock.now() - call.began.now
 
   const caching = new LinkCaching(components, links, job, named, reported)
@@ -95,7 +97,7 @@ async function planCached(
       inputs: undefined,
       outputs: outputs.map((path) => ({ path, kind: path === output ? 'program' : 'text' })),
       size: { source: step, bytes: 0 },
-      identity: { key, description, site: undefined, step: { cwd, source: '', output } },
+      identity: { ...plainForm(outputs), key, description, step: { cwd, source: '', output } },
     },
     policy: {
       where: 'local',
@@ -176,7 +178,7 @@ class LinkCaching implements CachingPlan {
     const prints = result.stderr.length + result.stdout.length > 0
     this.#keys = {
       inputs: now.key,
-      ...(prints && { messages: { key: keyWithMessages(now, call, quoted), quoted: names } }),
+      ...(prints && { messages: { key: actionKey(withMessages(now, call, quoted.files)), quoted: names } }),
       ...(paths && { report: { key: named.key, paths } }),
     }
     return this.#check.areUnchanged({

@@ -1,6 +1,5 @@
 import { announcedReason } from '../../../action/local-reason.ts'
 import { absolutePath, STDOUT_NAME } from '../../../base/file-name.ts'
-import { actionKey } from '../../../cache/action-key.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { Action, CachePolicy, Outcome } from '../../../scheduler/execution/action.ts'
 import { splitInto } from '../../../scheduler/planning/parts.ts'
@@ -11,6 +10,7 @@ import type { CompileInvocation, LocalInvocation } from '../calls/invocation.ts'
 import { randomNamesOf } from '../calls/random-names.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
+import { compileIdentity, withFailures } from '../keys/identity.ts'
 import { endAsDriver } from './compiler-splits.ts'
 import { writeOutputs } from './delivery.ts'
 import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
@@ -53,7 +53,8 @@ export async function planLocalOnly(
   const tree = await compile.scan(siblings?.look)
   const action = compile.action(tree)
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
-  const planned = { ...plan(action, cache), onOutcome }
+  const identity = isProbe ? withFailures(components.treeFiles, call, action.identity) : action.identity
+  const planned = { ...plan({ ...action, identity }, cache), onOutcome }
   const remote = remoteList(components, tree, toolchain, local.localOnly, siblings)
   return remote
     ? { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
@@ -98,15 +99,15 @@ export async function planPrecompiledHeader(
   if (identity === undefined) return untouched(call, local)
   const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
   const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
-  const key = actionKey(description)
+  const timed = compileIdentity(description, { env: call.env, layout: () => undefined })
   const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
   const making = { key: identity.key, timed: holdsTimes ? description.tree.files : [], source }
   return {
-    ...plan({ ...action, identity: { ...identity, key, description } }, { lookup: 'local', store: 'now' }),
+    ...plan({ ...action, identity: timed }, { lookup: 'local', store: 'now' }),
     caching: {
       watchInputs: compile.watchInputs.bind(compile),
       isValid: compile.isValid.bind(compile),
-      store: (result, costMs) => precompiled.store(key, result, costMs, making),
+      store: (result, costMs) => precompiled.store(timed.key, result, costMs, making),
     },
     // The compiles that include it are about to start.
     onOutcome: (outcome) => outcome.kind === 'finished' && outcome.stored && precompiled.expect(outcome.stored),

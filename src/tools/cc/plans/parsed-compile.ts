@@ -1,10 +1,9 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { inFolder } from '../../../base/file-name.ts'
-import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
+import { lazy } from '../../../base/memoize.ts'
 import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { type InputPaths, joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
-import type { Layout } from '../../../cache/layout.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../../scheduler/calls/call.ts'
 import type { Action, DiagnosticsReader, Produced } from '../../../scheduler/execution/action.ts'
@@ -22,6 +21,9 @@ import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 import { expandResponseFiles, recordingReader } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { importsModules } from '../includes/module-inputs.ts'
+import { type ActionDescription, actionKey } from '../keys/action-key.ts'
+import type { CcIdentity } from '../keys/identity.ts'
+import { compileIdentity } from '../keys/identity.ts'
 import { localOnlyArguments } from '../trees/tree-arguments.ts'
 import type { Look } from '../trees/tree-builder.ts'
 import { seesTheSame } from './other-view.ts'
@@ -36,6 +38,8 @@ export interface ParsedCompileInit {
   readonly extent: 'compile' | 'whole'
   readonly randomNames?: RandomNames | undefined
 }
+
+export type CcAction = Action & { readonly identity?: CcIdentity | undefined }
 
 /** One parsed compiler call: finds its inputs, makes the action, and later checks that nothing changed while that ran. */
 export class ParsedCompile {
@@ -88,7 +92,7 @@ export class ParsedCompile {
   }
 
   /** The action, with an identity if its result depends on nothing but `tree`. */
-  action(tree: PackedTree | undefined): Action {
+  action(tree: PackedTree | undefined): CcAction {
     const { call, invocation, toolchain } = this.#init
     const { cwd } = call.hello
     const command = tree?.request ?? {
@@ -101,11 +105,10 @@ export class ParsedCompile {
     const action = { command, inputs: tree?.shipment, outputs: expectedOutputs(invocation, command.outputs), size }
     const description = tree && actionOf(tree, call.began)
     if (tree === undefined || description === undefined) return action
-    const key = actionKey(description)
-    this.#scanned = { tree, key }
-    let known: Layout | undefined
-    const layout = () => (known ??= tree.layout?.(description))
-    return { ...action, identity: { key, description, site: tree.site, layout } }
+    const layout = lazy(() => tree.layout?.(description))
+    const identity = compileIdentity(description, { env: call.env, sharesDebugInfo: tree.sharesDebugInfo, layout })
+    this.#scanned = { tree, key: identity.key }
+    return { ...action, identity }
   }
 
   watchInputs(): void {

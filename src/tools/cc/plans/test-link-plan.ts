@@ -1,10 +1,8 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
-import { type ActionDescription, actionKey } from '../../../cache/action-key.ts'
 import { whyNothingToStore } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
-import { namelessObject } from '../../../cache/renamed-result.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { Produced } from '../../../scheduler/execution/action.ts'
 import { writeFiles } from '../../../scheduler/planning/delivery.ts'
@@ -12,6 +10,9 @@ import type { Planned } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import type { CcComponents, LinkComponents } from '../components.ts'
+import { type ActionDescription, actionKey } from '../keys/action-key.ts'
+import { identityOf, withFailures } from '../keys/identity.ts'
+import { storedObject } from '../keys/test-results.ts'
 import type { LinkInvocation } from '../links/link-invocation.ts'
 import { quotesSource } from '../links/quoted-sources.ts'
 import { readerWithUnknownFormat } from './diagnostics.ts'
@@ -58,7 +59,7 @@ export async function planTestLink(
       inputs: undefined,
       outputs: [{ path: output, kind: 'program' }],
       size: { source: inFolder(cwd, output), bytes: 0 },
-      identity: { key, description, site: undefined },
+      identity: withFailures(components.treeFiles, call, identityOf({ ...description, outputs: [output] })),
     },
     policy: {
       where: 'local',
@@ -89,9 +90,9 @@ function described(
   for (const file of description.tree.files) {
     if (hasRandomName(file.path, randomNames)) {
       const bytes = treeFiles.read(file.path, file.bytes)
-      const nameless = bytes && sha256(bytes) === file.digest && namelessObject(randomNames, bytes)
-      if (!nameless) return undefined
-      files.push({ ...file, digest: sha256(nameless) })
+      const stored = bytes && sha256(bytes) === file.digest && storedObject(randomNames, bytes)
+      if (!stored) return undefined
+      files.push({ ...file, digest: sha256(stored) })
     } else files.push(file)
   }
   return { ...description, tree: { ...description.tree, files }, randomNames }

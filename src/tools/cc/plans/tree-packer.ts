@@ -4,13 +4,9 @@ import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../../base/limits.ts'
 import type { PathState } from '../../../base/path-states.ts'
-import type { ActionDescription } from '../../../cache/action-key.ts'
 import { type ClockUse, clockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
-import { type Layout, layoutOf } from '../../../cache/layout.ts'
 import type { SharingCure } from '../../../cache/miss-reason.ts'
-import type { PrecompiledHeaders } from '../../../cache/precompiled-headers.ts'
-import { siteOf } from '../../../cache/relocated-result.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
@@ -20,8 +16,10 @@ import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import type { RandomNames } from '../calls/random-names.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
+import type { ActionDescription } from '../keys/action-key.ts'
+import { type Layout, layoutOf } from '../keys/layout.ts'
 import { movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
-import type { Site } from '../keys/moved-dependencies.ts'
+import type { PrecompiledHeaders } from '../keys/precompiled-headers.ts'
 import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
 import { sharingCure } from '../sharing-cure.ts'
 import { epochToSend, honoursEpoch, isStamped } from '../source-date-epoch.ts'
@@ -50,8 +48,7 @@ export interface PackedTree extends Packed {
   readonly pathStates: () => readonly PathState[]
   /** False if a peer would write its own time or time zone into the object. */
   readonly distributable: boolean
-  /** The project's directory, if the result may be shared with other worktrees. */
-  readonly site?: Site | undefined
+  readonly sharesDebugInfo?: boolean
   /** Its directories that may move independently, if there are any. */
   readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
   readonly randomNames?: RandomNames | undefined
@@ -157,10 +154,9 @@ export class TreePacker {
     const root = movable ? movableRoot(question) : undefined
     const { openedPaths, decision, absoluteLookups = [] } = built
     const driver = (calledAs ?? compiler) === toolchain.driver ? undefined : toolchain.driver
-    const site = siteOf({ ...request, root })
     return {
       request: { ...request, ...formatField(format), ...(root && { root }), ...(calledAs && { calledAs }) },
-      site: site && { ...site, sharesDebugInfo },
+      sharesDebugInfo,
       layout: movable && openedPaths ? (action) => layoutOf(action, { ...question, openedPaths }) : undefined,
       randomNames,
       decision,
@@ -235,19 +231,6 @@ export function actionOf(
   const { toolchain, cwd, args, env, root, outputs } = request
   const { compiler, tree } = shipment
   const date = clocks.usesDate ? localDate(wallTime) : undefined
-  return {
-    toolchain,
-    compiler,
-    cwd,
-    args,
-    env,
-    tree,
-    date,
-    usesTimestamp: clocks.usesTimestamp,
-    root,
-    outputs,
-    ...(randomNames && { randomNames }),
-    ...(revision && { revision }),
-    ...(facts.length > 0 && { facts }),
-  }
+  const command = { toolchain, compiler, cwd, args, env, outputs }
+  return { ...command, tree, date, root, randomNames, revision, ...(facts.length > 0 && { facts }) }
 }

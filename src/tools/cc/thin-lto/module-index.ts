@@ -1,6 +1,6 @@
 import { unlessMalformed } from '../../../base/bytes.ts'
 import { BITCODE_MAGIC, type Block, ENTER_BLOCK, enterBlock } from '../../../toolchain/formats/bitstream.ts'
-import { PLAIN_RECORD, RecordReader } from './bitstream-records.ts'
+import { PLAIN_RECORD, RecordReader } from '../../../toolchain/formats/bitstream-records.ts'
 import { type BitcodeRecord, readRecords, writeRecords } from './records.ts'
 import { sortedSummaries } from './sorted-summaries.ts'
 

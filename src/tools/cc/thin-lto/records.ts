@@ -1,5 +1,5 @@
 import { BitWriter, type Block, RECORD_WIDTH } from '../../../toolchain/formats/bitstream.ts'
-import { END_BLOCK, PLAIN_RECORD, type RecordReader } from './bitstream-records.ts'
+import { END_BLOCK, PLAIN_RECORD, type RecordReader } from '../../../toolchain/formats/bitstream-records.ts'
 
 /** A record's code, followed by its fields. */
 export type BitcodeRecord = readonly number[]

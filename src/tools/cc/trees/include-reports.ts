@@ -7,7 +7,7 @@ import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import type { Logger } from '../../../base/log.ts'
 import { nulSeparated, type Tables } from '../../../base/tables.ts'
 import { openTables, type TablesKind } from '../../../base/tables-file.ts'
-import { treeFilesDigest } from '../../../cache/tree-files-digest.ts'
+import { treeFilesDigest } from '../../shared/tree-files-digest.ts'
 
 /** What a compiler added to the scanner's own findings for one command. */
 export interface IncludeReport {

@@ -12,6 +12,7 @@ import { isShippedVariable } from '../calls/environment.ts'
 import { mentionsPipe, pipedStages } from '../calls/piped-stages.ts'
 import { isDiagnosticsFormat, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { FAMILIES } from '../families/families.ts'
+import { requestLookup } from '../keys/identity.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
 import { sdkIn } from '../preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
@@ -44,6 +45,7 @@ export function ccRules({ clock, ltoCompilers }: CcRulesComponents): WorkerRules
       return refusalOf(request, runnable, tree)
     },
     run: withGccMarkers(confirmedRuns(clock, compile)),
+    lookup: requestLookup,
     // An SDK is a directory of this machine, which a shipped toolchain cannot see.
     suitsCopy: ({ sdk, args }, manifest) => sdk === undefined && hasCompilerFor(manifest, args),
     ignoresLocation: ({ args }) => isBackendCall(args),

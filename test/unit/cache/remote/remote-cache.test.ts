@@ -7,6 +7,7 @@ import {
 } from '../../../../src/base/cache-limits.ts'
 import { PREFETCH_LIST_KEYS, STORAGE_PAUSE_MS } from '../../../../src/base/storage-limits.ts'
 import { type Bucket, parseBucketUrl, StorageError } from '../../../../src/cache/remote/bucket.ts'
+import { NOT_SHARED } from '../../../../src/cache/sharing.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { COST_MS, keyOf, NEVER, objectOf, PLAIN_BUCKET, Runner, type RunnerInit } from './runner.ts'
 
@@ -189,7 +190,7 @@ test('the storage learns nothing of a private job', async () => {
   const { cache, remote, sharing } = runner('first')
   const result = { ...objectOf('secret'), isPrivate: true }
   await run(cache.look(keyOf('a.c'), ['main.o'], 'here', NEVER, sharing))
-  cache.overrule(keyOf('a.c'), result, 'here', sharing)
+  cache.overrule(keyOf('a.c'), result, NOT_SHARED)
   await run(cache.store(keyOf('a.c'), result, COST_MS, undefined, sharing))
   await run(cache.storeLater(keyOf('b.c'), result, COST_MS, sharing))
   await run(cache.flush())
@@ -202,7 +203,7 @@ test('--recache replaces a stored result, and withdraws those for which it has n
   await fill(['a.c', 'b.c'])
   const second = runner('second')
   await run(second.cache.replace(keyOf('a.c'), objectOf('fresh'), COST_MS, second.sharing))
-  second.cache.overrule(keyOf('b.c'), undefined, 'mesh', second.sharing)
+  second.cache.overrule(keyOf('b.c'), undefined, second.sharing)
   await run(second.remote.flush())
   const third = runner('third')
   assert.equal(await run(third.build('a.c')), 'fresh from storage')

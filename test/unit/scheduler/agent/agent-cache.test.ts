@@ -6,6 +6,8 @@ import type { CompileCache, LookupOptions } from '../../../../src/cache/compile-
 import type { CompileResult, StoredOutputs } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import type { Sharing } from '../../../../src/cache/sharing.ts'
+import { NOT_SHARED } from '../../../../src/cache/sharing.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
@@ -207,7 +209,11 @@ for (const [env, where, replaces] of [
     const agent = agentBench({ tree: treeOf(), cache })
     const overruled: unknown[] = []
     agent.components.cacheRules.overrule = (_key, fresh, scope) =>
-      void overruled.push([String(fresh?.outputs.get('main.o')), scope, launcher.verbs.includes('exit 0')])
+      void overruled.push([
+        String(fresh?.outputs.get('main.o')),
+        scope.replicas ? 'mesh' : 'here',
+        launcher.verbs.includes('exit 0'),
+      ])
     await agent.serve(launcher)
     assert.deepEqual(overruled, [['OBJECT', where, false]])
     assert.deepEqual([cache.sought, cache.kept.map(({ result }) => result.replaces)], [[], replaces])
@@ -216,10 +222,10 @@ for (const [env, where, replaces] of [
 
 test('--recache with --no-remote tells no peer', async () => {
   const agent = agentBench({ tree: treeOf(), cache: memoryCache(KNOWN) })
-  const scopes = new Set<string>()
+  const scopes = new Set<Sharing>()
   agent.components.cacheRules.overrule = (_key, _fresh, scope) => void scopes.add(scope)
   await agent.serve(new FakeLauncher(COMPILE, ['HG_CACHE=replace', 'HG_REMOTE=off']))
-  assert.deepEqual([...scopes], ['here'])
+  assert.deepEqual([...scopes], [NOT_SHARED])
 })
 
 test('what failed elsewhere is not kept, and those who wait for it are let go', async () => {
@@ -484,7 +490,7 @@ function cacheBesideReplica() {
     spared,
     /** Where what was kept had come from. */
     from,
-    lookUpAndClaim: async (key: ActionKey, _outputs: unknown, _signal: unknown, { spares }: LookupOptions = {}) => {
+    lookUpAndClaim: async (key: ActionKey, _outputs: unknown, _signal: unknown, { spares }: LookupOptions) => {
       spared.push(spares?.(PI) ?? false)
       return cache.lookUpAndClaim(key)
     },

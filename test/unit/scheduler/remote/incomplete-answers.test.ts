@@ -2,11 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { compress, decompress } from '../../../../src/protocols/compression.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import {
-  defectiveOutput,
-  type ExpectedOutput,
-  lacksOptionalOutput,
-} from '../../../../src/tools/cc/calls/expected-outputs.ts'
+import type { ExpectedOutput } from '../../../../src/toolchain/formats/outputs.ts'
+import { defectiveOutput } from '../../../../src/toolchain/formats/outputs.ts'
+import { lacksOptionalOutput } from '../../../../src/tools/cc/calls/expected-outputs.ts'
 import { compiled, REQUEST, shipmentOf, workerBench } from '../worker/worker-rig.ts'
 
 /** A WebAssembly module with one empty custom section: the shortest complete object. */

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import type { TreeLink } from '../../../../../src/action/input-tree.ts'
 import { isStandardHeader } from '../../../../../src/tools/cc/includes/system-headers.ts'
 import { movableDirectories } from '../../../../../src/tools/cc/keys/movable-directories.ts'
-import { renamedDiagnostics } from '../../../../../src/tools/cc/keys/relocated-diagnostics.ts'
+import { movedDiagnostics } from '../../../../../src/tools/cc/keys/moved-compile.ts'
 import { treeFile } from '../../../cache/actions.ts'
 import { compileOf } from '../calls/compile-of.ts'
 
@@ -60,7 +60,7 @@ test('assert and libc++ are standard headers in an Apple SDK too', () => {
 test('diagnostics that escape the old directory are not reused', () => {
   const fixIt = 'fix-it:"/w/caf\\303\\251/a.c":{1:17-1:17}:"("\n'
   assert.equal(
-    renamedDiagnostics(fixIt, ['/w/caf\xc3\xa9'], () => '/w/new/a.c'),
+    movedDiagnostics(fixIt, ['/w/caf\xc3\xa9'], () => '/w/new/a.c'),
     undefined,
   )
 })

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { movedDependencies } from '../../../../../src/tools/cc/keys/moved-dependencies.ts'
+import type { Site } from '../../../../../src/tools/cc/keys/site.ts'
+import { rootMove } from '../../../../../src/tools/cc/keys/site.ts'
 
 const SHORT = { root: '/p', cwd: '/p/build' }
 const LONG = { root: '/home/ada/projects/of-mine', cwd: '/home/ada/projects/of-mine/build' }
@@ -74,13 +76,13 @@ const WRITTEN: Readonly<Record<string, readonly [short: readonly string[], long:
 for (const [compiler, lines] of Object.entries(WRITTEN)) {
   test(`lines are broken as ${compiler} breaks them`, () => {
     const [short = '', long = ''] = lines.map((each) => `${each.join('\n')}\n`)
-    assert.equal(movedDependencies(short, SHORT, LONG), long)
-    assert.equal(movedDependencies(long, LONG, SHORT), short)
+    assert.equal(movedTo(short, SHORT, LONG), long)
+    assert.equal(movedTo(long, LONG, SHORT), short)
   })
 }
 
 test('what cannot be told for sure is left to the compiler', () => {
-  const moved = (text: string) => movedDependencies(text, SHORT, LONG)
+  const moved = (text: string) => movedTo(text, SHORT, LONG)
   assert.equal(moved('a.o: /p/a.c\n'), `a.o: ${LONG.root}/a.c\n`)
   for (const text of [
     'a.o: /p/my\\#file.c\n',
@@ -103,5 +105,9 @@ test('what cannot be told for sure is left to the compiler', () => {
 test('a file with -MP moves even if clang lists the SDK settings before the source', () => {
   const written = (root: string) =>
     `a.o: /sdk/SDKSettings.json ${root}/a.c ${root}/a.h\n/sdk/SDKSettings.json:\n${root}/a.h:\n`
-  assert.equal(movedDependencies(written('/p'), SHORT, { root: '/q', cwd: '/q/build' }), written('/q'))
+  assert.equal(movedTo(written('/p'), SHORT, { root: '/q', cwd: '/q/build' }), written('/q'))
 })
+
+function movedTo(text: string, from: Site, to: Site): string | undefined {
+  return movedDependencies(text, rootMove(from.root, to).path)
+}

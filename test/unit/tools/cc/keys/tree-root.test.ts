@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { belowRoot, treeRoot } from '../../../../../src/tools/cc/keys/tree-root.ts'
+import { treeRoot } from '../../../../../src/tools/cc/keys/tree-root.ts'
+import { belowRoot } from '../../../../../src/tools/shared/path-map.ts'
 import { treeFile } from '../../../cache/actions.ts'
 
 function rootOf(cwd: string, files: readonly string[], folders: readonly string[] = []): string | undefined {

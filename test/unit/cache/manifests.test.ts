@@ -1,22 +1,23 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { decode } from 'cborg'
 import { systemClock } from '../../../src/base/clock.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
-import { KnownLayouts } from '../../../src/cache/known-layouts.ts'
+import { RecentManifests } from '../../../src/cache/manifests.ts'
 
 test('the latest layout survives a restart, and replaces a damaged file', async () => {
   let saved: Uint8Array = Buffer.from('damaged')
   const write = async (bytes: Uint8Array) => {
     saved = bytes
   }
-  const open = () => new KnownLayouts({ clock: systemClock, log: silentLog, file: { read: () => saved, write } })
+  const open = () => new RecentManifests({ clock: systemClock, log: silentLog, file: { read: () => saved, write } })
   const layout = { digest: 'd', key: sha256('') as ActionKey, site: undefined, directories: ['/é'], outputs: ['a.o'] }
-  const layouts = open()
-  assert.equal(layouts.find('d'), undefined)
-  layouts.remember({ ...layout, directories: ['/earlier'] })
-  layouts.remember(layout)
-  await layouts.flush()
-  assert.deepEqual(open().find('d'), layout)
+  const recentManifests = open()
+  assert.equal(recentManifests.find('d'), undefined)
+  recentManifests.remember({ ...layout, directories: ['/earlier'] })
+  recentManifests.remember(layout)
+  await recentManifests.flush()
+  assert.deepEqual(decode(open().find('d') ?? new Uint8Array()), layout)
 })

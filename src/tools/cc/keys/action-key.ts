@@ -1,34 +1,16 @@
-import type { InputTree } from '../action/input-tree.ts'
-import { sha256 } from '../base/digest.ts'
-import type { ToolchainId } from '../toolchain/toolchain.ts'
-import { hasRandomName, type RandomNames, withPlaceholders } from '../tools/cc/calls/random-names.ts'
-import { freeName } from '../tools/cc/keys/free-name.ts'
-import { belowRoot } from '../tools/cc/keys/tree-root.ts'
-import type { ActionKey } from './digest.ts'
-import { treeFilesDigest } from './tree-files-digest.ts'
+import { sha256 } from '../../../base/digest.ts'
+import type { ActionKey } from '../../../cache/digest.ts'
+import { encodeList } from '../../../cache/digest.ts'
+import type { ActionFacts } from '../../../cache/miss-reason.ts'
+import type { PathMap } from '../../shared/path-map.ts'
+import { movedPath, movedText } from '../../shared/path-map.ts'
+import { treeFilesDigest } from '../../shared/tree-files-digest.ts'
+import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 
 /** Everything that a compile's result depends on. */
-export interface ActionDescription {
-  readonly toolchain: ToolchainId
-  /** The compiler as invoked: clang derives its own directories from this path, and g++ implies another language. */
-  readonly compiler: string
-  readonly cwd: string
-  /** The arguments that the compiler runs with, after its name. */
-  readonly args: readonly string[]
-  /** The environment variables sent with a compile, as `NAME=value`. */
-  readonly env: readonly string[]
-  /** Absent paths are left out: if one existed, it would be among the files. */
-  readonly tree: Pick<InputTree, 'files' | 'links' | 'folders'>
-  /** The current date, if the compile may use `__DATE__`. */
-  readonly date: string | undefined
-  /** Whether the compile may use `__TIMESTAMP__`. */
-  readonly usesTimestamp: boolean
-  /** The project root, if the result is the same under any other root (tools/cc/keys/movable.ts). */
-  readonly root?: string | undefined
+export interface ActionDescription extends ActionFacts {
   /** The output files, as the command line names them. */
   readonly outputs?: readonly string[]
-  /** Whether the files are a linker's inputs rather than a source and its headers. */
-  readonly isLink?: boolean
   /** The names in a configure test's paths that the key leaves out. */
   readonly randomNames?: RandomNames | undefined
   /** What else the result depends on, such as the driver's decision. These texts count as they are in every directory. */
@@ -39,21 +21,11 @@ export interface ActionDescription {
 
 /** The cache key of an action. The order of files, links, directories and variables does not affect it. */
 export function actionKey(action: ActionDescription): ActionKey {
-  const {
-    toolchain,
-    compiler,
-    cwd,
-    args,
-    env,
-    tree,
-    date,
-    usesTimestamp,
-    root,
-    outputs = [],
-  } = withoutRandomNames(action)
+  const { toolchain, compiler, cwd, args, env, tree, date, usesTimestamp, root } = withoutRandomNames(action)
   const { files, links, folders } = tree
-  const relative = (path: string) => (root === undefined ? path : rootless(path, root))
-  const object = freeName({ args, outputs, root })
+  const map: PathMap = root === undefined ? [] : [[root, ROOT]]
+  const relative = (path: string) => movedPath(path, map)
+  const object = freeName(action)
   const keyArgs =
     root === undefined ? args : args.map((item) => (item === object ? OBJECT : item.replaceAll(root, ROOT)))
   const encoding = root === undefined ? ENCODING : MOVABLE_ENCODING
@@ -72,18 +44,16 @@ export function actionKey(action: ActionDescription): ActionKey {
 function withoutRandomNames(action: ActionDescription): ActionDescription {
   const { cwd, args, env, tree, randomNames: names = [] } = action
   if (names.length === 0) return action
-  const nameless = (text: string) => withPlaceholders(text, names)
+  const move = (text: string) => movedText(text, names)
   // Digests are memoized by identity, so all other files stay the same objects.
-  const files = tree.files.map((file) =>
-    hasRandomName(file.path, names) ? { ...file, path: nameless(file.path) } : file,
-  )
-  const links = tree.links.map(({ path, target }) => ({ path: nameless(path), target: nameless(target) }))
+  const files = tree.files.map((file) => (hasRandomName(file.path, names) ? { ...file, path: move(file.path) } : file))
+  const links = tree.links.map(({ path, target }) => ({ path: move(path), target: move(target) }))
   return {
     ...action,
-    cwd: nameless(cwd),
-    args: args.map(nameless),
-    env: [...env.map(nameless), WITH_PLACEHOLDERS],
-    tree: { files, links, folders: tree.folders.map(nameless) },
+    cwd: move(cwd),
+    args: args.map(move),
+    env: [...env.map(move), WITH_PLACEHOLDERS],
+    tree: { files, links, folders: tree.folders.map(move) },
   }
 }
 
@@ -106,14 +76,20 @@ const ROOT = '\0'
 /** A placeholder for the object's name, when that does not affect the result. */
 const OBJECT = '\0\0'
 
-function rootless(path: string, root: string): string {
-  const below = belowRoot(path, root)
-  return below === undefined ? path : ROOT + below
+/**
+ * The object's path, if the object is the only output and its content does not depend on that path. A source that is
+ * built for several programs then needs only one compile. Dependency files and Windows debug information record the
+ * path; the other options that record it already keep a result from moving.
+ */
+export function freeName({
+  args,
+  outputs = [],
+  root,
+}: Pick<ActionDescription, 'args' | 'outputs' | 'root'>): string | undefined {
+  const [name, ...others] = outputs
+  if (root === undefined || name === undefined || others.length > 0 || args.some((arg) => DEBUG_INFO.test(arg)))
+    return undefined
+  return args[args.indexOf('-o') + 1] === name && args.filter((arg) => arg === name).length === 1 ? name : undefined
 }
 
-/** Encodes a list unambiguously: the count, then each item prefixed with its length. */
-function encodeList(list: readonly string[]): string {
-  let text = `${list.length};`
-  for (const item of list) text += `${item.length}:${item}`
-  return text
-}
+const DEBUG_INFO = /^-g(?!0$)/

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto'
-import type { TreeFile } from '../action/input-tree.ts'
-import { type Sha256Hex, sha256 } from '../base/digest.ts'
-import { isPrecompiledName } from '../base/file-name.ts'
-import { belowRoot } from '../tools/cc/keys/tree-root.ts'
+import type { TreeFile } from '../../action/input-tree.ts'
+import { type Sha256Hex, sha256 } from '../../base/digest.ts'
+import { isPrecompiledName } from '../../base/file-name.ts'
+import { belowRoot } from './path-map.ts'
 
 /**
  * Which timestamps affect the digest: `all`, or only those of `twins`, files with identical contents. For `#pragma

@@ -1,18 +1,21 @@
-import type { InputTree, TreeFile } from '../action/input-tree.ts'
-import { AgingMap } from '../base/aging-map.ts'
-import { PRECOMPILED_KNOWN_MAX } from '../base/cache-limits.ts'
-import { isSha256, type Sha256Hex, sha256 } from '../base/digest.ts'
-import { isPrecompiledName } from '../base/file-name.ts'
-import { parseJson } from '../base/json.ts'
-import { INCLUDE_CLOSURE_FILES_MAX } from '../base/limits.ts'
-import { listOf } from '../base/list-of.ts'
-import { isLanguage } from '../tools/cc/calls/source-language.ts'
-import type { PrecompiledSource } from '../tools/cc/includes/precompiled-sources.ts'
-import type { CompileCache } from './compile-cache.ts'
-import { outputsOf } from './compile-entry.ts'
-import type { CompileResult } from './compile-result.ts'
-import type { ActionKey } from './digest.ts'
-import { withLargeDigests } from './large-outputs.ts'
+import type { InputTree, TreeFile } from '../../../action/input-tree.ts'
+import { AgingMap } from '../../../base/aging-map.ts'
+import { asBuffer } from '../../../base/bytes.ts'
+import { PRECOMPILED_KNOWN_MAX } from '../../../base/cache-limits.ts'
+import { isSha256, type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { isPrecompiledName } from '../../../base/file-name.ts'
+import { parseJson } from '../../../base/json.ts'
+import { INCLUDE_CLOSURE_FILES_MAX } from '../../../base/limits.ts'
+import { listOf } from '../../../base/list-of.ts'
+import type { CompileCache } from '../../../cache/compile-cache.ts'
+import { outputsOf } from '../../../cache/compile-entry.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { ActionKey } from '../../../cache/digest.ts'
+import { withLargeDigests } from '../../../cache/large-outputs.ts'
+import { findManifest, manifestResult } from '../../../cache/manifests.ts'
+import { NOT_SHARED } from '../../../cache/sharing.ts'
+import { isLanguage } from '../calls/source-language.ts'
+import type { PrecompiledSource } from '../includes/precompiled-sources.ts'
 
 export interface PrecompiledHeadersComponents {
   readonly cache: Pick<CompileCache, 'look' | 'storeLocally'>
@@ -54,8 +57,7 @@ export class PrecompiledHeaders {
     if (known === undefined) this.#origins.set(header, origin)
     // Writing a header is slow, and no caller needs to wait for it.
     void this.#cache.storeLocally(key, { ...result, digests, isPrivate: true }, costMs)
-    if (known === undefined)
-      void this.#cache.storeLocally(keyOf(header), { ...toResult(origin), isPrivate: true }, costMs)
+    if (known === undefined) void this.#cache.storeLocally(keyOf(header), toResult(origin), costMs)
   }
 
   /**
@@ -110,8 +112,8 @@ export class PrecompiledHeaders {
   async #originOf(digest: Sha256Hex): Promise<PrecompiledOrigin | undefined> {
     const known = this.#origins.get(digest)
     if (known !== undefined) return known
-    const hit = await this.#cache.look(keyOf(digest), [RECORD], 'here', NEVER)
-    const origin = hit && fromResult(hit.result)
+    const bytes = await findManifest(this.#cache, { key: keyOf(digest), name: RECORD }, NOT_SHARED, NEVER)
+    const origin = bytes && decodeOrigin(bytes)
     if (origin !== undefined) this.#origins.set(digest, origin)
     return origin
   }
@@ -121,7 +123,7 @@ function isPrecompiled({ path, madeBy }: TreeFile): boolean {
   return madeBy === undefined && isPrecompiledName(path)
 }
 
-/** The key under which a header's origin is stored, in the form of a compile result. */
+/** The key of the manifest that holds a header's origin. */
 function keyOf(header: Sha256Hex): ActionKey {
   return sha256(`hybridgrid precompiled 1 ${header}`) as ActionKey
 }
@@ -130,11 +132,11 @@ const RECORD = 'making.json'
 
 function toResult({ key, timed, source }: PrecompiledOrigin): CompileResult {
   const row = [key, timed.map(({ path, mtimeSeconds }) => [path, mtimeSeconds]), source?.path, source?.language]
-  return { outputs: new Map([[RECORD, Buffer.from(JSON.stringify(row))]]), stdout: NOTHING, stderr: NOTHING }
+  return manifestResult({ name: RECORD, bytes: Buffer.from(JSON.stringify(row)) }, { isPrivate: true })
 }
 
-function fromResult({ outputs }: CompileResult): PrecompiledOrigin | undefined {
-  const row = parseJson(Buffer.from(outputs.get(RECORD) ?? NOTHING).toString())
+function decodeOrigin(bytes: Uint8Array): PrecompiledOrigin | undefined {
+  const row = parseJson(asBuffer(bytes).toString())
   if (!Array.isArray(row) || !isSha256(row[0])) return undefined
   const timed = listOf(row[1], INCLUDE_CLOSURE_FILES_MAX, (file: unknown) => {
     const [path, mtimeSeconds]: readonly unknown[] = Array.isArray(file) ? file : []
@@ -145,5 +147,4 @@ function fromResult({ outputs }: CompileResult): PrecompiledOrigin | undefined {
   return timed && { key: row[0] as ActionKey, timed, ...(hasSource && { source: { path, language } }) }
 }
 
-const NOTHING = new Uint8Array()
 const NEVER = new AbortController().signal

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { InputTree, TreeFile } from '../../../src/action/input-tree.ts'
-import { sha256 } from '../../../src/base/digest.ts'
-import type { CompileResult } from '../../../src/cache/compile-result.ts'
-import type { ActionKey } from '../../../src/cache/digest.ts'
-import { PrecompiledHeaders, type PrecompiledOrigin } from '../../../src/cache/precompiled-headers.ts'
+import type { InputTree, TreeFile } from '../../../../../src/action/input-tree.ts'
+import { sha256 } from '../../../../../src/base/digest.ts'
+import type { CompileResult } from '../../../../../src/cache/compile-result.ts'
+import type { ActionKey } from '../../../../../src/cache/digest.ts'
+import { PrecompiledHeaders, type PrecompiledOrigin } from '../../../../../src/tools/cc/keys/precompiled-headers.ts'
 
 const KEY = sha256('the compile that made it') as ActionKey
 const HEADER = '/p/all.h.gch'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { fromNamelessForm, toNamelessForm } from '../../../src/cache/renamed-result.ts'
-import { isDamaged } from '../../../src/tools/cc/calls/expected-outputs.ts'
-import { randomNamesOf } from '../../../src/tools/cc/calls/random-names.ts'
+import { isDamaged } from '../../../../../src/toolchain/formats/outputs.ts'
+import { randomNamesOf } from '../../../../../src/tools/cc/calls/random-names.ts'
+import { formWithout } from '../../../../../src/tools/cc/keys/test-results.ts'
 
 const namesIn = (folder: string) => randomNamesOf({ cwd: '/', args: [`/b/meson-private/${folder}/testfile.c`] })
 const [FIRST, SECOND] = [namesIn('tmpaaaaaaaa'), namesIn('tmpbbbbbbbb')]
@@ -13,16 +13,16 @@ const printing = (text: string) => ({
 })
 
 test('a stored text gets the names of the call that finds it', () => {
-  const stored = toNamelessForm(FIRST, printing('# 1 "tmpaaaaaaaa/testfile.c"\n'))
-  assert.deepEqual(stored && fromNamelessForm(SECOND, stored), printing('# 1 "tmpbbbbbbbb/testfile.c"\n'))
+  const stored = formWithout(FIRST, []).toStored(printing('# 1 "tmpaaaaaaaa/testfile.c"\n'))
+  assert.deepEqual(stored && formWithout(SECOND, []).fromStored(stored), printing('# 1 "tmpbbbbbbbb/testfile.c"\n'))
 })
 
 test('an empty text is not stored as a damaged output', () => {
-  const stored = toNamelessForm(FIRST, printing(''))
+  const stored = formWithout(FIRST, []).toStored(printing(''))
   assert.equal(isDamaged(stored?.outputs.get('-') ?? Buffer.from('')), false)
-  assert.deepEqual(stored && fromNamelessForm(SECOND, stored), printing(''))
+  assert.deepEqual(stored && formWithout(SECOND, []).fromStored(stored), printing(''))
 })
 
 test('a text that looks like a placeholder is not stored', () => {
-  assert.equal(toNamelessForm(FIRST, printing(`${FIRST[0]?.placeholder}\n`)), undefined)
+  assert.equal(formWithout(FIRST, []).toStored(printing(`${FIRST[0]?.[1]}\n`)), undefined)
 })

@@ -1,13 +1,10 @@
-import type { TreeFile } from '../action/input-tree.ts'
-import { asBuffer } from '../base/bytes.ts'
-import { sha256 } from '../base/digest.ts'
-import { type DirectoriesQuestion, movableDirectories, overlaps } from '../tools/cc/keys/movable-directories.ts'
-import { escaped, renamedDependencies } from '../tools/cc/keys/moved-dependencies.ts'
-import { renamedDiagnostics } from '../tools/cc/keys/relocated-diagnostics.ts'
-import { belowRoot } from '../tools/cc/keys/tree-root.ts'
+import type { TreeFile } from '../../../action/input-tree.ts'
+import { sha256 } from '../../../base/digest.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import { movedOutputs, movedPath } from '../../shared/path-map.ts'
 import { type ActionDescription, actionKey } from './action-key.ts'
-import type { CompileResult } from './compile-result.ts'
-import { moved, renamed, rewrittenIn, withMovedDiagnostics } from './relocated-result.ts'
+import { type DirectoriesQuestion, movableDirectories, overlaps } from './movable-directories.ts'
+import { movedCompile } from './moved-compile.ts'
 
 /** Where the movable directories of a compile are (tools/cc/keys/movable-directories.ts). */
 export interface Layout {
@@ -43,8 +40,8 @@ const DIGESTS = new WeakMap<DirectoriesQuestion['openedPaths'], { readonly of: s
 
 function layoutDigest(action: ActionDescription, directories: readonly string[], opened: readonly string[]): string {
   const { compiler, cwd, args, env, tree } = action
-  const placeholders = directories.map((_, index) => `\0${index}`) // No path contains a NUL.
-  const hide = (path: string) => movedPath(path, directories, placeholders)
+  const placeholders = directories.map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
+  const hide = (path: string) => movedPath(path, placeholders)
   return actionKey({
     ...action,
     root: undefined,
@@ -71,42 +68,30 @@ export function inLayout(
   const isReused = (directory: string) =>
     to.directories.some((other, index) => from.directories[index] !== directory && overlaps(directory, other))
   if (left.some(isReused)) return undefined
-  const [gone, before, after] = [left.map(asLatin1), from.directories.map(asLatin1), to.directories.map(asLatin1)]
-  const rename = (name: string) => {
+  const gone = left.map(asLatin1)
+  const map = from.directories.map((old, index) => [asLatin1(old), asLatin1(to.directories[index] ?? '')] as const)
+  const move = (name: string) => {
     if (!gone.some((directory) => name.includes(directory))) return name
-    const now = movedPath(name, before, after)
+    const now = movedPath(name, map)
     const path = Buffer.from(now, 'latin1').toString()
     // Any other name, such as that of a `#line`, may be text that does not move.
     return now !== name && (to.isInput(path) || to.outputs.includes(path)) ? now : undefined
   }
-  const local = renamed(result, (name) => to.outputs[from.outputs.indexOf(name)] ?? name)
-  const rewritten = new Map<string, Uint8Array>()
-  for (const [name, bytes] of local.outputs) {
-    if (!left.some((directory) => [directory, escaped(directory)].some((text) => asBuffer(bytes).includes(text))))
-      continue
-    const text = name === to.outputs[0] ? undefined : moved(bytes, (rule) => renamedDependencies(rule, rename))
-    if (text === undefined) return undefined
-    rewritten.set(name, text)
-  }
-  return withMovedDiagnostics(rewrittenIn(local, rewritten), (text) => renamedDiagnostics(text, gone, rename))
+  const local = movedOutputs(result, (name) => to.outputs[from.outputs.indexOf(name)] ?? name)
+  return movedCompile(local, to.outputs, { from: left, path: move })
 }
 
-function movedPath(path: string, from: readonly string[], to: readonly string[]): string {
-  const index = from.findIndex((directory) => belowRoot(path, directory) !== undefined)
-  return index === -1 ? path : to[index] + path.slice(from[index]?.length)
-}
-
-/** Digests are memoized by identity, so a renamed file is reused. */
+/** Digests are memoized by identity, so a moved file is reused. */
 function withPath(file: TreeFile, path: string): TreeFile {
   if (path === file.path) return file
-  const known = RENAMED.get(file)
+  const known = MOVED.get(file)
   if (known?.path === path) return known
   const copy = { ...file, path }
-  RENAMED.set(file, copy)
+  MOVED.set(file, copy)
   return copy
 }
 
-const RENAMED = new WeakMap<TreeFile, TreeFile>()
+const MOVED = new WeakMap<TreeFile, TreeFile>()
 
 /** One character per byte, as in the texts that are rewritten. */
 function asLatin1(text: string): string {

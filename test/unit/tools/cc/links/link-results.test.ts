@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ActionKey, BlobDigest } from '../../../src/cache/digest.ts'
-import { LinkResults } from '../../../src/cache/link-results.ts'
+import type { ActionKey, BlobDigest } from '../../../../../src/cache/digest.ts'
+import { LinkResults } from '../../../../../src/tools/cc/links/link-results.ts'
 
 const MIB = 1024 * 1024
 

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { sha256 } from '../../../src/base/digest.ts'
-import { type ActionDescription, actionKey, isKeyComputableByReplicas } from '../../../src/cache/action-key.ts'
-import { SimRandom } from '../../sim/random.ts'
-import { ACTION, treeFile, withFiles } from './actions.ts'
+import { sha256 } from '../../../../../src/base/digest.ts'
+import {
+  type ActionDescription,
+  actionKey,
+  isKeyComputableByReplicas,
+} from '../../../../../src/tools/cc/keys/action-key.ts'
+import { SimRandom } from '../../../../sim/random.ts'
+import { ACTION, treeFile, withFiles } from '../../../cache/actions.ts'
 
 const [main, a, b] = [treeFile('/p/main.c'), treeFile('/p/a.h'), treeFile('/p/b.h')]
 

@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { CompileResult, StoredOutputs } from '../../../src/cache/compile-result.ts'
-import type { BlobDigest } from '../../../src/cache/digest.ts'
-import {
-  diagnosticsFor,
-  fromStoredForm,
-  isNamed,
-  lookupNames,
-  toStoredForm,
-} from '../../../src/cache/relocated-result.ts'
+import type { CompileResult, StoredOutputs } from '../../../../../src/cache/compile-result.ts'
+import type { BlobDigest } from '../../../../../src/cache/digest.ts'
+import { isNamed } from '../../../../../src/cache/lookup.ts'
+import type { Site } from '../../../../../src/tools/cc/keys/site.ts'
+import { formAt } from '../../../../../src/tools/cc/keys/site.ts'
 
 const ADA = { root: '/home/ada/p', cwd: '/home/ada/p/build' }
 const GRACE = { root: '/home/grace/code/p', cwd: '/home/grace/code/p/build' }
@@ -30,7 +26,7 @@ function textsOf(result: CompileResult | undefined) {
 test('a result is found from every directory, and records where it was made', () => {
   const kept = toStoredForm(ADA, resultOf({ 'a.o': 'object', '/home/ada/p/a.d': '' }))
   assert.deepEqual([...kept.outputs.keys()], ['/home/ada/p/./build/a.o', '/home/ada/p/./a.d'])
-  const names = lookupNames(GRACE, ['/home/grace/code/p/build/a.o', '../a.d'])
+  const names = formAt(GRACE, ['/home/grace/code/p/build/a.o', '../a.d']).names
   for (const [at, path] of [...kept.outputs.keys()].entries()) {
     assert.deepEqual(
       names.map((name) => isNamed(path, name)),
@@ -61,7 +57,7 @@ test('an object whose name does not matter is found by every name', () => {
     { ...GRACE, freeName: '../b.o' },
   ]
   const kept = toStoredForm(first, resultOf({ 'a.o': 'object' }))
-  const [wanted = ''] = lookupNames(second, ['../b.o'])
+  const [wanted = ''] = formAt(second, ['../b.o']).names
   assert.ok([...kept.outputs.keys()].every((path) => isNamed(path, wanted)))
   assert.deepEqual(textsOf(fromStoredForm(second, ['../b.o'], kept)), { '../b.o': 'object', stderr: '' })
 })
@@ -78,7 +74,7 @@ test('a result whose object or diagnostics mention the other directory is unusab
   assert.equal(brought(resultOf({ 'a.o': '' }, 'a.c:1:1: warning: "/home/ada/p/x.h"\n')), undefined)
 })
 
-test('diagnostics in all formats are relocated, unless their lines are wrapped', () => {
+test('diagnostics in all formats are moved, unless their lines are wrapped', () => {
   const said = (format: string, words: string) => {
     const made = { ...resultOf({ 'a.o': '' }), diagnostics: new Map([[format, Buffer.from(words)]]) }
     return String(fromStoredForm(GRACE, ['a.o'], toStoredForm(ADA, made))?.diagnostics?.get(format))
@@ -89,12 +85,12 @@ test('diagnostics in all formats are relocated, unless their lines are wrapped',
   assert.equal(said('-fmessage-length=80', `${ADA.root}/a.c:1:2: warning: unused\n`), 'undefined')
 })
 
-test('diagnostics from another directory are relocated before they are merged', () => {
+test('diagnostics from another directory are moved before they are merged', () => {
   const stderr = (root: string) => `${root}/a.c:1:2: warning: unused\n`
   const [known, made] = [ADA, GRACE].map((site) => toStoredForm(site, resultOf({ 'a.o': '' }, stderr(site.root))))
   assert.ok(known && made)
-  assert.equal(String(diagnosticsFor(made, known)?.stderr), stderr(GRACE.root))
-  assert.equal(diagnosticsFor(made, { ...known, stderr: Buffer.from('where is /home/ada/p?') }), undefined)
+  assert.equal(String(made.moveMessages?.(known)?.stderr), stderr(GRACE.root))
+  assert.equal(made.moveMessages?.({ ...known, stderr: Buffer.from('where is /home/ada/p?') }), undefined)
 })
 
 test('nor is a result with files of two folders', () => {
@@ -130,3 +126,11 @@ test('results for one folder alone stay as they are', () => {
   assert.equal(isNamed('a/./b.o', 'a/./b.o'), true)
   assert.equal(isNamed('x/./b.o', 'a/./b.o'), false)
 })
+
+function toStoredForm(site: Site | undefined, result: CompileResult): CompileResult {
+  return formAt(site, []).toStored(result) ?? assert.fail('not stored')
+}
+
+function fromStoredForm(site: Site | undefined, outputs: readonly string[], result: CompileResult) {
+  return formAt(site, outputs).fromStored(result)
+}

@@ -1,12 +1,5 @@
-import { unlessMalformed } from '../../../base/bytes.ts'
-import {
-  BitReader,
-  type Block,
-  ENTER_BLOCK,
-  enterBlock,
-  RECORD_WIDTH,
-  topLevelBlocks,
-} from '../../../toolchain/formats/bitstream.ts'
+import { unlessMalformed } from '../../base/bytes.ts'
+import { BitReader, type Block, ENTER_BLOCK, enterBlock, RECORD_WIDTH, topLevelBlocks } from './bitstream.ts'
 
 /** A record of an LLVM bitstream. */
 export interface BitstreamRecord {

@@ -1,10 +1,13 @@
-import { sha256 } from '../base/digest.ts'
-import { listOf } from '../base/list-of.ts'
-import type { ActionResults } from './action-result.ts'
-import type { CompileCache } from './compile-cache.ts'
-import type { CompileResult } from './compile-result.ts'
-import type { ActionKey, BlobDigest } from './digest.ts'
-import type { BlobStore } from './store/blob-store.ts'
+import { asBuffer } from '../../../base/bytes.ts'
+import { sha256 } from '../../../base/digest.ts'
+import { listOf } from '../../../base/list-of.ts'
+import type { ActionResults } from '../../../cache/action-result.ts'
+import type { CompileCache } from '../../../cache/compile-cache.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { ActionKey, BlobDigest } from '../../../cache/digest.ts'
+import { findManifest, manifestResult } from '../../../cache/manifests.ts'
+import { NOT_SHARED } from '../../../cache/sharing.ts'
+import type { BlobStore } from '../../../cache/store/blob-store.ts'
 
 export interface LinkResultsComponents {
   readonly cache: Pick<CompileCache, 'look' | 'storeLocally'>
@@ -81,21 +84,18 @@ export class LinkResults {
     await this.#storing.get(link)
     const key = listKey(list, link)
     if (this.#components.results.find(key) === undefined) return undefined
-    const hit = await this.#components.cache.look(key, [list.file], 'here', signal)
-    hit?.result.stored?.release()
-    const [, ...names] = Buffer.from(hit?.result.outputs.get(list.file) ?? NOTHING)
-      .toString()
-      .split('\0')
-    return hit && listOf(names, list.namesMax, (name) => String(name))
+    const bytes = await findManifest(this.#components.cache, { key, name: list.file }, NOT_SHARED, signal)
+    const names = bytes && asBuffer(bytes).toString().split('\0').slice(1)
+    return listOf(names, list.namesMax, (name) => String(name))
   }
 
   async #store({ inputs, messages, report }: LinkKeys, result: CompileResult, costMs: number): Promise<void> {
     const { cache, results } = this.#components
     const storeNames = (list: NameList, link: ActionKey, names: readonly string[]) => {
-      const outputs = new Map([[list.file, Buffer.from([list.file, ...names].join('\0'))]])
+      const bytes = Buffer.from([list.file, ...names].join('\0'))
       const key = listKey(list, link)
       results.discard(key) // The list may have changed.
-      return cache.storeLocally(key, { outputs, stdout: NOTHING, stderr: NOTHING, isPrivate: true }, costMs)
+      return cache.storeLocally(key, manifestResult({ name: list.file, bytes }, { isPrivate: true }), costMs)
     }
     const key = messages?.key ?? inputs
     await Promise.all([
@@ -110,7 +110,7 @@ export class LinkResults {
 /** A file takes at least one block of the disk. */
 const COUNTED_MIN_BYTES = 4_096
 
-/** A kind of list of paths that is stored for a link, in the form of a result. */
+/** A kind of manifest that lists paths. */
 interface NameList {
   readonly title: string
   readonly file: string
@@ -124,5 +124,3 @@ const REPORTED: NameList = { title: 'reported paths', file: 'reported-paths', na
 function listKey({ title }: NameList, link: ActionKey): ActionKey {
   return sha256(`hybridgrid ${title} 1 ${link}`) as ActionKey
 }
-
-const NOTHING = new Uint8Array()

@@ -1,0 +1,84 @@
+import { encode } from 'cborg'
+import { SavedState, type SavedStateComponents } from '../base/saved-state.ts'
+import { bytesUpTo, fields, list, text } from '../base/shape.ts'
+import { decodeAs } from '../protocols/notices.ts'
+import type { CompileCache } from './compile-cache.ts'
+import type { CompileResult } from './compile-result.ts'
+import type { ActionKey } from './digest.ts'
+import type { Sharing } from './sharing.ts'
+
+/** What a tool stores under one key in order to get to another, such as a list of inputs. */
+export interface Manifest {
+  readonly key: ActionKey
+  readonly name: string
+  readonly bytes: Uint8Array
+}
+
+/** A manifest is stored as a result with one output, and so is evicted, signed and shared like any other. */
+export function manifestResult(
+  { name, bytes }: Omit<Manifest, 'key'>,
+  { isPrivate }: { readonly isPrivate: boolean },
+): CompileResult {
+  return { outputs: new Map([[name, bytes]]), stdout: new Uint8Array(), stderr: new Uint8Array(), isPrivate }
+}
+
+export async function findManifest(
+  cache: Pick<CompileCache, 'look'>,
+  { key, name }: Omit<Manifest, 'bytes'>,
+  sharing: Sharing,
+  signal: AbortSignal,
+): Promise<Uint8Array | undefined> {
+  const hit = await cache.look(key, [name], 'mesh', signal, sharing)
+  hit?.result.stored?.release()
+  return hit?.result.outputs.get(name)
+}
+
+export const RECENT_MANIFESTS_FILE = 'cache-layouts.cbor'
+
+/** A few large builds, in a file of about 5 MB. The oldest go first. */
+const RECENT_MAX = 10_000
+/** Room for about a hundred paths. */
+export const MANIFEST_MAX_BYTES = 8_192
+
+const isSaved = fields({ layouts: list(bytesUpTo(MANIFEST_MAX_BYTES), RECENT_MAX) })
+const isRecent = fields({ digest: text })
+
+/** Small manifests that every miss replaces. They share one file, which spares each its own writes, and stay on this machine. */
+export class RecentManifests {
+  readonly #file: SavedStateComponents['file']
+  readonly #saved: SavedState
+  /** By digest, oldest first. They stay encoded, which makes saving cheap. */
+  #encoded: Map<string, Uint8Array> | undefined
+
+  constructor(components: SavedStateComponents) {
+    this.#file = components.file
+    this.#saved = new SavedState(components, () => encode({ layouts: [...this.#all().values()] }))
+  }
+
+  /** The manifest in CBOR. */
+  find(digest: string): Uint8Array | undefined {
+    return this.#all().get(digest)
+  }
+
+  remember<Fields extends { readonly digest: string }>(manifest: Fields): void {
+    const { digest } = manifest
+    const all = this.#all()
+    const bytes = encode(manifest)
+    all.delete(digest)
+    if (bytes.length <= MANIFEST_MAX_BYTES) all.set(digest, new Uint8Array(bytes))
+    if (all.size > RECENT_MAX) for (const old of [...all.keys()].slice(0, RECENT_MAX / 10)) all.delete(old)
+    this.#saved.changed()
+  }
+
+  /** Resolves when they are on disk. Never rejects. */
+  flush(): Promise<void> {
+    return this.#saved.flush()
+  }
+
+  #all(): Map<string, Uint8Array> {
+    if (this.#encoded !== undefined) return this.#encoded
+    const saved = decodeAs(isSaved, this.#file.read())?.layouts ?? []
+    this.#encoded = new Map(saved.map((bytes) => [decodeAs(isRecent, bytes)?.digest ?? '', bytes]))
+    return this.#encoded
+  }
+}

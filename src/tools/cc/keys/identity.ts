@@ -1,0 +1,117 @@
+import { isSha256 } from '../../../base/digest.ts'
+import { OUTPUTS_MAX } from '../../../base/limits.ts'
+import { added, fields, list, text } from '../../../base/shape.ts'
+import type { SyncFiles } from '../../../base/sync-files.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { ActionKey } from '../../../cache/digest.ts'
+import type { Lookup } from '../../../cache/lookup.ts'
+import { MANIFEST_MAX_BYTES } from '../../../cache/manifests.ts'
+import { decodeAs } from '../../../protocols/notices.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { ActionIdentity } from '../../../scheduler/execution/action.ts'
+import type { WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
+import { belowRoot } from '../../shared/path-map.ts'
+import { shippedWithLocale } from '../calls/environment.ts'
+import { importsModules } from '../includes/module-inputs.ts'
+import type { ActionDescription } from './action-key.ts'
+import { actionKey, isKeyComputableByReplicas } from './action-key.ts'
+import { failureLookup } from './cached-failures.ts'
+import type { Layout } from './layout.ts'
+import { inLayout } from './layout.ts'
+import { formAt, siteOf } from './site.ts'
+import { formWithout } from './test-results.ts'
+
+/** The identity of an action that has one key. */
+export function identityOf(description: ActionDescription, sharesDebugInfo = false): CcIdentity {
+  const { outputs = [], randomNames = [] } = description
+  const site = siteOf(description)
+  return {
+    ...(site ? formAt({ ...site, sharesDebugInfo }, outputs) : formWithout(randomNames, outputs)),
+    key: actionKey(description),
+    description,
+    isKnownToWorkers: isKeyComputableByReplicas(description),
+    isInexact: site !== undefined && sharesDebugInfo,
+  }
+}
+
+export interface CcIdentity extends ActionIdentity {
+  readonly description: ActionDescription
+}
+
+/** The key of a request that a worker runs. */
+export const requestLookup: NonNullable<WorkerRules['lookup']> = (request, { compiler }, tree) => {
+  const { root, cwd, calledAs } = request
+  if (calledAs !== undefined || (root !== undefined && belowRoot(cwd, root) === undefined)) return undefined
+  const own = identityOf({ ...request, compiler, tree })
+  // The diagnostics of an importer lack the lines of its modules' sources.
+  return {
+    ...own,
+    toStored: (result) => (result.stderr.length > 0 && importsModules(tree) ? undefined : own.toStored(result)),
+  }
+}
+
+export interface CompileKeys {
+  /** The call's environment. */
+  readonly env: ReadonlyMap<string, string>
+  readonly sharesDebugInfo?: boolean | undefined
+  /** Called only after a miss. */
+  readonly layout: () => Layout | undefined
+}
+
+/** A compile is looked up under its own key, under those of earlier versions, and in other directories. */
+export function compileIdentity(description: ActionDescription, keys: CompileKeys): CcIdentity {
+  const own = identityOf(description, keys.sharesDebugInfo)
+  const site = siteOf(description)
+  return {
+    ...own,
+    inDirectory: site && (() => compileIdentity({ ...description, root: undefined }, keys)),
+    async *lookups({ recent }) {
+      yield own
+      yield* oldLookups(description, keys.env)
+      const layout = keys.layout()
+      const earlier = layout && decodeAs(isLayoutManifest, recent?.find(layout.digest))
+      if (!layout || !earlier || earlier.key === own.key) return
+      const there = formAt(earlier.site, earlier.outputs)
+      const fromStored = (stored: CompileResult) => {
+        const result = there.fromStored(stored)
+        return result && inLayout(result, earlier, layout)
+      }
+      yield { ...there, key: earlier.key, isLocal: true, fromStored }
+    },
+    onRun(recent) {
+      const { digest, directories, outputs } = keys.layout() ?? {}
+      if (digest !== undefined) recent.remember({ digest, key: own.key, site, directories, outputs })
+    },
+  }
+}
+
+/** Leads from a layout's digest to a result, which thus keeps the one key that peers and the result rules know it by. */
+const isLayoutManifest = fields({
+  key: (value): value is ActionKey => isSha256(value),
+  site: added(fields({ root: text, cwd: text, freeName: added(text) })),
+  directories: list(text, MANIFEST_MAX_BYTES),
+  outputs: list(text, OUTPUTS_MAX),
+})
+
+/** Version 0.1.0 put the working directory and the locale into every key, and later ones kept the directory for more compiles. */
+function* oldLookups(description: ActionDescription, callEnv: CompileKeys['env']): Iterable<Lookup> {
+  const { root, env, randomNames } = description
+  if (randomNames?.length) return
+  const withLocale = shippedWithLocale(env, callEnv)
+  for (const old of [withLocale.join() !== env.join() && withLocale, root !== undefined && env])
+    if (old) yield { ...identityOf({ ...description, root: undefined, env: old }), isLocal: true }
+}
+
+/** A configure test's failure is a result, too. It is looked for before any peer is asked. */
+export function withFailures(files: Pick<SyncFiles, 'stat'>, { hello }: Call, own: CcIdentity): CcIdentity {
+  const failure = () => failureLookup(files, hello, own, own.description)
+  return {
+    ...own,
+    failure,
+    async *lookups(manifests) {
+      yield { ...own, isLocal: true }
+      yield failure()
+      yield* own.lookups?.(manifests) ?? []
+    },
+  }
+}

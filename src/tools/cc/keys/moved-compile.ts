@@ -1,0 +1,82 @@
+import { asBuffer } from '../../../base/bytes.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { ElfSection } from '../../../toolchain/formats/elf.ts'
+import { elfSections } from '../../../toolchain/formats/elf.ts'
+import { movedBytes, movedMessages, movedOutputs } from '../../shared/path-map.ts'
+import { escaped, movedDependencies } from './moved-dependencies.ts'
+
+/** How a compile's result gets from other directories to those of a call. */
+export interface Move {
+  /** The directories that it leaves. */
+  readonly from: readonly string[]
+  /** The new form of a path in a message or a dependency file, with one character per byte. Undefined if that is uncertain. */
+  path(name: string): string | undefined
+  /** Whether the user accepts debug information that names the old directories. */
+  readonly sharesDebugInfo?: boolean | undefined
+}
+
+/** What the compiler gives after a move, for a result whose outputs have their new names. Undefined if that is uncertain. */
+export function movedCompile(
+  result: CompileResult,
+  [object]: readonly string[],
+  move: Move,
+): CompileResult | undefined {
+  const spellings = [...new Set([...move.from, ...move.from.map(escaped)])]
+  const contents = new Map<string, Uint8Array>()
+  for (const [name, bytes] of result.outputs) {
+    const isNamed = (text: string) =>
+      move.sharesDebugInfo ? namesOutsideDebugInfo(asBuffer(bytes), text) : asBuffer(bytes).includes(text)
+    if (!spellings.some(isNamed)) continue
+    const rule = name === object ? undefined : movedBytes(bytes, (text) => movedDependencies(text, move.path))
+    if (rule === undefined) return undefined
+    contents.set(name, rule)
+  }
+  return withMovedDiagnostics(
+    movedOutputs(result, (name) => name, contents),
+    move,
+  )
+}
+
+export function withMovedDiagnostics(result: CompileResult, { from, path }: Move): CompileResult | undefined {
+  return movedMessages(result, (text, format) => {
+    const moved = movedDiagnostics(text, from, path)
+    // When lines are wrapped, the length of a path affects where they break.
+    return moved !== text && format.includes('-fmessage-length') ? undefined : moved
+  })
+}
+
+/** Moves the paths that start lines. Undefined if one of the `old` directories occurs outside those that `move` knows. */
+export function movedDiagnostics(
+  diagnostics: string,
+  old: readonly string[],
+  move: (name: string) => string | undefined,
+): string | undefined {
+  // Compilers may escape bytes outside ASCII, so only the part before them is sure to appear.
+  const prefixes = old.map((directory) => directory.replace(/[^ -~].*/s, ''))
+  const namesOld = (text: string) => prefixes.some((prefix) => text.includes(prefix))
+  if (!namesOld(diagnostics)) return diagnostics
+  const rest = diagnostics.replace(NAMED_FIRST, (line, _, name: string) => (move(name) === undefined ? line : ''))
+  if (namesOld(rest)) return undefined
+  return diagnostics.replace(NAMED_FIRST, (_, before: string, name: string) => before + (move(name) ?? name))
+}
+
+/** Any number of terminal colour escape sequences. */
+const COLOURS = '(?:\u001b\\[[\\d;]*[mK])*'
+
+/**
+ * A path at the start of a line, with or without colours: `/home/ada/x.c:3:1: warning: …`, `In file included from
+ * /home/ada/x.h:1,` or an indented `from /home/ada/y.h:2:`.
+ */
+const NAMED_FIRST = new RegExp(`^(${COLOURS}(?:In file included from | {2,}from )?${COLOURS})(/[^:\\n\u001b]*)`, 'gm')
+
+/** Whether `name` occurs in an object outside its debug sections. In a non-ELF file, every occurrence counts. */
+export function namesOutsideDebugInfo(object: Buffer, name: string): boolean {
+  let sections: readonly ElfSection[] | undefined
+  for (let at = object.indexOf(name); at !== -1; at = object.indexOf(name, at + 1)) {
+    sections ??= (elfSections(object) ?? []).filter((section) => section.name.startsWith('.debug_'))
+    const offset = object.byteOffset + at
+    if (!sections.some(({ bytes }) => offset >= bytes.byteOffset && offset < bytes.byteOffset + bytes.length))
+      return true
+  }
+  return false
+}
