@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { APPARMOR_PROFILE, apparmorProfile } from '../../src/cli/doctor/apparmor-profile.ts'
+import { APPARMOR_PROFILE, apparmorProfile } from '../../src/cli/doctor/sandbox-hint.ts'
 import { tarEntries, tarGzipped } from './tar.ts'
 
 export interface DebianPackage {

@@ -32,7 +32,7 @@ export const SAVES_MAX = 10_000
 /** Concurrent compiles ahead of a build, however large the mesh: each holds an input tree and its outputs. */
 export const AHEAD_AT_ONCE_MAX = 64
 /** An unused result counts against its compile for this many builds. A second one stops it being compiled ahead. */
-export const AHEAD_VAIN_BUILDS = 20
+export const AHEAD_SKIPPED_BUILDS = 20
 /** Results compiled ahead that no build has used or passed over yet, about 200 bytes each. */
 export const AHEAD_RESULTS_MAX = 20_000
 /** Back-off for a peer that turned out to have no free slot: long enough for its next announcement. */

@@ -5,8 +5,8 @@ import { CacheFiles, type CacheFilesComponents } from './store/cache-files.ts'
 import {
   type CacheMaintenanceComponents,
   CacheMaintenanceTasks,
-  type Chore,
-  type ChoreProgress,
+  type MaintenanceProgress,
+  type MaintenanceTask,
 } from './store/cache-maintenance.ts'
 
 export type CacheComponents = CacheFilesComponents & Pick<CacheMaintenanceComponents, 'beforeClear'>
@@ -39,9 +39,9 @@ export interface CacheStats {
 export interface CacheMaintenance {
   stats(): CacheStats
   /** Starts a maintenance task unless one is running. Returns the progress of whichever is running. */
-  begin(chore: Chore): ChoreProgress
+  begin(chore: MaintenanceTask): MaintenanceProgress
   /** The progress of the current or most recent task. */
-  progress(): ChoreProgress | undefined
+  progress(): MaintenanceProgress | undefined
 }
 
 /** This node's cache, which holds its own results and those that it stores as a replica. */
@@ -64,7 +64,7 @@ export function createCache(components: CacheComponents, init: CacheInit): Cache
   const files = new CacheFiles(components, init)
   const blobs = new DiskBlobs({ files }, init)
   const results = new DiskResults({ files, blobs })
-  const chores = new CacheMaintenanceTasks({
+  const maintenance = new CacheMaintenanceTasks({
     files,
     beforeClear: components.beforeClear,
     verify: (file) => (file.area === 'blobs' ? blobs.verify(file) : results.verify(file)),
@@ -81,12 +81,12 @@ export function createCache(components: CacheComponents, init: CacheInit): Cache
       ...files.counts,
       loaded: files.loaded,
     }),
-    begin: (chore) => chores.begin(chore),
-    progress: () => chores.progress,
+    begin: (chore) => maintenance.begin(chore),
+    progress: () => maintenance.progress,
     start: () => files.start(),
     whenLoaded: () => files.whenLoaded(),
     stop: async () => {
-      await chores.stop()
+      await maintenance.stop()
       await files.stop()
     },
   }

@@ -61,7 +61,7 @@ export interface Moment {
 }
 
 /** A finished compile. */
-export interface EndedCompile {
+export interface EndedRun {
   readonly clock: ClockUse
   /** Undefined when a signal ended it. */
   readonly exitCode: number | undefined
@@ -72,7 +72,7 @@ export interface EndedCompile {
 }
 
 /** Why a finished compile's result must not be stored, whatever became of its inputs. */
-export function whyNotStored(compile: EndedCompile): UncacheableReason | undefined {
+export function whyNotStored(compile: EndedRun): UncacheableReason | undefined {
   const { clock, began, ended } = compile
   const nothing = whyNothingToStore(compile)
   if (nothing !== undefined) return nothing
@@ -84,7 +84,7 @@ export function whyNotStored(compile: EndedCompile): UncacheableReason | undefin
 export function whyNothingToStore({
   exitCode,
   stdoutBytes,
-}: Pick<EndedCompile, 'exitCode' | 'stdoutBytes'>): UncacheableReason | undefined {
+}: Pick<EndedRun, 'exitCode' | 'stdoutBytes'>): UncacheableReason | undefined {
   if (exitCode !== 0) return 'failed'
   return stdoutBytes > ACTION_PRINTED_MAX_BYTES ? 'prints-much' : undefined
 }

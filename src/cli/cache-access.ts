@@ -3,10 +3,10 @@ import { silentLog } from '../base/log.ts'
 import { stateFile } from '../base/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
-import type { Chore, ChoreProgress } from '../cache/store/cache-maintenance.ts'
+import type { MaintenanceProgress, MaintenanceTask } from '../cache/store/cache-maintenance.ts'
 import { systemDisk } from '../cache/store/system-disk.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../node/settings/stored-formats.ts'
-import { type CacheStatus, idleCacheStatus, isCacheStatus, isChoreProgress } from '../status/cache-listing.ts'
+import { type CacheStatus, idleCacheStatus, isCacheStatus, isMaintenanceProgress } from '../status/cache-listing.ts'
 import type { Context } from './command.ts'
 import { noNode } from './command-error.ts'
 import { asDirectoryOwner } from './nodes/directory-owner.ts'
@@ -15,8 +15,8 @@ import { nodeSettings } from './nodes/node-settings.ts'
 /** The local cache, accessed through the node, or directly on disk if no node is running. */
 export interface CacheAccess {
   stats(): Promise<CacheStatus>
-  begin(chore: Chore): Promise<ChoreProgress>
-  progress(): Promise<ChoreProgress>
+  begin(chore: MaintenanceTask): Promise<MaintenanceProgress>
+  progress(): Promise<MaintenanceProgress>
 }
 
 /** Runs `work` on the local cache, for the `hg cache` commands. */
@@ -28,8 +28,8 @@ export async function withCache<T>(context: Context, work: (cache: CacheAccess) 
 function throughNode({ ask }: Context): CacheAccess {
   return {
     stats: async () => (await ask('cache-stats', isCacheStatus)) ?? nodeStopped(),
-    begin: async (chore) => (await ask('cache-begin', isChoreProgress, { chore })) ?? nodeStopped(),
-    progress: async () => (await ask('cache-progress', isChoreProgress)) ?? nodeStopped(),
+    begin: async (chore) => (await ask('cache-begin', isMaintenanceProgress, { chore })) ?? nodeStopped(),
+    progress: async () => (await ask('cache-progress', isMaintenanceProgress)) ?? nodeStopped(),
   }
 }
 

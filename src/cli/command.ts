@@ -32,14 +32,14 @@ export interface Command {
   /** Whether stdout has text that is not ours, such as a compiler's messages, in which `hg` must not be renamed. */
   readonly verbatim?: true
   readonly flags: readonly Flag[]
-  run(call: Call, context: Context): Promise<ExitCode>
+  run(call: CommandCall, context: Context): Promise<ExitCode>
 }
 
 /** Commands by the heading under which the help lists them. */
 export type CommandSections = Readonly<Record<string, readonly Command[]>>
 
 /** The parsed arguments of a command. Flags that were not given are undefined. */
-export interface Call {
+export interface CommandCall {
   readonly flags: Readonly<Record<string, unknown>>
   /** The positional argument, if any. */
   readonly argument?: string | undefined

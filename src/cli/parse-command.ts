@@ -2,7 +2,7 @@ import meow from 'meow'
 import { messageOf } from '../base/errors.ts'
 import { nearest } from '../base/nearest.ts'
 import { EQUIVALENTS, equivalentOptions } from './cc/equivalents.ts'
-import { type Call, type Command, type Flag, HELP_FLAG } from './command.ts'
+import { type Command, type CommandCall, type Flag, HELP_FLAG } from './command.ts'
 import { CommandError } from './command-error.ts'
 import { EXIT } from './exit-codes.ts'
 
@@ -25,7 +25,7 @@ export function findCommand(
 }
 
 /** Parses the arguments after a command's name. Throws `CommandError` for any that the command does not accept. */
-export function parseCall(command: Command, rest: readonly string[]): Call {
+export function parseCall(command: Command, rest: readonly string[]): CommandCall {
   const known = [...command.flags, HELP_FLAG]
   const dashes = command.trailing === undefined ? -1 : rest.indexOf('--')
   const { flags, input } = parseWithMeow(command, dashes < 0 ? rest : rest.slice(0, dashes), known)

@@ -26,7 +26,7 @@ export interface CompileCall {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
-export type LauncherCall =
+export type ParsedCall =
   | { readonly kind: 'compile'; readonly call: CompileCall }
   | { readonly kind: 'no-compiler'; readonly tool: string }
   /** Anything but a single compile is passed to `dist/hgbuild.js`. */
@@ -36,12 +36,12 @@ export type LauncherCall =
  * Parses the arguments of `node launcher.js`: either hgbuild's own, or `--as PATH ARGS...` from the wrapper script at
  * PATH, which wraps a compiler or `hgbuild`. A leading `--for COMPILER` names the script's real compiler.
  */
-export function readCall(finder: CompilerFinder, argv: readonly string[]): LauncherCall {
+export function readCall(finder: CompilerFinder, argv: readonly string[]): ParsedCall {
   if (argv[0] === '--for') return readScript(finder, argv.slice(2), argv[1])
   return readScript(finder, argv, undefined)
 }
 
-function readScript(finder: CompilerFinder, argv: readonly string[], madeFor: string | undefined): LauncherCall {
+function readScript(finder: CompilerFinder, argv: readonly string[], madeFor: string | undefined): ParsedCall {
   const [first, calledAs] = argv
   if (first !== '--as' || calledAs === undefined) return readHgbuild(finder, argv, undefined)
   const path = finder.platform === 'win32' ? win32 : posix
@@ -50,7 +50,7 @@ function readScript(finder: CompilerFinder, argv: readonly string[], madeFor: st
   return compileWith(finder, calledAs, argv.slice(2), { ownFolder, madeFor, byHgbuild: false, env: finder.env })
 }
 
-function readHgbuild(finder: CompilerFinder, argv: readonly string[], ownFolder: string | undefined): LauncherCall {
+function readHgbuild(finder: CompilerFinder, argv: readonly string[], ownFolder: string | undefined): ParsedCall {
   let at = 0
   const env = { ...finder.env }
   for (; ; at++) {
@@ -87,7 +87,7 @@ function compileWith(
   tool: string,
   args: readonly string[],
   { ownFolder, madeFor, byHgbuild, env }: OwnScript & Pick<CompileCall, 'byHgbuild' | 'env'>,
-): LauncherCall {
+): ParsedCall {
   const compiler = findCompiler(finder, tool, { ownFolder, madeFor })
   if (compiler === undefined) return { kind: 'no-compiler', tool }
   const announcesPlace = byHgbuild && shouldAnnounce(finder, tool, env)

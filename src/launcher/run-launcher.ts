@@ -16,7 +16,7 @@ import { printAll } from './held-prints.ts'
 import { machineSlots, takeLocalSlot } from './local-slot.ts'
 import { type CompileCall, readCall } from './read-call.ts'
 import { type ServeAgentComponents, serveAgent } from './serve-agent.ts'
-import type { Ending } from './session.ts'
+import type { SessionEnding } from './session.ts'
 
 export interface LauncherInit {
   /** The agent counts as lost after this long without a message. */
@@ -102,7 +102,7 @@ async function reachAgent({ env }: CompileCall): Promise<Socket | undefined> {
   return connectToAgent(inOrder).catch(() => undefined) // Falls back to a local compile.
 }
 
-async function end(ending: Ending, call: CompileCall, env: NodeJS.ProcessEnv): Promise<void> {
+async function end(ending: SessionEnding, call: CompileCall, env: NodeJS.ProcessEnv): Promise<void> {
   if ('exitCode' in ending) process.exit(ending.exitCode)
   if ('signal' in ending) dieBy(ending.signal)
   if ('becomes' in ending) return execProgram(ending.becomes, env)

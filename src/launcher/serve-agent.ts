@@ -12,7 +12,7 @@ import { HeldPrints } from './held-prints.ts'
 import { machineSlots, takeLocalSlot } from './local-slot.ts'
 import { PendingFiles } from './pending-files.ts'
 import type { CompileCall } from './read-call.ts'
-import { CommandRunner, type Ending } from './session.ts'
+import { CommandRunner, type SessionEnding } from './session.ts'
 
 export interface ServeAgentComponents {
   readonly clock: Clock
@@ -27,7 +27,7 @@ export async function serveAgent(
   { clock, socket, env, findProgram }: ServeAgentComponents,
   call: CompileCall,
   { silenceMs }: { readonly silenceMs: number },
-): Promise<Ending> {
+): Promise<SessionEnding> {
   const files = new PendingFiles()
   const send = (message: FromLauncher) => sendTo(socket, message)
   const children = new ChildProcesses({ clock, env, send })
@@ -71,7 +71,11 @@ export async function serveAgent(
 }
 
 /** Returns undefined if the agent disconnects, times out or violates the protocol. */
-async function runCommands(socket: Socket, runner: CommandRunner, idleTimer: IdleTimer): Promise<Ending | undefined> {
+async function runCommands(
+  socket: Socket,
+  runner: CommandRunner,
+  idleTimer: IdleTimer,
+): Promise<SessionEnding | undefined> {
   const frames = new AgentFrames()
   try {
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) {

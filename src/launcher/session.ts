@@ -10,7 +10,7 @@ import type { HeldPrints } from './held-prints.ts'
 import type { PendingFiles } from './pending-files.ts'
 
 /** How a launcher ends: with an exit status, by running another program, or by compiling without the agent. */
-export type Ending =
+export type SessionEnding =
   | ChildEnd
   | { readonly becomes: readonly string[] }
   | { readonly alone: 'no-node' | 'node-lost'; readonly hasSlot?: boolean }
@@ -37,7 +37,7 @@ export class CommandRunner {
   /**
    * Executes one command and returns the ending if it was the last. Throws `LauncherProtocolError` if it is invalid.
    */
-  async execute(command: ToLauncher): Promise<Ending | undefined> {
+  async execute(command: ToLauncher): Promise<SessionEnding | undefined> {
     if (command.type === 'exec') return this.#exec(command.argv)
     if (command.type === 'exit') return this.#exit(command.code)
     await this.#work(command)
@@ -45,7 +45,7 @@ export class CommandRunner {
   }
 
   /** Handles a lost agent. If the final step has started, its result stands; otherwise the call is compiled locally. */
-  async handleAgentLoss(): Promise<Ending> {
+  async handleAgentLoss(): Promise<SessionEnding> {
     return (await this.#components.children.lastStep) ?? { alone: 'node-lost' }
   }
 
@@ -95,7 +95,7 @@ export class CommandRunner {
     await send({ type: 'failed', operation: 'run', errno, run: command.run })
   }
 
-  #exec(argv: readonly string[]): Ending {
+  #exec(argv: readonly string[]): SessionEnding {
     try {
       this.#checkProgram(argv[0] ?? '')
     } catch {
@@ -105,7 +105,7 @@ export class CommandRunner {
     return { becomes: argv }
   }
 
-  async #exit(code: number): Promise<Ending | undefined> {
+  async #exit(code: number): Promise<SessionEnding | undefined> {
     const { children, files, prints, send } = this.#components
     if (code > 255) throw malformed('an exit code over 255')
     if (this.#failure === undefined) {

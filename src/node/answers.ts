@@ -3,7 +3,7 @@ import type { Clock } from '../base/clock.ts'
 import { withDeadline } from '../base/deadline.ts'
 import { seesAll } from '../base/path-states.ts'
 import type { CacheMaintenance } from '../cache/cache.ts'
-import { CHORES, type Chore } from '../cache/store/cache-maintenance.ts'
+import { MAINTENANCE_TASKS, type MaintenanceTask } from '../cache/store/cache-maintenance.ts'
 import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Attention } from '../scheduler/peers/attention.ts'
@@ -164,7 +164,7 @@ export function answers({
     ['unidentified-compilers', () => toolchains.unidentified()],
     ['show-hint', hintsShownOnce()],
     ['cache-stats', () => cacheStatus(cache.stats(), jobs.totals)],
-    ['cache-begin', (args) => cache.begin(choreOf(args))],
+    ['cache-begin', (args) => cache.begin(maintenanceTaskOf(args))],
     ['cache-progress', () => cache.progress()],
     [
       'stop',
@@ -190,8 +190,8 @@ function aheadStatus(part: AheadPart | undefined): AheadStatus {
 }
 
 /** Defaults to `verify`, which is always harmless. */
-function choreOf(args: unknown): Chore {
-  return CHORES.find((chore) => chore === text(args, 'chore')) ?? 'verify'
+function maintenanceTaskOf(args: unknown): MaintenanceTask {
+  return MAINTENANCE_TASKS.find((chore) => chore === text(args, 'chore')) ?? 'verify'
 }
 
 function text(args: unknown, name: string): string | undefined {

@@ -1,11 +1,16 @@
-import { join } from 'node:path'
+import { readFileSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { parse } from 'smol-toml'
+import { statStamp } from '../base/file-stamp.ts'
+import { ifThere } from '../base/if-there.ts'
 import { storageEnvironment } from '../cache/remote/storage-environment.ts'
 import { isUploading, type Storages } from '../cache/remote/storages.ts'
 import { BuildDestinations } from '../scheduler/privacy/destinations.ts'
 import { isNamedDestinations, keyDigest } from '../scheduler/privacy/named-destinations.ts'
 import { type NodeFit, STARTED_BY_BUILD } from '../status/node-fit.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { watchConfiguredKey } from './settings/configured-key.ts'
+import { SETTINGS } from './settings/settings-table.ts'
+import { decodeTextFile } from './settings/text-file.ts'
 
 /** Tells the owner's settings from those of a build that has started this node, and connects to the owner's storage. */
 export function makeDestinations(
@@ -51,4 +56,23 @@ export function makeDestinations(
 
 export function digestOfKey(meshKey: Uint8Array): string {
   return keyDigest(Buffer.from(meshKey).toString('hex'))
+}
+
+/** Returns a function for the key file that a settings file names now. It is cheap enough for every call. */
+function watchConfiguredKey(config: string): () => string | undefined {
+  let last: { readonly stamp: string; readonly keyFile: string | undefined } | undefined
+  return () => {
+    const stat = ifThere(() => statSync(config, { throwIfNoEntry: false }))
+    if (!stat?.isFile()) return undefined
+    if (statStamp(stat) !== last?.stamp) last = { stamp: statStamp(stat), keyFile: configuredKey(config) }
+    return last.keyFile
+  }
+}
+
+/** A faulty file that may name a key stands for that key, which no node has. */
+function configuredKey(config: string): string | undefined {
+  const { key, kind } = SETTINGS.meshKey
+  const text = ifThere(() => decodeTextFile(config, readFileSync(config)))
+  if (text !== undefined && !/^[^#\n]*mesh.?key/im.test(text)) return undefined
+  return ifThere(() => kind.parse(parse(text ?? '')[key], { folder: dirname(config) })) ?? config
 }

@@ -4,11 +4,11 @@ import { ROTATE_PROTOCOL } from '../protocols/key-rotation.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'
 import { isRotationOrder, type KnownMember } from '../status/rotation.ts'
+import type { UnreachedPeer } from '../status/unreached.ts'
 import { portOf } from './join-mesh.ts'
 import { hostOf } from './libp2p/discovery-addresses.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { explainExcluded } from './rotation/excluded-peers.ts'
 import { FirstMeetings } from './rotation/first-meetings.ts'
 import { keyStore } from './rotation/key-file.ts'
 import { receiveKey, rotateKey } from './rotation/key-rotation.ts'
@@ -86,4 +86,22 @@ export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, mesh
       ['rotate-key', rotate],
     ],
   }
+}
+
+/** Replaces the advice to share the mesh key wherever the peer may be one that was blocked or excluded. */
+export function explainExcluded(
+  unreached: readonly UnreachedPeer[],
+  members: readonly KnownMember[],
+): readonly UnreachedPeer[] {
+  const names = members.flatMap(({ name, online, blocked, excluded }) => (!online && (blocked || excluded) ? name : []))
+  return unreached.map((peer) => {
+    if (names.length === 0 || !peer.reason.startsWith('other-key')) return peer
+    if (peer.name !== null)
+      return names.includes(peer.name)
+        ? { ...peer, hint: 'it was excluded from this mesh, so do not give it the key' }
+        : peer
+    // A peer with another key does not say who it is.
+    const hint = `if it is an excluded machine (${names.join(', ')}), remove it from \`--peer\`; any other needs the same mesh key and version`
+    return { ...peer, hint }
+  })
 }

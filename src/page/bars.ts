@@ -2,14 +2,14 @@ import type { NodeActivity } from '../status/activity.ts'
 import type { JobStatus } from '../status/job-listing.ts'
 import { showsAsFailed } from '../status/reasons.ts'
 
-export type Outcome = 'peer' | 'cache' | 'here' | 'failed' | 'running'
+export type BarOutcome = 'peer' | 'cache' | 'here' | 'failed' | 'running'
 
 /** One compile on the timeline. Times are in milliseconds since 1970. */
 export interface Bar {
   readonly machine: string
   readonly from: number
   readonly to: number
-  readonly outcome: Outcome
+  readonly outcome: BarOutcome
   /** Whether it ran for another machine. Its times are then the client's, and include some waiting. */
   readonly isRemote: boolean
   readonly label: string
@@ -19,7 +19,7 @@ export interface Bar {
   readonly count: number
 }
 
-export function outcomeOf(job: JobStatus): Exclude<Outcome, 'running'> {
+export function outcomeOf(job: JobStatus): Exclude<BarOutcome, 'running'> {
   const { peer, cache } = job
   if (showsAsFailed(job)) return 'failed'
   if (peer !== null) return 'peer'

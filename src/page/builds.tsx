@@ -1,14 +1,14 @@
 import { PEERS_MAX } from '../base/limits.ts'
 import { type BuildStatus, buildProgress } from '../status/history/builds.ts'
 import { countsByPlace, dayAndTime, shortFolder, span } from './labels.ts'
-import type { Mesh } from './store.ts'
+import type { MeshView } from './store.ts'
 
 const SHOWN = 20
 /** How many peers the list names for each build. A build's own page names all. */
 const PEERS_LISTED = 4
 
 /** Lists the running builds with their progress, then the latest finished ones. */
-export function Builds({ mesh }: { readonly mesh: Mesh }) {
+export function Builds({ mesh }: { readonly mesh: MeshView }) {
   const all = [...mesh.activity.values()]
     .flatMap(({ name, builds }) => builds.map((build) => ({ node: name, build })))
     .sort((a, b) => b.build.startedAt - a.build.startedAt)

@@ -1,8 +1,8 @@
 import type { BuildStatus } from '../status/history/builds.ts'
 import type { JobStatus } from '../status/job-listing.ts'
-import type { Outcome } from './bars.ts'
+import type { BarOutcome } from './bars.ts'
 
-export const OUTCOME_LABELS: { readonly [Each in Outcome]: string } = {
+export const OUTCOME_LABELS: { readonly [Each in BarOutcome]: string } = {
   peer: 'remote',
   cache: 'cache hit',
   here: 'local',

@@ -7,7 +7,7 @@ export interface PlacedBar extends Bar {
   readonly row: number
 }
 
-export interface Machine {
+export interface LaneMachine {
   readonly name: string
   readonly slots: number
 }
@@ -19,7 +19,7 @@ const SLACK_MS = 3
  * Assigns bars to the rows of each machine. Overlapping bars get different rows, and a bar keeps its row, so that
  * nothing jumps as the timeline advances.
  */
-export class Lanes {
+export class TimelineLanes {
   /** Finished bars in chronological order, by machine and row. */
   readonly #machines = new Map<string, PlacedBar[][]>()
   #running: readonly PlacedBar[] = []
@@ -29,7 +29,7 @@ export class Lanes {
   readonly #slots = new Map<string, number>()
 
   /** Places the new and running jobs. */
-  add(activity: Iterable<NodeActivity>, now: number, machines: readonly Machine[] = []): void {
+  add(activity: Iterable<NodeActivity>, now: number, machines: readonly LaneMachine[] = []): void {
     for (const [name, slots] of slotsByName(machines))
       this.#slots.set(name, Math.max(slots, this.#slots.get(name) ?? 0))
     const nodes = [...activity]
@@ -168,7 +168,10 @@ export interface RowLayout {
 }
 
 /** Gives each machine a row per slot, or per compile that it ran at once, and enough rows for its name to fit beside them. */
-export function rowLayout(nodes: readonly Machine[], bars: readonly Pick<PlacedBar, 'machine' | 'row'>[]): RowLayout {
+export function rowLayout(
+  nodes: readonly LaneMachine[],
+  bars: readonly Pick<PlacedBar, 'machine' | 'row'>[],
+): RowLayout {
   const rows = slotsByName(nodes.map(({ name, slots }) => ({ name, slots: Math.max(1, slots) })))
   for (const { machine, row } of bars) rows.set(machine, Math.max(rows.get(machine) ?? 0, row + 1))
   const total = [...rows.values()].reduce((sum, count) => sum + count, 0)
@@ -178,7 +181,7 @@ export function rowLayout(nodes: readonly Machine[], bars: readonly Pick<PlacedB
 }
 
 /** Names may repeat. */
-function slotsByName(machines: readonly Machine[]): Map<string, number> {
+function slotsByName(machines: readonly LaneMachine[]): Map<string, number> {
   const sums = new Map<string, number>()
   for (const { name, slots } of machines) sums.set(name, (sums.get(name) ?? 0) + slots)
   return sums

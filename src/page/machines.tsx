@@ -3,13 +3,13 @@ import type { NodeActivity } from '../status/activity.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../status/machine-jobs.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 import { counted, dayAndTime, span } from './labels.ts'
-import type { Mesh } from './store.ts'
+import type { MeshView } from './store.ts'
 
 /** The number of file names shown per machine. */
 const FILES_SHOWN = 3
 
 /** A table of the machines and their current work. */
-export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: Mesh }) {
+export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: MeshView }) {
   return (
     <section class="card" aria-labelledby="details-title">
       <h2 id="details-title">Machines</h2>
@@ -44,7 +44,7 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
                 {node.failing ? (
                   <span class="bad">cannot compile</span>
                 ) : (
-                  unavailableLabel(node) ?? `${busySlots(node, activity.values())} of ${node.slots} busy`
+                  (unavailableLabel(node) ?? `${busySlots(node, activity.values())} of ${node.slots} busy`)
                 )}
               </td>
               <td class="files">{filesOn(node.name, activity.values())}</td>

@@ -7,13 +7,13 @@ import { Builds } from './builds.tsx'
 import { CompileView } from './compile-page.tsx'
 import { counted } from './labels.ts'
 import { Machines } from './machines.tsx'
-import { type Mesh, NOTHING_YET, withNews } from './store.ts'
+import { type MeshView, NOTHING_YET, withNews } from './store.ts'
 import { Timeline } from './timeline.tsx'
 
 // The page that every node serves at `/`.
 
 function Page() {
-  const [mesh, setMesh] = useState<Mesh>(NOTHING_YET)
+  const [mesh, setMesh] = useState<MeshView>(NOTHING_YET)
   const [connected, setConnected] = useState(true)
   const [path, setPath] = useState(location.hash)
   const content = useRef<HTMLElement>(null)
@@ -63,7 +63,7 @@ function Page() {
 /** How often an open build page reloads while the build runs. */
 const BUILD_ASKED_MS = 5_000
 
-function View({ mesh, path }: { readonly mesh: Mesh; readonly path: string }) {
+function View({ mesh, path }: { readonly mesh: MeshView; readonly path: string }) {
   const [, kind, first, second] = /^#\/(builds|compiles)\/([\w-]+)(?:\/(\d+))?$/.exec(path) ?? []
   if (kind === 'builds' && first !== undefined) {
     const isRunning = [...mesh.activity.values()].some(({ builds }) =>

@@ -5,7 +5,7 @@ import type { LostPeer } from '../status/lost-listing.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 
 /** The page's state of the mesh. */
-export interface Mesh {
+export interface MeshView {
   /** By the clock of the node that serves the page. */
   readonly now: number
   readonly nodes: readonly WorkerStatus[]
@@ -14,13 +14,13 @@ export interface Mesh {
   readonly activity: ReadonlyMap<string, NodeActivity>
 }
 
-export const NOTHING_YET: Mesh = { now: 0, nodes: [], lost: [], activity: new Map() }
+export const NOTHING_YET: MeshView = { now: 0, nodes: [], lost: [], activity: new Map() }
 
 /** The most jobs kept per node: an hour of a large build. */
 const JOBS_MAX = 60_000
 
 /** Applies an event: new jobs are appended, all else is replaced. Jobs of departed nodes stay for an hour. */
-export function withNews(mesh: Mesh, { now, nodes, lost = [], activity }: LiveNews): Mesh {
+export function withNews(mesh: MeshView, { now, nodes, lost = [], activity }: LiveNews): MeshView {
   const known = new Map(mesh.activity)
   const heard = new Set(activity.map(({ id }) => id))
   for (const news of activity) known.set(news.id, merged(known.get(news.id), news))

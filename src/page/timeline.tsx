@@ -5,10 +5,10 @@ import { type ECharts, init, use } from 'echarts/core'
 import { CanvasRenderer } from 'echarts/renderers'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { ACTIVITY_SPAN_MS } from '../base/limits.ts'
-import type { Outcome } from './bars.ts'
+import type { BarOutcome } from './bars.ts'
 import { clockTime, OUTCOME_LABELS, span } from './labels.ts'
-import { joinNarrow, Lanes, type PlacedBar, rowLayout } from './lanes.ts'
-import type { Mesh } from './store.ts'
+import { joinNarrow, type PlacedBar, rowLayout, TimelineLanes } from './lanes.ts'
+import type { MeshView } from './store.ts'
 
 use([CustomChart, GridComponent, TooltipComponent, DataZoomInsideComponent, CanvasRenderer])
 
@@ -37,10 +37,10 @@ interface Section {
 }
 
 /** The machines with their slots as rows, and each compile as a bar. */
-export function Timeline({ mesh }: { readonly mesh: Mesh }) {
+export function Timeline({ mesh }: { readonly mesh: MeshView }) {
   const holder = useRef<HTMLDivElement>(null)
   const chart = useRef<ECharts | undefined>(undefined)
-  const known = useMemo(() => new Lanes(), [])
+  const known = useMemo(() => new TimelineLanes(), [])
   useMemo(() => known.add(mesh.activity.values(), mesh.now, mesh.nodes), [mesh])
   const [{ rangeMs, until }, setSection] = useState<Section>(() => {
     return { rangeMs: rangeWithBars(known, mesh.now), until: undefined }
@@ -146,7 +146,7 @@ export function Timeline({ mesh }: { readonly mesh: Mesh }) {
 }
 
 /** The shortest preset range that contains a bar. */
-function rangeWithBars(known: Lanes, now: number): number {
+function rangeWithBars(known: TimelineLanes, now: number): number {
   const found = RANGES.find(([, ms]) => known.between(now - ms, now).length > 0)
   return found?.[1] ?? RANGES[0][1]
 }
@@ -175,7 +175,7 @@ interface Frame {
 function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, to, now, row }: Frame) {
   const style = getComputedStyle(document.documentElement)
   const colour = (name: string) => style.getPropertyValue(`--${name}`).trim()
-  const colours: { readonly [Each in Outcome]: string } = {
+  const colours: { readonly [Each in BarOutcome]: string } = {
     peer: colour('peer'),
     cache: colour('cache'),
     here: colour('here'),

@@ -1,6 +1,6 @@
 import { fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/shape.ts'
 import type { CacheStats } from '../cache/cache.ts'
-import { CHORES, type ChoreProgress } from '../cache/store/cache-maintenance.ts'
+import { MAINTENANCE_TASKS, type MaintenanceProgress } from '../cache/store/cache-maintenance.ts'
 import type { JobTotals } from '../scheduler/calls/job-log.ts'
 
 /** The output of `hg cache stats`. Counters start when the node does, and are null if no node is running. */
@@ -20,8 +20,8 @@ export const isCacheStatus = fields({
 export type CacheStatus = Shaped<typeof isCacheStatus>
 
 /** The progress of `hg cache verify` or `clear`. */
-export const isChoreProgress: Shape<ChoreProgress> = fields({
-  chore: word(...CHORES),
+export const isMaintenanceProgress: Shape<MaintenanceProgress> = fields({
+  chore: word(...MAINTENANCE_TASKS),
   running: flag,
   done: number,
   total: number,

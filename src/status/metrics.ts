@@ -1,3 +1,4 @@
+import type { FastifyPluginAsync } from 'fastify'
 import prometheus, { type Registry } from 'prom-client'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
 import type { JobTotals } from '../scheduler/calls/job-log.ts'
@@ -123,4 +124,13 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
     },
   })
   return registry
+}
+
+/** `/metrics`, for Prometheus. */
+export function metricsPage(components: MetricsComponents): FastifyPluginAsync {
+  return async (app) => {
+    const { metrics } = await import('./metrics.ts') // Loaded lazily: most nodes get no HTTP requests.
+    const registry = metrics(components)
+    app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()))
+  }
 }

@@ -20,7 +20,7 @@ import { FOLDERS, generateProject, HEADERS, writeProject } from '../closure/gene
 import type { RecordedCall } from '../closure/record-compiles.ts'
 import { SimRandom } from '../sim/random.ts'
 import { mutated } from '../unit/tools/cc/includes/mutations.ts'
-import { seeds } from '../unit/tools/cc/seeds.ts'
+import { seeds } from '../unit/tools/seeds.ts'
 
 /** Projects drawn per seed and compiler. */
 const PROJECTS_PER_SEED = 6

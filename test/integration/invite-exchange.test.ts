@@ -11,7 +11,7 @@ import { systemRandom } from '../../src/base/random.ts'
 import { refusalError } from '../../src/cli/commands/mesh-join.ts'
 import { ATTEMPT_WINDOW_MS, ATTEMPTS_PER_HOST_MAX, AttemptLimit } from '../../src/node/invite/attempt-limit.ts'
 import { type InviteCode, preSharedKey } from '../../src/node/invite/code.ts'
-import { type Attempt, dialInviter } from '../../src/node/invite/dial-inviter.ts'
+import { dialInviter, type JoinAttempt } from '../../src/node/invite/dial-inviter.ts'
 import { type InviterComponents, joinerHandler } from '../../src/node/invite/exchange.ts'
 import { INVITATION_VALID_MS, Invitations } from '../../src/node/invite/invitations.ts'
 import { portOf } from '../../src/node/join-mesh.ts'
@@ -51,7 +51,8 @@ async function inviter(t: TestContext, changes: Partial<InviterComponents> | 'op
   const address = { host: HOST, port: portOf(mesh) }
   const present = async (code: InviteCode, port = address.port) =>
     dialInviter(patientClock, { host: HOST, port }, { id: code.id, psk: await preSharedKey(code) })
-  const message = (attempt: Attempt) => (attempt.outcome === 'accepted' ? '' : refusalError(attempt, address).message)
+  const message = (attempt: JoinAttempt) =>
+    attempt.outcome === 'accepted' ? '' : refusalError(attempt, address).message
   return { time, invitations, mesh, address, present, message }
 }
 

@@ -19,7 +19,7 @@ import { formAt, siteOf } from '../../src/tools/cc/keys/site.ts'
 import { actionOf, TreePacker, type TreePackerComponents } from '../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
 import { SimRandom } from '../sim/random.ts'
-import { seeds } from '../unit/tools/cc/seeds.ts'
+import { seeds } from '../unit/tools/seeds.ts'
 import { type MovableProject, movableProject } from './movable-project.ts'
 
 const CALLS_PER_SEED = 12

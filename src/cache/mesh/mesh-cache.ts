@@ -24,7 +24,7 @@ import type { WaitBudget } from '../wait-budget.ts'
 import { type CacheEntry, type LocalStore, mayReplicate, openEntry, totalBytes } from './cache-entry.ts'
 import type { Claims } from './claims.ts'
 import { type Member, replicas } from './rendezvous.ts'
-import { type Answer, askReplica, askToRelay, Offer, offerTo, sendEnd } from './replica-calls.ts'
+import { askReplica, askToRelay, Offer, offerTo, type ReplicaAnswer, sendEnd } from './replica-calls.ts'
 import { ReplicaHealth } from './replica-health.ts'
 import { isRelayed } from './sent-outputs.ts'
 import { ShareQueue } from './share-queue.ts'
@@ -185,7 +185,7 @@ export class MeshCache {
     { key, claim, waitsLonger }: { readonly key: ActionKey; readonly claim: boolean; readonly waitsLonger: boolean },
     accepts: (result: ActionResult) => boolean,
     signal: AbortSignal,
-  ): Promise<Answer | undefined> {
+  ): Promise<ReplicaAnswer | undefined> {
     if (this.#health.isBackingOff(replica)) return undefined
     const { clock, signatures, rules, waitBudget, lookupGraceMs = 0 } = this.#components
     const lookup = this.#health.ask(replica)
@@ -219,7 +219,7 @@ export class MeshCache {
   }
 
   /** Handles this node's own turn as a replica. The local store was already searched, so only the claim remains. */
-  async #askSelf(key: ActionKey, claim: boolean, signal: AbortSignal): Promise<Answer | 'here'> {
+  async #askSelf(key: ActionKey, claim: boolean, signal: AbortSignal): Promise<ReplicaAnswer | 'here'> {
     const { clock, self, claims, localStore } = this.#components
     if (!claim) return MISS
     if (localStore.results.find(key) !== undefined) return 'here' // It has just arrived.

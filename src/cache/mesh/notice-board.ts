@@ -27,7 +27,7 @@ export interface NoticeBoardComponents extends SavedStateComponents {
 }
 
 /** What another node says about a producer. */
-export interface Accusation extends Accused {
+export interface PostedAccusation extends Accused {
   readonly by: string
 }
 
@@ -63,7 +63,7 @@ export class NoticeBoard {
   }
 
   /** What other nodes say about producers. It is hearsay. */
-  accusations(): readonly Accusation[] {
+  accusations(): readonly PostedAccusation[] {
     const { self, ignores } = this.#components
     return this.all()
       .filter(({ notice }) => notice.author !== self && !ignores(notice.author))

@@ -27,7 +27,7 @@ export type ReplicaFailure =
 export class ReplicaError extends HybridgridError<ReplicaFailure> {}
 
 /** A replica's answer to a lookup. */
-export type Answer =
+export type ReplicaAnswer =
   | { readonly kind: 'hit'; readonly cacheEntry: CacheEntry }
   /** `claimed`: others now wait for this client's compile. `waited`: it waited for a compile that gave no result. */
   | { readonly kind: 'miss'; readonly claimed: boolean; readonly waited: boolean }
@@ -50,7 +50,7 @@ export async function askReplica(
   session: MeshSession,
   { key, claim, onFirstReply, accepts, memory }: Question,
   patience: ResettableTimeout,
-): Promise<Answer> {
+): Promise<ReplicaAnswer> {
   const { signal } = patience
   let reply = await exchange(session, { ask: 'find', key, claim }, signal)
   onFirstReply()

@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads'
 import { untilAborted } from '../../base/until-aborted.ts'
 import { type Bucket, type ResolvedAccess, StorageError } from './bucket.ts'
 import type { S3BucketInit } from './s3/s3-client.ts'
-import type { Answer, Operation, Request } from './s3/s3-thread.ts'
+import type { Operation, Request, ThreadAnswer } from './s3/s3-thread.ts'
 import { STORAGE_VARIABLES } from './storage-environment.ts'
 
 /**
@@ -30,7 +30,7 @@ const PROGRAM = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ?
 class S3Thread {
   hasCrashed = false
   readonly #worker: Worker
-  readonly #waiting = new Map<number, (answer: Answer) => void>()
+  readonly #waiting = new Map<number, (answer: ThreadAnswer) => void>()
   readonly #ended = new AbortController()
   #lastId = 0
 
@@ -41,7 +41,7 @@ class S3Thread {
       env: { ...Object.fromEntries(others), ...init.env },
       workerData: init,
     })
-    this.#worker.on('message', (answer: Answer) => this.#waiting.get(answer.id)?.(answer))
+    this.#worker.on('message', (answer: ThreadAnswer) => this.#waiting.get(answer.id)?.(answer))
     this.#worker.on('error', () => {
       this.hasCrashed = true
     })
@@ -52,7 +52,7 @@ class S3Thread {
   async ask(operation: Operation, signal: AbortSignal): Promise<unknown> {
     signal.throwIfAborted()
     const id = ++this.#lastId
-    const answered = new Promise<Answer>((resolve) => this.#waiting.set(id, resolve))
+    const answered = new Promise<ThreadAnswer>((resolve) => this.#waiting.set(id, resolve))
     this.#worker.ref()
     this.#worker.postMessage({ id, operation } satisfies Request)
     try {

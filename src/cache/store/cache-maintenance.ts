@@ -3,12 +3,12 @@ import type { CacheFile } from './cache-file.ts'
 import type { CacheFiles } from './cache-files.ts'
 
 /** Maintenance tasks on a live cache: verify every file and drop the corrupt ones, or remove everything. */
-export const CHORES = ['verify', 'clear'] as const
-export type Chore = (typeof CHORES)[number]
+export const MAINTENANCE_TASKS = ['verify', 'clear'] as const
+export type MaintenanceTask = (typeof MAINTENANCE_TASKS)[number]
 
 /** The progress of a running task, or the final state of a finished one. */
-export interface ChoreProgress {
-  readonly chore: Chore
+export interface MaintenanceProgress {
+  readonly chore: MaintenanceTask
   readonly running: boolean
   /** Files processed so far, out of `total`. */
   readonly done: number
@@ -30,7 +30,7 @@ export interface CacheMaintenanceComponents {
 export class CacheMaintenanceTasks {
   readonly #components: CacheMaintenanceComponents
   readonly #stopping = new AbortController()
-  #progress: ChoreProgress | undefined
+  #progress: MaintenanceProgress | undefined
   #running: Promise<void> | undefined
 
   constructor(components: CacheMaintenanceComponents) {
@@ -38,12 +38,12 @@ export class CacheMaintenanceTasks {
   }
 
   /** The progress of the current or most recent task. */
-  get progress(): ChoreProgress | undefined {
+  get progress(): MaintenanceProgress | undefined {
     return this.#progress
   }
 
   /** Starts a task unless one is running. Returns the progress of whichever is running. */
-  begin(chore: Chore): ChoreProgress {
+  begin(chore: MaintenanceTask): MaintenanceProgress {
     if (this.#progress?.running) return this.#progress
     const progress = { chore, running: true, done: 0, total: 0, removed: 0, removedBytes: 0 }
     this.#progress = progress
@@ -57,8 +57,8 @@ export class CacheMaintenanceTasks {
   }
 
   async #run(
-    chore: Chore,
-    progress: { -readonly [Field in keyof ChoreProgress]: ChoreProgress[Field] },
+    chore: MaintenanceTask,
+    progress: { -readonly [Field in keyof MaintenanceProgress]: MaintenanceProgress[Field] },
   ): Promise<void> {
     const { files, verify, beforeClear } = this.#components
     await files.whenLoaded()

@@ -13,7 +13,7 @@ import { systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
 import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
-import { type Call, type Command, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
@@ -74,7 +74,7 @@ const SKIPPED: Readonly<Record<string, string>> = {
 const REQUEST_ID_BYTES = 8
 
 /** Has the node run the task, or runs it here if there is none. */
-async function runTask(task: ArchiveTask['task'], { argument }: Call, context: Context): Promise<ArchiveCounts> {
+async function runTask(task: ArchiveTask['task'], { argument }: CommandCall, context: Context): Promise<ArchiveCounts> {
   const { ask, cwd, random, interrupted } = context
   if (!argument) throw new CommandError(EXIT.usage, 'no file was named', 'name one, such as hg-cache.bin')
   if (argument === '-')

@@ -1,5 +1,5 @@
 import { pause } from '../../base/repeat.ts'
-import type { Chore, ChoreProgress } from '../../cache/store/cache-maintenance.ts'
+import type { MaintenanceProgress, MaintenanceTask } from '../../cache/store/cache-maintenance.ts'
 import type { CacheStatus } from '../../status/cache-listing.ts'
 import { type CacheAccess, withCache } from '../cache-access.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
@@ -69,28 +69,28 @@ export function cacheTable(status: CacheStatus, paint: Paint = PLAIN): string {
   return factTable(facts, paint)
 }
 
-function verifySummary({ total, removed, removedBytes }: ChoreProgress): string {
+function verifySummary({ total, removed, removedBytes }: MaintenanceProgress): string {
   const found =
     removed === 0 ? 'all are intact' : `${removed} were corrupt and have been removed (${byteSize(removedBytes)})`
   return `read ${counted(total, 'file')}: ${found}\n`
 }
 
-function clearSummary({ total, removed, removedBytes }: ChoreProgress): string {
+function clearSummary({ total, removed, removedBytes }: MaintenanceProgress): string {
   const left = total - removed
   const stayed = left === 0 ? '' : `; ${left} are in use and were kept`
   return `removed ${counted(removed, 'file')} (${byteSize(removedBytes)})${stayed}\n`
 }
 
-function jsonOf({ chore, total, removed, removedBytes }: ChoreProgress): string {
+function jsonOf({ chore, total, removed, removedBytes }: MaintenanceProgress): string {
   return `${JSON.stringify({ chore, total, removed, removedBytes })}\n`
 }
 
 /** Runs a maintenance task to completion, after waiting for any other that is in progress. */
 async function runMaintenance(
   cache: CacheAccess,
-  chore: Chore,
+  chore: MaintenanceTask,
   { clock, interrupted }: Context,
-): Promise<ChoreProgress> {
+): Promise<MaintenanceProgress> {
   let progress = await cache.begin(chore)
   const isMine = () => progress.chore === chore
   while (progress.running || !isMine()) {

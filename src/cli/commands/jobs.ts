@@ -1,7 +1,8 @@
+import { printable } from '../../base/printable.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { isJobList, JOBS_LISTED_MAX, type JobStatus, placeOf } from '../../status/job-listing.ts'
 import { briefMiss, briefReason, showsAsFailed } from '../../status/reasons.ts'
-import { isProducedObjectList } from '../../status/verification.ts'
+import { isProducedObjectList, type ProducedObject } from '../../status/verification.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -9,7 +10,6 @@ import { numberFlag } from '../number-flag.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { dayAndTime, elapsed } from '../terminal/wording.ts'
-import { producedObjectsText } from './produced-objects.ts'
 
 const JOBS_SHOWN = 20
 
@@ -77,3 +77,14 @@ const PHASES = [
   ['remoteMs', 'remote'],
   ['localMs', 'local'],
 ] as const
+
+/** Formats the output of `hg jobs --from`: each build, then its objects. `now` is in milliseconds since 1970. */
+export function producedObjectsText(objects: readonly ProducedObject[], name: string, now: number): string {
+  if (objects.length === 0) return `the history has no object from ${printable(name)}\n`
+  const lines = [...Map.groupBy(objects, ({ build }) => build).values()].flatMap((ofBuild) => {
+    const [{ startedAt = 0, command = null, cwd = null } = {}] = ofBuild
+    const title = command === null ? 'single compiles' : `${command} in ${cwd}`
+    return [`${dayAndTime(startedAt, now)}  ${title}`, ...ofBuild.map(({ output }) => `  ${output}`)]
+  })
+  return lines.map((line) => `${printable(line)}\n`).join('')
+}

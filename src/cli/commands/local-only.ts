@@ -4,7 +4,7 @@ import { messageOf } from '../../base/errors.ts'
 import { printable } from '../../base/printable.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { systemMarkerFiles as files, MARKER_NAME, markersOver, projectRoot } from '../../scheduler/privacy/marker.ts'
-import { type Call, type Command, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 
@@ -62,7 +62,7 @@ export const localOnlyStatus: Command = {
   },
 }
 
-function folderOf({ argument = '.' }: Call, { cwd }: Context): string {
+function folderOf({ argument = '.' }: CommandCall, { cwd }: Context): string {
   const folder = resolveUserPath(cwd, argument)
   if (existsSync(folder) && statSync(folder).isDirectory()) return files.realPath(folder)
   throw new CommandError(EXIT.usage, `'${argument}' is not a directory`, 'name the root directory of the project')

@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net'
 import { CODE_LENGTH, type InviteCode, parseCode, preSharedKey } from '../../node/invite/code.ts'
-import type { Attempt, InviterAddress } from '../../node/invite/dial-inviter.ts'
+import type { InviterAddress, JoinAttempt } from '../../node/invite/dial-inviter.ts'
 import { INVITATION_VALID_MS } from '../../node/invite/invitations.ts'
 import { peerAddresses } from '../../node/settings/setting-kinds.ts'
 import { SETTINGS } from '../../node/settings/settings-table.ts'
@@ -79,7 +79,7 @@ function hostPort({ host, port }: InviterAddress): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`
 }
 
-type Refusal = Exclude<Attempt, { readonly outcome: 'accepted' }>
+type Refusal = Exclude<JoinAttempt, { readonly outcome: 'accepted' }>
 
 /** Tries each inviter until one proves that it knows the code. Anyone can claim to be one, so others are passed over. */
 async function fetchKey({ clock, interrupted }: Context, code: InviteCode, named: InviterAddress | undefined) {

@@ -4,7 +4,7 @@ import { type Command, JSON_FLAG } from '../command.ts'
 import { noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
-import { type Cell, factTable } from '../terminal/text-table.ts'
+import { factTable, type TableCell } from '../terminal/text-table.ts'
 import { counted, dayAndTime, duration } from '../terminal/wording.ts'
 
 export const nodeStatusCommand: Command = {
@@ -23,7 +23,7 @@ export const nodeStatusCommand: Command = {
 /** Formats the output of `hg node status`. `now` is in milliseconds since 1970. */
 export function statusTable(status: NodeStatus, now: number, paint: Paint = PLAIN): string {
   const until = status.pausedUntil ? ` until ${dayAndTime(status.pausedUntil, now)}` : ''
-  const facts: readonly (readonly [string, Cell])[] = [
+  const facts: readonly (readonly [string, TableCell])[] = [
     ['name', status.name],
     ['id', status.id],
     ['version', status.version],

@@ -1,7 +1,7 @@
 import { printable } from '../../base/printable.ts'
 import { fields, text } from '../../base/shape.ts'
 import { isPeerMatches } from '../../status/distrust-listing.ts'
-import type { Call, Command, Context } from '../command.ts'
+import type { Command, CommandCall, Context } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 
@@ -39,7 +39,7 @@ const isNotSaved = fields({ notSaved: text })
 const isAnswer = (value: unknown) => isPeerMatches(value) || isNotSaved(value)
 
 /** Has the node block or unblock the machine that the argument names. Resolves to its printable name. */
-async function changePeer(verb: keyof typeof NO_MATCH, { argument }: Call, { ask }: Context): Promise<string> {
+async function changePeer(verb: keyof typeof NO_MATCH, { argument }: CommandCall, { ask }: Context): Promise<string> {
   if (argument === undefined) {
     throw new CommandError(EXIT.usage, 'no machine was named', `name one, as in \`hg peer ${verb} pi\``)
   }

@@ -13,7 +13,7 @@ import { peerArgument } from '../faulty-notice.ts'
 import { askLost, lostNotice } from '../lost-notices.ts'
 import { askNetworks, untrustedNotice } from '../network-notices.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
-import { type Cell, textTable } from '../terminal/text-table.ts'
+import { type TableCell, textTable } from '../terminal/text-table.ts'
 import { wrap } from '../terminal/wording.ts'
 
 /** Nodes announce themselves once a second, so refreshing faster shows nothing new. */
@@ -119,7 +119,7 @@ export function peersTable(
 const HEAD = ['NAME', 'VERSION', 'ARCH', 'OS', 'SLOTS', 'LOAD', 'LATENCY', 'ROLE', 'COMPILERS'] as const
 
 /** A peer's row, without the compilers column. */
-function rowOf(worker: WorkerStatus, paint: Paint): readonly Cell[] {
+function rowOf(worker: WorkerStatus, paint: Paint): readonly TableCell[] {
   const { name, version, arch, os, slots, running, failing, load, latencyMs, role, self } = worker
   return [
     { text: `${name}${self ? ' *' : ''}`, paint: paint.strong },

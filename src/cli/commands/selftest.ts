@@ -4,7 +4,7 @@ import { messageOf } from '../../base/errors.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
-import { type Call, type Command, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { ensureNode } from '../nodes/ensure-node.ts'
@@ -72,7 +72,7 @@ Example: hg selftest --project ~/src/lua -- make -j4`,
   },
 }
 
-function readOptions({ flags, trailing: command = [] }: Call, cwd: string): Omit<SelftestInit, 'marker'> {
+function readOptions({ flags, trailing: command = [] }: CommandCall, cwd: string): Omit<SelftestInit, 'marker'> {
   const { json, markdown, compiler, project } = flags
   if (json === true && markdown === true) {
     throw new CommandError(EXIT.usage, '--json and --markdown exclude each other', 'choose one of them')

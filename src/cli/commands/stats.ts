@@ -6,7 +6,7 @@ import { type Command, JSON_FLAG } from '../command.ts'
 import { noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
-import { type Cell, textTable } from '../terminal/text-table.ts'
+import { type TableCell, textTable } from '../terminal/text-table.ts'
 import { elapsed } from '../terminal/wording.ts'
 
 export const statsCommand: Command = {
@@ -37,7 +37,7 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
   const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
   const { started = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
   const missed = Object.values(byMiss).reduce((sum, count) => sum + count, 0)
-  const total = (text: string, count: string | number): readonly Cell[] => [
+  const total = (text: string, count: string | number): readonly TableCell[] => [
     { text, paint: paint.strong },
     { text: String(count), paint: paint.strong },
   ]
@@ -61,7 +61,7 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
 }
 
 /** What became of compiles that no build had asked for. */
-function usageRows(used: number, wastedMs: number): readonly (readonly Cell[])[] {
+function usageRows(used: number, wastedMs: number): readonly (readonly TableCell[])[] {
   return [
     ['  used by builds', String(used)],
     ['  CPU time wasted', elapsed(wastedMs)],

@@ -1,5 +1,3 @@
-import { APPARMOR_PROFILE, apparmorProfile } from './apparmor-profile.ts'
-
 /** The sysctl settings that can forbid user namespaces, with their forbidding and allowing values. */
 const SWITCHES = [
   { name: 'kernel.unprivileged_userns_clone', forbidding: '0', allowing: '1' }, // Debian, Arch.
@@ -62,4 +60,12 @@ const MAP_ROOT = 1n << 31n
 function mayMapRoot(status: string): boolean {
   const rights = /^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1]
   return rights === undefined || (BigInt(`0x${rights}`) & MAP_ROOT) !== 0n
+}
+
+/** The profile's name, and that of its file in /etc/apparmor.d. */
+export const APPARMOR_PROFILE = 'hybridgrid-sandbox'
+
+/** An AppArmor profile that lets one program create user namespaces, which Ubuntu 24.04 and later forbid by default. One line. */
+export function apparmorProfile(program: string, name: string = APPARMOR_PROFILE): string {
+  return `abi <abi/4.0>, profile ${name} "${program.replace(/["\\*?[\]{}^]/g, '\\$&')}" flags=(unconfined) { userns, }`
 }

@@ -9,7 +9,7 @@ import { resolveSettings, type SettingsSources } from '../../node/settings/setti
 import { SettingsError } from '../../node/settings/settings-error.ts'
 import { defaultOf, SETTINGS, type Setting, type Settings } from '../../node/settings/settings-table.ts'
 import { decodeTextFile } from '../../node/settings/text-file.ts'
-import type { Call, Context, Flag } from '../command.ts'
+import type { CommandCall, Context, Flag } from '../command.ts'
 import { firstSentence } from '../help.ts'
 import { counted } from '../terminal/wording.ts'
 import { configFile, meshKeyFile } from './settings-files.ts'
@@ -28,7 +28,7 @@ export const SETTING_FLAGS: readonly Flag[] = Object.values(SETTINGS).map((setti
 
 /** Resolves a node's settings from flags, the environment and config.toml, and finds its mesh key if it has one. */
 export async function nodeSettings(
-  flags: Call['flags'],
+  flags: CommandCall['flags'],
   { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
 ): Promise<Settings> {
   const settings = resolveSettings(await settingsSources(flags, { stateDirectory, env, cwd }))
@@ -41,7 +41,7 @@ export async function nodeSettings(
 
 /** Reads everything that a node's settings depend on. */
 export async function settingsSources(
-  flags: Call['flags'],
+  flags: CommandCall['flags'],
   { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
 ): Promise<SettingsSources> {
   const machine = { hostname: hostname(), cores: machineCpu(systemClock).cores, stateInTmp: isInTmp(stateDirectory) }

@@ -4,7 +4,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { fields, nullable, type Shaped, text } from '../../base/shape.ts'
 import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
-import type { Call, Context } from '../command.ts'
+import type { CommandCall, Context } from '../command.ts'
 import { programCommand } from '../package-folder.ts'
 import { nodeSettings } from './node-settings.ts'
 
@@ -12,7 +12,7 @@ import { nodeSettings } from './node-settings.ts'
 export const isRestartAnswer = fields({ problem: nullable(text) })
 
 export interface RestartComponents extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
-  readonly flags: Call['flags']
+  readonly flags: CommandCall['flags']
   readonly settings: () => Settings
   readonly restart: (settings: Settings) => void
 }
@@ -38,7 +38,7 @@ export async function answerRestart(components: RestartComponents): Promise<Shap
  * Replaces this process with the installed version of `hg node start`, so that its terminal or service manager keeps
  * it. Returns on Windows, which cannot do that.
  */
-export function replaceProcess(words: Call['words'], { env, cwd }: Pick<Context, 'env' | 'cwd'>): void {
+export function replaceProcess(words: CommandCall['words'], { env, cwd }: Pick<Context, 'env' | 'cwd'>): void {
   if (process.platform === 'win32') return
   ifThere(() => process.chdir(cwd)) // Options may name relative paths.
   process.removeAllListeners('warning') // execve is experimental.

@@ -2,7 +2,7 @@ import { fields, list, nullable, type Shaped, text } from '../../base/shape.ts'
 import { resolveSettings, sourceOf } from '../../node/settings/settings.ts'
 import { NAMED_SETTINGS, type Settings } from '../../node/settings/settings-table.ts'
 import { isAnything } from '../agent-client.ts'
-import type { Call, Context } from '../command.ts'
+import type { CommandCall, Context } from '../command.ts'
 import { settingsSources } from './node-settings.ts'
 
 /** Leaves room for the settings of later versions. */
@@ -13,7 +13,7 @@ export const isRunningSettings = list(fields({ name: text, value: isAnything, ov
 export type RunningSettings = Shaped<typeof isRunningSettings>
 
 export interface SettingsAnswersComponents extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
-  readonly flags: Call['flags']
+  readonly flags: CommandCall['flags']
   readonly settings: () => Settings
   readonly update: (settings: Settings) => void
 }

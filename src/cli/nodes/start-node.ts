@@ -9,7 +9,7 @@ import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
-import type { Call, Context } from '../command.ts'
+import type { CommandCall, Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT, type ExitCode } from '../exit-codes.ts'
 import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
@@ -30,7 +30,7 @@ export async function runNode(
   initial: Settings,
   context: Context,
   starter: Starter = 'program',
-  { flags, words }: Call = { flags: {}, words: [] },
+  { flags, words }: CommandCall = { flags: {}, words: [] },
 ): Promise<ExitCode> {
   const { stateDirectory, terminal, interrupted } = context
   let settings = initial

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { ifThere } from '../../base/if-there.ts'
 import type { Starter } from '../../node/networks/network-trust.ts'
-import type { Call, Context } from '../command.ts'
+import type { CommandCall, Context } from '../command.ts'
 import { SERVICE_NAME } from '../service/service-program.ts'
 
 /** How this process was started. */
-export interface Origin {
+export interface ProcessOrigin {
   readonly env: Context['env']
   /** Node's own options. */
   readonly execArgv: readonly string[]
@@ -17,7 +17,7 @@ export interface Origin {
  * Who runs `hg node start`. A background node was started by a program unless `--by-hand` says otherwise. Services are
  * recognized by what their managers do, because those that older versions installed carry no mark of ours.
  */
-export function starterOf(flags: Call['flags'], { env, execArgv, isChildOfInit }: Origin): Starter {
+export function starterOf(flags: CommandCall['flags'], { env, execArgv, isChildOfInit }: ProcessOrigin): Starter {
   if (flags.restarted === true) return 'program' // A restart must not make the current network trusted.
   if (flags.background === true) return flags['by-hand'] === true ? 'user' : 'program'
   const isService =
@@ -27,7 +27,7 @@ export function starterOf(flags: Call['flags'], { env, execArgv, isChildOfInit }
   return isService ? 'program' : 'user'
 }
 
-export function ownOrigin(env: Context['env']): Origin {
+export function ownOrigin(env: Context['env']): ProcessOrigin {
   const parent = () => ifThere(() => readFileSync(`/proc/${process.ppid}/comm`, 'utf8'))
   return { env, execArgv: process.execArgv, isChildOfInit: () => process.ppid === 1 || parent() === 'systemd\n' }
 }

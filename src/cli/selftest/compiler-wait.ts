@@ -11,7 +11,7 @@ export interface CompilerWaitComponents extends MeshCheckComponents {
 }
 
 /** A check that failed because the peer did not offer the compiler. */
-export interface Attempt {
+export interface CompilerAttempt {
   readonly compiler: LocalCompiler
   readonly local: LocalCompile
   /** Whether a compatible compiler was allowed. */
@@ -46,7 +46,7 @@ export class CompilerWait {
   }
 
   /** What to do after a failed attempt: repeat it, repeat it with a compatible compiler, or give up for a reason. */
-  async next(peer: WorkerStatus, attempt: Attempt): Promise<'again' | 'compatible' | Problem> {
+  async next(peer: WorkerStatus, attempt: CompilerAttempt): Promise<'again' | 'compatible' | Problem> {
     const { compiler, local } = attempt
     const withdrawal = withdrawalHint(peer, this.#self, compiler.llvmMajor)
     if (withdrawal !== undefined) return { reason: withdrawal.problem, remedy: withdrawal.hint }
@@ -88,7 +88,7 @@ export class CompilerWait {
     return (peer.upMs < STARTUP_MS || isNewHere || mayFetch) && clock.now() - since < STARTUP_MS
   }
 
-  async #afterProbes(peer: WorkerStatus, { compiler, local }: Attempt): Promise<'again' | Problem> {
+  async #afterProbes(peer: WorkerStatus, { compiler, local }: CompilerAttempt): Promise<'again' | Problem> {
     const { clock, node, progress } = this.#components
     if (this.#probingSince === undefined) progress(`probing the clang of ${peer.name}`)
     this.#probingSince ??= clock.now()

@@ -12,9 +12,9 @@ export const ROW_TITLES = {
   latency: 'latency',
 } as const
 
-export type Row = keyof typeof ROW_TITLES
+export type ReportRow = keyof typeof ROW_TITLES
 
-export const ROWS = Object.keys(ROW_TITLES) as readonly Row[]
+export const ROWS = Object.keys(ROW_TITLES) as readonly ReportRow[]
 
 /** What is wrong, and what to do about it. */
 export interface Problem {
@@ -33,7 +33,7 @@ export interface PeerReport {
   readonly id: string | null
   readonly platform: string | null
   readonly version: string | null
-  readonly checks: Readonly<Record<Row, Cell>>
+  readonly checks: Readonly<Record<ReportRow, Cell>>
 }
 
 /** Clean builds of a project with and without `hgbuild`. */
@@ -82,7 +82,7 @@ export function skip({ reason, remedy }: Problem): Cell {
 }
 
 /** A whole column: `cells`, and `rest` in every other row. */
-export function fillColumn(cells: Partial<Record<Row, Cell>>, rest: Cell): PeerReport['checks'] {
+export function fillColumn(cells: Partial<Record<ReportRow, Cell>>, rest: Cell): PeerReport['checks'] {
   return Object.fromEntries(ROWS.map((row) => [row, cells[row] ?? rest])) as PeerReport['checks']
 }
 

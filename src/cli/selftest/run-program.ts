@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { pause } from '../../base/repeat.ts'
 
-export type Environment = Readonly<Record<string, string | undefined>>
+export type ProgramEnvironment = Readonly<Record<string, string | undefined>>
 
 export interface ProgramResult {
   /** Null if it could not be started, or was killed. */
@@ -16,7 +16,7 @@ export interface ProgramResult {
 
 export type RunProgram = (
   command: readonly string[],
-  options: { readonly cwd: string; readonly env: Environment },
+  options: { readonly cwd: string; readonly env: ProgramEnvironment },
   signal: AbortSignal,
 ) => Promise<ProgramResult>
 

@@ -25,8 +25,8 @@ import {
   type PeerReport,
   type Problem,
   platformName,
+  type ReportRow,
   ROW_TITLES,
-  type Row,
   skip,
 } from './report.ts'
 import { helloProgram, largeProgram, manyFilesProgram, simpleProgram, type TestProgram } from './sources.ts'
@@ -50,7 +50,7 @@ export interface TestPeersInit {
 interface Column {
   peer: WorkerStatus
   readonly prefix: string
-  readonly cells: Partial<Record<Row, Cell>>
+  readonly cells: Partial<Record<ReportRow, Cell>>
   /** Once set, the cell of all remaining rows: a dead peer is waited for only once. */
   rest?: Cell | undefined
   /** Once set, the cell of all remaining rows that need this machine's compiler. */
@@ -59,7 +59,7 @@ interface Column {
   compatible: boolean
 }
 
-type CompileRow = { readonly row: Row; readonly peersAtOnce: number } & (
+type CompileRow = { readonly row: ReportRow; readonly peersAtOnce: number } & (
   | { readonly program: (marker: string) => TestProgram }
   | { readonly withCompiler: (check: CompileCheck) => Promise<Cell> }
   | { readonly withoutCompiler: (check: PeerCheck) => Promise<Cell> }

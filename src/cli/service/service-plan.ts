@@ -37,7 +37,7 @@ export interface ServicePlan {
   readonly notice?: string
 }
 
-export interface ServiceContext {
+export interface ServicePlanContext {
   readonly platform: NodeJS.Platform
   readonly scope: 'user' | 'system'
   readonly userHome: string
@@ -50,13 +50,13 @@ export interface ServiceContext {
 }
 
 /** The plan for a platform and scope; undefined if that combination is not supported. */
-export function servicePlan(context: ServiceContext): ServicePlan | undefined {
+export function servicePlan(context: ServicePlanContext): ServicePlan | undefined {
   if (context.platform === 'linux') return systemdPlan(context)
   if (context.platform === 'darwin') return launchdPlan(context)
   return context.platform === 'win32' && context.scope === 'user' ? windowsPlan(context) : undefined
 }
 
-function systemdPlan({ scope, configFolder }: ServiceContext): ServicePlan {
+function systemdPlan({ scope, configFolder }: ServicePlanContext): ServicePlan {
   const isSystem = scope === 'system'
   const unit = `${SERVICE_NAME}.service`
   const systemctl = (...args: readonly string[]) => ['systemctl', ...(isSystem ? [] : ['--user']), ...args]
@@ -104,7 +104,7 @@ const LAUNCH_AGENT_NOTICE = `macOS does not give a service the permissions of yo
 The Mac on which you build needs no service: after \`hg service remove\`, hgbuild starts a node with your terminal's permissions.
 `
 
-function launchdPlan({ scope, userHome, userId, stateDirectory }: ServiceContext): ServicePlan {
+function launchdPlan({ scope, userHome, userId, stateDirectory }: ServicePlanContext): ServicePlan {
   const isSystem = scope === 'system'
   const domain = isSystem ? 'system' : `gui/${userId}`
   const file = join(
@@ -137,7 +137,7 @@ function launchdPlan({ scope, userHome, userId, stateDirectory }: ServiceContext
   }
 }
 
-function windowsPlan({ stateDirectory, account }: ServiceContext): ServicePlan {
+function windowsPlan({ stateDirectory, account }: ServicePlanContext): ServicePlan {
   const file = join(stateDirectory, 'service.xml')
   const variablesFile = join(stateDirectory, 'service-variables.cjs')
   const task = ['/TN', SERVICE_NAME]

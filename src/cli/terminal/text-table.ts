@@ -6,10 +6,10 @@ export interface PaintedCell {
   readonly text: string
   readonly paint: (text: string) => string
 }
-export type Cell = string | PaintedCell
+export type TableCell = string | PaintedCell
 
 /** Formats rows as aligned columns. The last cell of a row is not padded. */
-export function textTable(rows: readonly (readonly Cell[])[]): string {
+export function textTable(rows: readonly (readonly TableCell[])[]): string {
   const widths: number[] = []
   for (const row of rows) {
     row.forEach((cell, column) => {
@@ -21,19 +21,19 @@ export function textTable(rows: readonly (readonly Cell[])[]): string {
     .join('')
 }
 
-function shown(row: readonly Cell[], cell: Cell, width: number, column: number): string {
+function shown(row: readonly TableCell[], cell: TableCell, width: number, column: number): string {
   const text = textOf(cell)
   const painted = typeof cell === 'string' ? text : cell.paint(text)
   return column === row.length - 1 ? painted : painted + ' '.repeat(width - text.length)
 }
 
-function textOf(cell: Cell): string {
+function textOf(cell: TableCell): string {
   return printable(typeof cell === 'string' ? cell : cell.text)
 }
 
 /** A two-column table of muted names and their values. */
 export function factTable(
-  facts: readonly (readonly [name: string, value: Cell])[],
+  facts: readonly (readonly [name: string, value: TableCell])[],
   { muted }: Pick<Paint, 'muted'>,
 ): string {
   return textTable(facts.map(([name, value]) => [{ text: name, paint: muted }, value]))

@@ -8,7 +8,7 @@ export const ATTEMPTS_PER_HOST_MAX = 5
 export const ATTEMPTS_MAX = 60
 
 /** An admitted attempt counts as failed until `succeeded` is called, so concurrent ones cannot exceed the limit. */
-export type Admission = { readonly succeeded: () => void } | { readonly retryAfterMs: number }
+export type AttemptVerdict = { readonly succeeded: () => void } | { readonly retryAfterMs: number }
 
 /** Limits failed attempts to redeem an invitation, per address and in total. */
 export class AttemptLimit {
@@ -20,7 +20,7 @@ export class AttemptLimit {
     this.#clock = clock
   }
 
-  admit(host: string): Admission {
+  admit(host: string): AttemptVerdict {
     const now = this.#clock.now()
     const recent = this.#attempts.filter(({ endsAt }) => endsAt > now)
     const blocking = recent.filter((each) => each.host === host).at(-ATTEMPTS_PER_HOST_MAX) ?? recent.at(-ATTEMPTS_MAX)

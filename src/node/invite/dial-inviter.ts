@@ -13,7 +13,10 @@ export interface InviterAddress {
 }
 
 /** `absent` means that something listens at the address, but it has no invitations. */
-export type Attempt = Redemption | { readonly outcome: 'absent' } | { readonly outcome: 'failed'; readonly why: string }
+export type JoinAttempt =
+  | Redemption
+  | { readonly outcome: 'absent' }
+  | { readonly outcome: 'failed'; readonly why: string }
 
 /** Presents a code to the node at this address. Rejects only if `interrupted` is aborted. */
 export async function dialInviter(
@@ -21,11 +24,11 @@ export async function dialInviter(
   address: InviterAddress,
   credentials: { readonly id: string; readonly psk: Buffer },
   interrupted?: AbortSignal,
-): Promise<Attempt> {
+): Promise<JoinAttempt> {
   const socket = connect({ host: address.host, port: address.port, noDelay: true })
   socket.on('error', () => undefined) // Reported by the reads below.
   try {
-    return await withDeadline<Attempt>(clock, EXCHANGE_MAX_MS, interrupted, async (signal) => {
+    return await withDeadline<JoinAttempt>(clock, EXCHANGE_MAX_MS, interrupted, async (signal) => {
       for (const message of [MULTISTREAM, PROPOSAL]) socket.write(message)
       // A listener agrees by echoing. Its refusal, "na", is shorter, so the length byte is compared first.
       for (const expected of [MULTISTREAM, PROPOSAL.subarray(0, 1), PROPOSAL.subarray(1)]) {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
+import { StreamState, YamuxStream } from '@chainsafe/libp2p-yamux/stream'
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
-import { SESSION_BUFFER_BYTES } from '../../base/limits.ts'
+import { SESSION_BUFFER_BYTES, STREAM_WINDOW_BYTES } from '../../base/limits.ts'
 import { MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
 import { encodeFrame, FrameBuffer } from './frames.ts'
-import { rareWindowUpdates } from './window-updates.ts'
 
 /** Wraps a libp2p stream whose protocol has been negotiated, and takes ownership of it. */
 export function libp2pSession(stream: Stream, peer: PeerId): MeshSession {
@@ -203,3 +203,18 @@ class Libp2pSession implements MeshSession {
 }
 
 const DRAIN_EVENTS = ['drain', 'idle'] as const
+
+/**
+ * Makes a stream send window updates only when half of the window is used, as other yamux implementations do. The
+ * library sends one before delivering each message, which costs an encrypted packet and a wake-up of the peer.
+ */
+export function rareWindowUpdates(stream: Stream): void {
+  if (!(stream instanceof YamuxStream)) return
+  const sendWindowUpdate = stream.sendWindowUpdate.bind(stream)
+  stream.sendWindowUpdate = () => {
+    const left: unknown = Reflect.get(stream, 'recvWindowCapacity')
+    const hasRoom = typeof left === 'number' && left > STREAM_WINDOW_BYTES / 2
+    // Until the stream is established, window updates carry the flags that open it.
+    if (stream.state !== StreamState.Established || !hasRoom) sendWindowUpdate()
+  }
+}

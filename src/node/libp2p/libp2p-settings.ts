@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
-import { isIP } from 'node:net'
+import { isIP, type Server, type Socket } from 'node:net'
 import { noise } from '@chainsafe/libp2p-noise'
 import { yamux } from '@chainsafe/libp2p-yamux'
 import { identify } from '@libp2p/identify'
-import type { ConnectionGater, PrivateKey } from '@libp2p/interface'
+import type { ConnectionGater, PrivateKey, Transport } from '@libp2p/interface'
 import { ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -27,7 +27,6 @@ import type { ServeJoiner } from '../invite/exchange.ts'
 import { withCoalescedWrites } from './coalesced-writes.ts'
 import { announcedAddresses } from './discovery-addresses.ts'
 import { inviteEncrypter } from './invite-encrypter.ts'
-import { withLinkLocal } from './link-local.ts'
 import { keyedCrypto } from './noise-crypto.ts'
 import { withQuietDecoder } from './quiet-decoder.ts'
 
@@ -121,4 +120,32 @@ export function libp2pOptions({ privateKey, host, port, meshKey, serveJoiner, ga
       }),
     },
   } satisfies Libp2pOptions
+}
+
+/**
+ * Wraps a transport to support IPv6 link-local addresses. The library drops the zone when it dials, and closes inbound
+ * connections whose address has one.
+ */
+function withLinkLocal<Components>(
+  create: (components: Components) => Transport,
+): (components: Components) => Transport {
+  return (components) => {
+    const transport = create(components)
+    const { dial, createListener } = transport
+    transport.dial = (address, options) => {
+      const [zone, host] = address.getComponents()
+      const called = zone?.name === 'ip6zone' ? { ...options, host: `${host?.value}%${zone.value}` } : options
+      return dial.call(transport, address, called)
+    }
+    transport.createListener = (options) => {
+      const listener = createListener.call(transport, options)
+      const server: Server | undefined = Reflect.get(listener, 'server')
+      server?.prependListener('connection', (socket: Socket) => {
+        const [address] = socket.remoteAddress?.split('%') ?? []
+        Object.defineProperty(socket, 'remoteAddress', { value: address })
+      })
+      return listener
+    }
+    return transport
+  }
 }

@@ -13,7 +13,7 @@ import type { Dialer } from './discovery-dialer.ts'
 import { MdnsDiscovery, type MdnsDiscoveryComponents } from './discovery-mdns.ts'
 import type { Advertisement, MdnsMessage } from './mdns-message.ts'
 import { type Link, openMdnsSockets, type Sender } from './mdns-sockets.ts'
-import type { Candidate } from './unreached-explanations.ts'
+import type { DialCandidate } from './unreached-explanations.ts'
 import type { UnreachedPeers } from './unreached-peers.ts'
 
 /**
@@ -173,7 +173,7 @@ export class Neighbourhood {
 /** Answers are sent within 120 ms. */
 const ANSWERS_MS = 300
 
-function candidateOf(advertisement: Advertisement | undefined, address: string): Candidate {
+function candidateOf(advertisement: Advertisement | undefined, address: string): DialCandidate {
   const { name, version, firewall, port } = advertisement?.about ?? {}
   return { address, name, version, firewall, port, cannotReachUs: false }
 }

@@ -4,7 +4,7 @@ import { type Firewall, mdnsAdvice, peerPortAdvice, portAdvice } from '../machin
 import { DISCOVERY_FAULTS, type DiscoveryState } from './discovery.ts'
 
 /** What is known about a peer before connecting to it. */
-export interface Candidate {
+export interface DialCandidate {
   /** As users write it: `192.168.1.5:9000`. */
   readonly address: string
   /** The peer id that a node of another mesh advertises. */
@@ -30,7 +30,7 @@ export interface LocalNodeInfo {
 /** Explains why a peer cannot be reached, and what to do about it. */
 export function explainUnreached(
   reason: UnreachedReason,
-  candidate: Candidate,
+  candidate: DialCandidate,
   local: LocalNodeInfo,
 ): Pick<UnreachedPeer, 'problem' | 'hint'> {
   const who = candidate.name ?? 'a node'
@@ -71,7 +71,7 @@ export function explainBlockedMdns(
 
 const DENIED = DISCOVERY_FAULTS['local-network-denied']
 
-type Explain = (who: string, candidate: Candidate, local: LocalNodeInfo) => Pick<UnreachedPeer, 'problem' | 'hint'>
+type Explain = (who: string, candidate: DialCandidate, local: LocalNodeInfo) => Pick<UnreachedPeer, 'problem' | 'hint'>
 
 const EXPLANATIONS: { readonly [Reason in UnreachedReason]: Explain } = {
   'no-connection': (who, { cannotReachUs, firewall, port, name = 'that machine' }, local) => {

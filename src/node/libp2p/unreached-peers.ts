@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts'
 import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { UnreachedPeer, UnreachedReason } from '../../status/unreached.ts'
-import { type Candidate, explainUnreached, type LocalNodeInfo } from './unreached-explanations.ts'
+import { type DialCandidate, explainUnreached, type LocalNodeInfo } from './unreached-explanations.ts'
 
 export interface UnreachedPeersComponents {
   readonly clock: Clock
@@ -12,7 +12,7 @@ export interface UnreachedPeersComponents {
 }
 
 interface Entry {
-  candidate: Candidate
+  candidate: DialCandidate
   seenAt: number
   isReached: boolean
   /** The peer that last answered a dial. */
@@ -41,7 +41,7 @@ export class UnreachedPeers {
     this.#components = components
   }
 
-  heard(id: string, candidate: Candidate): void {
+  heard(id: string, candidate: DialCandidate): void {
     const seenAt = this.#components.clock.now()
     const existing = this.#entries.get(id)
     if (existing !== undefined) Object.assign(existing, { candidate, seenAt })

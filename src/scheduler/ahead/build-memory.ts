@@ -2,7 +2,7 @@ import { posix } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
 import { isBelowAny, isInstalled } from '../../action/shown-paths.ts'
 import {
-  AHEAD_VAIN_BUILDS,
+  AHEAD_SKIPPED_BUILDS,
   RECIPE_ARGS_MAX_BYTES,
   RECIPE_FILES_MAX,
   RECIPE_READS_MAX,
@@ -125,7 +125,7 @@ export class BuildMemory {
     const rows = this.#statements.all(
       'SELECT id, source, toolchain, cost_ms, built_at, reads FROM recipes WHERE built_at < ? AND vain <= ?',
       latest,
-      AHEAD_VAIN_BUILDS,
+      AHEAD_SKIPPED_BUILDS,
     )
     return rows.flatMap(({ id, source, toolchain, cost_ms, built_at, reads }) => {
       const later = among(saved, numbersIn(reads)).filter((path) => (saves.get(path) ?? 0) > Number(built_at))
@@ -303,7 +303,7 @@ export class BuildMemory {
 }
 
 /** The new value of a recipe's `vain` column, which counts against compiling it ahead, after one more build. */
-const VAIN = { ready: '0', used: '0', vain: `vain + ${AHEAD_VAIN_BUILDS}`, none: 'max(vain - 1, 0)' } as const
+const VAIN = { ready: '0', used: '0', vain: `vain + ${AHEAD_SKIPPED_BUILDS}`, none: 'max(vain - 1, 0)' } as const
 
 /** Identifies a recipe by its output: a later compile that writes the same file replaces it. */
 export function placeOf({ hello, invocation }: Pick<EndedCompile, 'hello' | 'invocation'>): string {

@@ -2,7 +2,7 @@ import { baseName, withSuffix } from '../../base/file-name.ts'
 import type { Affected } from './recipe.ts'
 
 /** What is to be compiled after files were saved, and in which order. */
-export interface Plan {
+export interface SavePlan {
   /** One compile for each saved file. If these fail, the rest is not run. */
   readonly first: readonly Affected[]
   /** All others, the most expensive first. */
@@ -13,7 +13,7 @@ export interface Plan {
  * A saved source comes first. For a saved header, that is the source of the same name, or else the cheapest that
  * includes it.
  */
-export function planFor(affected: readonly Affected[]): Plan {
+export function planFor(affected: readonly Affected[]): SavePlan {
   const first = new Set(affected.filter(({ source, saved }) => saved.includes(source)))
   const tried = new Set([...first].flatMap(({ saved }) => saved))
   for (const path of new Set(affected.flatMap(({ saved }) => saved))) {

@@ -23,7 +23,7 @@ export interface AnnouncementRecipientsComponents {
 }
 
 /** Who gets an announcement: every peer, the peers whose turn it is, or only those that send this node work. */
-export type Audience = 'all' | 'due' | 'clients'
+export type AnnouncementAudience = 'all' | 'due' | 'clients'
 
 interface Recipient {
   readonly peer: PeerId
@@ -76,7 +76,7 @@ export class AnnouncementRecipients {
     return this.#ending.ended()
   }
 
-  send(audience: Audience): void {
+  send(audience: AnnouncementAudience): void {
     this.#send(this.#audience(audience))
   }
 
@@ -123,7 +123,7 @@ export class AnnouncementRecipients {
       : announcement
   }
 
-  #audience(audience: Audience): readonly Recipient[] {
+  #audience(audience: AnnouncementAudience): readonly Recipient[] {
     const all = [...this.#recipients.values()]
     if (audience === 'all') return all
     if (audience === 'clients') return all.filter(({ peer }) => this.#components.clients.has(peer))

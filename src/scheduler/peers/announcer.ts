@@ -15,9 +15,9 @@ import { ANNOUNCE_PROTOCOL, type Announcement } from '../../protocols/announceme
 import { decodeAnnouncement } from '../../protocols/announcement-codec.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import {
+  type AnnouncementAudience,
   AnnouncementRecipients,
   type AnnouncementRecipientsComponents,
-  type Audience,
 } from './announcement-recipients.ts'
 import type { Attention } from './attention.ts'
 import type { PeerTable } from './peer-table.ts'
@@ -39,7 +39,7 @@ export class Announcer {
   readonly #ending = new RunningTasks()
   #handles = false
   /** Who needs an announcement before the next heartbeat. */
-  #news: Exclude<Audience, 'due'> | undefined
+  #news: Exclude<AnnouncementAudience, 'due'> | undefined
   #wake = new AbortController()
   #stopping = new AbortController()
   #unsubscribes: readonly (() => void)[] = []

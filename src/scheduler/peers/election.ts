@@ -4,7 +4,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { KnownPeer, PeerTable } from './peer-table.ts'
 
 /** What an election needs of a node. All of it is announced by that node, so every member sees the same values. */
-export interface Candidate extends Pick<Announcement, 'coordinatorRole' | 'coordinator' | 'startedAt'> {
+export interface ElectionCandidate extends Pick<Announcement, 'coordinatorRole' | 'coordinator' | 'startedAt'> {
   readonly id: PeerId
 }
 
@@ -13,11 +13,11 @@ export interface Candidate extends Pick<Announcement, 'coordinatorRole' | 'coord
  * are announced values, so nodes with the same members agree whatever their clocks say. The votes keep a coordinator in
  * office, and let a healed network converge on the coordinator of its larger half.
  */
-export function elect(members: readonly Candidate[]): PeerId | undefined {
+export function elect(members: readonly ElectionCandidate[]): PeerId | undefined {
   const votes = new Map<string, number>()
   for (const { coordinator } of members) votes.set(coordinator, (votes.get(coordinator) ?? 0) + 1)
-  const votesFor = ({ id }: Candidate) => votes.get(id) ?? 0
-  const order = (a: Candidate, b: Candidate) =>
+  const votesFor = ({ id }: ElectionCandidate) => votes.get(id) ?? 0
+  const order = (a: ElectionCandidate, b: ElectionCandidate) =>
     Number(b.coordinatorRole) - Number(a.coordinatorRole) ||
     votesFor(b) - votesFor(a) ||
     a.startedAt - b.startedAt ||
@@ -29,7 +29,7 @@ export function elect(members: readonly Candidate[]): PeerId | undefined {
 export interface CoordinatorComponents {
   readonly peers: Pick<PeerTable, 'alive' | 'get' | 'subscribe'>
   /** This node, without its vote, which the class casts. */
-  readonly self: Omit<Candidate, 'coordinator'>
+  readonly self: Omit<ElectionCandidate, 'coordinator'>
 }
 
 /** Tracks which node is the coordinator as the mesh changes. A node without peers is its own coordinator. */

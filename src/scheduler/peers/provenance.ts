@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/log.ts'
 import type { StateFile } from '../../base/saved-state.ts'
-import { type Accusation, NoticeBoard } from '../../cache/mesh/notice-board.ts'
+import { NoticeBoard, type PostedAccusation } from '../../cache/mesh/notice-board.ts'
 import { NoticeExchange } from '../../cache/mesh/notice-exchange.ts'
 import type { Signatures } from '../../cache/mesh/signatures.ts'
 import type { ResultRules } from '../../cache/result-rules.ts'
@@ -33,7 +33,7 @@ export interface Provenance {
   /** The members of the mesh that are not distrusted. */
   trustedPeers(): readonly KnownPeer[]
   /** The accusations that neither their author nor this node's user has lifted. */
-  standingAccusations(): readonly Accusation[]
+  standingAccusations(): readonly PostedAccusation[]
   /** Tells the mesh that a result has been replaced. */
   announce(rule: KeyRule): void
   /** Remembers the name of a used result's producer, unless the machine itself has told another. */
@@ -116,7 +116,7 @@ export function restrictProducers(rules: ResultRules, distrusted: DistrustedPeer
 }
 
 /** The accusations, with this node's own lifting applied. */
-function heard(distrusted: DistrustedPeers, board: NoticeBoard): readonly Accusation[] {
+function heard(distrusted: DistrustedPeers, board: NoticeBoard): readonly PostedAccusation[] {
   const lifted = new Map(distrusted.history().map(({ peer }) => [peer.id, peer.liftedAt ?? 0]))
   return board.accusations().filter(({ id, at }) => at > (lifted.get(id) ?? 0))
 }

@@ -8,13 +8,15 @@ import type { Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { FileRequest } from '../../protocols/toolchain-transfer.ts'
 import {
+  omitsAny,
+  programsIn,
   referenceKey,
   type ToolchainFile,
   type ToolchainManifest,
   type ToolchainReference,
   type UsedToolchain,
+  withPrograms,
 } from '../../toolchain/shipping/manifest.ts'
-import { omitsAny, programsIn, withPrograms } from '../../toolchain/shipping/optional-programs.ts'
 import { DiskFullError, type StoredToolchain, type ToolchainStore } from '../../toolchain/shipping/toolchain-store.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'

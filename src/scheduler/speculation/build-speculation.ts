@@ -21,7 +21,7 @@ import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './
 import { type GuessPeers, guessPeers } from './guess-peers.ts'
 import { Guesses } from './guesses.ts'
 import { inSlices } from './in-slices.ts'
-import type { BuildCommand, ListingsComponents } from './listings.ts'
+import type { ListingsComponents, ObservedCommand } from './listings.ts'
 import { canGuessLocally } from './local-guess.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
@@ -85,7 +85,7 @@ export class BuildSpeculation {
   #awake = new AbortController()
   #loop: Promise<void> | undefined
 
-  constructor(components: BuildSpeculationComponents, command: BuildCommand) {
+  constructor(components: BuildSpeculationComponents, command: ObservedCommand) {
     this.#components = components
     this.#forecast = new Forecast(components, command)
     this.#outdated = new Outdated({ files: components.treeFiles })

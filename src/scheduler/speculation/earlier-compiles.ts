@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import { baseName } from '../../base/file-name.ts'
 import type { ListedCompile, Steps } from './build-files/build-file.ts'
 import { compileIn } from './build-files/shell-commands.ts'
-import type { CommandLine } from './predicted-call.ts'
+import type { CompileCommandLine } from './predicted-call.ts'
 
 /** A compile of an earlier build. */
 export interface EarlierCompile {
@@ -25,7 +25,7 @@ export interface EarlierBuilds {
 /** The compiles of the earlier build that made the same call, in this directory or in another worktree. */
 export function* earlierCompiles(
   builds: EarlierBuilds,
-  call: CommandLine & { readonly cwd: string },
+  call: CompileCommandLine & { readonly cwd: string },
 ): Steps<readonly ListedCompile[]> {
   const source = resolve(call.cwd, call.source)
   const named = builds.named(baseName(call.output))

@@ -4,11 +4,11 @@ import { AgingMap } from '../../base/aging-map.ts'
 import { baseName, withSuffix } from '../../base/file-name.ts'
 import { LISTED_COMPILES_MAX, PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import type { ListedCompile, Steps } from './build-files/build-file.ts'
-import { type BuildCommand, type Listing, Listings, type ListingsComponents, type SeenCall } from './listings.ts'
-import { type CommandLine, predictedCall } from './predicted-call.ts'
+import { type Listing, Listings, type ListingsComponents, type ObservedCommand, type SeenCall } from './listings.ts'
+import { type CompileCommandLine, predictedCall } from './predicted-call.ts'
 
 /** A call that a build will probably make. */
-export interface Prediction<Call> extends CommandLine {
+export interface Prediction<Call> extends CompileCommandLine {
   /** The call that it is derived from. */
   readonly like: Call
   readonly cwd: string
@@ -50,7 +50,7 @@ export class Forecast<Call extends SeenCall> {
   /** The order of the compile that the build asked for last. */
   position = 0
 
-  constructor(components: ListingsComponents, command: BuildCommand) {
+  constructor(components: ListingsComponents, command: ObservedCommand) {
     this.#components = components
     this.#listings = new Listings(components, command)
   }

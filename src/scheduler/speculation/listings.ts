@@ -14,16 +14,16 @@ import { isMake, MakeCompiles, makeRunOf } from './build-files/make-compiles.ts'
 import type { MakeRun } from './build-files/makefile.ts'
 import { NinjaCompiles } from './build-files/ninja-compiles.ts'
 import { type EarlierBuilds, earlierCompiles } from './earlier-compiles.ts'
-import type { CommandLine } from './predicted-call.ts'
+import type { CompileCommandLine } from './predicted-call.ts'
 
 /** The command that the user gave `hgbuild`. */
-export interface BuildCommand {
+export interface ObservedCommand {
   readonly words: readonly string[]
   readonly cwd: string
 }
 
 /** A call that a build has made. */
-export interface SeenCall extends CommandLine {
+export interface SeenCall extends CompileCommandLine {
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   readonly series?: Series | undefined
@@ -53,7 +53,7 @@ const CALLS_OF_A_RULE = 2
 /** Finds out which other compiles a build will probably ask for, without running anything. */
 export class Listings {
   readonly #components: ListingsComponents
-  readonly #command: BuildCommand
+  readonly #command: ObservedCommand
   readonly #reader: BuildFileReader
   /** What has been read, by kind and directory. */
   readonly #read = new Map<string, readonly ListedCompile[]>()
@@ -61,7 +61,7 @@ export class Listings {
   /** The number of calls of each series, by directory and command. */
   readonly #unlisted = new Map<string, number>()
 
-  constructor(components: ListingsComponents, command: BuildCommand) {
+  constructor(components: ListingsComponents, command: ObservedCommand) {
     this.#components = components
     this.#command = command
     this.#reader = new BuildFileReader(components.buildFiles)

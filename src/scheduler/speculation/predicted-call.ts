@@ -3,7 +3,7 @@ import { baseName, withSuffix } from '../../base/file-name.ts'
 import { type ListedCompile, UNKNOWN } from './build-files/build-file.ts'
 
 /** A compiler's command line, with the two files that it is about. */
-export type CommandLine = Pick<ListedCompile, 'words' | 'source' | 'output'>
+export type CompileCommandLine = Pick<ListedCompile, 'words' | 'source' | 'output'>
 
 /** Longer command lines are compared only at their ends. */
 const COMPARISONS_MAX = 250_000
@@ -14,9 +14,9 @@ const COMPARISONS_MAX = 250_000
  * differences between the two listed commands to the real one. Undefined if they conflict.
  */
 export function predictedCall(
-  example: { readonly listed: CommandLine; readonly call: CommandLine },
-  listed: CommandLine,
-): CommandLine | undefined {
+  example: { readonly listed: CompileCommandLine; readonly call: CompileCommandLine },
+  listed: CompileCommandLine,
+): CompileCommandLine | undefined {
   const rename = renaming(example.listed, listed)
   const [tool = '', ...args] = example.call.words
   // The build file may name the compiler in another way than the launcher reports it.
@@ -29,8 +29,8 @@ export function predictedCall(
 
 /** Turns a word that is named after one compile's source or output into the word for another compile. */
 function renaming(
-  from: Omit<CommandLine, 'words'>,
-  to: Pick<CommandLine, 'source'> & Partial<CommandLine>,
+  from: Omit<CompileCommandLine, 'words'>,
+  to: Pick<CompileCommandLine, 'source'> & Partial<CompileCommandLine>,
 ): (word: string) => string {
   const pairs = [...(to.output === undefined ? [] : [[from.output, to.output]]), [from.source, to.source]]
   const names = pairs.map(([old = '', fresh = '']) => [nameOf(old), nameOf(fresh)] as const)

@@ -8,7 +8,7 @@ import { placementOf } from '../execution/retrying-executor.ts'
 import type { Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import type { Guess, GuessTotals } from './guess.ts'
-import type { BuildCommand } from './listings.ts'
+import type { ObservedCommand } from './listings.ts'
 
 export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'>
 
@@ -33,7 +33,7 @@ export class Speculator implements Executor {
     })
   }
 
-  buildBegins(id: string, command: BuildCommand): void {
+  buildBegins(id: string, command: ObservedCommand): void {
     this.buildEnded(id)
     const [oldest] = this.#builds.keys()
     if (oldest !== undefined && this.#builds.size >= GUESSED_BUILDS_MAX) this.buildEnded(oldest)

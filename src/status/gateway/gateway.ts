@@ -1,12 +1,14 @@
+import { createHash, type Hash } from 'node:crypto'
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from 'fastify'
+import { pipe } from 'it-pipe'
 import { ByteBudget } from '../../base/byte-budget.ts'
+import type { Sha256Hex } from '../../base/digest.ts'
 import { ENTRIES_HELD_MAX_BYTES, ENTRY_MAX_BYTES } from '../../base/limits.ts'
-import type { EntryName } from '../../cache/entry.ts'
-import type { GatewayStore } from '../../cache/gateway-store.ts'
+import { asBlobDigest } from '../../cache/digest.ts'
+import type { EntryContent, EntryName } from '../../cache/entry.ts'
+import type { FoundEntry, GatewayStore } from '../../cache/gateway-store.ts'
 import { type GatewayAccess, refusal } from './admission.ts'
-import { davAnswer } from './dav-answer.ts'
 import { entryPath } from './entry-path.ts'
-import { receiveContent } from './receive-content.ts'
 
 export interface GatewayComponents {
   readonly entries: GatewayStore
@@ -132,4 +134,56 @@ function busy(reply: FastifyReply): FastifyReply {
 /** The rest of the body is read and discarded, because closing the connection could lose the response. */
 function refuse(reply: FastifyReply, status: number, error: string): FastifyReply {
   return reply.code(status).send({ error })
+}
+
+/**
+ * Builds the PROPFIND response (RFC 4918, 9.1) with the properties that cache clients need. `href` needs no escaping,
+ * because entry names contain no characters that are special in XML.
+ */
+function davAnswer(href: string, of: 'folder' | Pick<FoundEntry, 'bytes' | 'createdAt'>): string {
+  const properties =
+    of === 'folder'
+      ? `<D:resourcetype><D:collection/></D:resourcetype>${lastModified(0)}`
+      : `<D:resourcetype/><D:getcontentlength>${of.bytes}</D:getcontentlength>${lastModified(of.createdAt)}`
+  const status = '<D:status>HTTP/1.1 200 OK</D:status>'
+  return (
+    '<?xml version="1.0" encoding="utf-8"?>\n<D:multistatus xmlns:D="DAV:"><D:response>' +
+    `<D:href>${href}</D:href><D:propstat><D:prop>${properties}</D:prop>${status}</D:propstat>` +
+    '</D:response></D:multistatus>\n'
+  )
+}
+
+function lastModified(at: number): string {
+  return `<D:getlastmodified>${new Date(at).toUTCString()}</D:getlastmodified>`
+}
+
+type Chunks = AsyncIterable<Uint8Array>
+
+/** Reads a body into memory and hashes it as it arrives. Undefined if it is not `length` bytes long. Rejects if the client breaks off. */
+async function receiveContent(body: Chunks, length: number): Promise<EntryContent | undefined> {
+  const hash = createHash('sha256')
+  const bytes = await pipe(
+    body,
+    (chunks: Chunks) => hashed(chunks, hash),
+    (chunks: Chunks) => collectExactly(chunks, length),
+  )
+  return bytes && { bytes, digest: asBlobDigest(hash.digest('hex') as Sha256Hex) }
+}
+
+async function* hashed(chunks: Chunks, hash: Hash): Chunks {
+  for await (const chunk of chunks) {
+    hash.update(chunk)
+    yield chunk
+  }
+}
+
+async function collectExactly(chunks: Chunks, length: number): Promise<Buffer | undefined> {
+  const bytes = Buffer.allocUnsafeSlow(length)
+  let end = 0
+  for await (const chunk of chunks) {
+    if (end + chunk.length > length) return undefined
+    bytes.set(chunk, end)
+    end += chunk.length
+  }
+  return end === length ? bytes : undefined
 }

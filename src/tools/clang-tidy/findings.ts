@@ -3,7 +3,7 @@ import { scalarOf } from './tidy-config.ts'
 import type { TidyReport } from './tidy-report.ts'
 
 /** One warning or error of a report, with its notes. */
-export interface Finding {
+export interface TidyFinding {
   /** The path as the compiler spelled it, and the byte offset. Findings are sorted by these. */
   readonly file: string
   readonly offset: number
@@ -22,7 +22,7 @@ export interface Finding {
 }
 
 /** Pairs the findings that a report prints with those that it exports. Undefined if they do not match. */
-export function findingsOf({ findings, fixes }: TidyReport): readonly Finding[] | undefined {
+export function findingsOf({ findings, fixes }: TidyReport): readonly TidyFinding[] | undefined {
   const [, ...entries] = fixes.replace(/\.\.\.\n$/, '').split(/^(?= {2}- DiagnosticName:)/m)
   const texts: string[] = []
   for (const line of findings.split(/(?<=\n)/)) {
@@ -45,7 +45,7 @@ function withOwnResets(texts: readonly string[]): readonly string[] {
   return texts.map((each, at) => each.slice(isReset(at) ? RESET.length : 0) + (isReset(at + 1) ? RESET : ''))
 }
 
-function findingOf(entry: string, text: string): Finding | undefined {
+function findingOf(entry: string, text: string): TidyFinding | undefined {
   const [, check, message, written = '', offset] = HEAD.exec(entry) ?? []
   const file = scalarOf(written)
   const folder = scalarOf(/^ {4}BuildDirectory: +(.*)$/m.exec(entry)?.[1] ?? '')

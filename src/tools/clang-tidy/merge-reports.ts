@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type Finding, findingsOf } from './findings.ts'
+import { findingsOf, type TidyFinding } from './findings.ts'
 import { keepsFixes, type MayRead } from './overlapping-fixes.ts'
 import { isClean, type TidyReport } from './tidy-report.ts'
 
@@ -47,9 +47,12 @@ function headOfFixes(source: string): string {
   return `---\nMainSourceFile:  ${Buffer.from(quoted).toString('latin1')}\nDiagnostics:\n`
 }
 
-function mergeFindings(lists: readonly (readonly Finding[])[], mayRead: MayRead): readonly Finding[] | undefined {
+function mergeFindings(
+  lists: readonly (readonly TidyFinding[])[],
+  mayRead: MayRead,
+): readonly TidyFinding[] | undefined {
   /** The findings at each position, as the first source that has any there reports them. */
-  const merged = new Map<string, readonly Finding[]>()
+  const merged = new Map<string, readonly TidyFinding[]>()
   const spellings = new Map<string, string>()
   for (const list of lists) {
     for (const [position, found] of Map.groupBy(list, ({ file, offset }) => `${offset} ${file}`)) {
@@ -69,8 +72,8 @@ function mergeFindings(lists: readonly (readonly Finding[])[], mayRead: MayRead)
 }
 
 /** The notes and fixes of a repeated finding may differ, and the first are printed. */
-function areRepeats(first: readonly Finding[], later: readonly Finding[]): boolean {
-  const facts = ({ title, absoluteFile }: Finding) => [title, absoluteFile]
+function areRepeats(first: readonly TidyFinding[], later: readonly TidyFinding[]): boolean {
+  const facts = ({ title, absoluteFile }: TidyFinding) => [title, absoluteFile]
   return isDeepStrictEqual(first.map(facts), later.map(facts))
 }
 

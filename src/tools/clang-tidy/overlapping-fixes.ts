@@ -1,11 +1,11 @@
-import type { Finding } from './findings.ts'
+import type { TidyFinding } from './findings.ts'
 
 /** Whether the source with this index may read a file. */
 export type MayRead = (source: number, file: string) => boolean
 
 /** A finding with one particular fix. A rename, for example, replaces other uses in each source. */
 interface Variant {
-  readonly finding: Finding
+  readonly finding: TidyFinding
   /** The sources that report it with this fix. */
   readonly sources: Set<number>
   /** Whether one run on all sources would keep it, and drop the other variants as repeats. */
@@ -17,8 +17,8 @@ interface Variant {
  * run would drop the same fixes of the `kept` findings as the separate runs did, whose findings are in `lists`.
  */
 export function keepsFixes(
-  lists: readonly (readonly Finding[])[],
-  kept: ReadonlySet<Finding>,
+  lists: readonly (readonly TidyFinding[])[],
+  kept: ReadonlySet<TidyFinding>,
   mayRead: MayRead,
 ): boolean {
   const variants = new Map<string, Variant>()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/cache-limits.ts'
-import { clockUse, type EndedCompile, localDate, whyNotLookedUp, whyNotStored } from '../../../src/cache/cacheable.ts'
+import { clockUse, type EndedRun, localDate, whyNotLookedUp, whyNotStored } from '../../../src/cache/cacheable.ts'
 
 const NONE = { usesDate: false, usesTime: false, usesTimestamp: false }
 const ALL = { usesDate: true, usesTime: true, usesTimestamp: true }
@@ -9,7 +9,7 @@ const NOON = new Date(2030, 0, 31, 12).getTime()
 const SECOND = 1_000
 
 /** A cacheable five-second compile, with the given overrides. */
-function kept(other: Partial<EndedCompile> = {}): EndedCompile {
+function kept(other: Partial<EndedRun> = {}): EndedRun {
   return {
     clock: NONE,
     exitCode: 0,
@@ -23,7 +23,7 @@ function kept(other: Partial<EndedCompile> = {}): EndedCompile {
 test('a successful compile is stored', () => assert.equal(whyNotStored(kept()), undefined))
 
 describe('a compile is not stored', () => {
-  const rows: readonly (readonly [string, Partial<EndedCompile>, ReturnType<typeof whyNotStored>])[] = [
+  const rows: readonly (readonly [string, Partial<EndedRun>, ReturnType<typeof whyNotStored>])[] = [
     ['that failed', { exitCode: 1 }, 'failed'],
     ['that a signal ended', { exitCode: undefined }, 'failed'],
     ['that prints floods', { stdoutBytes: ACTION_PRINTED_MAX_BYTES + 1 }, 'prints-much'],

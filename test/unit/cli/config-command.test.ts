@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
-import type { Call, Context } from '../../../src/cli/command.ts'
+import type { CommandCall, Context } from '../../../src/cli/command.ts'
 import { nodeSettings } from '../../../src/cli/nodes/node-settings.ts'
 import { settingsAnswers } from '../../../src/cli/nodes/settings-answers.ts'
 import { runHg } from '../../../src/cli/run-hg.ts'
@@ -26,7 +26,7 @@ function machine(t: TestContext, content?: string | Buffer) {
   if (content !== undefined) writeFileSync(file, content)
   const place = { stateDirectory: folder, cwd: folder, env: {} }
   let answers: ReturnType<typeof settingsAnswers> = new Map()
-  const startNode = async (flags: Call['flags']) => {
+  const startNode = async (flags: CommandCall['flags']) => {
     const node = { settings: await nodeSettings(flags, place) }
     const update = (settings: typeof node.settings) => Object.assign(node, { settings })
     answers = settingsAnswers({ ...place, flags, settings: () => node.settings, update })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { planRotation, planText, reportText } from '../../../src/cli/rotation-plan.ts'
-import { explainExcluded } from '../../../src/node/rotation/excluded-peers.ts'
+import { explainExcluded } from '../../../src/node/make-rotation.ts'
 import type { KnownMember } from '../../../src/status/rotation.ts'
 
 const DAY_MS = 86_400_000

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { endedBar, runningBars } from '../../../src/page/bars.ts'
-import { joinNarrow, Lanes, type PlacedBar } from '../../../src/page/lanes.ts'
+import { joinNarrow, type PlacedBar, TimelineLanes } from '../../../src/page/lanes.ts'
 import type { NodeActivity } from '../../../src/status/activity.ts'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
 
@@ -47,7 +47,7 @@ test('a compile that failed remotely and succeeded locally did not fail', () => 
 })
 
 test('overlapping jobs get rows of their own, and later ones take the first free row', () => {
-  const lanes = new Lanes()
+  const lanes = new TimelineLanes()
   const other = job(4, 0, 10, { peer: 'attic' })
   lanes.add([activity(200, [job(1, 0, 100), job(2, 50, 150), job(3, 120, 200), other])], 200)
   assert.deepEqual(placesOf(lanes.between(0, 200)), ['1.c pi 0', '3.c pi 0', '2.c pi 1', '4.c attic 0'])
@@ -55,7 +55,7 @@ test('overlapping jobs get rows of their own, and later ones take the first free
 })
 
 test('a compile stays in its row when it ends, whatever ended before it', () => {
-  const lanes = new Lanes()
+  const lanes = new TimelineLanes()
   lanes.add([activity(1_000, [], [atWork('long.c', 900), atWork('9.c', 500)])], 1_000)
   assert.deepEqual(placesOf(lanes.between(0, 1_000)), ['long.c pi 0', '9.c pi 1'])
   const known = [job(9, 500, 1_100)]
@@ -66,7 +66,7 @@ test('a compile stays in its row when it ends, whatever ended before it', () => 
 })
 
 test('compiles that wait at a worker take no more rows than it has slots', () => {
-  const lanes = new Lanes()
+  const lanes = new TimelineLanes()
   const machines = [{ name: 'pi', slots: 2 }]
   const running = [1, 2, 3, 4, 5].map((id) => atWork(`${id}.c`, 50))
   lanes.add([activity(50, [], running)], 50, machines)
@@ -81,7 +81,7 @@ test('compiles that wait at a worker take no more rows than it has slots', () =>
 
 test('an hour of a thousand short compiles a minute has no more bars than pixels, and is forgotten', () => {
   const many = Array.from({ length: 60_000 }, (_, index) => job(index + 1, index * 60, index * 60 + 50))
-  const lanes = new Lanes()
+  const lanes = new TimelineLanes()
   lanes.add([activity(3_600_000, many)], 3_600_000)
   const joined = joinNarrow(lanes.between(0, 3_600_000), 3_600)
   assert.ok(joined.length <= 1_000, `${joined.length} bars`)
@@ -94,7 +94,7 @@ test('an hour of a thousand short compiles a minute has no more bars than pixels
 })
 
 test('neighbours of another colour or far away stay apart', () => {
-  const lanes = new Lanes()
+  const lanes = new TimelineLanes()
   lanes.add([activity(9_001, [job(1, 0, 1), job(2, 5, 6, { exitCode: 1 }), job(3, 9_000, 9_001)])], 9_001)
   assert.equal(joinNarrow(lanes.between(0, 9_001), 100).length, 3)
 })

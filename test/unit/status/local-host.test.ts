@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isLocalHost, isLocalOrigin } from '../../../src/status/local-host.ts'
+import { isLocalHost, isLocalOrigin } from '../../../src/status/http-pages.ts'
 
 test('localhost and addresses are what people ask for', () => {
   for (const host of [

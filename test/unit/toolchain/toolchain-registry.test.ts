@@ -21,7 +21,7 @@ import { absentPart, areUnchanged, FileDigests, hasText, stampFile } from '../..
 import type { ToolchainKind } from '../../../src/toolchain/toolchain-kind.ts'
 import type { ToolchainProcesses } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
-import { condaFolders } from '../../../src/tools/cc/toolchain/conda-folders.ts'
+import { condaFolders } from '../../../src/tools/cc/toolchain/compiler-folders.ts'
 import { kindOf } from '../../../src/tools/registry.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { FakeMachine, GCC_ABOUT } from './fake-compilers.ts'

@@ -15,7 +15,7 @@ export interface Request {
   readonly operation: Operation | 'abort'
 }
 
-export type Answer =
+export type ThreadAnswer =
   | { readonly id: number; readonly value: unknown }
   | { readonly id: number; readonly code: StorageFailure; readonly message: string }
 
@@ -27,7 +27,7 @@ parentPort?.on('message', async ({ id, operation }: Request) => {
   else parentPort?.postMessage(await answer(id, operation))
 })
 
-async function answer(id: number, operation: Operation): Promise<Answer> {
+async function answer(id: number, operation: Operation): Promise<ThreadAnswer> {
   const aborting = new AbortController()
   const { signal } = aborting
   running.set(id, aborting)

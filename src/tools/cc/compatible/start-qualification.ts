@@ -1,15 +1,19 @@
+import { STORES } from '../../../action/shown-paths.ts'
 import { fields, text } from '../../../base/shape.ts'
 import { stateFile } from '../../../base/state-files.ts'
 import { environmentOf } from '../../../scheduler/calls/call.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { findBehindWrappers, findInPath } from '../../../toolchain/toolchain-driver.ts'
 import { toolchainProcessesUntil } from '../../../toolchain/toolchain-process.ts'
+import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 import type { ClientHost } from '../../host.ts'
 import { localFiles } from '../calls/local-files.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
-import { defaultCompilers } from './default-compilers.ts'
 import { DriverQueries } from './driver-queries.ts'
 import { EarlyProbes } from './early-probes.ts'
 import { type ProbeListing, probeStatus } from './probe-listing.ts'
 import { Qualifications } from './qualifications.ts'
+import type { CompatibleClient, CompilerUse } from './qualified-compilers.ts'
 import { probeRunner } from './run-probe.ts'
 
 /** Sets up the probes of compatible compilers. None runs unless the setting is on or a build has opted in. */
@@ -61,3 +65,30 @@ export function listProbes(qualifications: Qualifications, args: unknown): Probe
 }
 
 const namesBuild = fields({ build: text })
+
+const NAMES = [
+  ['cc', 'c'],
+  ['clang', 'c'],
+  ['c++', 'c++'],
+  ['clang++', 'c++'],
+] as const
+
+/** The compilers that a build in this environment would most likely call, for their default target. */
+async function defaultCompilers(
+  toolchains: Pick<ToolchainRegistry, 'knows' | 'byDriver'>,
+  { cwd, env }: Pick<CompatibleClient, 'cwd' | 'env'>,
+): Promise<readonly CompilerUse[]> {
+  // A compiler in a package store gets its assembler from the first call's PATH, which must be a build's.
+  const isInStore = (folder: string) => STORES.some((store) => folder.startsWith(store))
+  const folders = pathFolders(env.get('PATH') ?? '', cwd).filter((folder) => !isInStore(folder))
+  const uses: CompilerUse[] = []
+  for (const [name, language] of NAMES) {
+    const path = findInPath(name, folders)
+    const found = path === undefined ? undefined : findBehindWrappers(path, folders)
+    if (found === undefined || !toolchains.knows(found.driver)) continue
+    const toolchain = await toolchains.byDriver(found.called, { cwd, env })
+    if (toolchain !== undefined)
+      uses.push({ client: { toolchain, compiler: found.called, targetArgs: [], cwd, env }, language })
+  }
+  return uses
+}

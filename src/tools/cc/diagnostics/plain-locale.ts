@@ -1,7 +1,7 @@
 import { localeOf } from './message-locale.ts'
 
 /** The destination of a compiler's diagnostics. */
-export interface Audience {
+export interface LocaleAudience {
   readonly stderrIsTerminal: boolean
   readonly env: ReadonlyMap<string, string>
 }
@@ -10,7 +10,7 @@ export interface Audience {
  * Whether the compiler prints the same diagnostics on another machine. On a terminal they depend on its colours, links
  * and width; outside the built-in locales they depend on the installed message catalogues and charsets.
  */
-export function printsAlikeElsewhere({ stderrIsTerminal, env }: Audience): boolean {
+export function printsAlikeElsewhere({ stderrIsTerminal, env }: LocaleAudience): boolean {
   return !stderrIsTerminal && isPlain(env, 'LC_MESSAGES') && isPlain(env, 'LC_CTYPE')
 }
 

@@ -15,7 +15,7 @@ export interface Includer {
 }
 
 /** A candidate path for an included file. */
-export interface Candidate {
+export interface IncludeCandidate {
   readonly folder: string
   readonly name: string
   /** The index of the search directory, or -1 if `folder` is not one. */
@@ -23,7 +23,7 @@ export interface Candidate {
 }
 
 export interface Candidates {
-  readonly candidates: readonly Candidate[]
+  readonly candidates: readonly IncludeCandidate[]
   /** Whether every match counts and not just the first, because compilers differ in where they start. */
   readonly takesAll: boolean
 }
@@ -76,16 +76,16 @@ const STARTS: Readonly<Record<SearchStart, PlacesFrom>> = {
   marker: (_path, { cwd }, name) => ({ candidates: [{ folder: cwd, name, index: -1 }], takesAll: false }),
 }
 
-function beside({ skipsIncluder }: SearchPath, { folder }: Includer, name: string): readonly Candidate[] {
+function beside({ skipsIncluder }: SearchPath, { folder }: Includer, name: string): readonly IncludeCandidate[] {
   return skipsIncluder ? [] : [{ folder, name, index: -1 }]
 }
 
-function embedded({ embedFolders }: SearchPath, name: string): readonly Candidate[] {
+function embedded({ embedFolders }: SearchPath, name: string): readonly IncludeCandidate[] {
   return embedFolders.map((folder) => ({ folder, name, index: -1 }))
 }
 
-function along({ folders }: SearchPath, from: number, name: string): readonly Candidate[] {
-  const candidates: Candidate[] = []
+function along({ folders }: SearchPath, from: number, name: string): readonly IncludeCandidate[] {
+  const candidates: IncludeCandidate[] = []
   for (let index = from; index < folders.length; index += 1) {
     const folder = folders[index]
     if (folder !== undefined) candidates.push(...inSearchFolder(folder, name, index))
@@ -93,7 +93,7 @@ function along({ folders }: SearchPath, from: number, name: string): readonly Ca
   return candidates
 }
 
-function inSearchFolder({ path, framework }: SearchFolder, name: string, index: number): readonly Candidate[] {
+function inSearchFolder({ path, framework }: SearchFolder, name: string, index: number): readonly IncludeCandidate[] {
   if (!framework) return [{ folder: path, name, index }]
   return frameworkHeaders(path, name).map((place) => ({ ...place, index }))
 }

@@ -1,7 +1,7 @@
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import { purposeAt } from './directive-line.ts'
 import type { ClockMacro } from './directive-scan.ts'
-import { FileFacts } from './file-facts.ts'
+import { SourceFacts } from './file-facts.ts'
 import { ownString } from './header-name.ts'
 import type { KnownFiles } from './known-files.ts'
 import { ScanFindings } from './scan-findings.ts'
@@ -23,10 +23,10 @@ interface Mentions {
  * that every source includes, although only one source uses it.
  */
 export class ClockMacros {
-  readonly #mentions: FileFacts<Mentions>
+  readonly #mentions: SourceFacts<Mentions>
 
   constructor({ files }: { readonly files: Pick<KnownFiles, 'scan' | 'bytes'> }) {
-    this.#mentions = new FileFacts({ files }, (bytes, macro) =>
+    this.#mentions = new SourceFacts({ files }, (bytes, macro) =>
       mergeMentions(readingsWithoutComments(bytes).map((text) => mentionsIn(text, macro))),
     )
   }

@@ -3,7 +3,7 @@ import type { Sha256Hex } from '../../../base/digest.ts'
 import { INCLUDE_DEFINITIONS_MAX } from '../../../base/limits.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { ComputedRequest, IncludeRequest, SearchStart } from './directive-scan.ts'
-import { FileFacts } from './file-facts.ts'
+import { SourceFacts } from './file-facts.ts'
 import { decodeName } from './header-name.ts'
 import type { KnownFiles } from './known-files.ts'
 import {
@@ -39,14 +39,14 @@ const IDENTIFIERS_MAX = 32
 export class ComputedIncludes {
   readonly #files: KnownFiles
   readonly #cache = new AgingMap<Sha256Hex, Definitions>(INCLUDE_DEFINITIONS_MAX / 2)
-  readonly #defined: FileFacts<readonly number[]>
+  readonly #defined: SourceFacts<readonly number[]>
   /** The arguments of macros that wrap `__has_include`. */
-  readonly #probes: FileFacts<readonly HeaderName[]>
+  readonly #probes: SourceFacts<readonly HeaderName[]>
 
   constructor({ files }: { readonly files: KnownFiles }) {
     this.#files = files
-    this.#defined = new FileFacts({ files }, definedHashes)
-    this.#probes = new FileFacts({ files }, probeCalls)
+    this.#defined = new SourceFacts({ files }, definedHashes)
+    this.#probes = new SourceFacts({ files }, probeCalls)
   }
 
   /** Returns everything that `request` may expand to, given the `-D` values in `options` and the files in `entries`. */

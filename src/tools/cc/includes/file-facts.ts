@@ -7,7 +7,7 @@ import type { KnownFiles } from './known-files.ts'
 const MACROS_MAX = 256
 
 /** Caches what only some compiles need to know about a source file's content, for as long as its scan is cached. */
-export class FileFacts<T> {
+export class SourceFacts<T> {
   readonly #files: Pick<KnownFiles, 'scan' | 'bytes'>
   readonly #derive: (bytes: Uint8Array, macro: string) => T | undefined
   readonly #byMacro = new AgingMap<string, WeakMap<DirectiveScan, T>>(MACROS_MAX / 2)

@@ -9,7 +9,7 @@ import { mayHideInclusion } from './assembly-texts.ts'
 import { ClockMacros } from './clock-macros.ts'
 import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
 import { ComputedIncludes } from './computed-includes.ts'
-import { FileFacts } from './file-facts.ts'
+import { SourceFacts } from './file-facts.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
 import type { KnownFiles } from './known-files.ts'
@@ -18,7 +18,7 @@ import type { KnownFiles } from './known-files.ts'
 export class IncludeScanner {
   readonly #files: KnownFiles
   readonly #computed: ComputedIncludes
-  readonly #hidesInclusion: FileFacts<boolean>
+  readonly #hidesInclusion: SourceFacts<boolean>
   readonly #clocks: ClockMacros
   #shared = new SharedTables()
   #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
@@ -27,7 +27,7 @@ export class IncludeScanner {
   constructor({ files }: { readonly files: KnownFiles }) {
     this.#files = files
     this.#computed = new ComputedIncludes({ files })
-    this.#hidesInclusion = new FileFacts({ files }, mayHideInclusion)
+    this.#hidesInclusion = new SourceFacts({ files }, mayHideInclusion)
     this.#clocks = new ClockMacros({ files })
   }
 

@@ -25,14 +25,14 @@ const ASSEMBLER_ROWS: readonly OptionRow[] = [
 const ASSEMBLER_OPTIONS = optionTable(ASSEMBLER_ROWS)
 
 /** A listing that the GNU assembler writes to a file. */
-export interface Listing {
+export interface AssemblerListing {
   readonly path: string
   /** Whether it quotes the source files that the assembly names. */
   readonly hasSource: boolean
 }
 
 /** Parses an assembler argument such as `-adhln=FILE`. The letter `g` is rejected: it adds the time of day. */
-export function listingOf(arg: string): Listing | undefined {
+export function listingOf(arg: string): AssemblerListing | undefined {
   const [, letters, path] = /^-a([cdhlmns]*)=(.+)$/s.exec(arg) ?? []
   // Unless one of `h`, `l` and `s` is given, all three apply.
   return letters === undefined || path === undefined ? undefined : { path, hasSource: /h|^[^ls]*$/.test(letters) }

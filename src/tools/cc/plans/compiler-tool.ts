@@ -2,16 +2,21 @@ import type { LocalReason } from '../../../action/local-reason.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../scheduler/planning/tool.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation, Invocation, LocalInvocation } from '../calls/invocation.ts'
 import { apparentReason, parseInvocation } from '../calls/parse-invocation.ts'
 import { syntaxCheckArgs } from '../compatible/commands.ts'
+import { OPT_IN } from '../compatible/opt-in.ts'
+import { compileNeeds } from '../compatible/options.ts'
 import type { CcComponents } from '../components.ts'
 import { isExact, textObjection } from '../preprocessed/preprocess.ts'
 import type { ImplicitOptionsCall } from '../toolchain/implicit-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
 import { allowsCompatible } from './compatible-plan.ts'
 import { planCompile } from './compile-plan.ts'
@@ -19,7 +24,6 @@ import { splitCompiles } from './compiler-splits.ts'
 import { planLink } from './link-plan.ts'
 import { planDependencyLists, planLocalOnly, planPrecompiledHeader } from './local-only-plans.ts'
 import { runCompiler } from './local-preprocessor.ts'
-import { needsOptIn, OPT_IN_HINT } from './needs-opt-in.ts'
 import { seenFromElsewhere } from './other-view.ts'
 import { concreteArgs, runsOtherPrograms, untouched } from './parsed-compile.ts'
 
@@ -155,4 +159,23 @@ function withOtherPrograms(invocation: Invocation): LocalInvocation {
 
 function local(reason: LocalReason): LocalInvocation {
   return { kind: 'local', reason, light: false }
+}
+
+/** The hint for a compile of which `needsOptIn` is true. */
+const OPT_IN_HINT = `a peer has a clang that could help; ${OPT_IN}`
+
+/** Whether a peer could take a compile if the setting `compatible` were on. Not if the call itself has decided that. */
+function needsOptIn(
+  { compatible, peers }: Pick<CcComponents, 'compatible' | 'peers'>,
+  { options }: Call,
+  invocation: CompileInvocation,
+  toolchain: Toolchain,
+): boolean {
+  if (compatible?.byDefault !== false || options.compatible !== undefined || options.verify) return false
+  const major = llvmMajorOf(toolchain)
+  if (major === undefined || compileNeeds(invocation) === undefined) return false
+  return peers().some(
+    ({ announcement: { slots, toolchains } }) =>
+      slots > 0 && toolchains.some((each) => offeredLlvmMajor(each) === major),
+  )
 }

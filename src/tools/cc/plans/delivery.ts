@@ -4,7 +4,6 @@ import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import type { Plan, Produced } from '../../../scheduler/execution/action.ts'
 import { writeFiles } from '../../../scheduler/planning/delivery.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { linkCommand } from '../calls/link-command.ts'
 import { whenWrittenInto } from '../calls/written-into.ts'
 import type { CcComponents } from '../components.ts'
 
@@ -50,4 +49,14 @@ export async function linkObject(
     writing.end()
     slot.release()
   }
+}
+
+/** For a call that both compiles and links: the arguments that link `object` in place of the source. */
+export function linkCommand({ args, source }: CompileInvocation, object: string): readonly string[] {
+  const at = args.lastIndexOf(source)
+  const before = args.slice(0, at)
+  // Cancel an `-x c` before the source, so that the driver sees an object. Do not add `-x none` otherwise: whether g++
+  // links its library depends on which inputs have an `-x`.
+  const ending = before.some((arg) => arg.startsWith('-x')) ? ['-x', 'none'] : []
+  return [...before, ...ending, object, ...args.slice(at + 1)]
 }

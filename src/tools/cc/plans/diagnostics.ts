@@ -1,10 +1,10 @@
 import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
+import { plainDiagnostics } from '../../../action/plain-diagnostics.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
-import { columnsNeeded } from '../diagnostics/caret-room.ts'
 import { diagnosticsFormatFor, WITH_LINKS, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import type { Ask } from '../diagnostics/diagnostics-probe.ts'
 import { DECIDES_LINKS, showsLinks, withLinks } from '../diagnostics/gcc-links.ts'
@@ -109,3 +109,27 @@ async function columnsOf({ launcher, env }: Call): Promise<number> {
 
 /** A probe prints only a few lines. */
 const ANSWER_MAX_BYTES = 65_536
+
+/**
+ * The minimum terminal width at which gcc prints source lines as it does without a terminal. On a narrower one, gcc
+ * cuts off the start of a long line whose caret is near or beyond the right edge.
+ */
+function columnsNeeded(diagnostics: string): number {
+  const lines = plainDiagnostics(diagnostics).split('\n')
+  const shown = lines.filter((line) => line.startsWith(' '))
+  const longest = Math.max(0, ...shown.map(widthAtMost))
+  const caret = Math.max(0, ...shown.map((line) => line.lastIndexOf('^') + 1))
+  return caret === 0 ? 0 : Math.min(longest, caret + CARET_MARGIN) + EDGE
+}
+
+/** Some characters take two columns. */
+function widthAtMost(line: string): number {
+  let width = 0
+  for (const character of line) width += character < '\x7f' ? 1 : 2
+  return width
+}
+
+/** The columns that gcc keeps free after the caret. */
+const CARET_MARGIN = 10
+/** gcc never uses the last column. */
+const EDGE = 1

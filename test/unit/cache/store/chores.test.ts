@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Chore, ChoreProgress } from '../../../../src/cache/store/cache-maintenance.ts'
+import type { MaintenanceProgress, MaintenanceTask } from '../../../../src/cache/store/cache-maintenance.ts'
 import { keyOf, resultOf } from '../actions.ts'
 import { CacheBench } from '../cache-rig.ts'
 
-async function done(bench: CacheBench, chore: Chore): Promise<ChoreProgress | undefined> {
+async function done(bench: CacheBench, chore: MaintenanceTask): Promise<MaintenanceProgress | undefined> {
   assert.equal(bench.cache.begin(chore).chore, chore)
   assert.ok(await bench.clock.runUntil(() => bench.cache.progress()?.running === false, 1_000))
   return bench.cache.progress()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
 import { checkResults } from '../../../../src/cli/build/check-results.ts'
-import { producedObjectsText } from '../../../../src/cli/commands/produced-objects.ts'
+import { producedObjectsText } from '../../../../src/cli/commands/jobs.ts'
 import { faultyNotice } from '../../../../src/cli/faulty-notice.ts'
 import { faultyPeers } from '../../../../src/status/faulty-peers.ts'
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Origin, starterOf } from '../../../../src/cli/nodes/starter.ts'
+import { type ProcessOrigin, starterOf } from '../../../../src/cli/nodes/starter.ts'
 import { SERVICE_NAME } from '../../../../src/cli/service/service-program.ts'
 
-const STARTS: readonly (readonly [string, string, Record<string, unknown>, Partial<Origin>])[] = [
+const STARTS: readonly (readonly [string, string, Record<string, unknown>, Partial<ProcessOrigin>])[] = [
   ['a shell', 'user', {}, {}],
   ['--detach in a shell', 'user', { background: true, 'by-hand': true }, {}],
   ['a terminal that systemd started', 'user', {}, { env: { INVOCATION_ID: '1f' } }],

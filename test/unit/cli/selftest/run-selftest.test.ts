@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { reportMarkdown, reportText } from '../../../../src/cli/selftest/format-report.ts'
-import { type Report, ROWS, type Row } from '../../../../src/cli/selftest/report.ts'
+import { type Report, type ReportRow, ROWS } from '../../../../src/cli/selftest/report.ts'
 import { PLAIN } from '../../../../src/cli/terminal/paint.ts'
 import type { UnreachedPeer } from '../../../../src/status/unreached.ts'
 import { type FakeMesh, type FakePeer, type FakeProbe, selftestIn } from './fake-mesh.ts'
@@ -11,7 +11,7 @@ function column({ peers }: Report, index = 0): string {
   return ROWS.map((row) => ({ pass: '.', fail: 'F', skip: 's' })[peers[index]?.checks[row].status ?? 'fail']).join('')
 }
 
-function explanation({ peers }: Report, row: Row, index = 0): string {
+function explanation({ peers }: Report, row: ReportRow, index = 0): string {
   const cell = peers[index]?.checks[row]
   return cell === undefined || cell.status === 'pass' ? '' : `${cell.reason} / ${cell.remedy}`
 }
@@ -33,7 +33,7 @@ suite('hg selftest with one peer', () => {
     what: string,
     peer: Omit<FakePeer, 'name'>,
     column: string,
-    row?: Row,
+    row?: ReportRow,
     says?: RegExp,
   ])[] = [
     ['that works', {}, '..........'],

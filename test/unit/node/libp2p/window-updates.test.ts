@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { StreamState, YamuxStream } from '@chainsafe/libp2p-yamux/stream'
 import type { Logger } from '@libp2p/interface'
 import { STREAM_WINDOW_BYTES } from '../../../../src/base/limits.ts'
-import { rareWindowUpdates } from '../../../../src/node/libp2p/window-updates.ts'
+import { rareWindowUpdates } from '../../../../src/node/libp2p/libp2p-session.ts'
 
 const log: Logger = Object.assign(() => undefined, {
   enabled: false,

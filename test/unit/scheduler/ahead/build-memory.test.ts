@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { AHEAD_VAIN_BUILDS, RECIPES_KEPT_MS, WATCHED_FOR_MS } from '../../../../src/base/ahead-limits.ts'
+import { AHEAD_SKIPPED_BUILDS, RECIPES_KEPT_MS, WATCHED_FOR_MS } from '../../../../src/base/ahead-limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { BuildMemory, openRecipeTables } from '../../../../src/scheduler/ahead/build-memory.ts'
@@ -139,7 +139,7 @@ test('what was of no use is tried again after some builds', async (context) => {
   memory.add(compile, 'vain')
   assert.ok(isTried(), 'once is no rule')
   memory.add(compile, 'vain')
-  for (let build = 0; build < AHEAD_VAIN_BUILDS; build += 1) {
+  for (let build = 0; build < AHEAD_SKIPPED_BUILDS; build += 1) {
     assert.ok(!isTried())
     memory.add(compile)
   }

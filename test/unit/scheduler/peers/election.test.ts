@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import { type Candidate, elect } from '../../../../src/scheduler/peers/election.ts'
+import { type ElectionCandidate, elect } from '../../../../src/scheduler/peers/election.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 interface Person {
@@ -11,7 +11,7 @@ interface Person {
 }
 
 /** Members by name; `votes` for whom, `up` in seconds at the same moment. */
-function members(people: Readonly<Record<string, Person>>): readonly Candidate[] {
+function members(people: Readonly<Record<string, Person>>): readonly ElectionCandidate[] {
   return Object.entries(people).map(([id, { votes = '', up = 0, role = false }]) => ({
     id: id as PeerId,
     coordinator: votes as PeerId | '',

@@ -15,7 +15,7 @@ import {
   type ToolchainManifest,
 } from '../../../../src/toolchain/shipping/manifest.ts'
 import { SimRandom } from '../../../sim/random.ts'
-import { seeds } from '../../tools/cc/seeds.ts'
+import { seeds } from '../../tools/seeds.ts'
 import { manifestOf } from './manifests.ts'
 
 const MANIFEST = manifestOf('sdk', ['driver', 'cc1'])

@@ -13,7 +13,7 @@ import { parseTidyCommand } from '../../../../src/tools/clang-tidy/tidy-command.
 import { namesAnalyzerFiles, parseConfig } from '../../../../src/tools/clang-tidy/tidy-config.ts'
 import { decodeReport, encodeReport, reportOf } from '../../../../src/tools/clang-tidy/tidy-report.ts'
 import { seededBytes } from '../../launcher/seeded-bytes.ts'
-import { seeds } from '../cc/seeds.ts'
+import { seeds } from '../seeds.ts'
 
 test('options may have one dash or two, and their value in the next argument', () => {
   assert.deepEqual(parseTidyCommand(['-checks', '-*', 'a.c', '-p', 'b', '-quiet', '--export-fixes=f', '--', '-DX']), {

@@ -9,13 +9,13 @@ import { preprocessCommand, textObjection } from '../../../../../src/tools/cc/pr
 import { sdkFolder } from '../../../../../src/tools/cc/preprocessed/sdk.ts'
 import { checkRemoteArguments, remoteArguments } from '../../../../../src/tools/cc/preprocessed/text-arguments.ts'
 import { checkedTreeOutputs, treeArguments } from '../../../../../src/tools/cc/trees/tree-arguments.ts'
-import { BUILD_ROWS } from '../rows-of-builds.ts'
-import { CALL_ROWS } from '../rows-of-calls.ts'
-import { DEBUG_ROWS } from '../rows-of-debug-info.ts'
-import { DEPENDENCY_ROWS } from '../rows-of-dependencies.ts'
-import { HOST_ROWS } from '../rows-of-hosts.ts'
-import { OUTPUT_ROWS } from '../rows-of-outputs.ts'
 import { type CommandRow, type Expected, filesOf } from './command-table.ts'
+import { BUILD_ROWS } from './rows-of-builds.ts'
+import { CALL_ROWS } from './rows-of-calls.ts'
+import { DEBUG_ROWS } from './rows-of-debug-info.ts'
+import { DEPENDENCY_ROWS } from './rows-of-dependencies.ts'
+import { HOST_ROWS } from './rows-of-hosts.ts'
+import { OUTPUT_ROWS } from './rows-of-outputs.ts'
 
 const CHAPTERS: Readonly<Record<string, readonly CommandRow[]>> = {
   'what a call is for': CALL_ROWS,

@@ -6,8 +6,8 @@ import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocat
 import { interfaceSources } from '../../../../../src/tools/cc/includes/interface-sources.ts'
 import { directImports } from '../../../../../src/tools/cc/includes/module-inputs.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { astFile } from '../ast-file.ts'
 import { treeBench } from '../trees/tree-rig.ts'
+import { astFile } from './ast-file.ts'
 
 const MAP = '$root .\na a.gcm\na:p p.gcm\n'
 const ARGS = ['-fmodules-ts', '-fmodule-mapper=map', '-c', 'm.cc']

@@ -7,7 +7,7 @@ import { ScanFindings } from '../../../../../src/tools/cc/includes/scan-findings
 import { readingsOf } from '../../../../../src/tools/cc/includes/source-text.ts'
 import { TextScanner } from '../../../../../src/tools/cc/includes/text-scanner.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { seeds } from '../seeds.ts'
+import { seeds } from '../../seeds.ts'
 import { treeBench } from '../trees/tree-rig.ts'
 import { generated, mutated } from './mutations.ts'
 

@@ -4,7 +4,7 @@ import { deflateSync, zstdCompressSync } from 'node:zlib'
 import { elfSections } from '../../../../../src/toolchain/formats/elf.ts'
 import { readLtoObject } from '../../../../../src/tools/cc/lto/lto-object.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { seeds } from '../seeds.ts'
+import { seeds } from '../../seeds.ts'
 
 type Sections = Readonly<Record<string, string | Buffer>>
 

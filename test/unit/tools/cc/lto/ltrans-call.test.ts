@@ -9,7 +9,7 @@ import {
   partitionFiles,
 } from '../../../../../src/tools/cc/lto/ltrans-call.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { seeds } from '../seeds.ts'
+import { seeds } from '../../seeds.ts'
 
 const OPTIONS =
   '-fno-openmp -fno-openacc -fPIC -fcf-protection=none -g -march=x86-64 -O3 -L /x -pthread -rdynamic'.split(' ')

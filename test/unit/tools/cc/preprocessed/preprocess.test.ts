@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { LocalReason } from '../../../../../src/action/local-reason.ts'
-import { linkCommand } from '../../../../../src/tools/cc/calls/link-command.ts'
+import { linkCommand } from '../../../../../src/tools/cc/plans/delivery.ts'
 import { isExact, preprocessCommand, textObjection } from '../../../../../src/tools/cc/preprocessed/preprocess.ts'
 import { shippableText } from '../../../../../src/tools/cc/preprocessed/shippable-text.ts'
 import { compileOf } from '../calls/compile-of.ts'

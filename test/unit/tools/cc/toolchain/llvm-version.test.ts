@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import { offeredLlvmMajor } from '../../../../../src/scheduler/peers/offered-version.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { versionedLlvmFolders } from '../../../../../src/tools/cc/toolchain/llvm-folders.ts'
+import { versionedLlvmFolders } from '../../../../../src/tools/cc/toolchain/compiler-folders.ts'
 import { llvmMajorOf, versionSchemeOf } from '../../../../../src/tools/cc/toolchain/llvm-version.ts'
 
 const VERSION_LINES: readonly (readonly [line: string, llvmMajor: number | undefined])[] = [

@@ -1,7 +1,7 @@
 import { test } from 'node:test'
 import { SimRandom } from '../../../../sim/random.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
-import { seeds } from '../seeds.ts'
+import { seeds } from '../../seeds.ts'
 import type { Disk } from './disks.ts'
 import { WatchedTree } from './watched-tree.ts'
 

@@ -1,4 +1,4 @@
-import { commandTable } from './calls/command-table.ts'
+import { commandTable } from './command-table.ts'
 
 /** What a call is for, its language, its sources and its output. */
 export const CALL_ROWS = commandTable(`

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { CONDA_ENVIRONMENTS_MAX } from '../../../base/limits.ts'
+import { namesIn } from '../../../base/names-in.ts'
 
 /**
  * The `bin` directories of the conda environments registered in the given home directories. An environment is in PATH
@@ -20,4 +21,16 @@ function environmentsOf(home: string): readonly string[] {
   } catch {
     return [] // This user has no conda environments.
   }
+}
+
+/** Where Homebrew and Arch Linux install other versions of LLVM than their current one. */
+const PARENTS = ['/opt/homebrew/opt', '/usr/local/opt', '/usr/lib']
+/** Debian's `llvm-19` is left out, because its compilers also have names in /usr/bin. */
+const VERSIONED = /^llvm@?\d+$/
+
+/** The `bin` directories of versions of LLVM that are installed outside PATH, such as `llvm@21`. */
+export function versionedLlvmFolders(parents: readonly string[] = PARENTS): readonly string[] {
+  return parents.flatMap((parent) =>
+    namesIn(parent).flatMap((name) => (VERSIONED.test(name) ? join(parent, name, 'bin') : [])),
+  )
 }

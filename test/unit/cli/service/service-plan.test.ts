@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { type ServiceContext, servicePlan } from '../../../src/cli/service/service-plan.ts'
-import { windowsAccount } from '../../../src/cli/service/windows-task.ts'
+import { type ServicePlanContext, servicePlan } from '../../../../src/cli/service/service-plan.ts'
+import { windowsAccount } from '../../../../src/cli/service/windows-task.ts'
 
 const ODD = '/opt/50% "off" $HOME\\new & <old>/bin/hg'
 const PROGRAM = { command: ['/bin/sh', ODD, 'node', 'start'], variables: { PATH: ODD } }
-const PLACE: ServiceContext = {
+const PLACE: ServicePlanContext = {
   platform: 'linux',
   scope: 'user',
   userHome: '/home/one',
@@ -19,7 +19,7 @@ const PLACE: ServiceContext = {
   stateDirectory: '/home/one/state',
 }
 
-function description(place: Partial<ServiceContext>): string {
+function description(place: Partial<ServicePlanContext>): string {
   const plan = servicePlan({ ...PLACE, ...place })
   return plan?.description({ ...PROGRAM, variables: { ...PROGRAM.variables, ...plan.variables } }).toString() ?? ''
 }

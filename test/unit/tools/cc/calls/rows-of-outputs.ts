@@ -1,4 +1,4 @@
-import { commandTable } from './calls/command-table.ts'
+import { commandTable } from './command-table.ts'
 
 /** Further outputs, further inputs, and what is more than one compile. */
 export const OUTPUT_ROWS = commandTable(`

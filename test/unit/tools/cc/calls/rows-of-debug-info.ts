@@ -1,4 +1,4 @@
-import { commandTable } from './calls/command-table.ts'
+import { commandTable } from './command-table.ts'
 
 /** Debug info, and what else is written into an object about where it came from. */
 export const DEBUG_ROWS = commandTable(`

@@ -1,4 +1,4 @@
-import { commandTable } from './calls/command-table.ts'
+import { commandTable } from './command-table.ts'
 
 /** What depends on the machine. */
 export const HOST_ROWS = commandTable(`

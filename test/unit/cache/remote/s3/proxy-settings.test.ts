@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { proxySettings } from '../../../../src/cache/remote/s3/proxy-settings.ts'
+import { proxySettings } from '../../../../../src/cache/remote/s3/proxy-settings.ts'
 
 test('a domain in NO_PROXY includes its subdomains', () => {
   assert.equal(

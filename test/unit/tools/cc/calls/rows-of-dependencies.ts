@@ -1,4 +1,4 @@
-import { commandTable } from './calls/command-table.ts'
+import { commandTable } from './command-table.ts'
 
 /** What `make` is told. The preprocessor here writes the file; the worker never hears of it. */
 export const DEPENDENCY_ROWS = commandTable(`

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LinkCosts } from '../../../src/tools/cc/plans/link-costs.ts'
+import { LinkCosts } from '../../../../../src/tools/cc/plans/link-costs.ts'
 
 const MIB = 1024 * 1024
 

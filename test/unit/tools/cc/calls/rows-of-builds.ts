@@ -1,4 +1,4 @@
-import { commandTable } from './calls/command-table.ts'
+import { commandTable } from './command-table.ts'
 
 /** What builds are used to say: each of these options must stay on the list of those that travel. */
 export const BUILD_ROWS = commandTable(`

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sha256 } from '../../../../../src/base/digest.ts'
-import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../../../src/base/limits.ts'
-import { silentLog } from '../../../../../src/base/log.ts'
-import type { Toolchain, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { ToolchainWatch } from '../../../../../src/toolchain/toolchain-watch.ts'
-import { SimClock } from '../../../../sim/clock.ts'
+import { sha256 } from '../../../src/base/digest.ts'
+import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../src/base/limits.ts'
+import { silentLog } from '../../../src/base/log.ts'
+import type { Toolchain, ToolchainId } from '../../../src/toolchain/toolchain.ts'
+import { ToolchainWatch } from '../../../src/toolchain/toolchain-watch.ts'
+import { SimClock } from '../../sim/clock.ts'
 
 function gcc(version: string): Toolchain {
   const id = sha256(version) as ToolchainId

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FolderCache } from '../../../../../src/cache/inputs/folder-cache.ts'
-import { SimClock } from '../../../../sim/clock.ts'
+import { FolderCache } from '../../../../src/cache/inputs/folder-cache.ts'
+import { SimClock } from '../../../sim/clock.ts'
 
 function lacks(names: readonly string[], name: string): boolean {
   const stat = { kind: 'folder', dev: 1, ino: 1, size: 0, mode: 0, mtimeMs: 0, ctimeMs: 0, link: undefined } as const

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { sha256 } from '../../../src/base/digest.ts'
-import { type CompatibleView, compatibleHints } from '../../../src/cli/cc/compatible-hints.ts'
-import { installClang } from '../../../src/cli/cc/install-clang.ts'
-import { decodeAnnouncement, encodeAnnouncement } from '../../../src/protocols/announcement-codec.ts'
-import { workerList } from '../../../src/status/snapshot.ts'
-import type { ToolchainId } from '../../../src/toolchain/toolchain.ts'
-import type { ProbeStatus } from '../../../src/tools/cc/compatible/probe-listing.ts'
-import { announcementOf } from '../scheduler/peers/announcements.ts'
+import { sha256 } from '../../../../src/base/digest.ts'
+import { type CompatibleView, compatibleHints } from '../../../../src/cli/cc/compatible-hints.ts'
+import { installClang } from '../../../../src/cli/cc/install-clang.ts'
+import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/protocols/announcement-codec.ts'
+import { workerList } from '../../../../src/status/snapshot.ts'
+import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
+import type { ProbeStatus } from '../../../../src/tools/cc/compatible/probe-listing.ts'
+import { announcementOf } from '../../scheduler/peers/announcements.ts'
 
 const LLVM_MAJORS: Readonly<Record<string, number>> = { 'clang 17.0.0': 19, 'clang 19.1.7': 19, 'clang 22.1.0': 22 }
 
