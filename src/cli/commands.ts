@@ -2,6 +2,7 @@ import type { Command, CommandSections } from './command.ts'
 import { cacheClear, cacheStats, cacheVerify } from './commands/cache.ts'
 import { cacheExport, cacheImport } from './commands/cache-archive.ts'
 import { cacheFlush } from './commands/cache-flush.ts'
+import { cacheShare } from './commands/cache-share.ts'
 import { completionOf } from './commands/completion.ts'
 import { configGet, configList, configSet, configUnset } from './commands/config.ts'
 import { doctor } from './commands/doctor.ts'
@@ -44,7 +45,7 @@ export const SECTIONS: CommandSections = {
   ],
   'See what happens': [peers, top, watch, statsCommand, jobs, toolchains],
   'Find a problem': [why, doctor, selftest],
-  'Manage the cache': [cacheStats, cacheVerify, cacheClear, cacheFlush, cacheExport, cacheImport],
+  'Manage the cache': [cacheStats, cacheVerify, cacheClear, cacheFlush, cacheExport, cacheImport, cacheShare],
   'Choose who takes part': [
     meshInvite,
     meshJoin,

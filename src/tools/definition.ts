@@ -33,6 +33,25 @@ export interface ToolDefinition {
   describe(call: Call): Described
   /** The sources that a command line names, if they can be others than its subject. For reports only. */
   sourcesIn?(args: readonly string[]): readonly string[]
+  /** What `hg cache share` prints. Undefined if the directory has no project for this tool. */
+  sharingRecipe?(request: SharingRequest): SharingRecipe | undefined
+}
+
+export interface SharingRequest {
+  readonly cwd: string
+  readonly home: string | undefined
+  /** Further directories whose paths differ between colleagues. */
+  readonly dependencies: readonly string[]
+}
+
+/** The change to a project after which all its checkouts give equal results. */
+export interface SharingRecipe {
+  /** The file, and the place in it. */
+  readonly where: string
+  readonly lines: readonly string[]
+  /** The names that this user's directories then have in debug information. */
+  readonly mapped: readonly { readonly directory: string; readonly name: string }[]
+  readonly notes: readonly string[]
 }
 
 /** The half that serves this machine's builds. */

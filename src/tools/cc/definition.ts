@@ -5,6 +5,7 @@ import { apparentReason } from './calls/parse-invocation.ts'
 import { SOURCE_EXTENSIONS } from './calls/source-language.ts'
 import { ccClient } from './client.ts'
 import { untouched } from './plans/parsed-compile.ts'
+import { sharingRecipe } from './sharing/recipe.ts'
 import { condaFolders, versionedLlvmFolders } from './toolchain/compiler-folders.ts'
 import { dependsOnName } from './toolchain/driver-mode.ts'
 import { CC_PROBES } from './toolchain/probes.ts'
@@ -31,4 +32,5 @@ export const CC: ToolDefinition = {
     return { ...untouched(call, { reason, light: false }), isProbe: reason === 'configure-test' }
   },
   sourcesIn: namedSources,
+  sharingRecipe,
 }

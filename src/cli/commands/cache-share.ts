@@ -1,0 +1,72 @@
+import { statSync } from 'node:fs'
+import { ifThere } from '../../base/if-there.ts'
+import { resolveUserPath } from '../../base/user-path.ts'
+import type { SharingRecipe } from '../../tools/definition.ts'
+import type { Command } from '../command.ts'
+import { CommandError } from '../command-error.ts'
+import { EXIT } from '../exit-codes.ts'
+
+export const cacheShare: Command = {
+  words: ['cache', 'share'],
+  summary: 'print the settings that let colleagues share a project’s results',
+  notes: 'DIR is the build directory or the checkout; by default the current directory. No file is changed.',
+  argument: '[DIR]',
+  verbatim: true,
+  flags: [
+    {
+      name: 'dependency',
+      shape: 'repeated',
+      usage: '--dependency DIR',
+      help: 'another directory whose path differs between colleagues',
+    },
+  ],
+  run: async ({ argument = '.', flags }, { cwd, env, terminal }) => {
+    const { TOOLS } = await import('../../tools/registry.ts')
+    const directory = (name: unknown) => {
+      const path = resolveUserPath(cwd, String(name))
+      if (ifThere(() => statSync(path).isDirectory())) return path
+      throw new CommandError(EXIT.usage, `'${name}' is not a directory`, 'see `hg cache share --help`')
+    }
+    const request = {
+      cwd: directory(argument),
+      home: env['HOME'],
+      dependencies: [flags['dependency'] ?? []].flat().map(directory),
+    }
+    const recipes = Object.values(TOOLS).flatMap((tool) => tool.sharingRecipe?.(request) ?? [])
+    if (recipes.length === 0)
+      throw new CommandError(
+        EXIT.failed,
+        `no build files were found for ${request.cwd}`,
+        'name the build directory, or see “A team” in docs/recipes.md for other build systems',
+      )
+    terminal.out(recipes.flatMap(sectionsOf).join('\n'))
+    return EXIT.ok
+  },
+}
+
+function sectionsOf({ where, lines, mapped, notes }: SharingRecipe): readonly string[] {
+  // Both debuggers take the first rule that matches.
+  const rules = mapped.toSorted((one, other) => other.name.length - one.name.length)
+  const gdb = rules.map(({ name, directory }) => `set substitute-path ${name} ${JSON.stringify(directory)}`)
+  const lldb = rules.map(
+    ({ name, directory }) => `settings append target.source-map ${name} "${directory.replace(/["\\`]/g, '\\$&')}"`,
+  )
+  const setup = gdb.map((text) => ({ text }))
+  return [
+    section(`Once for the team, add this to ${where}:`, lines),
+    section('For gdb, each member runs this command too, and adds these lines to ~/.gdbinit:', gdb),
+    section('For lldb, to ~/.lldbinit:', lldb),
+    section('For VS Code with gdb, to the configuration in launch.json:', member('setupCommands', setup)),
+    section('For VS Code with CodeLLDB or LLDB DAP:', member('initCommands', lldb)),
+    notes.map((note) => `${note}\n`).join(''),
+  ]
+}
+
+function section(heading: string, lines: readonly string[]): string {
+  return `${heading}\n\n${lines.map((line) => `    ${line.replaceAll('\n', '\\n')}\n`).join('')}`
+}
+
+/** A list as a member of a JSON object. */
+function member(name: string, values: readonly unknown[]): readonly string[] {
+  return `"${name}": [\n${values.map((value) => `  ${JSON.stringify(value)}`).join(',\n')}\n]`.split('\n')
+}

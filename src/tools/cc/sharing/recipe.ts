@@ -1,0 +1,158 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join } from 'node:path'
+import { ifThere } from '../../../base/if-there.ts'
+import { isBelow } from '../../../base/is-below.ts'
+import { fields, text } from '../../../base/shape.ts'
+import { projectRoot, systemMarkerFiles } from '../../../scheduler/privacy/marker.ts'
+import type { SharingRecipe, SharingRequest } from '../../definition.ts'
+
+/** The prefix maps with which all checkouts of the project at `cwd` give equal objects. */
+export function sharingRecipe({ cwd, home, dependencies }: SharingRequest): SharingRecipe | undefined {
+  const root = projectRoot(systemMarkerFiles, cwd)
+  const configured = configuredIn(cwd) ?? configuredBelow(cwd) ?? configuredBelow(root)
+  const source = configured?.source ?? [root, cwd].find(systemOf) ?? root
+  const system = configured?.system ?? systemOf(source)
+  if (system === undefined) return undefined
+  const file = system.files.map((name) => join(source, name)).find(existsSync) ?? source
+  // Everybody must use the name that the first member has committed.
+  const name = /=(\/mapped\/[\w.-]+)/.exec(textOf(file))?.[1] ?? `/mapped/${basename(source).replace(/[^\w.-]/g, '_')}`
+  // The names nest as the directories usually do, because lldb resolves `../a.c` before it maps the path.
+  const own = [
+    { directory: source, name },
+    ...(system === MAKE ? [] : [{ directory: configured?.build ?? join(source, 'build'), name: `${name}/_build` }]),
+    ...(configured?.prefixes ?? []).map((directory, at) => ({ directory, name: `${name}/_prefix/${at + 1}` })),
+  ].filter(({ directory }) => isAbsolute(directory))
+  const others = dependencies
+    .filter((path) => !own.some(({ directory }) => isBelow(path, directory)))
+    .map((directory, at) => ({ directory, name: `${name}/_dependency/${at + 1}` }))
+  const options = others.map(({ directory, name }) =>
+    home && isBelow(directory, home)
+      ? system.option(system.home, `${directory.slice(home.length)}=${name}`)
+      : system.option('', `${directory}=${name}`),
+  )
+  const mapped = [...own, ...others]
+  return {
+    where: `${file}, ${system.where}`,
+    lines: system.lines(name, options),
+    mapped,
+    notes: notesFor(system, others.length),
+  }
+}
+
+function notesFor(system: BuildSystem, dependencies: number): readonly string[] {
+  return [
+    '`__FILE__` and `assert` then show the new names, so a program cannot open files by them.',
+    ...(system === MAKE
+      ? []
+      : ['With clang before 17, build directories inside the checkouts must all have the same name.']),
+    ...(dependencies > 0
+      ? ['Whoever has a dependency in another place changes its path, and keeps its new name.']
+      : []),
+  ]
+}
+
+interface BuildSystem {
+  readonly files: readonly string[]
+  readonly where: string
+  /** The home directory, as an expression inside an option. */
+  readonly home: string
+  /** A prefix map that consists of an expression and literal text. */
+  option(expression: string, text: string): string
+  /** An outer directory comes before those inside it, because the last matching option wins. */
+  lines(name: string, moreOptions: readonly string[]): readonly string[]
+}
+
+const CMAKE: BuildSystem = {
+  files: ['CMakeLists.txt'],
+  where: 'after project()',
+  home: '$ENV{HOME}',
+  option: (expression, text) => `"${expression}${text.replace(/["\\$;]/g, '\\$&')}"`,
+  lines: (name, more) => [
+    'if(NOT MSVC AND CMAKE_SOURCE_DIR STREQUAL PROJECT_SOURCE_DIR)',
+    `  set(prefix_maps "\${CMAKE_SOURCE_DIR}=${name}" "\${CMAKE_BINARY_DIR}=${name}/_build")`,
+    '  set(prefix_count 0)',
+    '  foreach(prefix $CACHE{CMAKE_PREFIX_PATH})',
+    `    math(EXPR prefix_count "\${prefix_count} + 1")`,
+    `    string(REGEX REPLACE "/$" "" prefix "\${prefix}")`,
+    `    list(APPEND prefix_maps "\${prefix}=${name}/_prefix/\${prefix_count}")`,
+    '  endforeach()',
+    ...more.map((option) => `  list(APPEND prefix_maps ${option})`),
+    `  foreach(map \${prefix_maps})`,
+    `    add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-ffile-prefix-map=\${map}>")`,
+    '  endforeach()',
+    'endif()',
+  ],
+}
+
+const MESON: BuildSystem = {
+  files: ['meson.build'],
+  where: 'after project()',
+  home: "' + import('fs').expanduser('~') + '",
+  option: (expression, text) => `'-ffile-prefix-map=${expression}${text.replace(/['\\]/g, '\\$&')}'`,
+  lines: (name, more) => [
+    'if not meson.is_subproject()',
+    '  add_global_arguments(',
+    `    '-ffile-prefix-map=' + meson.current_source_dir() + '=${name}',`,
+    `    '-ffile-prefix-map=' + meson.current_build_dir() + '=${name}/_build',`,
+    ...more.map((option) => `    ${option},`),
+    "    language: ['c', 'cpp'])",
+    'endif',
+  ],
+}
+
+const MAKE: BuildSystem = {
+  files: ['GNUmakefile', 'makefile', 'Makefile'],
+  where: 'at the end',
+  home: '$(HOME)',
+  option: (expression, text) =>
+    `'-ffile-prefix-map=${expression}${text.replaceAll("'", "'\\''").replaceAll('$', '$$$$').replaceAll('#', '\\#')}'`,
+  // Not every makefile uses CPPFLAGS.
+  lines: (name, more) => [
+    `PREFIX_MAPS := ${[`'-ffile-prefix-map=$(CURDIR)=${name}'`, ...more].join(' ')}`,
+    'override CC += $(PREFIX_MAPS)',
+    'override CXX += $(PREFIX_MAPS)',
+    'export CC CXX',
+  ],
+}
+
+function systemOf(source: string): BuildSystem | undefined {
+  return [CMAKE, MESON, MAKE].find(({ files }) => files.some((name) => existsSync(join(source, name))))
+}
+
+interface Configured {
+  readonly system: BuildSystem
+  readonly source: string
+  readonly build: string
+  readonly prefixes?: readonly string[] | undefined
+}
+
+/** The build directory that is, or contains, `folder`. */
+function configuredIn(folder: string): Configured | undefined {
+  return configuredAt(folder) ?? (dirname(folder) === folder ? undefined : configuredIn(dirname(folder)))
+}
+
+/** Of several build directories, the one that changed last. */
+function configuredBelow(folder: string): Configured | undefined {
+  const found = (ifThere(() => readdirSync(folder)) ?? []).flatMap((name) => configuredAt(join(folder, name)) ?? [])
+  return found
+    .filter(({ source }) => isBelow(source, folder))
+    .sort((one, other) => statSync(other.build).mtimeMs - statSync(one.build).mtimeMs)[0]
+}
+
+function configuredAt(build: string): Configured | undefined {
+  const cache = textOf(join(build, 'CMakeCache.txt'))
+  const entry = (name: string) => new RegExp(`^${name}:\\w+=(.+)$`, 'm').exec(cache)?.[1]
+  const source = entry('CMAKE_HOME_DIRECTORY')
+  const prefixes = entry('CMAKE_PREFIX_PATH')
+    ?.match(/[^;]+/g)
+    ?.map((path) => path.replace(/\/$/, ''))
+  if (source !== undefined) return { system: CMAKE, source, build, prefixes }
+  const info: unknown = ifThere(() => JSON.parse(textOf(join(build, 'meson-info', 'meson-info.json'))))
+  return isMesonInfo(info) ? { system: MESON, source: info.directories.source, build } : undefined
+}
+
+const isMesonInfo = fields({ directories: fields({ source: text }) })
+
+function textOf(file: string): string {
+  return ifThere(() => readFileSync(file, 'utf8')) ?? ''
+}
