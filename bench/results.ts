@@ -9,7 +9,13 @@ function late<T>(shape: Shape<T>): Shape<T | undefined> {
 }
 
 /** How many guesses hybridgrid started and how many a build used, and the compile time of the used and the unused ones. */
-export const isLookAhead = fields({ started: number, used: number, usedMs: number, unusedMs: number })
+export const isLookAhead = fields({
+  started: number,
+  grouped: late(number),
+  used: number,
+  usedMs: number,
+  unusedMs: number,
+})
 export type BuildSpeculation = Shaped<typeof isLookAhead>
 
 /** One measurement of one contender in one round. */

@@ -57,9 +57,12 @@ export async function runStage(stage: Stage, recorder: Recorder, options: Sessio
 
 function guessesOf(run: Run): string {
   if (run.lookAhead === undefined) return ''
-  const { started, used, usedMs, unusedMs } = run.lookAhead
+  const { started, grouped, used, usedMs, unusedMs } = run.lookAhead
   const [usedSeconds, unusedSeconds] = [usedMs, unusedMs].map((ms) => (ms / 1000).toFixed(1))
-  return `, ${used} of ${started} guesses used (${usedSeconds} s; unused ${unusedSeconds} s, ${unusedPercent(run)?.toFixed(1)} % of the CPU)`
+  const inGroups = grouped
+    ? `, ${grouped} sources preprocessed in groups (${Math.round((100 * grouped) / started)} % of the guesses)`
+    : ''
+  return `${inGroups}, ${used} of ${started} guesses used (${usedSeconds} s; unused ${unusedSeconds} s, ${unusedPercent(run)?.toFixed(1)} % of the CPU)`
 }
 
 function labelOf({ suite, entry }: SessionPlan): string {

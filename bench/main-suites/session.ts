@@ -195,6 +195,7 @@ async function lookAheadSince(
   const after = (await deployed.lookAhead?.()) ?? before
   return {
     started: after.started - before.started,
+    grouped: (after.grouped ?? 0) - (before.grouped ?? 0),
     used: after.used - before.used,
     usedMs: after.usedMs - before.usedMs,
     unusedMs: after.unusedMs - before.unusedMs,

@@ -144,10 +144,10 @@ test('on a Mac, a Linux peer with another clang passes every row that runs no pr
   await startMesh([lab.host(1)])
   const mac = lab.host(2)
   const result = await mac.run(['hg', 'selftest', '--json'])
-  const { peers, linkCache } = JSON.parse(result.stdout) as Report
+  const { peers, linkCache, groups } = JSON.parse(result.stdout) as Report
   const [linux] = peers
   assert(linux !== undefined, describeResult(result))
-  assert.deepEqual(linkCache, { status: 'pass' })
+  assert.deepEqual([linkCache, groups], [{ status: 'pass' }, { status: 'pass' }])
   assert.deepEqual(
     ROWS.filter((row) => linux.checks[row].status === 'pass'),
     ROWS_WITHOUT_PROGRAMS,

@@ -25,6 +25,7 @@ export interface Work {
   cached: number
   guesses: number
   guessesUsed: number
+  grouped: number
 }
 
 const isStats = fields({ compiles: number, remote: number, cached: number, lookAhead: added(counts) })
@@ -50,7 +51,8 @@ export async function openWorkbench(way: Way): Promise<OpenWorkbench> {
       const stats = await ask('stats', isStats)
       if (stats === undefined) throw new Error("the client's node has stopped")
       const { compiles, remote, cached, lookAhead } = stats
-      return { compiles, remote, cached, guesses: lookAhead?.['started'] ?? 0, guessesUsed: lookAhead?.['used'] ?? 0 }
+      const { started: guesses = 0, used: guessesUsed = 0, grouped = 0 } = lookAhead ?? {}
+      return { compiles, remote, cached, guesses, guessesUsed, grouped }
     },
     async forget() {
       explanations.forgetPromises()

@@ -4,6 +4,7 @@ import type { Way } from '../integration/oracle/oracle-mesh.ts'
 import { installBuildTools } from '../setup/build-tools.ts'
 import { asScript } from './as-script.ts'
 import type { Difference } from './compare-outcomes.ts'
+import { drawGroupScenario } from './draw-group-scenario.ts'
 import { drawScenario } from './draw-scenario.ts'
 import { firstDifferences, judge } from './judge.ts'
 import { type OpenWorkbench, openWorkbench, type Work } from './open-workbench.ts'
@@ -11,22 +12,23 @@ import { drawRecipeScenario } from './recipes/draw-recipe-scenario.ts'
 import { isBuild, type Scenario } from './scenario.ts'
 import { shrink } from './shrink.ts'
 
-const HELP = `Usage: npm run test:projects -- [--seeds N] [--seed FIRST] [--kind recipes|calls] [--shrink]
+const HELP = `Usage: npm run test:projects -- [--seeds N] [--seed FIRST] [--kind recipes|calls|groups] [--shrink]
 
 Builds random small projects with and without hgbuild, and prints the differences.
 
   --seeds   how many projects to build (default: 100)
   --seed    the first seed (default: 0)
-  --kind    only projects with failing recipes and side effects, or only those with unusual compiler calls
+  --kind    only projects with failing recipes and side effects, with unusual compiler calls, or for preprocessing in groups
   --shrink  reduces each project that differs to a short script, which takes minutes
 `
 
 const KINDS: Readonly<Record<string, (seed: number, way: Way) => Scenario>> = {
   recipes: drawRecipeScenario,
   calls: drawScenario,
+  groups: drawGroupScenario,
 }
-/** Projects with unusual calls take several times as long, so only one seed in so many draws one. */
-const SEEDS_PER_CALLS_PROJECT = 10
+/** Other kinds than `recipes` take several times as long, so only one seed in so many draws one. */
+const SEEDS_PER_RARE_KIND = 10
 /** Each block of seeds has new nodes, so that a difference that depends on earlier builds can be reproduced. */
 const SEEDS_PER_BLOCK = 25
 /** The blocks take these in turn. Preprocessed mode (`text`) changes debug information, which projects with unusual calls have. */
@@ -75,12 +77,12 @@ async function main(): Promise<number> {
   }
   const seeds = Array.from({ length: Number(values.seeds) }, (_, at) => Number(values.seed) + at)
   const blocks = [...Map.groupBy(seeds, (seed) => Math.floor(seed / SEEDS_PER_BLOCK))]
-  const work = { compiles: 0, remote: 0, cached: 0, guesses: 0, guessesUsed: 0 }
+  const work = { compiles: 0, remote: 0, cached: 0, guesses: 0, guessesUsed: 0, grouped: 0 }
   const totals: Totals = { ...work, projects: 0, builds: 0, failedBuilds: 0, differing: [] }
   const options = { kind, shrinks, isInterrupted: () => interrupted }
   const runBlocks = async () => {
     for (let block = blocks.shift(); block !== undefined && !interrupted; block = blocks.shift()) {
-      const way = WAYS[block[0] % WAYS.length] ?? 'trees'
+      const way = kind === 'groups' ? 'text' : (WAYS[block[0] % WAYS.length] ?? 'trees')
       await runBlock(way === 'text' && kind === 'calls' ? 'trees' : way, block[1], options, totals)
       console.log(inWords(totals))
     }
@@ -95,8 +97,8 @@ async function runBlock(way: Way, seeds: readonly number[], options: RunOptions,
   try {
     for (const seed of seeds) {
       if (options.isInterrupted()) break
-      const drawsCalls = way !== 'text' && (seed + 1) % SEEDS_PER_CALLS_PROJECT === 0
-      const kind = options.kind ?? (drawsCalls ? 'calls' : 'recipes')
+      const rareKind = way === 'text' ? 'groups' : 'calls'
+      const kind = options.kind ?? ((seed + 1) % SEEDS_PER_RARE_KIND === 0 ? rareKind : 'recipes')
       const scenario = (KINDS[kind] ?? drawScenario)(seed, way)
       const { plain, differences } = await judge(scenario, bench)
       totals.projects += 1
@@ -162,7 +164,7 @@ function inWords({ projects, builds, failedBuilds, differing, ...work }: Totals)
     `${projects} projects, ${differing.length} differ${seeds}.`,
     `${failedBuilds} of their ${builds} builds fail without hgbuild too.`,
     `${work.compiles} compiles: ${work.remote} on peers, ${work.cached} cache hits,`,
-    `${work.guessesUsed} took over one of ${work.guesses} guesses.`,
+    `${work.guessesUsed} took over one of ${work.guesses} guesses, ${work.grouped} of which were preprocessed in groups.`,
   ].join(' ')
 }
 

@@ -10,6 +10,7 @@ const equal = (cores: number) => {
 }
 const MESHES: Readonly<Record<string, ReplayInit>> = {
   desk: { workers: [PC, PI], form: 'text' },
+  'desk without groups': { workers: [PC, PI], form: 'text', lacksGroups: true },
   'desk without the Pi': { workers: [PC], form: 'text' },
   'desk without the PC': { workers: [PI], form: 'text' },
   'desk, unknown speeds': { workers: [PI, PC].map((each) => ({ ...each, hidesSpeed: true })), form: 'text' },
@@ -42,8 +43,11 @@ for (const project of ['cpython', 'curl', 'large'] as const) {
     const plainMs = await replayPlain(build, init)
     const cells = []
     for (let seed = 1; seed <= Number(seeds); seed += 1) {
-      const { ms, busy } = await replay(build, { ...init, seed })
-      cells.push(`${(plainMs / ms).toFixed(2)} × (${busy.map((share) => Math.round(100 * share)).join(', ')} % busy)`)
+      const { ms, busy, guesses } = await replay(build, { ...init, seed })
+      const grouped = guesses.grouped > 0 ? `; ${guesses.grouped} of ${guesses.started} guesses grouped` : ''
+      cells.push(
+        `${(plainMs / ms).toFixed(2)} × (${busy.map((share) => Math.round(100 * share)).join(', ')} % busy${grouped})`,
+      )
     }
     console.log(title.padEnd(36), cells.join('  '))
   }

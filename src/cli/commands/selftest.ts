@@ -11,6 +11,7 @@ import { ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
 import { nativeRemedy, packageVersion } from '../package-folder.ts'
 import { reportMarkdown, reportText } from '../selftest/format-report.ts'
+import { checkGroups } from '../selftest/group-check.ts'
 import { checkLinkCache } from '../selftest/link-check.ts'
 import type { LocalCompiler } from '../selftest/local-compiler.ts'
 import { localNode } from '../selftest/local-node.ts'
@@ -136,8 +137,11 @@ async function inWorkspace(
   setMaxListeners(0, signal) // One for each peer.
   try {
     const { directory } = workspace
-    const check = (compiler: LocalCompiler) => checkLinkCache({ clock }, { compiler, directory, env }, signal)
-    return await runSelftest({ clock, node, workspace, progress, checkLinkCache: check }, init, signal)
+    const checkCompiler = async (compiler: LocalCompiler) => ({
+      linkCache: await checkLinkCache({ clock }, { compiler, directory, env }, signal),
+      groups: await checkGroups(context.ask, { command: compiler.command, cwd: directory, env }),
+    })
+    return await runSelftest({ clock, node, workspace, progress, checkCompiler }, init, signal)
   } finally {
     ended.abort() // After an error, checks of other peers may still be running.
     await workspace.remove().catch((error) => {

@@ -35,7 +35,7 @@ export const statsCommand: Command = {
 export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
   const { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason } = stats
   const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
-  const { started = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
+  const { started = 0, grouped = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
   const missed = Object.values(byMiss).reduce((sum, count) => sum + count, 0)
   const total = (text: string, count: string | number): readonly TableCell[] => [
     { text, paint: paint.strong },
@@ -57,6 +57,7 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...parts(byReason, briefReason),
     ...(early + vainMs === 0 ? [] : [total('compiled ahead', early), ...usageRows(used, vainMs)]),
     ...(started === 0 ? [] : [total('guessed during builds', started), ...usageRows(guessed, unusedMs)]),
+    ...(grouped === 0 ? [] : [['  preprocessed in groups', String(grouped)]]),
   ])
 }
 

@@ -52,7 +52,7 @@ export function reportText(report: Report, paint: Paint, columns = DEFAULT_COLUM
   return [
     `${printable(heading(report))}\n`,
     ...tables,
-    ...linkCacheRow(report, notes).map((row) => `${row}\n`),
+    ...localRows(report, notes).map((row) => `${row}\n`),
     ...notes.map((note, index) => explained(`[${index + 1}]`, note.failed ? paint.bad : paint.muted, note)),
     ...problems.map((problem) => explained('FAIL', paint.bad, problem)),
     ...(project === null
@@ -85,7 +85,7 @@ export function reportMarkdown(report: Report): string {
   return [
     `${escaped(heading(report))}\n`,
     ...(peers.length === 0 ? [] : [table(checks)]),
-    ...linkCacheRow(report, notes).map((row) => `${escaped(row)}\n`),
+    ...localRows(report, notes).map((row) => `${escaped(row)}\n`),
     ...notes.map((note, index) => `${index + 1}. ${explained(note)}`),
     ...problems.map((problem) => `**FAIL** ${explained(problem)}`),
     ...(project === null
@@ -103,9 +103,9 @@ interface Note extends Problem {
 }
 
 /** Each explanation once, however many cells share it; failures first. */
-function notesOf({ peers, linkCache }: Report): readonly Note[] {
+function notesOf({ peers, linkCache, groups }: Report): readonly Note[] {
   const all = peers.flatMap(({ checks }) => ROWS.map((row) => checks[row]))
-  const cells = [...all, ...(linkCache ? [linkCache] : [])].filter((cell) => cell.status !== 'pass')
+  const cells = [...all, ...[linkCache ?? [], groups ?? []].flat()].filter((cell) => cell.status !== 'pass')
   const notes = new Map<string, Note>()
   for (const { status, reason, remedy } of cells.toSorted(
     (a, b) => Number(b.status === 'fail') - Number(a.status === 'fail'),
@@ -116,8 +116,10 @@ function notesOf({ peers, linkCache }: Report): readonly Note[] {
 }
 
 /** It is about this machine, so it belongs to no peer's column. */
-function linkCacheRow({ linkCache }: Report, notes: readonly Note[]): readonly string[] {
-  return linkCache === undefined ? [] : [`link cache on this machine: ${cellText(linkCache, notes)}`]
+function localRows({ linkCache, groups }: Report, notes: readonly Note[]): readonly string[] {
+  return Object.entries({ 'link cache': linkCache, 'preprocessing in groups': groups }).flatMap(([title, cell]) =>
+    cell === undefined ? [] : `${title} on this machine: ${cellText(cell, notes)}`,
+  )
 }
 
 function cellText(cell: Cell, notes: readonly Note[]): string {

@@ -62,7 +62,9 @@ export interface Report {
   }
   readonly peers: readonly PeerReport[]
   /** Whether this machine's linker passed the probe for the link cache. Absent unless it links Mach-O. */
-  readonly linkCache?: Cell
+  readonly linkCache?: Cell | undefined
+  /** Whether its compiler may preprocess several sources in one process. Absent unless that is a clang. */
+  readonly groups?: Cell | undefined
   /** Failures that belong to no peer, such as having none. */
   readonly problems: readonly Problem[]
   readonly project: ProjectReport | null

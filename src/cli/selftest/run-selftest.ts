@@ -3,13 +3,13 @@ import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { compilerName, findLocalCompiler, type LocalCompiler } from './local-compiler.ts'
 import { latecomerColumn, noPeers, unreachedColumns } from './mesh-checks.ts'
-import { type Cell, countCells, type PeerReport, type Problem, platformName, type Report } from './report.ts'
+import { countCells, type PeerReport, type Problem, platformName, type Report } from './report.ts'
 import { type TestPeersComponents, testPeers } from './test-peers.ts'
 import { type Project, timeProject } from './time-project.ts'
 
 export interface SelftestComponents extends TestPeersComponents {
-  /** Undefined if the compiler's linker needs no probe. */
-  readonly checkLinkCache: (compiler: LocalCompiler) => Promise<Cell | undefined>
+  /** The checks that need no peer. */
+  readonly checkCompiler: (compiler: LocalCompiler) => Promise<Pick<Report, 'linkCache' | 'groups'>>
 }
 
 export interface SelftestInit {
@@ -58,7 +58,7 @@ export async function runSelftest(
   if (columns.length === 0) problems.push(noPeers({ mdns, unreached: latest }))
   else if (countCells(columns, 'fail') === 0 && !columns.some(hasCompiled)) problems.push(NOTHING_COMPILED)
   if ('reason' in compiler && tested.length === 0) problems.push(compiler)
-  const linkCache = 'reason' in compiler ? undefined : await components.checkLinkCache(compiler)
+  const localChecks = 'reason' in compiler ? undefined : await components.checkCompiler(compiler)
   const timed = init.project && (await timeProject(components, { ...init.project, machine: name }, signal))
   if (timed !== undefined && 'reason' in timed) problems.push(timed)
   return {
@@ -70,7 +70,7 @@ export async function runSelftest(
       compiler: 'reason' in compiler ? null : compilerName(compiler),
     },
     peers: columns,
-    ...(linkCache && { linkCache }),
+    ...localChecks,
     problems,
     project: timed === undefined || 'reason' in timed ? null : timed,
     ms: Math.round(clock.now() - startedAt),

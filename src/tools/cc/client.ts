@@ -8,6 +8,7 @@ import type { ToolClient } from '../definition.ts'
 import type { ClientHost } from '../host.ts'
 import { listProbes } from './compatible/start-qualification.ts'
 import { FollowedWrappers } from './followed-wrappers.ts'
+import { groupProbes } from './grouped/probe-query.ts'
 import { LtoTool } from './lto/lto-tool.ts'
 import type { LinkComponents } from './lto/split-link.ts'
 import { ccComponents } from './make-components.ts'
@@ -35,6 +36,7 @@ export function ccClient(host: ClientHost): ToolClient {
     toolFor: ccTools(components),
     answers: [
       ['program-makers', makers],
+      ['group-probes', (args) => groupProbes(components, args)],
       ['compatible-probes', (args) => listProbes(components.compatible.compilers, args)],
     ],
     wrappers: new FollowedWrappers(components, { library: canFollow ? library : undefined }),

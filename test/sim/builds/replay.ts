@@ -11,6 +11,8 @@ import { RelativeSpeeds, speedRatio } from '../../../src/scheduler/placing/relat
 import { Speculator } from '../../../src/scheduler/speculation/speculator.ts'
 import { LentSlots } from '../../../src/scheduler/worker/lent-slots.ts'
 import { WorkerQueue } from '../../../src/scheduler/worker/worker-queue.ts'
+import { GroupVerdicts } from '../../../src/tools/cc/grouped/group-verdicts.ts'
+import { type GroupRequest, PreprocessorGroups } from '../../../src/tools/cc/grouped/preprocessor-groups.ts'
 import { CompatibleLedger } from '../../../src/tools/cc/plans/compatible-ledger.ts'
 import type { PackedTree, TreeJob } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { agentBench, compiled, refusal } from '../../unit/scheduler/agent/agent-rig.ts'
@@ -20,6 +22,7 @@ import { FOLDER, projectFiles } from '../../unit/scheduler/speculation/project-f
 import { GCC } from '../../unit/scheduler/worker/worker-rig.ts'
 import { SimClock } from '../clock.ts'
 import { SimRandom } from '../random.ts'
+import { type FakePreprocessorInit, fakePreprocessor } from './fake-preprocessor.ts'
 import { memoryCache } from './memory-cache.ts'
 import { Processor } from './processor.ts'
 import { make, type Recipe, type RecordedBuild } from './recorded-build.ts'
@@ -36,12 +39,14 @@ export const MAC: Machine = { name: 'mac', cores: 4, speed: 1 }
 export const PC: Machine = { name: 'pc', cores: 8, speed: 0.8 }
 export const PI: Machine = { name: 'pi', cores: 4, speed: 0.3 }
 
-export interface ReplayInit {
+export interface ReplayInit extends Pick<FakePreprocessorInit, 'inGroup'> {
   readonly client?: Machine
   readonly workers: readonly Machine[]
   /** What the workers get: source for a compatible compiler, or input trees. */
   readonly form: 'text' | 'tree'
   readonly jobs?: number
+  /** Whether the client's compiler fails the probe for preprocessing in groups. */
+  readonly lacksGroups?: boolean
   /** Varies each compile's cost by up to a tenth. */
   readonly seed?: number
 }
@@ -50,6 +55,8 @@ const OURS = { ...GCC, family: 'clang', version: 'clang 19.1.7', versionScheme: 
 const THEIRS = { ...OURS, id: sha256('theirs') as typeof GCC.id, llvmMajor: 19 }
 /** The client's CPU time for a scan and for a request, and one way through the network. */
 const [SCAN_MS, REQUEST_MS, NETWORK_MS] = [3, 12, 10]
+/** The part of preprocessing that a group does only once, and the probe for groups. */
+const [PROCESS_MS, PROBE_MS] = [60, 250]
 const BUILD_MAX_MS = 3_600_000
 
 /** How long plain make takes. */
@@ -113,11 +120,32 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   for (const slots of [localSlots, lightSlots]) slots.subscribe(() => dispatcher.localSlotFreed())
   const pack = (job: TreeJob) =>
     cpu.run(SCAN_MS).then(() => treeOf(job, [sources[job.invocation.source]?.length ?? 0, build.headerBytes]))
+  const runInNode = fakePreprocessor({
+    ...init,
+    work: (source, signal) => {
+      const ms = source === undefined ? PROCESS_MS : build.preprocessMs - PROCESS_MS
+      return cpu.run(ms, signal).then(() => ms)
+    },
+  })
+  const verdicts = new GroupVerdicts({
+    ...components,
+    file: { read: () => undefined, write: async () => undefined },
+    probe: () => cpu.run(PROBE_MS).then(() => (init.lacksGroups ? 'it is too old' : undefined)),
+  })
+  const groups = new PreprocessorGroups({ ...components, random, lightSlots, runInNode })
+  const preprocess = ({ command, ...request }: GroupRequest, signal: AbortSignal) =>
+    groups.preprocess(
+      { ...request, command: { ...command, argv: command.argv.filter((arg) => !arg.startsWith(NAMING)) } },
+      signal,
+    )
+  const overruled: string[] = []
   const agent = {
     ...{ ...components, dispatcher, relativeSpeeds, peers, localSlots, lightSlots },
     toolchains: { ...components.toolchains, byDriver: async () => OURS },
     treePacker: { ...components.treePacker, pack },
-    runInNode: (argv: readonly string[], _: unknown, signal: AbortSignal) => runCompiler(argv, signal),
+    cacheRules: { ...components.cacheRules, overrule: (key: string) => void overruled.push(key) },
+    runInNode,
+    groups: { verdicts, processes: { preprocess } },
     compatible: {
       byDefault: form === 'text',
       ledger: new CompatibleLedger({ clock }),
@@ -151,7 +179,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   await finish(clock, make(build, jobs, run))
   const ms = clock.now()
   const busy = [{ cpu, ...client }, ...workers.values()].map((each) => each.cpu.busyMs / each.cores / ms)
-  return { ms, busy, attempts, ended, guesses: speculator.totals }
+  return { ms, busy, attempts, ended, overruled, guesses: speculator.totals }
 }
 
 /** An option that reaches the worker in either form, and tells it the source. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { POSIX } from '../../unit/scheduler/speculation/project-files.ts'
+import { textOf } from '../builds/fake-preprocessor.ts'
 import { recordedBuild } from '../builds/recorded-build.ts'
 import { PC, PI, replay } from '../builds/replay.ts'
 
@@ -23,3 +24,21 @@ for (const [form, machine] of [
     },
   )
 }
+
+const CURL = recordedBuild('curl')
+const PART_OF_CURL = { ...CURL, recipes: CURL.recipes.slice(0, 150) }
+
+test("most of curl's guesses are preprocessed in groups", POSIX, async () => {
+  const { guesses, overruled } = await replay(PART_OF_CURL, { workers: [PC, PI], form: 'text' })
+  assert.ok(guesses.grouped > 0.7 * guesses.started, JSON.stringify(guesses))
+  assert.deepEqual(overruled, [])
+})
+
+test('a sample that differs ends the groups, and withdraws what they have made', POSIX, async () => {
+  const inGroup = (source: string) => ({ text: Buffer.from(`${textOf(source)}int carried_over;`) })
+  const { guesses, overruled, ended } = await replay(PART_OF_CURL, { workers: [PC, PI], form: 'text', inGroup })
+  assert.ok(guesses.grouped > 0 && guesses.grouped < guesses.started / 3, JSON.stringify(guesses))
+  assert.ok(guesses.used <= guesses.started - guesses.grouped, JSON.stringify(guesses))
+  assert.ok(overruled.length >= guesses.grouped)
+  assert.ok(ended.every(({ exitCode = 0 }) => exitCode === 0))
+})

@@ -185,7 +185,7 @@ export async function selftestIn({
   }
 
   const init = { compiler: undefined, project: undefined, marker: 'marker-1' }
-  const components = { clock, node, workspace, progress: () => undefined, checkLinkCache: async () => undefined }
+  const components = { clock, node, workspace, progress: () => undefined, checkCompiler: async () => ({}) }
   const running = runSelftest(components, init, new AbortController().signal)
   let isDone = false
   const finish = () => {
