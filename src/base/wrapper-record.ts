@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readlinkSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, lstatSync, openSync, readlinkSync, readSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { WRAPPER_MARK } from './launcher-constants.ts'
 import { WRAPPER_RECORD_MAX_BYTES } from './limits.ts'
@@ -67,8 +67,10 @@ function readAt(descriptor: number, position: number, length: number): Buffer {
 
 function targetOf(link: string): string | undefined {
   try {
+    // An exception costs far more than this check.
+    if (!lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink()) return undefined
     return resolve(dirname(link), readlinkSync(link))
   } catch {
-    return undefined // Missing, or not a symlink.
+    return undefined // It is out of reach.
   }
 }

@@ -13,8 +13,8 @@ export function compilersToWrap(path: string, launcher: string | undefined): Rea
   const isRepeated = repeatedFolders()
   const found = [...compilersInPath(path).values()].flatMap((programs) => {
     const entries = programs.flatMap((program) => {
-      const compiler = compilerAt(program, launcher)
-      return compiler === undefined || isRepeated(dirname(program)) ? [] : [{ program, compiler }]
+      const compiler = isRepeated(dirname(program)) ? undefined : compilerAt(program, launcher)
+      return compiler === undefined ? [] : [{ program, compiler }]
     })
     return entries.map(({ program }, index) => [program, entries.slice(index).map(({ compiler }) => compiler)] as const)
   })
@@ -26,12 +26,14 @@ export function compilersToWrap(path: string, launcher: string | undefined): Rea
  * wrapped.
  */
 export function compilerAt(program: string, launcher: string | undefined): string | undefined {
-  const isOurName = ifThere(() => lstatSync(join(dirname(program), realName(basename(program))))) !== undefined
+  const isOurName =
+    ifThere(() => lstatSync(join(dirname(program), realName(basename(program))), { throwIfNoEntry: false })) !==
+    undefined
   if (isOurName || isOfMsys(program)) return undefined
   const compiler = wrappedCompiler(program)
   if (compiler !== undefined) return isProgram(compiler) ? compiler : undefined
   if (isOtherProgram(program)) return undefined
-  return launcher !== undefined && realpathSync(program) === realpathSync(launcher) ? undefined : program
+  return launcher !== undefined && realpathSync.native(program) === realpathSync.native(launcher) ? undefined : program
 }
 
 /**
@@ -46,7 +48,7 @@ function isOfMsys(program: string): boolean {
 function repeatedFolders(): (folder: string) => boolean {
   const firsts = new Map<string, string>()
   return (folder) => {
-    const real = ifThere(() => realpathSync(folder)) ?? folder
+    const real = ifThere(() => realpathSync.native(folder)) ?? folder
     if (!firsts.has(real)) firsts.set(real, folder)
     return firsts.get(real) !== folder
   }

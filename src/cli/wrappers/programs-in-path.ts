@@ -4,6 +4,7 @@ import { isBelow } from '../../base/is-below.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { pathWithoutMirrors } from '../../base/path-mirrors.ts'
 import { programName } from '../../base/program-name.ts'
+import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import { currentFolder } from '../current-folder.ts'
 import { isWrappedName } from './compiler-commands.ts'
 
@@ -13,14 +14,23 @@ export function compilersInPath(path: string): ReadonlyMap<string, readonly stri
   for (const folder of new Set(path.split(delimiter))) {
     if (folder === '') continue
     for (const entry of namesIn(folder)) {
+      if (!MAY_BE_WRAPPED.test(entry)) continue
       const name = programName(entry)
-      const program = join(folder, entry)
-      if (!isWrappedName(name) || !isProgram(program)) continue
-      found.set(name, [...(found.get(name) ?? []), resolve(program)])
+      if (!isWrappedName(name) || !isProgram(join(folder, entry))) continue
+      found.set(name, [...(found.get(name) ?? []), resolve(folder, entry)])
     }
   }
   return found
 }
+
+/** A quick first test for the thousands of programs in PATH. */
+const MAY_BE_WRAPPED = new RegExp(
+  Object.values(TOOL_PROGRAMS)
+    .flatMap(({ names }) => names)
+    .join('|')
+    .replaceAll('+', '[+]'),
+  'i',
+)
 
 /** The first program of that name in `path`. */
 export function findProgram(name: string, path: string): string | undefined {
