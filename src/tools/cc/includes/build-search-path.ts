@@ -3,7 +3,7 @@ import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { CPATH_MARK, type DefaultSearchPath } from './default-search-path.ts'
 import type { IncludeOptions } from './include-options.ts'
-import type { SearchFolder, SearchPath } from './search-path.ts'
+import { keyedSearchPath, type SearchFolder, type SearchPath } from './search-path.ts'
 
 export interface SearchPathParts {
   readonly family: CompilerFamily
@@ -41,24 +41,9 @@ export function buildSearchPath(parts: SearchPathParts, identityOf: FolderIdenti
   const absent = [...identities]
     .flatMap(([path, found]) => (found === undefined ? [path] : []))
     .concat(parts.defaults.absent)
-  return finish(parts, folders, quoteChain.length, absent)
-}
-
-function finish(
-  { cwd, options }: SearchPathParts,
-  folders: readonly SearchFolder[],
-  bracketStart: number,
-  absent: readonly string[],
-): SearchPath {
-  const embedFolders = options.embed.map((folder) => folderPath(cwd, folder))
-  const { skipsIncluder } = options
-  const key = JSON.stringify([
-    folders.map(({ path, framework }) => [path, framework]),
-    bracketStart,
-    skipsIncluder,
-    embedFolders,
-  ])
-  return { key, folders, bracketStart, skipsIncluder, embedFolders, absent }
+  const embedFolders = parts.options.embed.map((folder) => folderPath(parts.cwd, folder))
+  const { skipsIncluder } = parts.options
+  return keyedSearchPath({ folders, bracketStart: quoteChain.length, skipsIncluder, embedFolders, absent })
 }
 
 interface Chains {

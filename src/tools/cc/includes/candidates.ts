@@ -30,9 +30,14 @@ export interface Candidates {
 
 /** Returns the paths that a compiler tries for a header name, in order. */
 export function candidatesFor(path: SearchPath, includer: Includer, start: SearchStart, written: string): Candidates {
-  const name = isAmongDrives(includer.cwd) ? nameAmongDrives(includer.cwd, written) : written
+  const name = searchedName(includer, written)
   if (name.startsWith('/')) return { candidates: [{ folder: '/', name: name.slice(1), index: -1 }], takesAll: false }
   return STARTS[start](path, includer, name)
+}
+
+/** A header name in the form that is appended to directories. */
+export function searchedName({ cwd }: Includer, written: string): string {
+  return isAmongDrives(cwd) ? nameAmongDrives(cwd, written) : written
 }
 
 /** Handles `sub\x.h` and `C:/x.h` on Windows. Non-ASCII names are unresolvable, since the code page is unknown. */

@@ -6,7 +6,7 @@ import type { Includer } from './candidates.ts'
 import type { ClockMacro, ComputedRequest, IncludeRequest } from './directive-scan.ts'
 import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
 import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
-import type { IncludeGraph, IncludeNode, Resolution } from './include-graph.ts'
+import type { IncludeGraph, IncludeNode, RelativeName, Resolution } from './include-graph.ts'
 import type { KnownFiles } from './known-files.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
@@ -15,6 +15,8 @@ const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name
 export interface ClosureWalkComponents {
   readonly files: KnownFiles
   readonly graph: IncludeGraph
+  /** The first directories of the search path, which the graph leaves out. They must hold no header that is searched for. */
+  readonly skipped: readonly string[]
 }
 
 /** A computed include and the file that contains it. */
@@ -27,6 +29,7 @@ export interface PendingInclude {
 export class ClosureWalk {
   readonly #files: KnownFiles
   readonly #graph: IncludeGraph
+  readonly #skipped: readonly string[]
   readonly #request: ClosureRequest
   /** Marks the objects that this traversal has visited, which is cheaper than a visited set. */
   readonly #mark: number
@@ -51,6 +54,8 @@ export class ClosureWalk {
   readonly clockMacros: ClockMacro[] = []
   /** Whether a file is included by the assembler's `.include`. */
   includesAssembly = false
+  /** The index of a skipped directory that may hold a header after all. The traversal is then void. */
+  neededFolder: number | undefined
   #unresolved: UnresolvedReason | undefined
   #orphan: FileEntry | undefined
   #blocked: FileEntry | undefined
@@ -63,9 +68,10 @@ export class ClosureWalk {
   #namesFiles = false
   #marksSystem = false
 
-  constructor({ files, graph }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
+  constructor({ files, graph, skipped }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
     this.#files = files
     this.#graph = graph
+    this.#skipped = skipped
     this.#request = request
     this.#mark = mark
   }
@@ -286,6 +292,8 @@ export class ClosureWalk {
 
   #take(resolution: Resolution): void {
     resolution.mark = this.#mark
+    const { hiddenBy } = resolution
+    if (hiddenBy !== undefined && hiddenBy.mark !== this.#mark) this.#searchSkipped(hiddenBy)
     for (const entry of resolution.absent) this.#addMissing(entry)
     for (const entry of resolution.entered) if (entry.state !== 'folder') this.#nonFolders.add(entry)
     if (this.#missing.length > INCLUDE_CLOSURE_MISSING_MAX) this.giveUp('too-many-files')
@@ -296,6 +304,19 @@ export class ClosureWalk {
     if (resolution.assembled) this.includesAssembly = true
     this.#blocked ??= resolution.blocked
     if (resolution.blocked !== undefined) this.giveUp('unreadable')
+  }
+
+  #searchSkipped(name: RelativeName): void {
+    name.mark = this.#mark
+    this.#inSkipped(name).forEach((entry, index) => {
+      if (this.#files.refresh(entry, this.#request.epoch).state === 'absent') this.#addMissing(entry)
+      else this.neededFolder ??= index
+    })
+    if (this.neededFolder !== undefined) this.giveUp('search-path')
+  }
+
+  #inSkipped(wanted: RelativeName | undefined): readonly FileEntry[] {
+    return wanted === undefined ? [] : this.#skipped.map((folder) => this.#graph.entry(folder, wanted.name))
   }
 
   #addFound(entry: FileEntry): void {
@@ -316,7 +337,7 @@ export class ClosureWalk {
   }
 
   #precompiledFor(resolution: Resolution): void {
-    this.#addPrecompiled(this.#graph.precompiledFor(resolution, this.#request.family))
+    this.#addPrecompiled(this.#graph.precompiledFor(resolution, this.#inSkipped(resolution.hiddenBy)))
   }
 
   #addPrecompiled(entries: readonly FileEntry[]): void {

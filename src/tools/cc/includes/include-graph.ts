@@ -2,7 +2,7 @@ import { PairMap } from '../../../base/pair-map.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
-import { candidatesFor, type Includer, includerKey } from './candidates.ts'
+import { candidatesFor, type Includer, includerKey, searchedName } from './candidates.ts'
 import type { DirectiveScan, IncludeRequest } from './directive-scan.ts'
 import { joinedPath } from './header-name.ts'
 import type { KnownFiles } from './known-files.ts'
@@ -39,7 +39,16 @@ export interface Resolution {
   readonly assembled: boolean
   /** Whether the name is absolute and outside the system's headers. */
   readonly mayMove: boolean
+  /** What a directory earlier on the search path needs to change this result. Undefined if the path is not searched. */
+  readonly hiddenBy: RelativeName | undefined
   /** The last traversal that visited this resolution. */
+  mark: number
+}
+
+/** A header's name, or its first directory. Resolutions share one object for each name. */
+export interface RelativeName {
+  readonly name: string
+  /** The last traversal that looked for it. */
   mark: number
 }
 
@@ -66,8 +75,7 @@ interface Search extends Resolution {
   nodes: readonly Node[]
   present: readonly FileEntry[]
   blocked: FileEntry | undefined
-  /** Precompiled headers that may be used instead; computed on demand. */
-  precompiled: readonly FileEntry[] | undefined
+  hiddenBy: RelativeName | undefined
   epoch: number
 }
 
@@ -97,6 +105,7 @@ export class IncludeGraph {
   readonly #family: CompilerFamily
   readonly #nodes = new PairMap<number, string, Node>()
   readonly #searches = new PairMap<string, string, Search>()
+  readonly #names = new Map<string, RelativeName>()
   readonly #locations: SharedTables['locations']
   readonly #entries: SharedTables['entries']
 
@@ -187,12 +196,11 @@ export class IncludeGraph {
    * Returns the candidate precompiled headers, without revalidating them. gcc tries `x.h.gch`, a file or a directory,
    * before `x.h` in each search directory; clang tries `.pch` and `.gch` next to a forced include.
    */
-  precompiledFor(given: Resolution, family: CompilerFamily): readonly FileEntry[] {
-    const search = given as Search
-    search.precompiled ??= [...search.absent, ...search.nodes.map(({ entry }) => entry)]
-      .filter(({ name }) => search.request.name.endsWith(name))
-      .flatMap(({ path }) => FAMILIES[family].precompiled.suffixes.map((suffix) => this.#files.entry(path + suffix)))
-    return search.precompiled
+  precompiledFor({ request, absent, nodes }: Resolution, earlier: readonly FileEntry[]): readonly FileEntry[] {
+    const { suffixes } = FAMILIES[this.#family].precompiled
+    return [...earlier, ...absent, ...nodes.map(({ entry }) => entry)]
+      .filter(({ name }) => request.name.endsWith(name))
+      .flatMap(({ folder, name }) => suffixes.map((suffix) => this.entry(folder.path, name + suffix)))
   }
 
   #search(includer: Includer, request: IncludeRequest): Search {
@@ -210,7 +218,7 @@ export class IncludeGraph {
       mayMove: request.start !== 'marker' && MAY_MOVE.test(request.name),
       blocked: undefined,
       assembled: request.start === 'assembler' && request.purpose === 'text',
-      precompiled: undefined,
+      hiddenBy: undefined,
       epoch: -1,
       mark: -1,
     }
@@ -232,10 +240,11 @@ export class IncludeGraph {
     const nodes: Node[] = []
     const present: FileEntry[] = []
     search.blocked = undefined
-    search.precompiled = undefined
     const { includer, request } = search
     const { candidates, takesAll } = candidatesFor(this.#searchPath, includer, request.start, request.name)
     const first = firstFolderOf(request.name)
+    const searched = searchedName(includer, request.name)
+    let searchesPath = !searched.startsWith('/')
     for (const { folder, name, index } of candidates) {
       // One absent `llvm` stands for hundreds of failed lookups of `llvm/…`.
       const top = first !== undefined && name === request.name ? this.#lookup(folder, first, epoch) : undefined
@@ -249,18 +258,31 @@ export class IncludeGraph {
       if (entry.state === 'blocked') search.blocked = entry
       else if (request.purpose === 'text') nodes.push(this.#node(entry, index))
       else present.push(entry)
+      if (!takesAll && index === -1) searchesPath = false
       if (!takesAll || search.blocked !== undefined) break
     }
+    search.hiddenBy = searchesPath ? this.#name(first ?? searched) : undefined
     search.entered = compact(entered)
     search.absent = compact(absent)
     search.nodes = compact(nodes)
     search.present = compact(present)
   }
 
+  #name(name: string): RelativeName {
+    const known = this.#names.get(name) ?? { name, mark: -1 }
+    this.#names.set(name, known)
+    return known
+  }
+
   #lookup(folder: string, name: string, epoch: number): FileEntry {
-    const entry =
+    return this.#files.refresh(this.entry(folder, name), epoch)
+  }
+
+  /** The entry for a name in a directory, without revalidating it. */
+  entry(folder: string, name: string): FileEntry {
+    return (
       this.#entries.get(folder, name) ?? this.#entries.set(folder, name, this.#files.entry(joinedPath(folder, name)))
-    return this.#files.refresh(entry, epoch)
+    )
   }
 }
 

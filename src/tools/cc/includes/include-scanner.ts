@@ -4,6 +4,7 @@ import {
   INCLUDE_GRAPH_FILES_MAX,
   INCLUDE_GRAPHS_MAX,
   INCLUDE_PATHS_MAX,
+  SEARCH_ANSWERS_MAX,
 } from '../../../base/limits.ts'
 import { mayHideInclusion } from './assembly-texts.ts'
 import { ClockMacros } from './clock-macros.ts'
@@ -13,8 +14,15 @@ import { SourceFacts } from './file-facts.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
 import type { KnownFiles } from './known-files.ts'
+import { type SearchPath, withoutLeading } from './search-path.ts'
 
-/** Computes include closures, caching one include graph per search path. */
+/** CMake and automake put a target's own source and build directories first. Each one more may cost a vain traversal. */
+const SKIPPED_FOLDERS_MAX = 3
+
+/**
+ * Computes include closures from cached include graphs. The search paths of a project often differ only in leading
+ * directories in which no search finds anything, so those are checked separately, and the rest shares one graph.
+ */
 export class IncludeScanner {
   readonly #files: KnownFiles
   readonly #computed: ComputedIncludes
@@ -22,6 +30,8 @@ export class IncludeScanner {
   readonly #clocks: ClockMacros
   #shared = new SharedTables()
   #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
+  /** How many leading directories each search path can skip, if that has proved to be fewer than at first. */
+  readonly #skippable = new AgingMap<string, number>(SEARCH_ANSWERS_MAX)
   #mark = 0
 
   constructor({ files }: { readonly files: KnownFiles }) {
@@ -34,10 +44,18 @@ export class IncludeScanner {
   /** Most of its time goes into the `stat` of each file that has not been checked in this epoch. */
   closure(request: ClosureRequest): IncludeClosure {
     this.#mark += 1
-    const walk = new ClosureWalk({ files: this.#files, graph: this.#graph(request) }, request, this.#mark)
+    const { key, folders } = request.searchPath
+    const leading = folders.slice(0, this.#skippable.get(key) ?? SKIPPED_FOLDERS_MAX)
+    const skipped = leading.some(({ framework }) => framework) ? [] : leading.map(({ path }) => path)
+    const graph = this.#graph(request.family, withoutLeading(request.searchPath, skipped.length))
+    const walk = new ClosureWalk({ files: this.#files, graph, skipped }, request, this.#mark)
     walk.begin()
     if (request.told !== undefined) walk.followReported(request.told)
     this.#resolveComputed(walk, request)
+    if (walk.neededFolder !== undefined) {
+      this.#skippable.set(key, walk.neededFolder)
+      return this.closure(request)
+    }
     const assembled = request.assembled || walk.includesAssembly
     if (assembled && walk.texts().some((entry) => this.#hidesInclusion.of(entry) ?? true))
       walk.giveUp('assembler-include')
@@ -52,7 +70,7 @@ export class IncludeScanner {
     return { ...closure, ...Object.fromEntries([...flags].map((tells) => [tells, true])) }
   }
 
-  #graph({ family, searchPath }: ClosureRequest): IncludeGraph {
+  #graph(family: ClosureRequest['family'], searchPath: SearchPath): IncludeGraph {
     if (this.#shared.size > INCLUDE_PATHS_MAX / 2) {
       this.#shared = new SharedTables()
       this.#graphs = new AgingMap(INCLUDE_GRAPHS_MAX / 2)

@@ -19,3 +19,17 @@ export interface SearchPath {
   /** Command-line or default directories that do not exist. Creating one would change the search. */
   readonly absent: readonly string[]
 }
+
+/** Completes a search path with its key. */
+export function keyedSearchPath(path: Omit<SearchPath, 'key'>): SearchPath {
+  const { folders, bracketStart, skipsIncluder, embedFolders } = path
+  const listed = folders.map(({ path, framework }) => [path, framework])
+  return { ...path, key: JSON.stringify([listed, bracketStart, skipsIncluder, embedFolders]) }
+}
+
+/** The search path without its first `count` directories. */
+export function withoutLeading(path: SearchPath, count: number): SearchPath {
+  if (count === 0) return path
+  const bracketStart = Math.max(0, path.bracketStart - count)
+  return keyedSearchPath({ ...path, folders: path.folders.slice(count), bracketStart })
+}
