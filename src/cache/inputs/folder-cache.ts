@@ -2,6 +2,7 @@ import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { folderOf } from '../../base/file-name.ts'
 import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../../base/limits.ts'
+import { memoize } from '../../base/memoize.ts'
 import { isSettled } from '../../base/settled.ts'
 import type { FileStat, SyncFiles } from '../../base/sync-files.ts'
 
@@ -81,7 +82,8 @@ export class FolderCache {
     folder.epoch = epoch
     const { parent } = folder
     // Use the parent only if it is already listed: listing it just for this would cost more than one `stat`.
-    const surelyAbsent = parent?.names !== undefined && this.lacks(parent, nameOf(folder), epoch)
+    const surelyAbsent =
+      folder.state === 'absent' && parent?.names !== undefined && this.lacks(parent, nameOf(folder), epoch)
     const found = surelyAbsent ? undefined : this.#files.stat(folder.path)
     const state = found === 'blocked' ? found : found?.kind === 'folder' ? found : 'absent'
     if (!isUnchanged(folder.state, state)) {
@@ -124,8 +126,13 @@ export class FolderCache {
  */
 function listingOf(names: readonly string[]): Listing {
   const folded = new Set(names.map((name) => name.toLowerCase()))
-  return { lacks: (name) => !folded.has(name.toLowerCase()) && isAscii(name) }
+  folded.add(UNSURE)
+  return { lacks: (name) => !folded.has(foldedName(name)) }
 }
+
+const UNSURE = ''
+/** The same few names are looked up in many directories. */
+const foldedName = memoize((name: string) => (isAscii(name) ? name.toLowerCase() : UNSURE), 4096)
 
 function isAscii(name: string): boolean {
   return !/[^ -~]/.test(name)

@@ -4,7 +4,7 @@ import { inFolder } from '../../base/file-name.ts'
 import { oncePerObject } from '../../base/once-per-object.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { wordsIn } from './file-parts.ts'
-import { Lineage } from './lineage.ts'
+import { Lineage, sharedPath } from './lineage.ts'
 import type { MarkerFiles } from './marker.ts'
 import { namedFolders, namedInputs } from './named-paths.ts'
 import { HEADER, type OutputRecords, type RecordedLineage } from './output-records.ts'
@@ -45,12 +45,13 @@ export class CallInputs {
   /** A tree has all inputs of its command, with their symlinks resolved. */
   addCommand(args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
     if (tree !== undefined && this.#isNew(tree.files)) {
-      const files = tree.files.map(factsOf)
-      this.#lineage.addFolders(files.map(({ folder }) => folder))
+      const { folders, others } = summaryOf(tree.files)
+      this.#lineage.addFolders(folders)
       this.#lineage.addFolders(tree.links.map(({ path }) => dirname(nativePath(path))))
       const { headers } = this.#components.outputs
-      const paths = files.filter(({ path, isHeader }) => !isHeader || headers.has(path)).map(({ path }) => path)
-      this.#inherit(paths.filter((path) => this.#isNew(path)))
+      const written =
+        headers.size === 0 ? [] : tree.files.map((file) => factsOf(file).path).filter((path) => headers.has(path))
+      this.#inherit([...others, ...written].filter((path) => this.#isNew(path)))
     }
     if (!this.#isNew(args)) return
     for (const arg of args)
@@ -78,9 +79,21 @@ export class CallInputs {
   }
 }
 
+/** The directories of a tree's files, and the files that are not named like headers. */
+const summaryOf = oncePerObject((files: readonly TreeFile[]) => {
+  const folders = new Set<string>()
+  const others: string[] = []
+  for (const file of files) {
+    const { folder, path, isHeader } = factsOf(file)
+    folders.add(folder)
+    if (!isHeader) others.push(path)
+  }
+  return { folders: [...folders], others }
+})
+
 /** The trees of a build share nearly all their files. */
 const factsOf = oncePerObject(({ path }: TreeFile) => ({
-  folder: dirname(nativePath(path)),
+  folder: sharedPath(dirname(nativePath(path))),
   path: resolve(nativePath(path)),
   isHeader: HEADER.test(path),
 }))

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path'
+import { memoize } from '../../base/memoize.ts'
 
 /** What a call or its output is made from, directly or through other outputs. It only grows. */
 export class Lineage {
@@ -6,14 +7,30 @@ export class Lineage {
   readonly folders = new Set<string>()
   /** Whether it stays private without a marker, as after `--no-remote`. */
   isPrivate = false
+  readonly #innermost = new Set<string>()
+  #sorted: readonly string[] | undefined
 
   addFolders(folders: Iterable<string>): void {
-    for (const folder of folders) for (let at = folder; !this.folders.has(at); at = dirname(at)) this.folders.add(at)
+    for (const folder of folders) {
+      if (this.folders.has(folder)) continue
+      let at = folder
+      for (; !this.folders.has(at); at = parentOf(at)) this.folders.add(at)
+      this.#innermost.delete(at)
+      this.#innermost.add(folder)
+      this.#sorted = undefined
+    }
   }
 
   /** The shortest list from which `addFolders` restores them all. */
   innermostFolders(): readonly string[] {
-    const parents = new Set(Array.from(this.folders, (folder) => dirname(folder)))
-    return [...this.folders].filter((folder) => !parents.has(folder) || this.folders.size === 1).sort()
+    this.#sorted ??= [...this.#innermost].sort()
+    return this.#sorted
   }
 }
+
+/** More directories than one build reads from. */
+export const FOLDERS_MAX = 16_384
+
+/** One string for each directory. Sets then compare pointers, instead of hashing and comparing long paths. */
+export const sharedPath = memoize((path: string) => path, FOLDERS_MAX)
+const parentOf = memoize((path: string) => sharedPath(dirname(path)), FOLDERS_MAX)

@@ -1,10 +1,8 @@
 import { sep } from 'node:path'
 import { AgingMap } from '../../base/aging-map.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
+import { FOLDERS_MAX } from './lineage.ts'
 import { MARKER_NAMES, type MarkerFiles, misspeltMarkers } from './marker.ts'
-
-/** More directories than one build reads from. */
-const LISTED_FOLDERS_MAX = 16_384
 
 /**
  * Looks for markers, cheaply enough for every call and every transfer. A marker is found as soon as it exists. Finding a
@@ -12,7 +10,7 @@ const LISTED_FOLDERS_MAX = 16_384
  */
 export class MarkerSearch {
   readonly #files: MarkerFiles
-  readonly #hasMisspelt = new AgingMap<string, boolean>(LISTED_FOLDERS_MAX)
+  readonly #hasMisspelt = new AgingMap<string, boolean>(FOLDERS_MAX)
 
   constructor(files: MarkerFiles) {
     this.#files = files

@@ -29,7 +29,7 @@ const DIGESTS: Readonly<Record<TimesCounted, WeakMap<readonly TreeFile[], Map<st
 }
 
 function digestFiles(files: readonly TreeFile[], times: TimesCounted, root: string | undefined): Sha256Hex {
-  const records = files.map((file) => recordOf(file, root)).sort(byContent)
+  const records = roughlySorted(files.map((file) => recordOf(file, root))).sort(byContent)
   const all = times === 'all' || records.some(({ precompiled }) => precompiled)
   const digests = records.map((record) => (all ? timed(record) : record.digest)).join('')
   return sha256(Buffer.from(digests + (all ? ' all' : twins(records)), 'latin1'))
@@ -90,6 +90,17 @@ function timed(record: FileRecord): string {
  */
 function digestOf(text: string): string {
   return hash('sha256', text, 'binary')
+}
+
+/** Sorts plain numbers, which needs no call for each comparison. Sorting the nearly ordered result takes linear time. */
+function roughlySorted(records: readonly FileRecord[]): FileRecord[] {
+  const { length } = records
+  const ranks = new Float64Array(length)
+  records.forEach(({ order }, index) => {
+    ranks[index] = Math.floor(order / length) * length + index
+  })
+  ranks.sort()
+  return records.map((record, at) => records[(ranks[at] ?? at) % length] ?? record)
 }
 
 function byContent(a: FileRecord, b: FileRecord): number {
