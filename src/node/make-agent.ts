@@ -241,7 +241,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     peers: () => elsewhere.alive(),
     elsewhere,
     announcementOf: (peer: PeerId) => peers.get(peer)?.announcement,
-    linkResults: shared.links,
+    localStore: shared.localStore,
   }
 }
 

@@ -24,7 +24,6 @@ import type { SessionPool } from '../protocols/session-pool.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
-import { LinkResults } from '../tools/cc/links/link-results.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { bufferCollector } from './machine/buffer-garbage.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
@@ -123,7 +122,6 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
 
   const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })
-  const links = new LinkResults({ ...cache, cache: compiles }, { cacheBytes: settings.cacheSize })
   const recentManifests = new RecentManifests({ clock, log, file: fileNamed(RECENT_MANIFESTS_FILE) })
   stops.add(() => recentManifests.flush())
   const forWorker: Pick<CompileCache, 'look' | 'storeLocally'> = {
@@ -135,7 +133,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
     compiles,
     forWorker,
     recentManifests,
-    links,
+    localStore: cache,
     entries,
     quiet,
     members,

@@ -3,6 +3,7 @@ import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
 import type { Random } from '../base/random.ts'
 import type { SyncFiles } from '../base/sync-files.ts'
+import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
 import type { Announcement } from '../protocols/announcement.ts'
@@ -13,7 +14,6 @@ import type { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import type { ToolComponents } from '../scheduler/planning/tool.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
-import type { LinkResults } from './cc/links/link-results.ts'
 
 /** What a node offers to both halves of a tool. */
 interface Host {
@@ -32,10 +32,15 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
   readonly self: PeerId
   readonly version: string
   /** `hg config` changes some of them while the node runs. */
-  readonly settings: { readonly compatible: boolean; readonly sharedDebugInfo: boolean; readonly meshKey?: unknown }
+  readonly settings: {
+    readonly cacheSize: number
+    readonly compatible: boolean
+    readonly sharedDebugInfo: boolean
+    readonly meshKey?: unknown
+  }
   readonly treeFiles: SyncFiles
   readonly cache: CompileCache
-  readonly linkResults: LinkResults
+  readonly localStore: Pick<Cache, 'results' | 'blobs'>
   readonly dispatcher: Dispatcher
   readonly quiet: { readonly isQuiet: boolean }
   /** The peers that run on other machines. */

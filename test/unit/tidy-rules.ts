@@ -71,6 +71,23 @@ function mayImport(folder: string, target: string): boolean {
   return allowed.includes(target)
 }
 
+/** The directories that may import from a tool, besides its own and its commands in `src/cli`. */
+const TOOL_USERS: Readonly<Record<string, readonly string[]>> = {
+  // clang-tidy parses C, and the self-test compiles it.
+  cc: ['src/tools/clang-tidy/', 'src/cli/selftest/'],
+}
+
+/** Everything else reaches a tool through the lists of definitions and of reasons. */
+export const toolsArePrivate: Rule = ({ path, text }) =>
+  importsOf(text).flatMap((name) => {
+    const [, tool = 'shared', file] = /^src\/tools\/([^/]+)\/(.*)/.exec(posix.join(posix.dirname(path), name)) ?? []
+    const users = [`src/tools/${tool}/`, `src/cli/${tool}/`, ...(TOOL_USERS[tool] ?? [])]
+    const isListed = path === `src/tools/${file === 'definition.ts' ? 'registry.ts' : file}`
+    return tool === 'shared' || isListed || users.some((user) => path.startsWith(user))
+      ? []
+      : [`${path}: may not import from the tool ${tool}`]
+  })
+
 /** Rooms of `src/scheduler` that meet only over the wire: a machine's agent and its worker serve different people. */
 const STRANGERS: Readonly<Record<string, string>> = {
   'scheduler/agent': 'scheduler/worker',

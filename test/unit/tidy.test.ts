@@ -22,6 +22,7 @@ import {
   shortFiles,
   strangersStayApart,
   timeAndChancePassedIn,
+  toolsArePrivate,
 } from './tidy-rules.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -38,6 +39,7 @@ function sources(pattern: string): readonly SourceFile[] {
 
 const RULES: Readonly<Record<string, Rule>> = {
   'folders import only leftwards': importsLeftwards,
+  'tools are reached through their definitions': toolsArePrivate,
   'agent and worker import nothing of each other': strangersStayApart,
   'libp2p is imported in src/node alone': libp2pOnlyInNode,
   'time and chance are passed in': timeAndChancePassedIn,
@@ -74,11 +76,13 @@ describe('the source is tidy', () => {
   })
 
   test('only its own directory and the lists of tools, of reasons and of older peers name a tool', () => {
-    const lists = /\/(?:registry|tool-programs|older-peers|local-reason|reasons)\.ts$/
-    for (const tool of TOOL_NAMES.filter((name) => name !== DEFAULT_TOOL)) {
+    const lists = /\/(?:registry|tool-programs|older-peers|reasons)\.ts$/
+    for (const tool of TOOL_NAMES) {
+      // `cc` is also a command, a file extension and part of many words, so look for it as a tool's name.
+      const named = tool === DEFAULT_TOOL ? /(?:TOOL[A-Z_]+|tools)\.cc\b/ : new RegExp(tool)
       const others = FILES.filter(({ path }) => !path.startsWith(`src/tools/${tool}/`) && !lists.test(path))
       assert.deepEqual(
-        others.filter(({ text }) => text.includes(tool)).map(({ path }) => path),
+        others.filter(({ text }) => named.test(text)).map(({ path }) => path),
         [],
       )
     }
@@ -133,6 +137,15 @@ describe('the rules bite', () => {
     bites(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../unknown/a.ts'")
     spares(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../planning/tool.ts'")
     spares(importsLeftwards, 'src/scheduler/calls/a.ts', "import { a } from '../../cache/digest.ts'")
+  })
+
+  test('on imports from a tool', () => {
+    for (const user of ['node', 'status', 'cli'])
+      bites(toolsArePrivate, `src/${user}/a.ts`, "import '../tools/cc/families/gcc.ts'")
+    bites(toolsArePrivate, 'src/tools/rustc/a.ts', "import '../cc/calls/invocation.ts'")
+    bites(toolsArePrivate, 'src/tools/registry.ts', "import './cc/client.ts'")
+    spares(toolsArePrivate, 'src/tools/registry.ts', "import './cc/definition.ts'")
+    spares(toolsArePrivate, 'src/cli/cc/a.ts', "import '../../tools/cc/client.ts'")
   })
 
   test('on an agent that reaches into the worker, and back', () => {

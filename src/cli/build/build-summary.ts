@@ -1,6 +1,10 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ifThere } from '../../base/if-there.ts'
 import { NODE_STOPPED } from '../../base/launcher-constants.ts'
 import { countedReason } from '../../status/reasons.ts'
-import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
+import { type BuildSummary, isBuildSummary, isNodeStatus } from '../../status/snapshot.ts'
+import { isUnreachedList } from '../../status/unreached.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { compatibleLines } from '../cc/compatible-lines.ts'
 import { thinLtoLines } from '../cc/thin-lto-hint.ts'
@@ -8,9 +12,7 @@ import { lostDuringBuild } from '../lost-notices.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
-import { cachedCodeLines } from './cached-code-notice.ts'
 import { checkResults } from './check-results.ts'
-import { missedPeers } from './missed-peers.ts'
 
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8
@@ -85,4 +87,31 @@ export async function printSummary(
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
   for (const line of await cachedCodeLines(ask, counts ?? {})) report(line)
   return counts
+}
+
+/** Warns, once for each state directory, that a build in a mesh without a key runs what the cache gives it. */
+async function cachedCodeLines(
+  ask: AskAgent,
+  { runsResults }: Pick<BuildSummary, 'runsResults'>,
+): Promise<readonly string[]> {
+  const node = runsResults ? await ask('status', isNodeStatus).catch(() => undefined) : undefined
+  if (!node?.meshOpen) return []
+  const isFirst = ifThere(() => writeFileSync(join(node.home, 'cached-code-notice'), '', { flag: 'wx' }) ?? true)
+  if (!isFirst) return []
+  return [
+    'this mesh has no key, so any machine that joins it can run code here through a cached Rust macro or build script; ' +
+      '`hg mesh invite` sets a key up',
+  ]
+}
+
+/**
+ * A hint for a build that found no peers although nearby nodes failed to join. Nodes with another mesh key are ignored.
+ */
+export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary): Promise<string | undefined> {
+  if ((localReasons['no-peers'] ?? 0) === 0) return undefined
+  const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined) // Older nodes lack this query.
+  const [first] = (unreached ?? []).filter(({ reason }) => reason !== 'other-key')
+  if (first?.reason === 'not-there') return first.problem
+  if (first?.reason === 'refused') return `${first.problem}; ${first.hint}`
+  return first && `${first.name ?? first.address} cannot join the mesh: \`hg peers\` shows why`
 }

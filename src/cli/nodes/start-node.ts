@@ -1,6 +1,11 @@
-import { systemClock } from '../../base/clock.ts'
+import { existsSync, statSync } from 'node:fs'
+import { agentAddress } from '../../base/agent-address.ts'
+import { agentFolders } from '../../base/agent-connection.ts'
+import { type Clock, systemClock } from '../../base/clock.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { STATIC_PEERS_MAX } from '../../base/limits.ts'
 import { systemRandom } from '../../base/random.ts'
+import { pause } from '../../base/repeat.ts'
 import { settingsFolder } from '../../base/settings-folder.ts'
 import { temporaryFolder } from '../../base/temporary-folder.ts'
 import { openLog } from '../../node/logging.ts'
@@ -17,7 +22,6 @@ import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
-import { watchNodeFiles } from './node-files.ts'
 import { answerRestart, replaceProcess } from './restart.ts'
 import { LIVE_SETTINGS, settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
@@ -142,4 +146,32 @@ function aborted(signal: AbortSignal): Promise<void> {
     if (signal.aborted) resolve()
     signal.addEventListener('abort', () => resolve(), { once: true })
   })
+}
+
+const CHECK_MS = 2_000
+
+/**
+ * Watches the files that a node which has just started depends on. `displaced` if its state directory or socket was
+ * removed or replaced, `restart` if it needs another temporary directory, and undefined once `stopping` is aborted.
+ */
+async function watchNodeFiles(
+  clock: Clock,
+  { stateDirectory, temporary }: { readonly stateDirectory: string; readonly temporary: string },
+  stopping: AbortSignal,
+): Promise<'displaced' | 'restart' | undefined> {
+  const sockets = process.platform === 'win32' ? [] : agentFolders(stateDirectory).map((each) => agentAddress(each))
+  const socket = sockets.find(existsSync)
+  const inode = socket && inodeOf(socket)
+  const hasLostSocket = () => (socket === undefined ? sockets.length > 0 : (inodeOf(socket) ?? inode) !== inode)
+  while (true) {
+    await pause(clock, CHECK_MS, stopping)
+    if (stopping.aborted) return undefined
+    if (inodeOf(stateDirectory) === 'gone' || hasLostSocket()) return 'displaced'
+    if (inodeOf(temporary) === 'gone') return 'restart'
+  }
+}
+
+/** Undefined after an error, such as a network disk may have for a moment. */
+function inodeOf(path: string): bigint | 'gone' | undefined {
+  return ifThere(() => statSync(path, { bigint: true, throwIfNoEntry: false })?.ino ?? 'gone')
 }

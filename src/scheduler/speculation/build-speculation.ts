@@ -50,7 +50,7 @@ const READY_PER_SLOT = 0.5
 /** A shorter compile gains too little from a faster core. */
 const LOCAL_GUESS_MIN_MS = 1_500
 /** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
-const VAIN_SCANS = { first: 64, perCompile: 16 }
+const WASTED_SCANS = { first: 64, perCompile: 16 }
 
 /** Keeps the peers busy with the compiles that one build will probably ask for. */
 export class BuildSpeculation {
@@ -71,7 +71,7 @@ export class BuildSpeculation {
   readonly #began: number
   #mustPredict = false
   #hasMore = false
-  readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, vainScans: 0, guessed: 0 }
+  readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
   /** The cost of the candidates, and the slots of the peers that could take them. */
@@ -125,8 +125,8 @@ export class BuildSpeculation {
     this.#counts.compiles += 1
     this.#counts.failures = Math.min(this.#counts.failures, FAILURES_MAX - 1)
     // A build's first calls have no compatible compilers while those are being probed.
-    const circumstances = [stderrIsTerminal, job.action.alternatives?.length]
-    this.#unlearned.push({ job, cwd, env, source, output, series: job.series, circumstances, words: [tool, ...args] })
+    const context = [stderrIsTerminal, job.action.alternatives?.length]
+    this.#unlearned.push({ job, cwd, env, source, output, series: job.series, context, words: [tool, ...args] })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
     // One edited source is usually the whole build.
     if (isNewReason || this.#counts.compiles > 1) this.#loop ??= this.#components.tasks.track(this.#run())
@@ -212,14 +212,14 @@ export class BuildSpeculation {
   /** Resolves to whether a guess was started. */
   async #guessOne({ peers, mayGet }: GuessPeers): Promise<boolean> {
     const { clock, costs, cores, dispatcher, relativeSpeeds, treeFiles } = this.#components
-    const { failures, vainScans, compiles, running, mostRunning, guessed } = this.#counts
+    const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
     const sumOf = (figure: (peer: PlacementPeer) => number) => peers.reduce((sum, peer) => sum + figure(peer), 0)
     const slots = sumOf(capacity)
     const free = sumOf((peer) => Math.max(0, freeSlots(peer)))
     const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : free + READY_PER_SLOT * slots
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
-    const isHopeful = failures < FAILURES_MAX && vainScans < VAIN_SCANS.first + VAIN_SCANS.perCompile * compiles
+    const isHopeful = failures < FAILURES_MAX && wastedScans < WASTED_SCANS.first + WASTED_SCANS.perCompile * compiles
     if (this.coresForCalls < 0 && this.#components.lightSlots.used > 0) return false
     if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
@@ -317,7 +317,7 @@ export class BuildSpeculation {
     const isUpToDate = isMaybe && !this.#outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])
     if (job === undefined || isUpToDate || this.#stopping.signal.aborted) {
       guess.cancel()
-      this.#counts.vainScans += 1
+      this.#counts.wastedScans += 1
       if (isUpToDate) this.#asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
@@ -342,7 +342,7 @@ export class BuildSpeculation {
   async #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): Promise<void> {
     const { id } = candidate
     this.#local.delete(guess)
-    if (end === 'cached') this.#counts.vainScans += 1
+    if (end === 'cached') this.#counts.wastedScans += 1
     if (end === 'ready' || end === 'cached') {
       this.#counts.failures = 0
       await this.guesses.ready(id, guess)

@@ -83,8 +83,8 @@ export class Forecast<Call extends SeenCall> {
     const earlier = this.#recent.get(entry)?.calls.filter(({ output }) => output !== call.output) ?? []
     const example = { listed: entry.listed, calls: [...earlier, call] }
     this.#recent.set(entry, example)
-    const isPredicted = example.calls.every(({ words, circumstances }, at) =>
-      isDeepStrictEqual([words, circumstances], [predicted[at]?.words, predicted[at]?.like.circumstances]),
+    const isPredicted = example.calls.every(({ words, context }, at) =>
+      isDeepStrictEqual([words, context], [predicted[at]?.words, predicted[at]?.like.context]),
     )
     if (!isPredicted) this.#examples = [example, ...this.#examples].slice(0, EXAMPLES_MAX)
     return !isPredicted || this.#entries.length > known

@@ -27,8 +27,8 @@ export interface SeenCall extends CompileCommandLine {
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   readonly series?: Series | undefined
-  /** What else its guesses take from it. A call in other circumstances is a better example for those that follow. */
-  readonly circumstances?: unknown
+  /** What else its guesses take from it. A call in another context is a better example for those that follow. */
+  readonly context?: unknown
 }
 
 export interface Listing {

@@ -16,6 +16,7 @@ import { probeGroups } from './grouped/probe.ts'
 import { scansInThreads } from './includes/large-scans.ts'
 import { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import { LinkInputs } from './links/link-inputs.ts'
+import { LinkResults } from './links/link-results.ts'
 import { probeLinker } from './links/mach-o/linker-probe.ts'
 import { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
 import { LtoCompilers } from './lto/lto-compilers.ts'
@@ -114,5 +115,6 @@ function linkComponents(host: ClientHost): LinkComponents {
     file: systemStateFile(join(stateDirectory, 'probed-linkers')),
     probe: (link) => probeLinker({ files, processes, inputs, temporaryFolder }, link),
   })
-  return { inputs, results: host.linkResults, costs: new LinkCosts(), verdicts }
+  const results = new LinkResults({ ...host.localStore, cache: host.cache }, { cacheBytes: host.settings.cacheSize })
+  return { inputs, results, costs: new LinkCosts(), verdicts }
 }

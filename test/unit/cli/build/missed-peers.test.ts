@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
-import { missedPeers } from '../../../../src/cli/build/missed-peers.ts'
+import { missedPeers } from '../../../../src/cli/build/build-summary.ts'
 
 const BOX = { reason: 'no-connection', name: 'box', version: null, address: '10.0.0.9:9000', problem: '', hint: '' }
 
