@@ -35,7 +35,7 @@ export const FORMAT_VERSIONS = {
   // Part of the digest on each line.
   'probed-linkers': 1,
   // SQLite's `user_version`, which is the number of migrations.
-  'history.sqlite': 2,
+  'history.sqlite': 3,
   'includes.sqlite': 1,
   'recipes.sqlite': 1,
   'sources.sqlite': 1,

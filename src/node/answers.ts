@@ -14,6 +14,7 @@ import type { AheadStatus } from '../status/ahead-status.ts'
 import { progressOf } from '../status/build-progress.ts'
 import { cacheStatus } from '../status/cache-listing.ts'
 import type { UnidentifiedList } from '../status/compiler-listing.ts'
+import type { BuildRecorder } from '../status/history/build-recorder.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX, type LastCall, stats } from '../status/job-listing.ts'
 import type { LostPeers } from '../status/lost-peers.ts'
@@ -39,6 +40,7 @@ export interface AnswersComponents {
   readonly lost: Pick<LostPeers, 'missing' | 'during'>
   readonly jobs: JobLog
   readonly history: History
+  readonly recorder: Pick<BuildRecorder, 'begin' | 'end' | 'explainLast'>
   readonly lastCall: (name: string) => Promise<LastCall | null>
   readonly privacy: Pick<Privacy, 'buildBegins' | 'buildEnded'>
   readonly activity: Pick<MeshActivity, 'since'>
@@ -70,6 +72,7 @@ export function answers({
   lost,
   jobs,
   history,
+  recorder,
   lastCall,
   privacy,
   activity,
@@ -106,6 +109,7 @@ export function answers({
     ['stats-since', (args) => history.stats(text(args, 'day'))],
     ['jobs', (args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))],
     ['last-compile', (args) => lastCall(text(args, 'source') ?? '')],
+    ['explain-build', () => recorder.explainLast()],
     ['activity', (args) => activity.since(wholeNumber(args, 'since') ?? 0)],
     ['build', (args) => history.build(text(args, 'build') ?? '') ?? null],
     ['build-jobs', (args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX)],
@@ -115,7 +119,7 @@ export function answers({
       'build-begins',
       (args) => {
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
-        if (id !== '') history.beginBuild({ id, command, cwd })
+        if (id !== '') recorder.begin({ id, command, cwd })
         const named = field(args, 'destinations')
         privacy.buildBegins(id, texts(args, 'keptLocal'), {
           cwd,
@@ -133,7 +137,7 @@ export function answers({
     [
       'build-ended',
       (args) => {
-        history.endBuild(text(args, 'build') ?? '', wholeNumber(args, 'exitCode') ?? null)
+        recorder.end(text(args, 'build') ?? '', wholeNumber(args, 'exitCode') ?? null)
         privacy.buildEnded(text(args, 'build') ?? '')
         ahead?.builds.ended(text(args, 'build') ?? '')
         speculator?.buildEnded(text(args, 'build') ?? '')

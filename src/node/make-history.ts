@@ -7,6 +7,8 @@ import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { Privacy } from '../scheduler/privacy/privacy.ts'
 import { type BuildPage, ownActivity } from '../status/activity.ts'
 import { isLoopback } from '../status/gateway/admission.ts'
+import { BuildRecorder, type BuildRecorderComponents } from '../status/history/build-recorder.ts'
+import { firstDayOf } from '../status/history/day-counts.ts'
 import { History } from '../status/history/history.ts'
 import { openHistoryFile } from '../status/history/history-file.ts'
 import { activityHandler, MeshActivity, type OwnActivity } from '../status/mesh-activity.ts'
@@ -15,17 +17,24 @@ import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 /** Records this node's compiler calls in the build history. */
-export function startHistory({ clock, log, stateDirectory, stops }: NodeBasics, jobs: JobLog, cores: number): History {
+export function startHistory(
+  { clock, random, log, settings, stateDirectory, stops }: NodeBasics,
+  jobs: JobLog,
+  cores: number,
+  peers: BuildRecorderComponents['peers'],
+): { readonly history: History; readonly recorder: BuildRecorder } {
   const history = new History({
     clock,
     log,
     cores,
     database: openHistoryFile(join(stateDirectory, 'history.sqlite'), log),
   })
-  jobs.subscribe((record, called) => history.add(record, called))
+  const recorder = new BuildRecorder({ clock, random, history, jobs, peers, self: { name: settings.name, cores } })
+  jobs.subscribe((record, called) => recorder.add(record, called))
   stops.add(() => history.stop())
+  stops.add(() => recorder.stop())
   history.start()
-  return history
+  return { history, recorder }
 }
 
 export interface ActivityParts {
@@ -34,6 +43,7 @@ export interface ActivityParts {
   readonly peers: PeerTable
   readonly jobs: JobLog
   readonly history: History
+  readonly recorder: BuildRecorder
   readonly privacy: Privacy
   readonly nameOf: (peer: string) => string
 }
@@ -47,19 +57,28 @@ export interface Activities {
 /** Serves this node's build activity to peers, except what is private, and returns clients for theirs. */
 export function shareActivity(
   { clock, settings }: NodeBasics,
-  { mesh, sessions, peers, jobs, history, privacy, nameOf }: ActivityParts,
+  { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf }: ActivityParts,
 ): Activities {
   const self = { id: mesh.self, name: settings.name }
+  const week = () => {
+    const { savedCpuMs, cpuMsByClient } = history.stats(firstDayOf(7, clock.wallTime()))
+    return { savedCpuMs, cpuMsByClient }
+  }
   const activityOf = ({ history, running }: ActivitySource): OwnActivity => ({
     self: mesh.self,
     job: (id) => {
       const found = history.job(id)
       return found === undefined ? null : { name: settings.name, job: found.job, cwd: found.cwd, words: found.words }
     },
-    jobs: (request) => ownActivity({ self, now: clock.wallTime(), running: running(), history, nameOf }, request),
+    jobs: (request) => ({
+      ...ownActivity({ self, now: clock.wallTime(), running: running(), history, nameOf }, request),
+      week: week(),
+    }),
     build: (id): BuildPage => {
       const build = history.build(id)
-      return build === undefined ? null : { ...self, build, jobs: history.jobsOf(id, ACTIVITY_JOBS_MAX) }
+      return build === undefined
+        ? null
+        : { ...self, build, jobs: history.jobsOf(id, ACTIVITY_JOBS_MAX), explanation: recorder.explain(build) }
     },
   })
   const running = () => jobs.running()

@@ -31,6 +31,7 @@ export interface WorkerParts {
   readonly slots: LentSlots
   /** Whether the machine takes work from others at present. */
   readonly isAvailable: () => boolean
+  readonly onServed: (client: string, cpuMs: number) => void
   readonly onPeakMemory: (bytes: number) => void
   readonly files: SyncFiles
   readonly cache: Cache

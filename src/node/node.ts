@@ -10,6 +10,7 @@ import { settingsFolder } from '../base/settings-folder.ts'
 import { Slots } from '../base/slots.ts'
 import { systemSyncFiles } from '../base/system-sync-files.ts'
 import { ABILITIES, type NodeDescription } from '../protocols/announcement.ts'
+import type { PeerId } from '../protocols/mesh.ts'
 import { SessionPool } from '../protocols/session-pool.ts'
 import { createSandboxRunner } from '../sandbox/sandbox-runner.ts'
 import { JobLog } from '../scheduler/calls/job-log.ts'
@@ -136,6 +137,8 @@ async function startParts(
   const peers = new PeerTable({ clock })
   const joinTimeOf = recordJoinTimes({ clock, peers }, startedAt)
   const jobs = new JobLog()
+  const { history, recorder } = startHistory(basics, jobs, cpu.cores, () => elsewhere.schedulable())
+  const nameOf = (peer: string) => peers.get(peer as PeerId)?.announcement.name ?? peer
   const lost = new LostPeers({ clock, log, peers, jobs })
   const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter)
@@ -156,6 +159,9 @@ async function startParts(
     compilers,
     slots: lentSlots,
     isAvailable,
+    onServed: (peer, cpuMs) => {
+      if (peer !== mesh.self) history.addServed(jobs.addServed(nameOf(peer), cpuMs), cpuMs)
+    },
     onPeakMemory: (bytes) => memorySlots.record(bytes),
     files,
     cache,
@@ -234,9 +240,7 @@ async function startParts(
     unsafe: whyUnsafe() ?? null,
   })
 
-  const history = startHistory(basics, jobs, cpu.cores)
-  const nameOf = (peer: string) => peers.alive().find(({ id }) => id === peer)?.announcement.name ?? peer
-  const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, privacy, nameOf })
+  const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf })
   const storage = storageAnswers(basics, { ...shared, cache, jobs, meshKey: inviter.meshKey })
   const ending = Promise.withResolvers<NodeEnding>()
   const { toolchains } = compilers
@@ -293,6 +297,7 @@ async function startParts(
         lost,
         jobs,
         history,
+        recorder,
         lastCall: lastCalls({ jobs, history, cache: shared.compiles }),
         privacy,
         activity: activity.forUser,

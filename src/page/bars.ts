@@ -7,6 +7,8 @@ export type BarOutcome = 'peer' | 'cache' | 'here' | 'failed' | 'running'
 /** One compile on the timeline. Times are in milliseconds since 1970. */
 export interface Bar {
   readonly machine: string
+  /** The machine whose build it belongs to. */
+  readonly client: string
   readonly from: number
   readonly to: number
   readonly outcome: BarOutcome
@@ -36,6 +38,7 @@ export function endedBar({ id, name }: Pick<NodeActivity, 'id' | 'name'>, job: J
   const to = job.startedAt + totalMs
   return {
     machine: job.peer ?? name,
+    client: name,
     from: to - (remoteMs === undefined ? (localMs ?? totalMs) : remoteMs - queueMs),
     to,
     outcome: outcomeOf(job),
@@ -52,6 +55,6 @@ export function runningBars({ name, running, now }: NodeActivity): readonly Bar[
     .filter(({ runs }) => runs)
     .map(({ startedAt, runsMs = now - startedAt, subject, peer }) => {
       const place = { machine: peer ?? name, from: now - Math.max(0, runsMs), to: now, isRemote: peer !== null }
-      return { ...place, outcome: 'running', label: subject, link: undefined, count: 1 }
+      return { ...place, client: name, outcome: 'running', label: subject, link: undefined, count: 1 }
     })
 }

@@ -4,6 +4,7 @@ import { briefMiss, briefReason, describeMiss, hasFailed, localReason } from '..
 
 /** Why a group of compiles ran locally or missed the cache, and what to do about it. */
 export interface Advice {
+  readonly code: string
   readonly title: string
   readonly why: string
   readonly remedy: string
@@ -66,6 +67,7 @@ function advice(
       const [most = code] = [...reasons].sort(([, a], [, b]) => b.length - a.length)[0] ?? []
       const [tool, another] = new Set(those.map(({ subject }) => parseSubject(subject).tool))
       return {
+        code,
         title: brief(code),
         why: '',
         remedy: '',

@@ -1,3 +1,5 @@
+import { Explained } from './explanation.tsx'
+import type { ReasonGroup } from '../status/explanation/explanation.ts'
 import { useState } from 'preact/hooks'
 import { type BuildPage, isBuildPage } from '../status/activity.ts'
 import type { JobStatus } from '../status/job-listing.ts'
@@ -23,7 +25,7 @@ export function BuildView({ id, round }: { readonly id: string; readonly round: 
   return <Build page={page.value} />
 }
 
-function Build({ page: { id, name, build, jobs } }: { readonly page: NonNullable<BuildPage> }) {
+function Build({ page: { id, name, build, jobs, explanation } }: { readonly page: NonNullable<BuildPage> }) {
   useTitle(build.command)
   const compiles = jobs.filter(({ compile }) => compile)
   const links = jobs.filter(({ link }) => link)
@@ -57,13 +59,13 @@ function Build({ page: { id, name, build, jobs } }: { readonly page: NonNullable
           Time saved is the total compile time divided by the number of cores on {name}, minus the build's duration.
         </p>
       </section>
-      <AdviceList title={`Why compiles ran locally on ${name}`} node={id} advice={localReasons(compiles)} />
-      <AdviceList title="Why compiles missed the cache" node={id} advice={reasonsMissed(compiles)} />
+      {explanation && <Explained explanation={explanation} />}
+      <AdviceList title={`Why compiles ran locally on ${name}`} node={id} advice={localReasons(compiles)} groups={explanation?.local} />
+      <AdviceList title="Why compiles missed the cache" node={id} advice={reasonsMissed(compiles)} groups={explanation?.misses} />
       <section class="card">
         <h2>Critical path</h2>
         <p class="muted">
-          The calls that the build waited for, estimated from their start and end times. To speed up the build, make
-          these faster.
+          The compiler calls that the build waited for, estimated from their start and end times. Other commands are not listed.
         </p>
         <Jobs node={id} name={name} jobs={slowestInOrder(criticalPath(jobs))} />
       </section>
@@ -97,18 +99,21 @@ interface AdviceInit {
   readonly title: string
   readonly node: string
   readonly advice: readonly Advice[]
+  /** The explanation of a finished build knows more: causes, cures, and the calls that the page does not list. */
+  readonly groups: readonly ReasonGroup[] | undefined
 }
 
-function AdviceList({ title, node, advice }: AdviceInit) {
+function AdviceList({ title, node, advice, groups }: AdviceInit) {
   if (advice.length === 0) return null
+  const merged = advice.map((each) => ({ ...each, count: each.jobs.length, ...groups?.find(({ code }) => code === each.code) }))
   return (
     <section class="card">
       <h2>{title}</h2>
       <ul class="advice">
-        {advice.map(({ title: name, why, remedy, jobs }) => (
+        {merged.map(({ title: name, why, remedy, count, jobs }) => (
           <li key={name}>
             <strong>
-              {capital(name)}: {counted(jobs.length, 'compile')}
+              {capital(name)}: {counted(count, 'compile')}
             </strong>
             <Why text={why} />
             <Prose text={remedy} />
@@ -119,7 +124,7 @@ function AdviceList({ title, node, advice }: AdviceInit) {
                   <a href={linkOf(node, job)}>{job.subject}</a>
                 </>
               ))}
-              {jobs.length > EXAMPLES && ` and ${jobs.length - EXAMPLES} more`}
+              {count > EXAMPLES && ` and ${count - EXAMPLES} more`}
             </small>
           </li>
         ))}

@@ -39,9 +39,13 @@ export function dayAndTime(at: number): string {
   return isToday ? clockTime(at) : `${date.toLocaleDateString([], { day: 'numeric', month: 'short' })} ${clockTime(at)}`
 }
 
-export function describePlace({ peer, cache }: Pick<JobStatus, 'peer' | 'cache'>, node: string): string {
+export function describePlace(
+  { peer, cache, onSave }: Pick<JobStatus, 'peer' | 'cache' | 'onSave'>,
+  node: string,
+): string {
   if (peer !== null) return peer
   if (cache === null) return node
+  if (onSave) return 'compiled on save'
   return cache === 'local' ? 'cache' : `cache of ${cache}`
 }
 

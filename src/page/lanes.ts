@@ -139,6 +139,7 @@ export function joinNarrow(bars: readonly PlacedBar[], pixelMs: number): readonl
     const before = index === undefined ? undefined : joined[index]
     const joins =
       before !== undefined &&
+      before.client === bar.client &&
       before.outcome === bar.outcome &&
       bar.from - before.to < pixelMs &&
       (bar.to - bar.from < narrow || before.to - before.from < narrow)
@@ -157,8 +158,8 @@ export function joinNarrow(bars: readonly PlacedBar[], pixelMs: number): readonl
 const ROW_MAX = 18
 const ROW_MIN = 5
 const ROWS_HEIGHT = 480
-/** The height of a machine's name. */
-const NAME_HEIGHT = 15
+/** The height of a machine's name, with a margin. */
+const NAME_HEIGHT = 18
 
 export interface RowLayout {
   /** In pixels. */

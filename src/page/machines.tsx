@@ -1,3 +1,4 @@
+import { ShortTable } from './short-table.tsx'
 import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../status/machine-jobs.ts'
@@ -8,13 +9,14 @@ import type { MeshView } from './store.ts'
 /** The number of file names shown per machine. */
 const FILES_SHOWN = 3
 
-/** A table of the machines and their current work. */
+/** A table of the machines and their current work. Those that take none come first. */
 export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: MeshView }) {
+  const isUnusual = ({ self, failing, unavailable }: WorkerStatus) => Number(Boolean(self || failing || unavailable))
+  const sorted = nodes.toSorted((a, b) => isUnusual(b) - isUnusual(a))
   return (
     <section class="card" aria-labelledby="details-title">
       <h2 id="details-title">Machines</h2>
-      <table>
-        <thead>
+      <ShortTable head={
           <tr>
             <th scope="col">Machine</th>
             <th scope="col">Slots</th>
@@ -29,9 +31,14 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
               Up
             </th>
           </tr>
-        </thead>
-        <tbody>
-          {nodes.map((node) => (
+} rows={[...lost.map(({ id, name, lostAt }) => (
+            <tr key={id}>
+              <th scope="row">{name}</th>
+              <td colSpan={5} class="bad">
+                lost contact at {dayAndTime(lostAt)}
+              </td>
+            </tr>
+          )), ...sorted.map((node) => (
             <tr key={node.id}>
               <th scope="row">
                 {node.name}
@@ -54,17 +61,7 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
               </td>
               <td class="side">{span(node.upMs)}</td>
             </tr>
-          ))}
-          {lost.map(({ id, name, lostAt }) => (
-            <tr key={id}>
-              <th scope="row">{name}</th>
-              <td colSpan={5} class="bad">
-                lost contact at {dayAndTime(lostAt)}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+          ))]} />
     </section>
   )
 }

@@ -1,3 +1,4 @@
+import { Gains } from './gains.tsx'
 import { render } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { LiveNews } from '../status/live-feed.ts'
@@ -78,8 +79,9 @@ function View({ mesh, path }: { readonly mesh: MeshView; readonly path: string }
     <>
       <h1 class="hidden">Machines and builds</h1>
       <Timeline mesh={mesh} />
-      <Builds mesh={mesh} />
       <Machines mesh={mesh} />
+      <Builds mesh={mesh} />
+      <Gains mesh={mesh} />
     </>
   )
 }

@@ -25,6 +25,10 @@ const RANGES = [
 /** The zoom limit; in a shorter range, one compile is wider than the chart. */
 const RANGE_MIN_MS = 2_000
 
+/** The page's colours for remote compiles, one for each client. More could not be told apart. */
+const CLIENT_COLOURS = ['peer', 'peer-2', 'peer-3', 'peer-4', 'peer-5']
+const OTHER_CLIENTS = 'peer-other'
+
 interface Lane {
   readonly machine: string
   readonly row: number
@@ -50,6 +54,10 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
   const bars = known.between(from, to)
   const { rowHeight: row, rows } = rowLayout(mesh.nodes, bars)
   const lanes = [...rows].flatMap(([machine, count]) => Array.from({ length: count }, (_, row) => ({ machine, row })))
+  // Clients keep their colours while the page is open.
+  const colours = useMemo(() => new Map<string, string>(), [])
+  const clients = [...new Set(bars.filter(({ outcome }) => outcome === 'peer').map(({ client }) => client))]
+  for (const client of clients) if (!colours.has(client)) colours.set(client, CLIENT_COLOURS[colours.size] ?? OTHER_CLIENTS)
   const height = HEAD + FOOT + lanes.length * row
 
   /** Shows another time range, and switches to live mode if it reaches the present. */
@@ -88,7 +96,7 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
     if (made === undefined) return
     if (made.getHeight() !== height) made.resize({ height })
     const width = Math.max(200, made.getWidth())
-    made.setOption(optionsOf(joinNarrow(bars, rangeMs / width), lanes, { from, to, now: mesh.now, row }))
+    made.setOption(optionsOf(joinNarrow(bars, rangeMs / width), lanes, { from, to, now: mesh.now, row, clientColours: colours }))
   })
 
   const move = (share: number) => show(from + share * rangeMs, to + share * rangeMs)
@@ -96,7 +104,6 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
     <section class="card" aria-labelledby="machines-title">
       <header class="row">
         <h2 id="machines-title">Timeline</h2>
-        <Legend />
         <fieldset class="buttons" aria-label="Time shown">
           <button type="button" onClick={() => move(-0.5)} aria-label="Earlier">
             ←
@@ -123,6 +130,7 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
           </button>
         </fieldset>
       </header>
+      <Legend clients={[...colours].filter(([client]) => clients.includes(client))} />
       <div class="chart">
         {/* Not axis labels: the chart shortens a narrow one to nothing. */}
         <ul class="names" aria-label="Machines, from the top" style={{ paddingTop: `${HEAD}px` }}>
@@ -151,10 +159,17 @@ function rangeWithBars(known: TimelineLanes, now: number): number {
   return found?.[1] ?? RANGES[0][1]
 }
 
-function Legend() {
+function Legend({ clients }: { readonly clients: readonly (readonly [name: string, colour: string])[] }) {
+  const names = new Map(clients.map(([name, colour]) => [colour, colour === OTHER_CLIENTS ? 'others' : name]))
   return (
     <ul class="legend">
-      {(['peer', 'cache', 'here', 'failed', 'running'] as const).map((outcome) => (
+      {[...names].map(([colour, name]) => (
+        <li key={colour}>
+          <i class="dot" style={{ background: `var(--${colour})` }} />
+          for {name}
+        </li>
+      ))}
+      {(['cache', 'here', 'failed', 'running'] as const).map((outcome) => (
         <li key={outcome}>
           <i class={`dot ${outcome}`} />
           {OUTCOME_LABELS[outcome]}
@@ -168,11 +183,12 @@ interface Frame {
   readonly from: number
   readonly to: number
   readonly now: number
+  readonly clientColours: ReadonlyMap<string, string>
   /** Height of a row. */
   readonly row: number
 }
 
-function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, to, now, row }: Frame) {
+function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, to, now, row, clientColours }: Frame) {
   const style = getComputedStyle(document.documentElement)
   const colour = (name: string) => style.getPropertyValue(`--${name}`).trim()
   const colours: { readonly [Each in BarOutcome]: string } = {
@@ -183,6 +199,7 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
     running: colour('running'),
   }
   const [text, muted, line] = [colour('text'), colour('muted'), colour('line')]
+  const ofClients = new Map([...clientColours].map(([client, name]) => [client, colour(name)]))
   const onBar = colour('on-bar')
   const places = new Map(lanes.map((lane, index) => [`${lane.row} ${lane.machine}`, index]))
   const renderItem: CustomSeriesRenderItem = (params, api) => {
@@ -193,7 +210,7 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
     const wide = Math.max(2, end - x - 1)
     const label = wide > 40 && row >= 14 ? (bar.label.split('/').at(-1) ?? '') : ''
     const shape = { x, y: y - row / 2 + 1, width: wide, height: row - (row > 8 ? 2 : 1), r: 2 }
-    const rect = { type: 'rect', shape, style: { fill: colours[bar.outcome] } } as const
+    const rect = { type: 'rect', shape, style: { fill: (bar.outcome === 'peer' && ofClients.get(bar.client)) || colours[bar.outcome] } } as const
     if (label === '') return { ...rect, textContent: false } // Clears any previous label.
     return {
       ...rect,
@@ -265,7 +282,7 @@ function tipOf(bar: PlacedBar | undefined): HTMLElement {
   const title = document.createElement('strong')
   title.textContent = bar.label
   const rest = document.createElement('div')
-  rest.textContent = `${OUTCOME_LABELS[bar.outcome]}, ${span(bar.to - bar.from)}, ${clockTime(bar.from)}`
+  rest.textContent = `${OUTCOME_LABELS[bar.outcome]}${bar.isRemote ? ` for ${bar.client}` : ''}, ${span(bar.to - bar.from)}, ${clockTime(bar.from)}`
   tip.append(title, rest)
   return tip
 }

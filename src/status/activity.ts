@@ -1,6 +1,7 @@
 import { ACTIVITY_JOBS_MAX, PEERS_MAX } from '../base/limits.ts'
-import { added, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
 import type { RunningJob } from '../scheduler/calls/job-log.ts'
+import { isExplanation } from './explanation/explanation.ts'
 import { isBuildStatus } from './history/builds.ts'
 import type { History } from './history/history.ts'
 import { isJobStatus } from './job-listing.ts'
@@ -30,13 +31,21 @@ export const isNodeActivity = fields({
   running: list(isRunningJob, RUNNING_MAX),
   jobs: list(isJobStatus, ACTIVITY_JOBS_MAX),
   builds: list(isBuildStatus, BUILDS_MAX),
+  /** Part of its `hg stats --week`. */
+  week: added(fields({ savedCpuMs: added(counts), cpuMsByClient: added(counts) })),
 })
 export type NodeActivity = Shaped<typeof isNodeActivity>
 export const isMeshActivity = list(isNodeActivity, PEERS_MAX + 1)
 
 /** One build and its jobs; null if the node does not have it. */
 export const isBuildPage = nullable(
-  fields({ id: text, name: text, build: isBuildStatus, jobs: list(isJobStatus, ACTIVITY_JOBS_MAX) }),
+  fields({
+    id: text,
+    name: text,
+    build: isBuildStatus,
+    jobs: list(isJobStatus, ACTIVITY_JOBS_MAX),
+    explanation: added(isExplanation),
+  }),
 )
 export type BuildPage = Shaped<typeof isBuildPage>
 

@@ -3,6 +3,7 @@ import type { MissReason } from '../cache/miss-reason.ts'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
 import type { JobRecord, JobTotals } from '../scheduler/calls/job-log.ts'
 import type { GuessTotals } from '../scheduler/speculation/guess.ts'
+import { isCure } from './cures.ts'
 
 /** The most jobs in one reply; `hg jobs --last` may ask for fewer. */
 export const JOBS_LISTED_MAX = 10_000
@@ -29,6 +30,8 @@ export const isJobStatus = fields({
   producerId: added(text),
   /** The version of the compatible compiler that made the object, which is then not the local compiler's byte for byte. */
   compatible: added(text),
+  /** Set for a cache hit that was compiled when a file was saved. */
+  onSave: added(flag),
   reason: nullable(text),
   /** The option or the environment variable behind `reason`. */
   cause: added(text),
@@ -46,8 +49,7 @@ const hasOutlook = fields({
   path: added(text),
   /** Whether this machine's cache holds the job's result now. Absent if that is not known. */
   isCached: added(flag),
-  /** What keeps other directories from sharing the result, and the options that help. */
-  cure: added(fields({ cause: text, options: list(text, Number.POSITIVE_INFINITY) })),
+  cure: added(isCure),
 })
 
 /** A file's last job, as `hg why` describes it. */
@@ -69,6 +71,11 @@ export const isStats = fields({
   byCache: counts,
   byPeer: counts,
   byReason: counts,
+  /** The CPU time that the `cache` and a `peer` spared this machine. */
+  savedCpuMs: added(counts),
+  /** The compiles that this machine ran for others, and their CPU time, by the client's name. */
+  byClient: added(counts),
+  cpuMsByClient: added(counts),
   /** Ahead-of-time totals: compiles, results used by builds, and wasted CPU milliseconds. */
   ahead: added(counts),
   /** Guesses at the compiles of running builds: started, used, and the CPU milliseconds of the used and the unused. */
@@ -112,6 +119,7 @@ export function jobStatus({
     cache: place.at === 'cache' ? place.name : null,
     ...(producer && { producer: producer.name, producerId: producer.id }),
     ...(place.at !== 'local' && place.compatible !== undefined && { compatible: place.compatible }),
+    ...(place.at === 'cache' && place.onSave && { onSave: true }),
     reason: place.at === 'local' ? place.reason : null,
     ...(place.at === 'local' && place.cause !== undefined && { cause: place.cause }),
     miss: miss === undefined ? null : missText(miss),
@@ -122,7 +130,7 @@ export function jobStatus({
 
 /** Totals of the job log as JSON. */
 export function stats(
-  { calls, compiles, remote, cached, links, linksCached, byMiss, byCache, byPeer, byReason }: JobTotals,
+  { calls, compiles, remote, cached, links, linksCached, byMiss, byCache, byPeer, byReason, ...more }: JobTotals,
   ahead?: AheadTotals,
   guesses?: GuessTotals,
 ): Stats {
@@ -136,6 +144,9 @@ export function stats(
     byCache: Object.fromEntries(byCache),
     byPeer: Object.fromEntries(byPeer),
     byReason: Object.fromEntries(byReason),
+    savedCpuMs: { ...more.savedCpuMs },
+    byClient: Object.fromEntries(more.byClient),
+    cpuMsByClient: Object.fromEntries(more.cpuMsByClient),
     ahead: { ...ahead },
     ...(guesses && { lookAhead: { ...guesses } }),
   }

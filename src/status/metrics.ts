@@ -53,6 +53,15 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
   counts('local_calls_total', 'Calls that ran locally, by reason.', 'reason', () => totals.byReason)
   counts('cache_hits_total', 'Cache hits, by the node that had the result.', 'peer', () => totals.byCache)
   counts('cache_misses_total', 'Cache misses, by reason.', 'reason', () => totals.byMiss)
+  const inSeconds = (times: Iterable<readonly [string, number]>) =>
+    Array.from(times, ([label, ms]) => [label, ms / 1000] as const)
+  counts('saved_cpu_seconds_total', 'CPU time that the cache and peers spared this node.', 'place', () =>
+    inSeconds(Object.entries(totals.savedCpuMs)),
+  )
+  counts('served_compiles_total', 'Compiles that this node ran for others.', 'client', () => totals.byClient)
+  counts('served_cpu_seconds_total', 'CPU time of the compiles for others.', 'client', () =>
+    inSeconds(totals.cpuMsByClient),
+  )
   const total = (name: string, help: string, read: (totals: AheadTotals) => number) =>
     new prometheus.Counter({
       name: `hybridgrid_${name}`,

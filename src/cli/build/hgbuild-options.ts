@@ -191,7 +191,8 @@ function unknownOption(name: string): CommandError {
     name,
     [...OPTIONS.flatMap(({ names }) => names), TARGET_OPTION].filter((each) => each.startsWith('--')),
   )
-  const hint = meant === undefined ? 'see `hgbuild --help`' : `did you mean ${meant}?`
+  const misplaced = 'options of your build go after its command, as in `hgbuild make -j8`; see `hgbuild --help`'
+  const hint = meant === undefined ? misplaced : `did you mean ${meant}?`
   return new CommandError(EXIT.usage, `hgbuild has no option ${name}`, EQUIVALENTS.get(name) ?? hint)
 }
 

@@ -12,6 +12,7 @@ import { isNodeStatus } from '../../status/snapshot.ts'
 import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { CommandError, printError } from '../command-error.ts'
+import { HG_COMMANDS } from '../equivalents.ts'
 import { EXIT } from '../exit-codes.ts'
 import { askNetworks, openMeshLine } from '../network-notices.ts'
 import type { EnsuredNode } from '../nodes/ensure-node.ts'
@@ -70,7 +71,7 @@ export async function runHgbuild(components: HgbuildComponents, init: HgbuildIni
   try {
     const call = parseHgbuild(init.argv, init.cwd)
     if (call.kind === 'run' && call.command.length > 0) {
-      return await runWithMesh(components, init, { ...call, ...forTarget(call, init) })
+      return await runWithMesh(components, init, { ...call, typed: call.command, ...forTarget(call, init) })
     }
     if (call.kind === 'version') terminal.out(`${init.version}\n`)
     else if (call.kind === 'help') terminal.out(hgbuildHelp())
@@ -82,6 +83,8 @@ export async function runHgbuild(components: HgbuildComponents, init: HgbuildIni
 }
 
 interface RunCall extends TargetedCommand {
+  /** The command before a cross compiler took the place of its program. */
+  readonly typed: readonly string[]
   readonly variables: Readonly<Record<string, string>>
 }
 
@@ -157,12 +160,21 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
       announcesPlace,
     })
   }
+  // The launcher knows to print the place for `cc`, but not for the cross compiler that replaces it.
+  if (call.typed[0] !== call.command[0] && announcesLocation({ ...init, env }, call.typed))
+    env = { ...env, HG_VERBOSE: '1' }
   const launcher = obstacle === undefined ? init.launcher : undefined
   const isPlain = [call.elsewhere, call.tools, notice, unsafe, unclear, invalid].every((each) => each === undefined)
   const placed = { ...init, env, launcher, calledWith: isPlain ? init.env : undefined }
   const ending = await runPlaced(components, placed, call.command, node, report)
-  if (ending.kind === 'not-run') terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n`)
+  if (ending.kind === 'not-run')
+    terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n${commandHint(call.command)}`)
   return ending
+}
+
+/** A hint for a command of `hg` that was given to `hgbuild`. */
+function commandHint(typed: readonly string[]): string {
+  return HG_COMMANDS.includes(typed[0] ?? '') ? `  hint: did you mean \`hg ${typed.join(' ')}\`?\n` : ''
 }
 
 function whyNoNode({ launcher, env, stateDirectory }: HgbuildInit): string | undefined {

@@ -38,8 +38,11 @@ export const doctor: Command = {
 /** Formats a finding as `ok   compiler: gcc 12.2.0`, followed by its hint if it has one. */
 export function shownFinding({ check, verdict, found, todo }: Finding, paint: Paint = PLAIN): string {
   const advice = todo === undefined ? '' : `     hint: ${todo}\n`
-  return `${EMPHASIS[verdict](paint)(verdict.padEnd(4))} ${paint.strong(check)}: ${found}\n${advice}`
+  return `${EMPHASIS[verdict](paint)(verdict.padEnd(4))} ${paint.strong(LABELS[check] ?? check)}: ${found}\n${advice}`
 }
+
+/** `--json` keeps the released names of these checks. */
+const LABELS: Readonly<Record<string, string>> = { node: 'Node.js', agent: 'node' }
 
 const EMPHASIS: { readonly [Verdict in Finding['verdict']]: (paint: Paint) => (text: string) => string } = {
   ok: ({ good }) => good,

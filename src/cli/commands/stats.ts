@@ -1,4 +1,4 @@
-import { dayOf } from '../../status/history/day-counts.ts'
+import { firstDayOf } from '../../status/history/day-counts.ts'
 import { isStats, type Stats } from '../../status/job-listing.ts'
 import { briefMiss, briefReason } from '../../status/reasons.ts'
 import { sortedByCount } from '../build/build-summary.ts'
@@ -11,7 +11,7 @@ import { elapsed } from '../terminal/wording.ts'
 
 export const statsCommand: Command = {
   words: ['stats'],
-  summary: 'show where compiles ran, and the cache hit rate',
+  summary: 'show where compiles ran, the time saved, and the work done for others',
   flags: [
     { name: 'today', shape: 'switch', usage: '--today', help: 'only today' },
     { name: 'week', shape: 'switch', usage: '--week', help: 'the last seven days' },
@@ -20,7 +20,7 @@ export const statsCommand: Command = {
   ],
   run: async ({ flags }, { ask, clock, env, terminal }) => {
     const days = flags.today === true ? 1 : flags.week === true ? 7 : undefined
-    const from = days === undefined ? undefined : dayOf(clock.wallTime() - (days - 1) * 86_400_000)
+    const from = days === undefined ? undefined : firstDayOf(days, clock.wallTime())
     const stats = await (days === undefined && flags.all !== true
       ? ask('stats', isStats)
       : ask('stats-since', isStats, { day: from ?? '' }))
@@ -36,7 +36,10 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
   const { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason } = stats
   const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
   const { started = 0, grouped = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
-  const missed = Object.values(byMiss).reduce((sum, count) => sum + count, 0)
+  const { savedCpuMs: { cache = 0, peer = 0 } = {}, byClient = {}, cpuMsByClient = {} } = stats
+  const sum = (counts: Readonly<Record<string, number>>) => Object.values(counts).reduce((all, count) => all + count, 0)
+  const work = (count: number, cpuMs = 0) => `${count} (${elapsed(cpuMs)} of CPU time)`
+  const missed = sum(byMiss)
   const total = (text: string, count: string | number): readonly TableCell[] => [
     { text, paint: paint.strong },
     { text: String(count), paint: paint.strong },
@@ -58,6 +61,15 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...(early + vainMs === 0 ? [] : [total('compiled ahead', early), ...usageRows(used, vainMs)]),
     ...(started === 0 ? [] : [total('guessed during builds', started), ...usageRows(guessed, unusedMs)]),
     ...(grouped === 0 ? [] : [['  preprocessed in groups', String(grouped)]]),
+    ...(cache + peer === 0
+      ? []
+      : [
+          total('CPU time saved', elapsed(cache + peer)),
+          ['  by the cache', elapsed(cache)],
+          ['  by other machines', elapsed(peer)],
+        ]),
+    ...(sum(byClient) === 0 ? [] : [total('compiled for others', work(sum(byClient), sum(cpuMsByClient)))]),
+    ...sortedByCount(byClient).map(([name, count]) => [`  ${name}`, work(count, cpuMsByClient[name])]),
   ])
 }
 

@@ -6,25 +6,28 @@ import { parseSubject } from '../../base/tool-names.ts'
 import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import type { SentGuess } from '../../scheduler/privacy/source-records.ts'
+import { describeCure } from '../../status/cures.ts'
+import { isBuildStatus } from '../../status/history/builds.ts'
 import { isLastCall, type LastCall } from '../../status/job-listing.ts'
 import { localReason, missOfJob, REMOTE_EXPLANATION } from '../../status/reasons.ts'
-import type { Command } from '../command.ts'
+import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { dayAndTime, elapsed } from '../terminal/wording.ts'
+import { whyBuild } from './why-build.ts'
 
 const isSentGuess = fields<SentGuess>({ peer: text, at: number })
 
 export const why: Command = {
   words: ['why'],
-  summary: 'explain where a file was last compiled or linked, and why',
-  argument: 'FILE',
-  flags: [],
-  run: async ({ argument }, { ask, clock, cwd, env, terminal }) => {
-    if (argument === undefined) {
-      throw new CommandError(EXIT.usage, 'no file was named', 'name a source file, as in `hg why main.c`')
-    }
+  summary: 'explain the last build’s duration, or where a file was compiled and why',
+  argument: '[FILE]',
+  flags: [JSON_FLAG],
+  run: async (call, context) => {
+    const { argument, flags } = call
+    const { ask, clock, cwd, env, terminal } = context
+    if (argument === undefined) return whyBuild(call, context)
     const path = resolveUserPath(cwd, argument)
     const lastCall = (source: string) => ask('last-compile', nullable(isLastCall), { source })
     const exact = await lastCall(path)
@@ -42,15 +45,26 @@ export const why: Command = {
         : 'build it with `hgbuild`; only compiles that went through this machine’s node are recorded'
       throw new CommandError(EXIT.failed, `${argument} was not compiled in the last 30 days`, hint)
     }
+    if (flags.json === true) {
+      terminal.out(`${JSON.stringify({ job: job ?? null, guess: guess ?? null })}\n`)
+      return EXIT.ok
+    }
     const [now, paint] = [clock.wallTime(), paintFor(terminal.columns, env)]
     terminal.out(job ? whyText(job, now, paint) : `No build compiled ${argument} in the last 30 days.\n`)
     if (isSearch) terminal.out(`${paint.strong('Found by name:')} ${printable(job?.path ?? 'in another directory')}\n`)
-    if (guess)
+    if (guess && !(job && (await isOutdated(ask, guess, job))))
       terminal.out(
         `${paint.strong('Sent as a guess:')} to ${printable(guess.peer)}, at ${dayAndTime(guess.at, now)}.\n`,
       )
     return EXIT.ok
   },
+}
+
+/** Whether a guess belongs to an earlier build. For a file that is now compiled locally, it still shows what once left. */
+async function isOutdated(ask: Context['ask'], { at }: SentGuess, job: LastCall): Promise<boolean> {
+  if (job.reason !== null) return false
+  const build = await ask('build', nullable(isBuildStatus), { build: job.build })
+  return at < (build ?? job).startedAt
 }
 
 /** Explains where a job ran, why, why it missed the cache, and what to do. `now` is in milliseconds since 1970. */
@@ -68,22 +82,31 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
   if (cache !== null) {
     const elsewhere = cache === 'storage' ? 'the storage' : `the cache of ${printable(cache)}`
     const from = cache === 'local' ? 'this machine’s cache' : elsewhere
+    if (job.onSave)
+      return `${file} was ${made}${producer ? ` on ${printable(producer)}` : ''} when you saved, so ${from} had the result (${when}).\n${compiler}`
     const madeBy =
       producer === undefined ? 'unknown, because an earlier version stored or relayed it' : printable(producer)
     return `${file} was not ${made}: ${from} had the result (${when}).\n${paint.strong('Produced by:')} ${madeBy}.\n${compiler}`
   }
   const local = reason === null || job.link ? undefined : localReason(reason, job.cause, parseSubject(subject).tool)
   const missed = missOfJob(job)
+  // With a cure below, there is something to do after all.
+  const remedy = (reason: { readonly remedy: string }) => {
+    const rest = job.cure
+      ? reason.remedy.replace(/^No action needed[.:] ?(.?)/, (_, first) => first.toUpperCase())
+      : reason.remedy
+    return rest === '' ? [] : [`  ${printable(rest)}`]
+  }
   const lines = [
     `${file} was ${made} on ${printable(peer ?? 'this machine')} (${when}).`,
     ...(peer === null ? [] : [`${paint.strong('Why remotely:')} ${REMOTE_EXPLANATION}.`]),
     ...(phases['callMs'] === undefined
       ? []
       : [`  It began before the build asked for it, which then waited ${elapsed(phases['callMs'])}.`]),
-    ...(local === undefined ? [] : [`${paint.strong('Why locally:')} ${local.why}.`, `  ${local.remedy}`]),
+    ...(local === undefined ? [] : [`${paint.strong('Why locally:')} ${local.why}.`, ...remedy(local)]),
     ...(missed === undefined
       ? []
-      : [`${paint.strong('Why not from the cache:')} ${printable(missed.why)}.`, `  ${printable(missed.remedy)}`]),
+      : [`${paint.strong('Why not from the cache:')} ${printable(missed.why)}.`, ...remedy(missed)]),
     ...cureLines(job, paint),
   ]
   return `${lines.join('\n')}\n${compiler}`
@@ -97,15 +120,6 @@ function verbOf({ link, subject, reason }: LastCall): string {
 
 function cureLines({ cure }: LastCall, paint: Paint): readonly string[] {
   if (cure === undefined) return []
-  const cause = cure.cause === 'debug-info' ? 'debug information (`-g`)' : '`assert` or `__FILE__`'
-  const otherwise =
-    cure.cause === 'debug-info'
-      ? 'Build without debug information (`-g0`).'
-      : 'Name sources and include directories by relative paths.'
-  return [
-    `${paint.strong('Why not shared between directories:')} ${cause} can put the directory’s path into the object.`,
-    cure.options.length === 0
-      ? `  A prefix map is not enough here. ${otherwise}`
-      : `  Add \`${printable(cure.options.join(' '))}\`, and likewise in each other directory.`,
-  ]
+  const { why, remedy } = describeCure(cure)
+  return [`${paint.strong('Why not shared between directories:')} ${printable(why)}.`, `  ${printable(remedy)}`]
 }

@@ -1,4 +1,5 @@
 import { accessSync, constants } from 'node:fs'
+import { isAbsolute } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { fields, nullable, type Shaped, text } from '../../base/shape.ts'
@@ -24,7 +25,7 @@ export async function answerRestart(components: RestartComponents): Promise<Shap
     const saved = await nodeSettings(flags, components)
     if (saved.meshKey !== undefined) await readMeshKey(saved.meshKey)
     else if (settings().meshKey !== undefined) return { problem: 'its mesh key is gone, so the mesh would be open' }
-    const command = programCommand('hg')
+    const command = installedCommand(components)
     accessSync(command[0] ?? '', constants.X_OK)
     accessSync(command.at(-1) ?? '')
     restart(saved)
@@ -43,5 +44,13 @@ export function replaceProcess(words: CommandCall['words'], { env, cwd }: Pick<C
   ifThere(() => process.chdir(cwd)) // Options may name relative paths.
   process.removeAllListeners('warning') // execve is experimental.
   const options = ['--restarted', ...words.filter((word) => word !== '--restarted')]
-  process.execve?.(process.execPath, [...programCommand('hg'), 'node', 'start', ...options], { ...env })
+  const command = installedCommand({ env, cwd })
+  process.execve?.(command[0] ?? '', [...command, 'node', 'start', ...options], { ...env })
+}
+
+/** The package's own script, because this process may run from a copy that was built for an earlier version. */
+function installedCommand({ env, cwd }: Pick<Context, 'env' | 'cwd'>): readonly string[] {
+  const folder = env['HG_PACKAGE']
+  if (folder === undefined || process.platform === 'win32') return programCommand('hg')
+  return ['/bin/sh', `${isAbsolute(folder) ? '' : `${cwd}/`}${folder}/bin/hg`]
 }

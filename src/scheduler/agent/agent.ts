@@ -1,5 +1,6 @@
 import assert from 'node:assert'
 import { inFolder } from '../../base/file-name.ts'
+import { COMPILE_CPU_MAX_SECONDS } from '../../base/limits.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
@@ -141,10 +142,12 @@ async function run(
   onShareable?: () => void,
 ): Promise<Finished> {
   const { closed } = call.launcher
+  const key = planned.kind === 'action' ? planned.action.identity?.key : undefined
+  const wasMadeAhead = () => key !== undefined && components.buildObserver.hasMade?.(key) === true
   const outcome =
     planned.kind === 'untouched'
       ? ((await runAsOneJob(components, call, planned)) ?? (await runLocally(components, call, planned, closed)))
-      : await components.executor.execute({ ...planned, call, onShareable }, closed)
+      : await components.executor.execute({ ...planned, call, onShareable, wasMadeAhead }, closed)
   planned.onOutcome?.(outcome)
   assert(outcome.kind === 'finished', 'a job with a launcher ends that launcher')
   return outcome
@@ -172,7 +175,7 @@ function record(
   const { clock, costs, jobs, log, buildObserver } = components
   const { hello, launcher, options, began, times } = call
   const { subject, isCompile, isPrivate } = planned
-  const { at: _, atSince: _since, guess, ...measured } = times
+  const { at, atSince, resultCpuMs: _, guess, ...measured } = times
   const callMs = clock.now() - began.now
   const phases = guess === undefined ? { ...measured, totalMs: callMs } : { ...guess.phases, callMs }
   const startedAt = began.wallTime
@@ -224,7 +227,19 @@ function record(
   // A compatible compiler's result has another key, and so has tomorrow's compile of a source that uses the date.
   const isDated = planned.kind === 'action' && planned.action.identity?.description.date !== undefined
   const result = lookup && !isDated && !('compatible' in place) ? { key: lookup.key, stored } : undefined
-  jobs.add(job, { cwd: hello.cwd, command, output, result, costMs, isPrivate })
+  const action = planned.kind === 'action' ? planned.action : undefined
+  jobs.add(job, {
+    cwd: hello.cwd,
+    command,
+    output,
+    result,
+    costMs,
+    isPrivate,
+    askedAt: startedAt,
+    ranAt: at === 'here' ? atSince : undefined,
+    toolchains: action && [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
+    isScripted: !hello.announcesPlace && options.peer === undefined,
+  })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
 }
@@ -232,11 +247,12 @@ function record(
 /** The CPU time that a call would have taken on this machine. Light calls are not measured, and count as free. */
 function sparedMs(
   costs: AgentComponents['costs'],
-  { hello }: Call,
+  { hello, times }: Call,
   planned: Planned | Untouched,
   at: 'peer' | 'cache',
 ): number {
   if (planned.kind === 'untouched' || planned.policy.light) return 0
+  if (at === 'cache' && times.resultCpuMs) return Math.min(times.resultCpuMs, 1000 * COMPILE_CPU_MAX_SECONDS)
   return costs.estimate(
     at === 'peer' ? planned.action.size : { source: inFolder(hello.cwd, planned.subject), bytes: 0 },
   )

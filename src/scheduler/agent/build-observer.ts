@@ -30,6 +30,8 @@ export interface EndedCompile {
 export interface BuildObserver {
   /** Records a compile. Returns whether its result had been compiled ahead. */
   ended(compile: EndedCompile): boolean
+  /** Whether it has compiled this result ahead, and no build has used it yet. */
+  hasMade?(key: ActionKey): boolean
   /** A build or a call with `--no-remote` works in these directories. */
   keptLocal(folders: readonly string[]): void
 }

@@ -9,6 +9,7 @@ import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { BuildObserver, EndedCompile } from '../agent/build-observer.ts'
 import type { BuildMemory } from './build-memory.ts'
 import type { BuildsUnderWay } from './builds-under-way.ts'
@@ -153,6 +154,10 @@ export class Ahead implements BuildObserver {
     this.#forgotten = new AgingMap(FORGOTTEN_MAX / 2)
     this.#broken.clear() // The build reports any errors itself.
     return use === 'ready'
+  }
+
+  hasMade(key: ActionKey): boolean {
+    return this.#made.has(key)
   }
 
   async #work(stopping: AbortSignal): Promise<void> {

@@ -12,7 +12,7 @@ import { EarlyCompile, planGuess } from '../speculation/early-compile.ts'
 import type { SuitsPeer } from './idle-slots.ts'
 import type { Recipe } from './recipe.ts'
 
-/** What became of a compile that nobody asked for. */
+/** What became of a compile that nobody asked for. `costMs` is the CPU time that its compiler reported. */
 export type AheadEnd =
   /** Its result is in the cache; `cached` if it was there before. */
   | {
@@ -39,13 +39,12 @@ export type CompileAheadComponents = PlanningComponents & {
 
 /** Runs a recipe on a lease with the same tool and executor as a build, so that its result has the same key. Never rejects. */
 export function createCompileAhead(components: CompileAheadComponents): CompileAhead {
-  const { clock, log, realPath, inPlace } = components
+  const { log, realPath, inPlace } = components
 
   const compile: CompileAhead = async (recipe, lease, signal) => {
-    const begun = clock.now()
     const early = new EarlyCompile(components, { hello: helloOf(components, recipe), cancelled: signal, realPath })
     const job = await early.planned
-    if (job === undefined) return { kind: 'nothing', costMs: clock.now() - begun, again: false }
+    if (job === undefined) return { kind: 'nothing', costMs: 0, again: false }
     // A build that asks for the same waits for this compile, so it gets no more time than a build would give a peer.
     const timeoutMs = overdueMs(components, lease.expectedMs)
     const policy = { priority: 'idle', timeoutMs, cache: job.policy.cache } as const
@@ -55,14 +54,14 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
 
     if (outcome.kind === 'declined') {
       const { usage } = outcome.answer ?? {}
-      const costMs = usage === undefined ? clock.now() - begun : usage.userMs + usage.systemMs
+      const costMs = usage === undefined ? 0 : usage.userMs + usage.systemMs
       const { exitCode = 0, stderr: diagnostics } = (await verdictOn(job, outcome)) ?? {}
       if (exitCode !== 0 && diagnostics !== undefined) return { kind: 'failed', costMs, diagnostics }
       const again = outcome.failures?.has(lease.peer) === true
       return { kind: 'nothing', costMs, again, ...(diagnostics && { diagnostics }) }
     }
     if (outcome.kind !== 'finished' || outcome.lookup === undefined || outcome.result === undefined)
-      return { kind: 'nothing', costMs: clock.now() - begun, again: false }
+      return { kind: 'nothing', costMs: 0, again: false }
     await outcome.stored
     const { costMs = 0, stderr: diagnostics } = outcome.result
     if (outcome.exitCode !== 0) return { kind: 'failed', costMs, diagnostics }
@@ -72,12 +71,11 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
   }
 
   return async (recipe, lease, signal) => {
-    const begun = clock.now()
     try {
       return await compile(recipe, lease, signal)
     } catch (error) {
       log.debug('a compile ahead came to nothing', { source: recipe.source, why: messageOf(error) })
-      return { kind: 'nothing', costMs: clock.now() - begun, again: false }
+      return { kind: 'nothing', costMs: 0, again: false }
     } finally {
       lease.release()
     }

@@ -10,7 +10,7 @@ export interface AheadTotals {
   readonly compiles: number
   /** Results that a build used. */
   readonly used: number
-  /** CPU time spent on results that no build used, or that were never finished. */
+  /** CPU time of results that no build used. A cancelled compile reports none. */
   readonly vainMs: number
 }
 
@@ -26,6 +26,7 @@ interface Made {
 export class MadeResults {
   /** By output path. The next build uses the latest result or none. */
   readonly #open = new AgingMap<string, Made>(AHEAD_RESULTS_MAX / 2)
+  readonly #unused = new AgingMap<ActionKey, true>(AHEAD_RESULTS_MAX / 2)
   readonly #counted: (change: Partial<AheadTotals>) => void
   #totals: AheadTotals = { compiles: 0, used: 0, vainMs: 0 }
 
@@ -41,6 +42,12 @@ export class MadeResults {
   add(step: string, made: Made): void {
     this.#count({ compiles: 1, vainMs: this.#open.get(step)?.costMs ?? 0 })
     this.#open.set(step, made)
+    this.#unused.set(made.key, true)
+  }
+
+  /** Whether this result was compiled ahead, and no build has asked for it since. */
+  has(key: ActionKey): boolean {
+    return this.#unused.get(key) === true
   }
 
   /** Counts the time of a compile that produced nothing useful. */
@@ -53,6 +60,7 @@ export class MadeResults {
    * chance because `savedSince` reports a later save.
    */
   settle(compile: EndedCompile, savedSince: (at: number) => boolean): Use | undefined {
+    this.#unused.delete(compile.key)
     const step = placeOf(compile)
     const made = this.#open.get(step)
     if (made === undefined) return undefined

@@ -9,8 +9,8 @@ import type { Producer } from '../../protocols/producer.ts'
 /** Where a call's result came from. */
 export type JobPlace =
   | ({ readonly at: 'peer'; readonly peer: PeerId; readonly name: string; readonly way: 'tree' | 'text' } & MadeBy)
-  /** A cache hit on this node ('local') or on the named peer, and who compiled it if that is known. */
-  | ({ readonly at: 'cache'; readonly name: string; readonly producer?: Producer } & MadeBy)
+  /** A cache hit on this node ('local') or on the named peer, and who compiled it if that is known. `onSave` if it was compiled ahead. */
+  | ({ readonly at: 'cache'; readonly name: string; readonly producer?: Producer; readonly onSave?: boolean } & MadeBy)
   /** `cause` is the option or the environment variable behind the reason. */
   | { readonly at: 'local'; readonly reason: LocalReason; readonly cause?: string }
 
@@ -20,9 +20,12 @@ export interface MadeBy {
 }
 
 /** The line that tells the user where a result came from. */
-export function announcedPlace({ at, name, compatible }: Exclude<JobPlace, { at: 'local' }>): string {
+export function announcedPlace(place: Exclude<JobPlace, { at: 'local' }>): string {
+  const { at, name, compatible } = place
+  const where = at === 'cache' && place.producer ? ` on ${printable(place.producer.name)}` : ''
+  const early = at === 'cache' && place.onSave ? ` compiled${where} when you saved${compatible ? ',' : ''}` : ''
   const maker = compatible === undefined ? '' : ` by a compatible ${printable(compatible)}, not byte-equal`
-  return `[${NOTES[at]} ${name}]${maker}\n`
+  return `[${NOTES[at]} ${name}]${early}${maker}\n`
 }
 
 const NOTES = { peer: 'remote', cache: 'cache' } as const
@@ -49,6 +52,8 @@ export type JobTimes = { -readonly [Phase in keyof Omit<JobPhases, 'totalMs'>]: 
   at?: PeerId | 'here'
   /** Since when, in milliseconds since 1970. */
   atSince?: number
+  /** The CPU time that its result took, if that came from a peer or the cache. */
+  resultCpuMs?: number | undefined
   /** Set if its result is that of a guess, which a peer began before the call. */
   guess?: Pick<JobRecord, 'startedAt' | 'phases'> | undefined
 }
@@ -74,6 +79,13 @@ export interface CalledWith {
   readonly output?: string | undefined
   /** The key under which the same call would find this one's result, once `stored` has resolved. */
   readonly result?: { readonly key: ActionKey; readonly stored: Promise<void> | undefined } | undefined
+  /** When the build made the call, and when it got a local slot, in milliseconds since 1970. */
+  readonly askedAt?: number
+  readonly ranAt?: number | undefined
+  /** The toolchains with which a peer could run it. */
+  readonly toolchains?: readonly string[] | undefined
+  /** Whether a build tool made it, rather than a user or a self-test. */
+  readonly isScripted?: boolean
   /** Its estimated CPU time. */
   readonly costMs: number
   /** Whether other machines must not learn of the call. */
@@ -139,6 +151,11 @@ export interface JobTotals {
   readonly byMiss: Map<MissReason['code'], number>
   /** Milliseconds that launchers waited, by where the call ended up. */
   readonly waitedMs: Record<JobPlace['at'], number>
+  /** The CPU time that calls would have taken here, by where their results came from. */
+  readonly savedCpuMs: Record<'peer' | 'cache', number>
+  /** The actions that this node ran for others, and their CPU time, by the client's name. */
+  readonly byClient: Map<string, number>
+  readonly cpuMsByClient: Map<string, number>
   /** Cache hits by the node that had the result. */
   readonly byCache: Map<string, number>
   readonly byPeer: Map<string, number>
@@ -200,7 +217,16 @@ export class JobLog {
   add(record: JobRecord, called?: CalledWith): void {
     if (called !== undefined) for (const listener of this.#listeners) listener(record, called)
     count(this.totals, record)
+    if (record.place.at !== 'local') this.totals.savedCpuMs[record.place.at] += Math.round(called?.costMs ?? 0)
     if (record.build !== undefined) count(this.#build(record.build), record)
+  }
+
+  /** Counts an action that ran here for a peer, and returns the name under which it was counted. */
+  addServed(client: string, cpuMs: number): string {
+    const name = nameIn(this.totals.byClient, client)
+    increment(this.totals.byClient, name)
+    increment(this.totals.cpuMsByClient, name, Math.round(cpuMs))
+    return name
   }
 
   /** Totals of one build; undefined when nothing of it is remembered. */
@@ -233,6 +259,9 @@ function newTotals(): JobTotals {
     compatible: 0,
     byMiss: new Map(),
     waitedMs: { peer: 0, cache: 0, local: 0 },
+    savedCpuMs: { peer: 0, cache: 0 },
+    byClient: new Map(),
+    cpuMsByClient: new Map(),
     byCache: new Map(),
     byPeer: new Map(),
     compilesByPeer: new Map(),
@@ -277,6 +306,6 @@ function nameIn(counts: ReadonlyMap<string, number>, name: string): string {
   return counts.has(name) || counts.size < PEERS_MAX ? name : 'others'
 }
 
-function increment<K>(counts: Map<K, number>, key: K): void {
-  counts.set(key, (counts.get(key) ?? 0) + 1)
+function increment<K>(counts: Map<K, number>, key: K, amount = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + amount)
 }

@@ -129,6 +129,8 @@ export interface Plan {
   readonly prepareLocalRun?: PrepareLocalRun | undefined
   /** Runs the call locally and ends its launcher, for a tool that learns the inputs from that run. */
   readonly capture?: ((run: CapturedRun) => Promise<CapturedEnd>) | undefined
+  /** What the tool can add to the scheduler's reasons to run it locally. */
+  readonly causes?: Readonly<Partial<Record<LocalReason, string>>>
   /** The hint to allow alternatives, if that would remove this reason to run it locally. */
   readonly hintFor?: ((reason: LocalReason) => string | undefined) | undefined
   /** Ends the launcher with a result, and prints `note`. False if the outputs could not be written: nothing was printed then. */
@@ -239,6 +241,8 @@ export interface Job extends Plan {
   readonly onAttempt?: (attempt: Attempt) => void
   /** Called before anything else happens if the job is not private, so that other machines may learn of it. */
   readonly onShareable?: (() => void) | undefined
+  /** Whether its result was compiled when a file was saved. */
+  readonly wasMadeAhead?: (() => boolean) | undefined
   /** Asked before a new result is read into memory. */
   readonly resultMemory?: JobMemory
   /** Called after a cache miss. */

@@ -53,7 +53,7 @@ export async function deliverOrFallBack(
 }
 
 /** The same job, to be run locally. A reason that its tool gave comes first. */
-export function onlyLocal(job: Job, localReason: LocalReason, localCause?: string): Job {
+export function onlyLocal(job: Job, localReason: LocalReason, localCause = job.causes?.[localReason]): Job {
   const why = job.policy.localReason === undefined && { localReason, localCause }
   return { ...job, policy: { ...job.policy, where: 'local', ...why } }
 }
@@ -62,8 +62,9 @@ export function onlyLocal(job: Job, localReason: LocalReason, localCause?: strin
 async function deliver(
   job: Job,
   { result, exitCode }: Pick<Produced, 'result' | 'exitCode'>,
-  place: JobPlace,
+  origin: JobPlace,
 ): Promise<Finished | Declined> {
+  const place = origin.at === 'cache' && job.wasMadeAhead?.() ? { ...origin, onSave: true } : origin
   const { launcher, options } = job.call
   const { isCommon, show } = job.reader
   try {
@@ -71,6 +72,7 @@ async function deliver(
     const stderr = result.stderr.length === 0 || (await isCommon(result.stderr)) ? await show(result.stderr) : undefined
     if (stderr === undefined) return { kind: 'declined', reason: 'remote-printed' }
     const note = options.announces && place.at !== 'local' ? announcedPlace(place) : undefined
+    job.call.times.resultCpuMs = result.costMs
     const delivered = await job.deliver(launcher, { result: { ...result, stderr }, exitCode }, note)
     return delivered ? { kind: 'finished', place, exitCode } : { kind: 'declined', reason: 'write-failed' }
   } finally {

@@ -32,8 +32,25 @@ export function countsOf(records: readonly JobRecord[]): readonly DayCount[] {
   })
 }
 
+export type Amount = readonly [kind: string, name: string, amount: number]
+
+/** One rounded sum for each counter that has grown. */
+export function summed(amounts: readonly Amount[]): readonly Amount[] {
+  const sums = new Map<string, Amount>()
+  for (const [kind, name, amount] of amounts) {
+    const key = `${kind} ${name}`
+    if (amount >= 0.5) sums.set(key, [kind, name, (sums.get(key)?.[2] ?? 0) + Math.round(amount)])
+  }
+  return [...sums.values()]
+}
+
+/** The first of the last `days` days. */
+export function firstDayOf(days: number, now: number): string {
+  return dayOf(now - (days - 1) * 86_400_000)
+}
+
 /** Converts summed daily counters to the format of `hg stats`. */
-export function statsOf(counts: readonly (readonly [kind: string, name: string, count: number])[]): Stats {
+export function statsOf(counts: readonly Amount[]): Stats {
   const of = (kind: string) =>
     Object.fromEntries(counts.filter(([each]) => each === kind).map(([, name, count]) => [name, count]))
   const sum = (kind: string) => Object.values(of(kind)).reduce((total, count) => total + count, 0)
@@ -47,6 +64,9 @@ export function statsOf(counts: readonly (readonly [kind: string, name: string, 
     byCache: of('cache'),
     byPeer: of('peer'),
     byReason: of('reason'),
+    savedCpuMs: { peer: 0, cache: 0, ...of('saved-ms') },
+    byClient: of('client'),
+    cpuMsByClient: of('client-ms'),
     ahead: of('ahead'),
   }
 }

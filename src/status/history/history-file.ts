@@ -31,6 +31,11 @@ const HISTORY: TablesKind = {
   ALTER TABLE jobs ADD COLUMN link INTEGER NOT NULL DEFAULT 0;
   DROP INDEX jobs_by_build;
   CREATE INDEX jobs_by_build ON jobs (build, private);`,
+    `ALTER TABLE jobs ADD COLUMN on_save INTEGER NOT NULL DEFAULT 0;
+  ALTER TABLE jobs ADD COLUMN asked_at REAL;
+  ALTER TABLE jobs ADD COLUMN ran_at REAL;
+  ALTER TABLE jobs ADD COLUMN cure TEXT;
+  ALTER TABLE builds ADD COLUMN peers TEXT;`,
   ],
 }
 

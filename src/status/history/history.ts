@@ -1,5 +1,4 @@
 import { resolve } from 'node:path'
-import type { SQLOutputValue } from 'node:sqlite'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { inFolder } from '../../base/file-name.ts'
@@ -19,11 +18,13 @@ import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
 import type { AheadTotals } from '../../scheduler/ahead/made-results.ts'
 import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
 import { sourcesIn } from '../../tools/registry.ts'
+import { isWatchedPeers, type RecordedBuild } from '../explanation/recorded-build.ts'
 import { isJobStatus, type JobStatus, jobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
 import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
 import { type BuildStatus, expectedOf, isBuildStatus } from './builds.ts'
-import { countsOf, dayOf, statsOf } from './day-counts.ts'
+import { type Amount, countsOf, dayOf, statsOf, summed } from './day-counts.ts'
+import { fromJson, numberOrNull, textOrNull, toJob, toRecordedCall } from './job-rows.ts'
 import { selectLastJob } from './last-job.ts'
 import { selectProduced } from './produced-objects.ts'
 import { savedMs } from './saved-time.ts'
@@ -43,6 +44,11 @@ export interface CalledCommand {
   readonly source: string
 }
 
+interface BuildEnd {
+  readonly endedAt?: number | undefined
+  readonly peers?: RecordedBuild['peers']
+}
+
 /** How many earlier builds of a directory are considered to predict the next. */
 const EARLIER_BUILDS_MAX = 20
 
@@ -52,8 +58,8 @@ export class History {
   readonly #tables: Tables
   readonly #sums = new BuildSumsCache()
   #unwritten: { readonly record: JobRecord; readonly called: CalledWith }[] = []
-  /** Ahead-of-time totals since the last write. */
-  #ahead = new Map<string, number>()
+  /** Amounts that are yet to be added to today's counts. */
+  #amounts: Amount[] = []
   #stopping = new AbortController()
   #loops: readonly Promise<void>[] = []
 
@@ -88,20 +94,26 @@ export class History {
   /** Queues a finished job for the next write. */
   add(record: JobRecord, called: CalledWith): void {
     this.#unwritten.push({ record, called })
+    if (record.place.at !== 'local') this.#amounts.push(['saved-ms', record.place.at, called.costMs])
   }
 
   /** Adds to the ahead-of-time totals. */
   addAhead(change: Partial<AheadTotals>): void {
-    for (const [name, count] of Object.entries(change)) this.#ahead.set(name, (this.#ahead.get(name) ?? 0) + count)
+    for (const [name, count] of Object.entries(change)) this.#amounts.push(['ahead', name, count])
+  }
+
+  /** Counts an action that ran here for a peer. */
+  addServed(client: string, cpuMs: number): void {
+    this.#amounts.push(['client', client, 1], ['client-ms', client, cpuMs])
   }
 
   /** Writes the queued jobs. Runs periodically and before each query. */
   write(): void {
     const jobs = this.#unwritten
-    const ahead = [...this.#ahead].filter(([, count]) => count >= 1)
-    if (jobs.length === 0 && ahead.length === 0) return
+    const amounts = this.#amounts
+    if (jobs.length === 0 && amounts.length === 0) return
     this.#unwritten = []
-    this.#ahead = new Map()
+    this.#amounts = []
     const today = dayOf(this.#components.clock.wallTime())
     const isWritten = this.#transaction(() => {
       for (const { record, called } of jobs) this.#insert(record, called)
@@ -109,7 +121,7 @@ export class History {
       const count = this.#tables.get(`INSERT INTO days VALUES (?, ?, ?, ?)
         ON CONFLICT (day, kind, name) DO UPDATE SET count = count + excluded.count`)
       for (const [day, kind, name, number] of counts) count.run(day, kind, name, number)
-      for (const [name, number] of ahead) count.run(today, 'ahead', name, Math.round(number))
+      for (const [kind, name, number] of summed(amounts)) count.run(today, kind, name, number)
     })
     if (isWritten) for (const { record, called } of jobs) this.#sums.add(record, called.costMs)
   }
@@ -128,8 +140,8 @@ export class History {
     })
   }
 
-  beginBuild({ id, command, cwd }: Pick<BuildStatus, 'id' | 'command' | 'cwd'>): void {
-    const now = this.#components.clock.wallTime()
+  beginBuild({ id, command, cwd }: Pick<BuildStatus, 'id' | 'command' | 'cwd'>, startedAt?: number): void {
+    const now = startedAt ?? this.#components.clock.wallTime()
     this.#transaction(() => {
       this.#tables
         .get('INSERT OR IGNORE INTO builds (id, command, cwd, started_at) VALUES (?, ?, ?, ?)')
@@ -137,11 +149,33 @@ export class History {
     })
   }
 
-  endBuild(id: string, exitCode: number | null): void {
-    const now = this.#components.clock.wallTime()
+  /** A command that could not be started, such as a mistyped one, is forgotten. */
+  endBuild(id: string, exitCode: number | null, { endedAt, peers }: BuildEnd = {}): void {
+    const now = endedAt ?? this.#components.clock.wallTime()
+    const wasNotRun = (exitCode === 126 || exitCode === 127) && this.jobsOf(id, 1).length === 0
     this.#transaction(() => {
-      this.#tables.get('UPDATE builds SET ended_at = ?, exit_code = ? WHERE id = ?').run(now, exitCode, id)
+      if (wasNotRun) this.#tables.get('DELETE FROM builds WHERE id = ?').run(id)
+      this.#tables
+        .get('UPDATE builds SET ended_at = ?, exit_code = ?, peers = coalesce(?, peers) WHERE id = ?')
+        .run(now, exitCode, peers === undefined ? null : JSON.stringify(peers), id)
     })
+  }
+
+  /** The build that ended last. */
+  lastBuild(): BuildStatus | undefined {
+    this.write()
+    return this.#builds(
+      this.#tables.all('SELECT * FROM builds WHERE ended_at NOT NULL ORDER BY ended_at DESC LIMIT 1'),
+    )[0]
+  }
+
+  /** What is needed to explain a build. */
+  recorded(build: string): Pick<RecordedBuild, 'calls' | 'peers'> {
+    this.write()
+    const [row] = this.#tables.all('SELECT peers FROM builds WHERE id = ?', build)
+    const rows = this.#tables.all('SELECT * FROM jobs WHERE build = ?', build)
+    const calls = this.#jobs(rows).map((job, index) => toRecordedCall(job, rows[index] ?? {}))
+    return { calls, peers: fromJson(row?.['peers'], isWatchedPeers) }
   }
 
   /** The builds that were running at or after `since`, newest first. */
@@ -259,8 +293,8 @@ export class History {
     const { lastInsertRowid } = this.#tables
       .get(`INSERT INTO jobs
       (id, build, started_at, ended_at, subject, source, compile, at, name, way, reason, miss, exit_code, cost_ms, phases, private,
-      producer_id, producer_name, output, compatible, link)
-      VALUES ((SELECT coalesce(max(id), ?) + 1 FROM jobs), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`)
+      producer_id, producer_name, output, compatible, link, on_save, asked_at, ran_at, cure)
+      VALUES ((SELECT coalesce(max(id), ?) + 1 FROM jobs), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`)
       .run(
         // Peers track jobs by id. Starting from the clock keeps ids from being reused if the history is lost.
         Math.floor(this.#components.clock.wallTime()),
@@ -285,6 +319,10 @@ export class History {
         output === undefined ? null : resolve(cwd, output),
         (record.place.at !== 'local' && record.place.compatible) || null,
         Number(record.link === true),
+        Number(record.place.at === 'cache' && record.place.onSave === true),
+        called.askedAt ?? null,
+        called.ranAt ?? null,
+        record.miss?.code === 'other-directory' && record.miss.cure ? JSON.stringify(record.miss.cure) : null,
       )
     const words = command.join('\0')
     const hasSources = compile || (!record.link && sourcesIn(command).length > 0)
@@ -344,35 +382,4 @@ export class History {
 function checked<T>(value: T, shape: Shape<T>): T {
   if (!shape(value)) throw new Error('a row holds values of the wrong type')
   return value
-}
-
-function toJob(row: Row): JobStatus {
-  const { id, build, started_at, subject, compile, at, name, way, reason, miss, exit_code, phases } = row
-  const producerId = textOrNull(row['producer_id'])
-  return {
-    id: Number(id),
-    build: textOrNull(build),
-    startedAt: Number(started_at),
-    subject: String(subject),
-    compile: compile === 1,
-    ...(row['link'] === 1 && { link: true }),
-    peer: at === 'peer' ? String(name) : null,
-    way: textOrNull(way),
-    cache: at === 'cache' ? String(name) : null,
-    ...(producerId !== null && { producer: String(row['producer_name']), producerId }),
-    ...(typeof row['compatible'] === 'string' && { compatible: row['compatible'] }),
-    reason: textOrNull(reason),
-    ...(at === 'here' && typeof name === 'string' && { cause: name }),
-    miss: textOrNull(miss),
-    exitCode: numberOrNull(exit_code),
-    phases: JSON.parse(String(phases)),
-  }
-}
-
-function textOrNull(value: SQLOutputValue | undefined): string | null {
-  return value === null || value === undefined ? null : String(value)
-}
-
-function numberOrNull(value: SQLOutputValue | undefined): number | null {
-  return value === null || value === undefined ? null : Number(value)
 }

@@ -39,6 +39,7 @@ function asked(cache: Cache | undefined): AskAgent {
     nameOf: unused,
     history,
     lastCall: unused,
+    recorder: { begin: unused, end: unused, explainLast: unused },
     activity,
     privacy: { buildBegins: unused, buildEnded: unused },
     attention: { news: unused, pay: unused },

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { parseHgbuild } from '../../../src/cli/build/hgbuild-options.ts'
 import { nodeStart } from '../../../src/cli/commands/node-start.ts'
 import { COMMANDS } from '../../../src/cli/commands.ts'
+import { HG_COMMANDS } from '../../../src/cli/equivalents.ts'
 import { findCommand, parseCall } from '../../../src/cli/parse-command.ts'
 
 test('the commands and options of a build farm with a server are answered with ours', () => {
@@ -19,4 +20,9 @@ test('a command without its group is answered with the whole one', () => {
   assert.throws(() => findCommand(COMMANDS, ['status']), /`hg node status`/)
   assert.throws(() => findCommand(COMMANDS, ['make']), /`hgbuild make`/)
   assert.throws(() => findCommand(COMMANDS, ['cache', 'status']), /`hg cache stats`/)
+})
+
+test('hgbuild knows the commands of hg, and where the options of a build belong', () => {
+  assert.deepEqual(new Set(HG_COMMANDS), new Set(COMMANDS.map(({ words }) => words[0])))
+  assert.throws(() => parseHgbuild(['-j8', 'make'], '/'), /`hgbuild make -j8`/)
 })

@@ -92,6 +92,10 @@ export class Qualifications implements QualifiedCompilers {
     this.#verdicts = new Verdicts(components)
   }
 
+  get isProbing(): boolean {
+    return this.#running.size > 0
+  }
+
   noteUse(toolchain: Toolchain, build: string | undefined): void {
     if (!isClang(toolchain)) return
     this.#lastClang = toolchain

@@ -20,6 +20,8 @@ export interface CompilerUse extends Pick<CompileNeeds, 'language'> {
 
 /** Knows which compilers of peers make objects that work with the client's. */
 export interface QualifiedCompilers {
+  /** Whether a peer's compiler is being probed. */
+  readonly isProbing?: boolean
   /** Records which compiler a build uses, so that hints can name the version that peers need. */
   noteUse(toolchain: Toolchain, build: string | undefined): void
   /** Those of the client's major version of LLVM that have qualified, even if their peers are off now. Starts to probe the others in the background. */

@@ -51,6 +51,8 @@ export async function withCompatible(
       ? await compatible.compilers.whenQualified(targeted, needs)
       : compatible.compilers.qualified(targeted, needs)
   const llvmMajor = llvmMajorOf(toolchain)
+  if (compilers.length === 0 && compatible.compilers.isProbing)
+    return { ...plan, causes: { 'no-toolchain': 'compatible ones are still being tested' } }
   if (compilers.length === 0 || llvmMajor === undefined) return plan
   const defaults = await compatible.drivers.defaults({ ...client, invocation })
   if (defaults === undefined) return plan

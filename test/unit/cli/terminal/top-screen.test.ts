@@ -77,3 +77,14 @@ test('the last build stays on the screen until another has ended', () => {
   assert.match(screen, /^Last build failed after 3.0 s: 50 compiles, 7 cached \(desk: make -j4\)$/m)
   assert.equal(lastBuild(ended(9_000, 0), last)?.exitCode, 0)
 })
+
+test('a long command gives way to the progress', () => {
+  const activity = ACTIVITY.map((node) => ({
+    ...node,
+    builds: node.builds.map((each) => ({ ...each, command: 'make '.repeat(40) })),
+  }))
+  assert.match(
+    topScreen({ now: 10_000, nodes: NODES, activity, last: undefined }, { columns: 80, rows: 24 }),
+    /^desk: make.*…: 50 .* left$/m,
+  )
+})

@@ -1,0 +1,89 @@
+import { printable } from '../../base/printable.ts'
+import { nullable } from '../../base/shape.ts'
+import {
+  type ExplainedBuild,
+  isExplainedBuild,
+  NO_CHANGE,
+  percent,
+  type ReasonGroup,
+  TIME_PARTS,
+} from '../../status/explanation/explanation.ts'
+import type { CommandCall, Context } from '../command.ts'
+import { CommandError, noNode } from '../command-error.ts'
+import { EXIT, type ExitCode } from '../exit-codes.ts'
+import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
+import { textTable } from '../terminal/text-table.ts'
+import { counted, cut, dayAndTime, elapsed, wrap } from '../terminal/wording.ts'
+
+/** A build may have 100,000 calls, which a slow machine takes a while to read. */
+const ANSWER_MAX_MS = 60_000
+
+/** `hg why` without a file. */
+export async function whyBuild({ flags }: CommandCall, { ask, clock, env, terminal }: Context): Promise<ExitCode> {
+  const explained = await ask('explain-build', nullable(isExplainedBuild), undefined, ANSWER_MAX_MS)
+  if (explained === undefined) throw noNode()
+  if (explained === null) {
+    throw new CommandError(
+      EXIT.failed,
+      'no build has ended in the last 30 days',
+      'run one, as in `hgbuild make`, or name a file, as in `hg why main.c`',
+    )
+  }
+  const { columns } = terminal
+  terminal.out(
+    flags.json === true
+      ? `${JSON.stringify(explained)}\n`
+      : buildText(explained, clock.wallTime(), columns, paintFor(columns, env)),
+  )
+  return EXIT.ok
+}
+
+/** The advice comes last, so that it stays on the screen in a large mesh. */
+export function buildText(
+  { build, explanation }: ExplainedBuild,
+  now: number,
+  columns = Number.POSITIVE_INFINITY,
+  paint: Paint = PLAIN,
+): string {
+  const { command, cwd, startedAt, endedAt, exitCode, compiles, cached } = build
+  const { time, machines, local, misses, bestChange } = explanation
+  const wallMs = (endedAt ?? now) - startedAt
+  const ending = exitCode === 0 ? 'took' : exitCode === null ? 'was interrupted after' : 'failed after'
+  const head = (...names: readonly string[]) => names.map((text) => ({ text, paint: paint.muted }))
+  const indented = (text: string) =>
+    wrap(text, columns - 4)
+      .map((line, index) => `${index === 0 ? '  ' : '    '}${line}\n`)
+      .join('')
+  const reasons = (title: string, groups: readonly ReasonGroup[]) =>
+    groups.length === 0
+      ? []
+      : [
+          `${paint.strong(title)}\n${groups.map(({ count, why }) => indented(`${counted(count, 'compile')}: ${why}`)).join('')}`,
+        ]
+  return [
+    `${paint.strong(cut(command, columns))}\n  in ${printable(cwd)}, at ${dayAndTime(startedAt, now)}\n  ${ending} ${elapsed(wallMs)}: ${counted(compiles, 'compile')}, ${cached} cached\n`,
+    textTable([
+      head('PART', 'TIME', 'SHARE'),
+      ...TIME_PARTS.filter(([part]) => time[part] > 0).map(([part, label]) => [
+        label,
+        elapsed(time[part]),
+        percent(time[part] / wallMs),
+      ]),
+    ]),
+    textTable([
+      head('MACHINE', 'SLOTS', 'COMPILES', 'BUSY', 'WHY IDLE'),
+      ...machines.map((each) => [
+        `${each.name}${each.self ? ' *' : ''}`,
+        String(each.slots),
+        String(each.compiles),
+        percent(each.busy),
+        each.whyIdle ?? '-',
+      ]),
+    ]),
+    ...reasons('Why locally:', local),
+    ...reasons('Why not from the cache:', misses),
+    bestChange === null
+      ? `${NO_CHANGE}\n`
+      : `${paint.strong(`Best change, saving up to ${elapsed(bestChange.gainMs)}:`)}\n${indented(bestChange.why)}${indented(bestChange.remedy)}`,
+  ].join('\n')
+}

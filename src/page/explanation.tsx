@@ -1,0 +1,58 @@
+import { ShortTable } from './short-table.tsx'
+import { type Explanation, NO_CHANGE, percent, TIME_PARTS } from '../status/explanation/explanation.ts'
+import { span } from './labels.ts'
+import { Prose } from './prose.tsx'
+
+/** What `hg why` says about a build's time and its machines. */
+export function Explained({ explanation: { time, machines, bestChange } }: { readonly explanation: Explanation }) {
+  const wallMs = TIME_PARTS.reduce((sum, [part]) => sum + time[part], 0)
+  return (
+    <>
+      <section class="card">
+        <h2>{bestChange === null ? 'Best change' : `Best change, saving up to ${span(bestChange.gainMs)}`}</h2>
+        <div class="advice">
+          <Prose text={bestChange?.why ?? NO_CHANGE} />
+          {bestChange && <Prose text={bestChange.remedy} />}
+        </div>
+        <table>
+          <caption>How the build spent its time</caption>
+          <tbody>
+            {TIME_PARTS.filter(([part]) => time[part] > 0).map(([part, label]) => (
+              <tr key={part}>
+                <th scope="row">{label}</th>
+                <td>{span(time[part])}</td>
+                <td>{percent(time[part] / wallMs)}</td>
+                <td class="wide">
+                  <i class="phase" style={{ width: `${(100 * time[part]) / wallMs}%` }} />
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </section>
+      <section class="card">
+        <h2>How busy the machines were</h2>
+        <ShortTable
+          head={
+            <tr>
+              <th scope="col">Machine</th>
+              <th scope="col" class="side">Slots</th>
+              <th scope="col" class="side">Compiles</th>
+              <th scope="col">Busy</th>
+              <th scope="col">Why idle</th>
+            </tr>
+          }
+          rows={machines.map(({ name, self, slots, compiles, busy, whyIdle }) => (
+            <tr key={`${self} ${name}`}>
+              <th scope="row">{name}</th>
+              <td class="side">{slots}</td>
+              <td class="side">{compiles}</td>
+              <td>{percent(busy)}</td>
+              <td class="files">{whyIdle ?? '–'}</td>
+            </tr>
+          ))}
+        />
+      </section>
+    </>
+  )
+}

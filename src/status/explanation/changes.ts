@@ -1,0 +1,206 @@
+import { programName } from '../../base/program-name.ts'
+import type { Change } from './explanation.ts'
+import { BUSY_SHARE, type Machine, OBSTACLES } from './machines.ts'
+import type { TimedGroup } from './reason-groups.ts'
+import type { RecordedBuild } from './recorded-build.ts'
+import { largest, sumOf, type TimedCall, type Timeline } from './timeline.ts'
+
+export interface Findings {
+  readonly build: RecordedBuild
+  readonly timeline: Timeline
+  readonly machines: readonly Machine[]
+  readonly local: readonly TimedGroup[]
+  readonly misses: readonly TimedGroup[]
+}
+
+interface Facts extends Findings {
+  /** The slots that the build could use, with its own cores. */
+  readonly slots: number
+  /** The most that parallel work can save, since the longest compile remains. */
+  readonly parallelGainMs: number
+}
+
+/** A change is worth naming if it can save this share of the build, and this much time. */
+const GAIN_MIN = { share: 0.15, ms: 500 }
+
+/** The change that would shorten a build most, estimated from the times of its calls. Null if none would do much. */
+export function bestChange(findings: Findings): Change | null {
+  const { machines, timeline } = findings
+  const slots = sumOf(machines, ({ obstacle, freeSlots }) => (obstacle === null ? freeSlots : 0))
+  const longestMs = largest(timeline.compiled, ({ runMs }) => runMs)?.runMs ?? 0
+  const facts = { ...findings, slots, parallelGainMs: sumOf(timeline.compiled, ({ shareMs }) => shareMs) - longestMs }
+  const isWorthwhile = ({ gainMs }: Change) => gainMs >= Math.max(GAIN_MIN.ms, GAIN_MIN.share * timeline.wallMs)
+  const unused = unusedMachines(facts).filter(isWorthwhile)
+  const changes = [
+    ...[avoidableMisses, otherCommands, slowLinks, longCompile, fewJobs, keptLocal].flatMap((find) => find(facts)),
+    ...(unused.length > 0 ? unused : moreMachines(facts)),
+  ]
+  const best = largest(changes.filter(isWorthwhile), ({ gainMs }) => gainMs)
+  if (best === undefined) return null
+  return { ...best, gainMs: Math.round(best.gainMs), why: `${best.why.charAt(0).toUpperCase()}${best.why.slice(1)}.` }
+}
+
+/** Misses that follow from ordinary work. */
+const EXPECTED_MISSES = /^(?:first-time|other-words|(?:source|header|input|compiler)-changed)$/
+
+function avoidableMisses({ misses }: Facts): readonly Change[] {
+  return misses
+    .filter(({ code }) => !EXPECTED_MISSES.test(code))
+    .map(({ count, why, remedy, shareMs }) => ({
+      code: 'cache-misses',
+      gainMs: shareMs,
+      why: `${compiles(count)} missed the cache (${why})`,
+      remedy,
+    }))
+}
+
+function otherCommands({ timeline: { time, calls, wallMs } }: Facts): readonly Change[] {
+  const change = { code: 'other-commands', gainMs: time.noCompilerMs }
+  if (calls.length === 0) return []
+  const gaps: { readonly ms: number; readonly where: string }[] = []
+  let last: TimedCall | undefined
+  for (const next of calls.toSorted((a, b) => a.from - b.from)) {
+    gaps.push({ ms: next.from - (last?.to ?? 0), where: `before ${next.call.subject}` })
+    if (last === undefined || next.to > last.to) last = next
+  }
+  gaps.push({ ms: wallMs - (last?.to ?? 0), where: `after ${last?.call.subject}` })
+  const { ms = 0, where } = largest(gaps, (gap) => gap.ms) ?? {}
+  const why = `the build waited for commands other than compilers; the longest wait was ${seconds(ms)}, ${where}`
+  return [
+    {
+      ...change,
+      why,
+      remedy: 'Make those steps faster, or let them run beside the compiles. More machines cannot shorten them.',
+    },
+  ]
+}
+
+function slowLinks({ timeline: { time, calls } }: Facts): readonly Change[] {
+  const link = largest(
+    calls.filter(({ part }) => part === 'linksMs'),
+    ({ shareMs }) => shareMs,
+  )
+  if (link === undefined) return []
+  const why = `the build waited for links, above all ${seconds(link.shareMs)} for ${link.call.subject}`
+  return [
+    {
+      code: 'slow-links',
+      gainMs: time.linksMs,
+      why,
+      remedy: 'Use a faster linker, such as lld or mold, and leave link-time optimization to release builds.',
+    },
+  ]
+}
+
+/** In a serial build every compile runs alone, so only its time beyond that of a typical one counts. */
+function longCompile({ timeline: { compiled }, slots }: Facts): readonly Change[] {
+  const longest = largest(compiled, ({ aloneMs }) => aloneMs)
+  if (longest === undefined) return []
+  const others = compiled.filter((each) => each !== longest).sort((a, b) => a.runMs - b.runMs)
+  const typicalMs = others[Math.floor(others.length / 2)]?.runMs ?? 0
+  const gainMs = Math.min(longest.aloneMs, longest.runMs - typicalMs) * (1 - 1 / slots)
+  const why = `the build waited ${seconds(longest.aloneMs)} for ${longest.call.subject} alone`
+  return [
+    {
+      code: 'long-compile',
+      gainMs,
+      why,
+      remedy: 'Split it, so that its parts compile in parallel, or optimize it less.',
+    },
+  ]
+}
+
+/** Counts the slots that were idle while the build ran all the jobs that it may, and had more to come. */
+function fewJobs(facts: Facts): readonly Change[] {
+  const { build, timeline, machines, local, slots, parallelGainMs } = facts
+  const { periods, compiled } = timeline
+  const jobs = jobLimit(facts)
+  const lastAt = largest(compiled, ({ from }) => from)?.from ?? 0
+  const boundMs = sumOf(local, ({ code, shareMs }) => (code === 'peers-busy' ? 0 : shareMs))
+  const boundShare =
+    boundMs /
+    Math.max(
+      1,
+      sumOf(compiled, ({ shareMs }) => shareMs),
+    )
+  const usable = Math.min(compiled.length, boundShare * build.self.cores + (1 - boundShare) * slots)
+  if (jobs >= usable) return []
+  const limited = periods.filter(({ part, awaited, from }) => part === 'compilesMs' && awaited >= jobs && from < lastAt)
+  const idleMs = sumOf(limited, ({ ms, running, awaited }) => ms * Math.max(0, 1 - Math.max(running, awaited) / usable))
+  const all = sumOf(machines, (machine) => (machine.obstacle === null ? machine.slots : 0))
+  const why = `the build asked for ${compiles(jobs)} at a time, although ${all} could run`
+  return [
+    {
+      code: 'few-jobs',
+      gainMs: Math.min(idleMs, parallelGainMs),
+      why,
+      remedy: `Run more jobs at once, as with \`-j${all}\`.`,
+    },
+  ]
+}
+
+/** Build tools that run a job for each core unless they are told otherwise. */
+const PARALLEL_BY_DEFAULT = /^(?:cargo|ninja|samu|meson)$/
+
+/** The build's `-j`. A variable or a script may have raised it, which shows in the calls that were usually open. */
+function jobLimit({ build: { command, self }, timeline: { periods, time } }: Facts): number {
+  const [option, count] = [...command.matchAll(/ (?:-[a-z]*j|--jobs|--parallel)(?:[= ]?(\d+))?(?= |$)/g)].at(-1) ?? []
+  const byDefault = PARALLEL_BY_DEFAULT.test(programName(command.split(' ', 1)[0] ?? '')) ? self.cores : 1
+  const typed = option === undefined ? byDefault : Number(count ?? Number.POSITIVE_INFINITY)
+  let leftMs = time.compilesMs / 10 // Calls overlap for a moment, because each is recorded after it has ended.
+  for (const { awaited, ms } of periods.toSorted((a, b) => b.awaited - a.awaited)) {
+    leftMs -= ms
+    if (leftMs <= 0) return Math.max(typed, awaited)
+  }
+  return typed
+}
+
+function keptLocal({ build, local, slots }: Facts): readonly Change[] {
+  return local
+    .filter(({ remedy }) => !remedy.startsWith('No action needed'))
+    .map(({ count, why, remedy, shareMs, longestMs }) => {
+      const gainMs = Math.min(shareMs * (1 - build.self.cores / slots), shareMs - longestMs)
+      return { code: 'local-compiles', gainMs, why: `${compiles(count)} could not use other machines (${why})`, remedy }
+    })
+}
+
+function unusedMachines(facts: Facts): readonly Change[] {
+  return [...OBSTACLES].flatMap(([code, { what, remedy }]) => {
+    const unused = facts.machines.filter(({ obstacle }) => obstacle === code)
+    if (remedy === undefined || unused.length === 0) return []
+    const who = unused.length > 2 ? `${unused.length} machines` : unused.map(({ name }) => name).join(' and ')
+    const gainMs = gainOfSlots(
+      facts,
+      sumOf(unused, ({ freeSlots }) => freeSlots),
+    )
+    return { code: 'unused-machines', gainMs, why: `all usable slots were busy, while ${who} ${what}`, remedy }
+  })
+}
+
+function moreMachines(facts: Facts): readonly Change[] {
+  if (facts.build.peers === undefined) return []
+  const remedy = 'Run `hg node start` on more machines. The estimate is for twice as many slots.'
+  return [{ code: 'more-machines', gainMs: gainOfSlots(facts, facts.slots), why: 'all usable slots were busy', remedy }]
+}
+
+/** Reasons to stay local that another machine would remove. */
+const LACK_OF_PEERS = /^(?:no-.*peers|no-toolchain|toolchain-in-transit|peers-busy|peers-lost|overdue)$/
+
+/** More slots shorten only the time in which all were busy with compiles that may run elsewhere. */
+function gainOfSlots({ timeline, local, slots, parallelGainMs }: Facts, more: number): number {
+  const isFull = ({ part, awaited, running }: Timeline['periods'][number]) =>
+    part === 'compilesMs' && Math.max(awaited, running) >= BUSY_SHARE * slots
+  const fullMs = sumOf(timeline.periods.filter(isFull), ({ ms }) => ms)
+  const movableMs =
+    sumOf(timeline.compiled, ({ shareMs }) => shareMs) -
+    sumOf(local, ({ code, shareMs }) => (LACK_OF_PEERS.test(code) ? 0 : shareMs))
+  return Math.min(parallelGainMs, (Math.min(fullMs, movableMs) * more) / (slots + more))
+}
+
+function compiles(count: number): string {
+  return count === 1 ? 'one compile' : `${count} compiles`
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`
+}

@@ -1,0 +1,56 @@
+import { PEERS_MAX } from '../../base/limits.ts'
+import { fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { isBuildStatus } from '../history/builds.ts'
+
+/** More than there are reason codes. */
+const GROUPS_MAX = 256
+
+/** The compiles that share a reason to run locally or to miss the cache. */
+const isReasonGroup = fields({ code: text, count: number, why: text, remedy: text })
+export type ReasonGroup = Shaped<typeof isReasonGroup>
+
+const isMachineUse = fields({
+  name: text,
+  self: flag,
+  /** For the build's own machine, its cores. */
+  slots: number,
+  compiles: number,
+  /** The share of its slots' time that this build used, from 0 to 1. */
+  busy: number,
+  /** The main reason for the rest. Null if it was busy. */
+  whyIdle: nullable(text),
+})
+export type MachineUse = Shaped<typeof isMachineUse>
+
+/** A change to a build or the mesh. `gainMs` estimates how much it can save at best. */
+const isChange = fields({ code: text, gainMs: number, why: text, remedy: text })
+export type Change = Shaped<typeof isChange>
+
+/** Why a build took as long as it did. */
+export const isExplanation = fields({
+  /** Parts that add up to the build's duration. Each moment counts for the first part that was under way. */
+  time: fields({ compilesMs: number, linksMs: number, otherCallsMs: number, noCompilerMs: number }),
+  machines: list(isMachineUse, 2 * PEERS_MAX + 1),
+  local: list(isReasonGroup, GROUPS_MAX),
+  misses: list(isReasonGroup, GROUPS_MAX),
+  /** Null if no change would gain much. */
+  bestChange: nullable(isChange),
+})
+export type Explanation = Shaped<typeof isExplanation>
+
+/** What `hg why` prints without a file. */
+export const isExplainedBuild = fields({ build: isBuildStatus, explanation: isExplanation })
+export type ExplainedBuild = Shaped<typeof isExplainedBuild>
+
+export const TIME_PARTS = [
+  ['compilesMs', 'compiles'],
+  ['linksMs', 'links'],
+  ['otherCallsMs', 'other compiler calls'],
+  ['noCompilerMs', 'no compiler ran'],
+] as const
+
+export const NO_CHANGE = 'No single change would make this build much faster.'
+
+export function percent(share: number): string {
+  return `${Math.round(100 * share)} %`
+}

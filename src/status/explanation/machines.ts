@@ -1,0 +1,86 @@
+import { PEERS_MAX } from '../../base/limits.ts'
+import type { MachineUse } from './explanation.ts'
+import type { TimedGroup } from './reason-groups.ts'
+import type { RecordedBuild, WatchedPeer } from './recorded-build.ts'
+import { largest, sumOf, type Timeline } from './timeline.ts'
+
+/** Slots that are used for this share of the time count as busy, because each compile leaves a short gap. */
+export const BUSY_SHARE = 0.75
+
+/** What keeps a machine from helping. One that its own user has withdrawn has no remedy. */
+export const OBSTACLES: ReadonlyMap<string, { readonly what: string; readonly remedy?: string }> = new Map([
+  ['paused', { what: 'was paused' }],
+  ['paused-by-another-user', { what: 'was paused' }],
+  ['on-battery', { what: 'was on battery' }],
+  ['absent', { what: 'was not in the mesh for most of the build' }],
+  ['no-slots', { what: 'offered no slots' }],
+  ['failing', { what: 'could not run compiles', remedy: 'Run `hg doctor` there.' }],
+  ['fetching', { what: 'spent the build fetching a compiler', remedy: 'No action needed: the next build can use it.' }],
+  [
+    'no-compiler',
+    {
+      what: 'lacked this build’s compiler',
+      remedy: 'Install the same compiler there, or run `hg doctor` to see how it can help without that.',
+    },
+  ],
+])
+
+export interface Machine extends MachineUse {
+  readonly obstacle: string | null
+  /** The slots that it had left for this build, if nothing kept it from helping. */
+  readonly freeSlots: number
+}
+
+/** How much a build used each machine, and why not more: its own first, then the peers by their compiles. */
+export function machinesOf(
+  { self, peers = [] }: RecordedBuild,
+  timeline: Timeline,
+  local: readonly TimedGroup[],
+): readonly Machine[] {
+  const { wallMs, time, calls, compiled } = timeline
+  const callsOn = Map.groupBy(calls, ({ call }) => call.peer)
+  const compiledMs = sumOf(compiled, ({ shareMs }) => shareMs)
+
+  const describe = ({ name, slots: offered, running, load, obstacle }: WatchedPeer, isSelf = false): Machine => {
+    const own = callsOn.get(isSelf ? null : name) ?? []
+    const used = sumOf(own, ({ runMs }) => runMs) / Math.max(1, wallMs)
+    const slots = offered || Math.ceil(used)
+    const busy = Math.min(1, used / Math.max(1, slots))
+    const forOthers = Math.max(0, running - used)
+    const kept = isSelf ? [] : local.filter(({ code }) => code !== 'peers-busy' || own.length === 0)
+    const keptMs = sumOf(kept, ({ shareMs }) => shareMs)
+    const taken = (cores: number) => compiledMs * Math.min(1, cores / Math.max(1, slots))
+    const idleMsByCause: readonly (readonly [number, string])[] = [
+      [wallMs - time.compilesMs, 'the build was not compiling'],
+      [time.compilesMs - compiledMs, 'results came from the cache'],
+      [keptMs, `compiles stayed on ${self.name}`],
+      [taken(load), 'other programs used its cores'],
+      [taken(forOthers), 'it worked for other builds'],
+      [compiledMs - keptMs - taken(load + forOthers) - busy * wallMs, 'too few compiles were ready at once'],
+    ]
+    const cause =
+      obstacle === null
+        ? largest(idleMsByCause, ([ms]) => ms)?.[1]
+        : `it ${OBSTACLES.get(obstacle)?.what ?? 'took no work'}`
+    return {
+      name,
+      self: isSelf,
+      slots,
+      compiles: own.filter(({ call }) => call.compile && call.cache === null).length,
+      busy,
+      whyIdle: busy < BUSY_SHARE ? (cause ?? null) : null,
+      obstacle,
+      freeSlots: Math.max(1, used, slots - load - forOthers),
+    }
+  }
+
+  const unwatched = (name: string, slots = 0): WatchedPeer => ({ name, slots, running: 0, load: 0, obstacle: null })
+  const missing = [...callsOn.keys()].flatMap((name) =>
+    name === null || peers.some((peer) => peer.name === name) ? [] : unwatched(name),
+  )
+  const others = [...peers, ...missing.slice(0, PEERS_MAX)].map((peer) => describe(peer))
+  return [
+    describe(unwatched(self.name, self.cores), true),
+    ...others.sort((a, b) => b.compiles - a.compiles || (a.name < b.name ? -1 : 1)),
+  ]
+}

@@ -1,0 +1,36 @@
+import { PEERS_MAX } from '../../base/limits.ts'
+import { fields, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import type { LastCall } from '../job-listing.ts'
+
+/** A peer during one build. The numbers are averages, except for `slots`. */
+const isWatchedPeer = fields({
+  name: text,
+  /** The most that it offered. */
+  slots: number,
+  /** Compiles that it ran for anyone, and cores that other programs used. */
+  running: number,
+  load: number,
+  /** What kept it from helping for most of the build, such as `paused` or `no-compiler`. */
+  obstacle: nullable(text),
+})
+export type WatchedPeer = Shaped<typeof isWatchedPeer>
+export const isWatchedPeers = list(isWatchedPeer, PEERS_MAX)
+
+/** A call of a build. Times are in milliseconds since 1970. */
+export interface RecordedCall extends LastCall {
+  /** When the build made the call. For a guess, that is after `startedAt`. */
+  readonly askedAt: number
+  /** When it got its slot, if it ran locally. */
+  readonly ranAt: number | null
+}
+
+/** What the history knows about a build that has ended. */
+export interface RecordedBuild {
+  readonly command: string
+  readonly startedAt: number
+  readonly endedAt: number
+  readonly self: { readonly name: string; readonly cores: number }
+  /** Undefined if they were not recorded. */
+  readonly peers: readonly WatchedPeer[] | undefined
+  readonly calls: readonly RecordedCall[]
+}

@@ -1,0 +1,117 @@
+import type { Clock } from '../../base/clock.ts'
+import { ANNOUNCE_INTERVAL_MS } from '../../base/limits.ts'
+import type { Random } from '../../base/random.ts'
+import { pause } from '../../base/repeat.ts'
+import type { CalledWith, JobLog, JobRecord } from '../../scheduler/calls/job-log.ts'
+import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
+import { explainBuild } from '../explanation/explain-build.ts'
+import type { ExplainedBuild, Explanation } from '../explanation/explanation.ts'
+import { PeerWatch } from '../explanation/peer-watch.ts'
+import type { RecordedBuild } from '../explanation/recorded-build.ts'
+import type { BuildStatus } from './builds.ts'
+import type { History } from './history.ts'
+
+export interface BuildRecorderComponents {
+  readonly clock: Clock
+  readonly random: Pick<Random, 'hex'>
+  readonly history: History
+  readonly jobs: Pick<JobLog, 'running'>
+  /** The peers that builds may use. */
+  readonly peers: () => readonly Pick<KnownPeer, 'id' | 'announcement'>[]
+  readonly self: RecordedBuild['self']
+}
+
+/** An IDE runs `hgbuild` once for each compile. Such compiles count as one build until they pause for this long. */
+export const IDE_PAUSE_MS = 10_000
+const IDE_COMMAND = '(IDE or script)'
+/** More builds than a machine runs at once. */
+const WATCHED_MAX = 64
+
+/** Writes builds and their calls to the history, with the state of the peers meanwhile, and explains them afterwards. */
+export class BuildRecorder {
+  readonly #components: BuildRecorderComponents
+  readonly #watches = new Map<string, PeerWatch>()
+  readonly #stopping = new AbortController()
+  #ide: { readonly id: string; endedAt: number; exitCode: number } | undefined
+  #loop: Promise<void> | undefined
+
+  constructor(components: BuildRecorderComponents) {
+    this.#components = components
+  }
+
+  begin(build: Pick<BuildStatus, 'id' | 'command' | 'cwd'>, startedAt?: number): void {
+    this.#components.history.beginBuild(build, startedAt)
+    const [oldest = ''] = this.#watches.keys()
+    if (this.#watches.size >= WATCHED_MAX) this.#watches.delete(oldest)
+    this.#watches.set(build.id, new PeerWatch())
+    this.#loop ??= this.#watch()
+  }
+
+  add(record: JobRecord, called: CalledWith): void {
+    const build = record.build ?? this.#ideBuildOf(record, called)
+    if (build !== undefined) this.#watches.get(build)?.noteCall(record, called)
+    this.#components.history.add(build === record.build ? record : { ...record, build }, called)
+  }
+
+  end(id: string, exitCode: number | null, endedAt?: number): void {
+    const { history, peers } = this.#components
+    const watch = this.#watches.get(id)
+    this.#watches.delete(id)
+    watch?.sample(peers())
+    history.endBuild(id, exitCode, { endedAt, peers: watch?.result() })
+  }
+
+  /** Undefined while the build runs. */
+  explain({ id, command, startedAt, endedAt }: BuildStatus): Explanation | undefined {
+    const { history, self } = this.#components
+    return endedAt === null ? undefined : explainBuild({ command, startedAt, endedAt, self, ...history.recorded(id) })
+  }
+
+  /** Explains the build that ended last. */
+  explainLast(): ExplainedBuild | null {
+    if (!this.#isIdeBusy()) this.#endIdeBuild()
+    const build = this.#components.history.lastBuild()
+    const explanation = build && this.explain(build)
+    return build && explanation ? { build, explanation } : null
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.#loop
+    this.#endIdeBuild()
+  }
+
+  /** Runs only during builds. */
+  async #watch(): Promise<void> {
+    const { clock, peers } = this.#components
+    const { signal } = this.#stopping
+    do {
+      await pause(clock, ANNOUNCE_INTERVAL_MS, signal)
+      const isIdeIdle = this.#ide !== undefined && !this.#isIdeBusy()
+      if (isIdeIdle && clock.wallTime() - (this.#ide?.endedAt ?? 0) >= IDE_PAUSE_MS) this.#endIdeBuild()
+      for (const [id, watch] of this.#watches) if (!isIdeIdle || id !== this.#ide?.id) watch.sample(peers())
+    } while (this.#watches.size > 0 && !signal.aborted)
+    this.#loop = undefined
+  }
+
+  #ideBuildOf({ compile, startedAt, exitCode }: JobRecord, { cwd, isScripted }: CalledWith): string | undefined {
+    const { clock, random } = this.#components
+    if (!isScripted || (this.#ide === undefined && !compile)) return undefined
+    if (this.#ide === undefined) {
+      this.#ide = { id: random.hex(8), endedAt: 0, exitCode: 0 }
+      this.begin({ id: this.#ide.id, command: IDE_COMMAND, cwd }, startedAt)
+    }
+    this.#ide.endedAt = clock.wallTime()
+    if (compile && exitCode) this.#ide.exitCode = exitCode
+    return this.#ide.id
+  }
+
+  #isIdeBusy(): boolean {
+    return [...this.#components.jobs.running()].some(({ build }) => build === undefined)
+  }
+
+  #endIdeBuild(): void {
+    if (this.#ide !== undefined) this.end(this.#ide.id, this.#ide.exitCode, this.#ide.endedAt)
+    this.#ide = undefined
+  }
+}

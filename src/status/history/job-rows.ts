@@ -1,0 +1,55 @@
+import type { SQLOutputValue } from 'node:sqlite'
+import { ifThere } from '../../base/if-there.ts'
+import type { Shape } from '../../base/shape.ts'
+import type { Row } from '../../base/tables.ts'
+import { isCure } from '../cures.ts'
+import type { RecordedCall } from '../explanation/recorded-build.ts'
+import type { JobStatus } from '../job-listing.ts'
+
+export function toJob(row: Row): JobStatus {
+  const { id, build, started_at, subject, compile, at, name, way, reason, miss, exit_code, phases } = row
+  const producerId = textOrNull(row['producer_id'])
+  return {
+    id: Number(id),
+    build: textOrNull(build),
+    startedAt: Number(started_at),
+    subject: String(subject),
+    compile: compile === 1,
+    ...(row['link'] === 1 && { link: true }),
+    peer: at === 'peer' ? String(name) : null,
+    way: textOrNull(way),
+    cache: at === 'cache' ? String(name) : null,
+    ...(producerId !== null && { producer: String(row['producer_name']), producerId }),
+    ...(typeof row['compatible'] === 'string' && { compatible: row['compatible'] }),
+    ...(row['on_save'] === 1 && { onSave: true }),
+    reason: textOrNull(reason),
+    ...(at === 'here' && typeof name === 'string' && { cause: name }),
+    miss: textOrNull(miss),
+    exitCode: numberOrNull(exit_code),
+    phases: JSON.parse(String(phases)),
+  }
+}
+
+export function textOrNull(value: SQLOutputValue | undefined): string | null {
+  return value === null || value === undefined ? null : String(value)
+}
+
+export function numberOrNull(value: SQLOutputValue | undefined): number | null {
+  return value === null || value === undefined ? null : Number(value)
+}
+
+/** Adds the columns that only the explanation of a build needs. */
+export function toRecordedCall(job: JobStatus, { asked_at, ran_at, cure }: Row): RecordedCall {
+  return {
+    ...job,
+    askedAt: numberOrNull(asked_at) ?? job.startedAt,
+    ranAt: numberOrNull(ran_at),
+    cure: fromJson(cure, isCure),
+  }
+}
+
+/** Undefined if the column is empty or holds something else. */
+export function fromJson<T>(value: SQLOutputValue | undefined, shape: Shape<T>): T | undefined {
+  const parsed: unknown = typeof value === 'string' ? ifThere(() => JSON.parse(value)) : undefined
+  return shape(parsed) ? parsed : undefined
+}

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { explainBuild } from '../../../src/status/explanation/explain-build.ts'
+import { isExplanation } from '../../../src/status/explanation/explanation.ts'
+import type { RecordedBuild, RecordedCall } from '../../../src/status/explanation/recorded-build.ts'
+import { sumOf } from '../../../src/status/explanation/timeline.ts'
+import { SimRandom } from '../../sim/random.ts'
+
+/** A generator, then compiles, then a link, on 4 cores and a peer. Times are in seconds. */
+const PROJECT = {
+  generator: 0,
+  sources: times(48, 2),
+  link: 0.2,
+  jobs: 12,
+  command: undefined as string | undefined,
+  peerSlots: 8,
+  obstacle: null as string | null,
+  facts: {} as Partial<RecordedCall>,
+}
+type Project = Partial<typeof PROJECT>
+
+function times(count: number, seconds: number): readonly number[] {
+  return Array.from({ length: count }, () => seconds)
+}
+
+function call(subject: string, from: number, to: number, facts: Partial<RecordedCall>): RecordedCall {
+  const place = { build: 'b', compile: true, peer: null, way: null, cache: null, reason: null, miss: null }
+  return { ...place, subject, startedAt: from, askedAt: from, ranAt: null, phases: { totalMs: to - from }, ...facts }
+}
+
+/** Gives each compile the first free job, and then the first free slot. */
+function play(project: Project): RecordedBuild {
+  const { generator, sources, link, jobs, command, peerSlots, obstacle, facts } = { ...PROJECT, ...project }
+  const jobFree = [...times(jobs, 1000 * generator)]
+  const slotFree = [...times(4 + (obstacle || facts.reason || facts.cache ? 0 : peerSlots), 0)]
+  const calls = sources.map((seconds, index) => {
+    const [from, free] = [Math.min(...jobFree), Math.min(...slotFree)]
+    const slot = slotFree.indexOf(free)
+    const to = Math.max(from, free) + 1000 * seconds
+    jobFree[jobFree.indexOf(from)] = to
+    slotFree[slot] = to
+    const phases = { totalMs: to - from, [slot < 4 ? 'localMs' : 'remoteMs']: 1000 * seconds }
+    return call(`${index}.c`, from, to, { phases, ...(slot < 4 ? { reason: 'peers-busy' } : { peer: 'pc' }), ...facts })
+  })
+  const endedAt = Math.max(...jobFree) + 1000 * link
+  calls.push(call('app', Math.max(...jobFree), endedAt, { compile: false, link: true }))
+  const peers = [{ name: 'pc', slots: peerSlots, running: 0, load: 0, obstacle }]
+  return { command: command ?? `make -j${jobs}`, startedAt: 0, endedAt, self: { name: 'mac', cores: 4 }, peers, calls }
+}
+
+const MOVED = { miss: 'other-directory', cure: { cause: 'debug-info', options: ['-ffile-prefix-map=/p=.'] } }
+
+const BOTTLENECKS: readonly (readonly [
+  code: string,
+  before: Project,
+  advice: RegExp,
+  after: Project,
+  whyIdle: RegExp,
+])[] = [
+  ['other-commands', { generator: 40 }, /40\.0 s, before 0\.c/, {}, /not compiling/],
+  ['slow-links', { link: 30 }, /30\.0 s for app/, {}, /not compiling/],
+  ['long-compile', { sources: [48, ...times(24, 2)] }, /for 0\.c alone/, {}, /too few/],
+  ['few-jobs', { jobs: 4, command: 'cargo build' }, /4 compiles at a time.*`-j12`/, {}, /too few/],
+  ['few-jobs', { jobs: 1, command: 'make' }, /one compile at a time/, {}, /too few/],
+  ['unused-machines', { obstacle: 'no-compiler' }, /pc lacked/, {}, /lacked/],
+  ['local-compiles', { facts: { reason: 'unknown-option', cause: '-fodd' } }, /-fodd/, {}, /stayed on mac/],
+  ['cache-misses', { facts: MOVED }, /-ffile-prefix-map/, { sources: times(48, 0.01), facts: { cache: 'pc' } }, /^$/],
+  ['more-machines', {}, /twice as many/, { peerSlots: 20, jobs: 24 }, /^$/],
+]
+
+for (const [code, before, advice, after, whyIdle] of BOTTLENECKS) {
+  test(`following the advice ${advice} saves about what it says`, () => {
+    const { bestChange, machines } = explainBuild(play(before))
+    assert.equal(bestChange?.code, code)
+    assert.match(`${bestChange.why} ${bestChange.remedy}`, advice)
+    assert.match(machines[1]?.whyIdle ?? '', whyIdle)
+    const ratio = (play(before).endedAt - play(after).endedAt) / bestChange.gainMs
+    assert.ok(ratio > 0.85 && ratio < 1.15, `it saved ${ratio} times the estimate`)
+  })
+}
+
+test('there is no advice where no single change helps', () => {
+  const projects: Readonly<Record<string, Project>> = {
+    'all cached': { sources: times(400, 0.05), facts: { cache: 'local' } },
+    'all at once': { sources: times(12, 10) },
+    'a chain of dependencies': { jobs: 1, command: 'make -j8' },
+    'a chain of crates': { jobs: 1, command: 'cargo build' },
+    'nothing to do': { sources: [], generator: 0.1 },
+  }
+  for (const [name, project] of Object.entries(projects))
+    assert.equal(explainBuild(play(project)).bestChange, null, name)
+})
+
+test('a guess keeps its peer busy, but the build waits only for its call', () => {
+  const guess = call('a.c', 0, 0, { peer: 'pc', askedAt: 900, phases: { totalMs: 800, remoteMs: 800, callMs: 10 } })
+  const { time, machines } = explainBuild({ ...play({ peerSlots: 1 }), endedAt: 1000, calls: [guess] })
+  assert.deepEqual([time.compilesMs, time.noCompilerMs, machines[1]?.busy], [10, 990, 0.8])
+})
+
+test('the parts add up to the duration, however the calls overlap or outlast the build', () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const random = new SimRandom(seed)
+    const upTo = (max: number) => Math.floor(random.float() * max)
+    const calls = Array.from({ length: upTo(30) }, () => {
+      const from = 100 * upTo(120) - 1000
+      return call('a', from, from + 100 * upTo(20), {
+        compile: upTo(2) > 0,
+        link: upTo(2) > 0,
+        peer: [null, 'pc', 'gone'][upTo(3)] ?? null,
+      })
+    })
+    const endedAt = 1000 * upTo(11)
+    const explanation = explainBuild({ ...play({}), endedAt, calls })
+    assert.ok(isExplanation(explanation), `seed ${seed}`)
+    assert.equal(sumOf(Object.values(explanation.time), Number), endedAt, `seed ${seed}`)
+    assert.ok((explanation.bestChange?.gainMs ?? 0) <= endedAt, `seed ${seed}`)
+  }
+})

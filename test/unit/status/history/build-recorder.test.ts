@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict'
+import { type TestContext, test } from 'node:test'
+import { silentLog } from '../../../../src/base/log.ts'
+import { buildText } from '../../../../src/cli/commands/why-build.ts'
+import type { Announcement } from '../../../../src/protocols/announcement.ts'
+import type { PeerId } from '../../../../src/protocols/mesh.ts'
+import { type CalledWith, JobLog, type JobRecord } from '../../../../src/scheduler/calls/job-log.ts'
+import { BuildRecorder, IDE_PAUSE_MS } from '../../../../src/status/history/build-recorder.ts'
+import { History } from '../../../../src/status/history/history.ts'
+import { inMemoryHistory } from '../../../../src/status/history/history-file.ts'
+import { SimClock } from '../../../sim/clock.ts'
+import { SimRandom } from '../../../sim/random.ts'
+import { announcementOf } from '../../scheduler/peers/announcements.ts'
+
+function node(t: TestContext, others: readonly Partial<Announcement>[] = []) {
+  const clock = new SimClock()
+  const history = new History({ clock, log: silentLog, cores: 1, database: inMemoryHistory() })
+  const peers = () => others.map((each) => ({ id: each.name as PeerId, announcement: announcementOf(each) }))
+  const recorder = new BuildRecorder({
+    clock,
+    random: new SimRandom(1),
+    history,
+    jobs: new JobLog(),
+    peers,
+    self: { name: 'mac', cores: 1 },
+  })
+  t.after(() => recorder.stop())
+  const compile = async (record: Partial<JobRecord>, called: Partial<CalledWith> = {}) => {
+    const job = {
+      build: undefined,
+      startedAt: clock.wallTime(),
+      subject: 'a.c',
+      compile: true,
+      phases: { totalMs: 2_000 },
+    }
+    await clock.run(2_000)
+    recorder.add(
+      { ...job, place: { at: 'local', reason: 'no-toolchain' }, ...record },
+      { cwd: '/p', command: ['cc'], costMs: 2_000, toolchains: ['own'], ...called },
+    )
+  }
+  return { clock, history, recorder, compile }
+}
+
+test('a build remembers what kept each peer from helping', async (t) => {
+  const { clock, recorder, compile } = node(t, [
+    { name: 'laptop', slots: 0, unavailable: 'on-battery' },
+    { name: 'pi', slots: 3 },
+    { name: 'pc', slots: 2, running: 2, tools: { 'clang-tidy': ['own' as never] } },
+  ])
+  recorder.begin({ id: 'b', command: 'make \u001b[2J', cwd: '/p' })
+  await compile({ build: 'b', subject: '\u001b.c' })
+  assert.equal(recorder.explainLast(), null)
+  recorder.end('b', 2)
+  const text = buildText(recorder.explainLast() ?? assert.fail(), clock.wallTime())
+  for (const line of [
+    /failed after 2\.0 s/,
+    /^mac \* +1 +1 +100 %/m,
+    /^laptop .* on battery$/m,
+    /^pi .* lacked this/m,
+    /^pc .* stayed on mac$/m,
+  ])
+    assert.match(text, line)
+  assert.ok(!text.includes('\u001b'))
+})
+
+test('the compiles of an IDE form builds, but typed compiles and mistyped commands do not', async (t) => {
+  const { clock, history, recorder, compile } = node(t)
+  for (const isScripted of [true, true, false]) await compile({}, { isScripted })
+  await clock.run(IDE_PAUSE_MS)
+  await compile({ exitCode: 1 }, { isScripted: true })
+  recorder.begin({ id: 'typo', command: 'mkae', cwd: '/p' })
+  recorder.end('typo', 127)
+  assert.equal(recorder.explainLast()?.build.exitCode, 1)
+  assert.deepEqual(
+    history.builds(0, 9).map(({ compiles, startedAt, endedAt }) => [compiles, (endedAt ?? 0) - startedAt]),
+    [
+      [1, 2_000],
+      [2, 4_000],
+    ],
+  )
+})
+
+test('the days count the CPU time that was saved, and the work for each client', async (t) => {
+  const { history, compile } = node(t)
+  await compile({ place: { at: 'cache', name: 'local', onSave: true } })
+  await compile({})
+  for (const cpuMs of [10.2, 30]) history.addServed('pc', cpuMs)
+  const { savedCpuMs, byClient, cpuMsByClient } = history.stats()
+  assert.deepEqual([savedCpuMs, byClient, cpuMsByClient], [{ cache: 2_000, peer: 0 }, { pc: 2 }, { pc: 40 }])
+  assert.deepEqual(
+    history.jobsSince(0, 9).map(({ onSave }) => onSave),
+    [true, undefined],
+  )
+})
