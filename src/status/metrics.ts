@@ -138,7 +138,6 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
 /** `/metrics`, for Prometheus. */
 export function metricsPage(components: MetricsComponents): FastifyPluginAsync {
   return async (app) => {
-    const { metrics } = await import('./metrics.ts') // Loaded lazily: most nodes get no HTTP requests.
     const registry = metrics(components)
     app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()))
   }
