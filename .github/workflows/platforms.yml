@@ -42,9 +42,34 @@ jobs:
         run: node test/runner/check-platform.ts install
       - name: Test as the README says
         run: node test/runner/check-platform.ts test
-      - name: System tests
-        if: ${{ runner.os == 'Linux' && !matrix.container }}
-        run: node test/runner/check-platform.ts system
       - name: Two nodes on loopback, and hg selftest
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         run: node test/runner/check-platform.ts mesh
+
+  system:
+    name: System tests
+    runs-on: ubuntu-24.04
+    # They install packages of Debian 12, and make namespaces, mounts and control groups, all as root.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --cgroupns=host
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # Some tests build released versions.
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+      - name: Allow user namespaces, and install the tools that make the test networks
+        run: |
+          echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
+          apt-get update
+          apt-get install --yes iproute2
+          chown -R root: "$GITHUB_WORKSPACE"
+      - name: Run all tests
+        run: HOME=/root .ci/run

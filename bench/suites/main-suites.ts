@@ -93,7 +93,7 @@ function serialSuite(name: string, project: ShippedProject, words: string): Main
     ...COMMON,
     name,
     title: `Serial make: ${words}`,
-    question: `${words}, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. Only ${OURS_PARALLEL} is \`hgbuild make -j${JOBS}\`.`,
+    question: `${words}, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. For comparison, the column ${OURS_PARALLEL} runs \`hgbuild make -j${JOBS}\`.`,
     project,
     entries: [
       { ...PLAIN, jobs: 'serial' },

@@ -34,7 +34,7 @@ export function variableEntries(): readonly Entry[] {
 }
 
 export const PRECEDENCE =
-  'You can give each setting of a node as a flag of `hg node start` or `hg service install`, as an environment variable, or in the file `config.toml` in the state directory. A flag overrides the variable, and the variable overrides the file. A node reads its settings when it starts, so restart it after a change. Only `compatible` takes effect at once, if you change it with `hg config`.'
+  'You can give each setting of a node as a flag of `hg node start` or `hg service install`, as an environment variable, or in the file `config.toml` in the state directory. A flag overrides the variable, and the variable overrides the file. A node reads its settings when it starts, so run `hg node restart` after a change. `hg config` applies `slots`, `work-on-battery` and `compatible` at once.'
 
 export const STATE_DIRECTORY =
   'The state directory is `~/.local/state/hybridgrid` on Linux, `~/Library/Application Support/hybridgrid` on macOS and `%LOCALAPPDATA%\\hybridgrid` on Windows.'
@@ -51,7 +51,7 @@ There are two kinds of settings. Those [of a node](#settings-of-a-node) say what
 
 |Command|What it does|
 |---|---|
-|\`hg config set NAME VALUE\`|checks the value, saves it in \`config.toml\`, and says whether the running node needs a restart. Comments in the file are kept. A file with errors takes only changes to its existing lines|
+|\`hg config set NAME VALUE\`|checks the value, saves it in \`config.toml\`, and says whether the running node needs a restart. Comments in the file are kept|
 |\`hg config unset NAME\`|removes it from that file|
 |\`hg config get NAME\`|prints the value that a node started from this shell would have|
 |\`hg config list\`|lists every value and where it comes from, and the running node's value if that differs|
@@ -100,10 +100,10 @@ ${variableEntries()
 
 function section({ flag, variable, key, default: fallback, meaning }: Entry): string {
   // The text of a `--no-` flag is the opposite of what its key means.
-  const condition = flag?.startsWith('--no-') ? 'If this is `false`: ' : ''
+  const text = flag?.startsWith('--no-') ? meaning.replace(/^Do not/, 'With `false`, the node does not') : meaning
   return `### ${key}
 
-${condition}${meaning}
+${text}
 
 |Flag|Variable|In \`config.toml\`|Default|
 |---|---|---|---|

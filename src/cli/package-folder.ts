@@ -1,9 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, isAbsolute, join } from 'node:path'
 import { fields, text } from '../base/shape.ts'
 
 /** The directory in which this package is installed. */
 export const packageFolder: string = findPackage(import.meta.dirname)
+
+/** The package as `bin/hg` found it, with links and `..` left in. `packageFolder` may be a copy in the user's cache. */
+export function installedFolder({ env, cwd }: { readonly env: NodeJS.ProcessEnv; readonly cwd: string }): string {
+  const folder = env['HG_PACKAGE'] || packageFolder
+  return isAbsolute(folder) ? folder : `${cwd}/${folder}`
+}
 
 export const packageVersion: string = readVersion(join(packageFolder, 'package.json'))
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 
-// `node test/runner/check-platform.ts [install] [test] [system] [mesh]`: what CI runs on each platform.
+// `node test/runner/check-platform.ts [install] [test] [mesh]`: what CI runs on each platform.
 // It runs in a fresh checkout, so it imports nothing but Node's own modules. Nodes use loopback only, without mDNS.
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -14,7 +14,6 @@ const STEPS: Readonly<Record<string, () => unknown>> = {
   install: () => run('npm ci'),
   // The runner of `npm test` needs a POSIX shell.
   test: () => run(process.platform === 'win32' ? 'npm run test:unit' : 'npm test'),
-  system: () => run('npm run test:system'),
   mesh: checkMesh,
 }
 

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { requirementsOf } from '../setup/install-test-packages.ts'
@@ -12,6 +12,7 @@ import {
 } from '../setup/test-requirements.ts'
 import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
+import { EXPECTED_SKIPS, type Output, skipsIn, unexpected } from './skips.ts'
 import { type Command, heaviestFirst, LEVELS, type Level, QUICK_LEVELS } from './test-levels.ts'
 
 /** Commands that run at once. One more than there are cores: tests of whole programs wait for a good part of their time. */
@@ -46,13 +47,12 @@ const TIMED = '"$@" 3>&-; code=$?; times >&3; exit $code'
 const FAILING_TESTS = /^✖ failing tests:$.*/ms
 
 /** A command, and how it ended. */
-interface Result {
+interface Result extends Output {
   readonly level: Level
   readonly ok: boolean
   readonly seconds: number
   /** On all cores together. */
   readonly cpuSeconds: number
-  readonly said: string
 }
 
 /** Runs the levels named on the command line, or the quick ones. Ends with the totals, and the levels that did not run. */
@@ -82,7 +82,20 @@ async function main(): Promise<number> {
   if (others.length > 0) console.log('\nNot run:')
   for (const { name, what } of others)
     console.log(`  ${name} (${what}): ${QUICK_LEVELS.includes(name) ? 'npm test' : 'npm run test:system, as root'}`)
-  return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
+  const hasOddSkips = reportSkips(results, unmet) && Boolean(process.env['HG_CHECK_SKIPS'])
+  return !hasOddSkips && results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
+}
+
+/** Prints what was left out although CI runs it. Returns whether there was any. */
+function reportSkips(results: readonly Result[], unmet: readonly Unmet[]): boolean {
+  const missing = unmet.flatMap(({ name, obstacle }) => (obstacle === undefined ? [] : `${name}: ${obstacle}`))
+  const odd = unexpected([...skipsIn(results), ...missing], readFileSync(EXPECTED_SKIPS, 'utf8'))
+  if (odd.length === 0) return false
+  const heading = process.env['HG_CHECK_SKIPS']
+    ? `✖ Unexpected skips. Provide what they need, or add these lines to ${EXPECTED_SKIPS}:`
+    : `Skipped on this machine, besides what ${EXPECTED_SKIPS} lists:`
+  console.log(['', heading, ...odd].join('\n'))
+  return true
 }
 
 function isolated(level: Level): Level {
@@ -120,10 +133,10 @@ async function run({ title, argv, level }: Command & { readonly level: Level }):
   const { exitCode, cpuSeconds, said } = command === undefined ? SKIPPED : await withOwnCpuShare(command, saidBy)
   const seconds = secondsSince(begun)
   console.log(`\n=== ${level.name}: ${title} (${seconds.toFixed(1)} s, CPU ${cpuSeconds.toFixed(1)} s)\n${said}`)
-  return { level, ok: exitCode === 0, seconds, cpuSeconds, said }
+  return { title, level, ok: exitCode === 0, seconds, cpuSeconds, said }
 }
 
-const SKIPPED: Ending = { exitCode: 0, cpuSeconds: 0, said: 'skipped: what it needs is not there\n' }
+const SKIPPED: Ending = { exitCode: 0, cpuSeconds: 0, said: '﹣ all of it # what it needs is not there\n' }
 
 /** The failed tests come last, where a log that was cut still has them. */
 function conclude(

@@ -6,6 +6,8 @@ import { belongings } from '../belongings.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
+import { installedFolder } from '../package-folder.ts'
+import { removalHint } from '../removal-hint.ts'
 import { localServicePlan, removeService, serviceState } from '../service/service.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { nodeStop } from './node-stop.ts'
@@ -15,7 +17,7 @@ export const uninstall: Command = {
   summary: 'remove hybridgrid’s data from this machine',
   notes:
     'Stops the node and removes this user’s state, cache, mesh key and other files outside the package.\n' +
-    'Afterwards, remove the package itself with `npm uninstall -g hybridgrid`.',
+    'It then says how to remove the package itself.',
   flags: [
     {
       name: 'yes',
@@ -46,7 +48,10 @@ export const uninstall: Command = {
     await endNode(context)
     const failures = found.flatMap(({ path }) => remove(path))
     if (failures.length > 0) throw new CommandError(EXIT.failed, failures.join('\n'), 'remove these by hand')
-    terminal.err('removed; to remove the package itself, run `npm uninstall -g hybridgrid`\n')
+    terminal.err(`removed; to remove the package itself, ${removalHint(installedFolder(context))}\n`)
+    terminal.err(
+      'build directories that name `hgbuild` as their compiler launcher must then be configured without it\n',
+    )
     return EXIT.ok
   },
 }

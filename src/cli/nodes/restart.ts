@@ -1,12 +1,11 @@
 import { accessSync, constants } from 'node:fs'
-import { isAbsolute } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { fields, nullable, type Shaped, text } from '../../base/shape.ts'
 import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import type { CommandCall, Context } from '../command.ts'
-import { programCommand } from '../package-folder.ts'
+import { installedFolder, programCommand } from '../package-folder.ts'
 import { nodeSettings } from './node-settings.ts'
 
 /** A node's answer to `hg node restart`: why it would not start again, or null if it restarts. */
@@ -50,7 +49,6 @@ export function replaceProcess(words: CommandCall['words'], { env, cwd }: Pick<C
 
 /** The package's own script, because this process may run from a copy that was built for an earlier version. */
 function installedCommand({ env, cwd }: Pick<Context, 'env' | 'cwd'>): readonly string[] {
-  const folder = env['HG_PACKAGE']
-  if (folder === undefined || process.platform === 'win32') return programCommand('hg')
-  return ['/bin/sh', `${isAbsolute(folder) ? '' : `${cwd}/`}${folder}/bin/hg`]
+  if (env['HG_PACKAGE'] === undefined || process.platform === 'win32') return programCommand('hg')
+  return ['/bin/sh', `${installedFolder({ env, cwd })}/bin/hg`]
 }
