@@ -1,4 +1,3 @@
-import type { FastifyPluginAsync } from 'fastify'
 import prometheus, { type Registry } from 'prom-client'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
 import type { JobTotals } from '../scheduler/calls/job-log.ts'
@@ -133,12 +132,4 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
     },
   })
   return registry
-}
-
-/** `/metrics`, for Prometheus. */
-export function metricsPage(components: MetricsComponents): FastifyPluginAsync {
-  return async (app) => {
-    const registry = metrics(components)
-    app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()))
-  }
 }

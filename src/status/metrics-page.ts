@@ -1,0 +1,11 @@
+import type { FastifyPluginAsync } from 'fastify'
+import type { MetricsComponents } from './metrics.ts'
+
+/** `/metrics`, for Prometheus. */
+export function metricsPage(components: MetricsComponents): FastifyPluginAsync {
+  return async (app) => {
+    const { metrics } = await import('./metrics.ts') // Loaded lazily: most nodes get no HTTP requests.
+    const registry = metrics(components)
+    app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()))
+  }
+}
