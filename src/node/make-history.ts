@@ -21,7 +21,7 @@ export function startHistory(
   { clock, random, log, settings, stateDirectory, stops }: NodeBasics,
   jobs: JobLog,
   cores: number,
-  peers: BuildRecorderComponents['peers'],
+  watched: Pick<BuildRecorderComponents, 'peers' | 'ownLoad'>,
 ): { readonly history: History; readonly recorder: BuildRecorder } {
   const history = new History({
     clock,
@@ -29,7 +29,7 @@ export function startHistory(
     cores,
     database: openHistoryFile(join(stateDirectory, 'history.sqlite'), log),
   })
-  const recorder = new BuildRecorder({ clock, random, history, jobs, peers, self: { name: settings.name, cores } })
+  const recorder = new BuildRecorder({ clock, random, history, jobs, ...watched, self: { name: settings.name, cores } })
   jobs.subscribe((record, called) => recorder.add(record, called))
   stops.add(() => history.stop())
   stops.add(() => recorder.stop())

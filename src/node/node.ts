@@ -137,7 +137,8 @@ async function startParts(
   const peers = new PeerTable({ clock })
   const joinTimeOf = recordJoinTimes({ clock, peers }, startedAt)
   const jobs = new JobLog()
-  const { history, recorder } = startHistory(basics, jobs, cpu.cores, () => elsewhere.schedulable())
+  const watched = { peers: () => elsewhere.schedulable(), ownLoad: (): number => machine.loadByOthers }
+  const { history, recorder } = startHistory(basics, jobs, cpu.cores, watched)
   const nameOf = (peer: string) => peers.get(peer as PeerId)?.announcement.name ?? peer
   const lost = new LostPeers({ clock, log, peers, jobs })
   const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey })

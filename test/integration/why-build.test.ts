@@ -17,10 +17,9 @@ import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nextFileTime } from '../lab/file-time.ts'
 import { SLOW } from '../lab/slow-tests.ts'
-import { programsMissing } from '../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
+import { RUST_PATH } from './rust/workspace.ts'
 
-const BIN = join(import.meta.dirname, '../../bin')
 const MAKEFILE = `OBJECTS = $(patsubst %.cc,%.o,$(wildcard *.cc))
 app.so: $(OBJECTS)
 	$(CXX) -shared $(LDFLAGS) $^ -o $@
@@ -41,7 +40,7 @@ suite('`hg why` for a build', () => {
   let desk: LoopbackNode
   let pc: LoopbackNode
   const run = async (project: string, line: string, { env } = desk) => {
-    const options = { cwd: join(folder, project), env: { ...env, PATH: `${BIN}:${env['PATH']}` } }
+    const options = { cwd: join(folder, project), env: { ...env, PATH: RUST_PATH } }
     const { stdout, stderr } = await runCommand(['sh', '-c', line], options)
     return stdout + stderr
   }
@@ -63,7 +62,7 @@ suite('`hg why` for a build', () => {
   const advice = ({ explanation: { bestChange } }: ExplainedBuild) => `${bestChange?.why} ${bestChange?.remedy}`
 
   before(async () => {
-    pc = await startLoopbackNode(folder, 'pc', { flags: ['--slots', '4'] })
+    pc = await startLoopbackNode(folder, 'pc', { flags: ['--slots', '4'], prefix: ['env', `PATH=${RUST_PATH}`] })
     desk = await startLoopbackNode(folder, 'desk', { others: [pc], flags: ['--slots', '0'] })
     await write('small', { 'a.cc': 'int a;\n', 'b.cc': 'int b;\n' })
     await eventually('pc helps', 20_000, async () =>
@@ -109,14 +108,14 @@ suite('`hg why` for a build', () => {
     assert.match(advice(await build(t, 'link', 'make LDFLAGS=-Bslow')), /for app\.so.*faster linker/)
   })
 
-  test('finds a long source, whose parts then use both machines', { skip: SLOW }, async (t) => {
+  test('finds a long source, which splitting cures', { skip: SLOW }, async (t) => {
     await write('long', { 'a.cc': 'int a;\n', 'long.cc': names('long', 6).map(slow).join('') })
     assert.match(advice(await build(t, 'long', 'make -j6')), /for long\.cc alone.*Split/)
     await write('split', sources('long', 6))
-    assert.ok((await build(t, 'split', 'make -j6')).explanation.machines.every(({ compiles }) => compiles > 0))
+    assert.doesNotMatch(advice(await build(t, 'split', 'make -j6')), /Split/)
   })
 
-  test('finds too few jobs for cargo', { skip: SLOW || programsMissing('cargo') }, async (t) => {
+  test('finds too few jobs for cargo', { skip: SLOW }, async (t) => {
     const crates = names('part', 8)
     const body = names('f', 150).map(
       (name, index) =>

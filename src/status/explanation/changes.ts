@@ -16,6 +16,7 @@ export interface Findings {
 interface Facts extends Findings {
   /** The slots that the build could use, with its own cores. */
   readonly slots: number
+  readonly ownSlots: number
   /** The most that parallel work can save, since the longest compile remains. */
   readonly parallelGainMs: number
 }
@@ -28,7 +29,12 @@ export function bestChange(findings: Findings): Change | null {
   const { machines, timeline } = findings
   const slots = sumOf(machines, ({ obstacle, freeSlots }) => (obstacle === null ? freeSlots : 0))
   const longestMs = largest(timeline.compiled, ({ runMs }) => runMs)?.runMs ?? 0
-  const facts = { ...findings, slots, parallelGainMs: sumOf(timeline.compiled, ({ shareMs }) => shareMs) - longestMs }
+  const facts = {
+    ...findings,
+    slots,
+    ownSlots: machines[0]?.freeSlots ?? 1,
+    parallelGainMs: sumOf(timeline.compiled, ({ shareMs }) => shareMs) - longestMs,
+  }
   const isWorthwhile = ({ gainMs }: Change) => gainMs >= Math.max(GAIN_MIN.ms, GAIN_MIN.share * timeline.wallMs)
   const unused = unusedMachines(facts).filter(isWorthwhile)
   const changes = [
@@ -112,7 +118,7 @@ function longCompile({ timeline: { compiled }, slots }: Facts): readonly Change[
 
 /** Counts the slots that were idle while the build ran all the jobs that it may, and had more to come. */
 function fewJobs(facts: Facts): readonly Change[] {
-  const { build, timeline, machines, local, slots, parallelGainMs } = facts
+  const { ownSlots, timeline, machines, local, slots, parallelGainMs } = facts
   const { periods, compiled } = timeline
   const jobs = jobLimit(facts)
   const lastAt = largest(compiled, ({ from }) => from)?.from ?? 0
@@ -123,7 +129,7 @@ function fewJobs(facts: Facts): readonly Change[] {
       1,
       sumOf(compiled, ({ shareMs }) => shareMs),
     )
-  const usable = Math.min(compiled.length, boundShare * build.self.cores + (1 - boundShare) * slots)
+  const usable = Math.min(compiled.length, boundShare * ownSlots + (1 - boundShare) * slots)
   if (jobs >= usable) return []
   const limited = periods.filter(({ part, awaited, from }) => part === 'compilesMs' && awaited >= jobs && from < lastAt)
   const idleMs = sumOf(limited, ({ ms, running, awaited }) => ms * Math.max(0, 1 - Math.max(running, awaited) / usable))
@@ -155,11 +161,11 @@ function jobLimit({ build: { command, self }, timeline: { periods, time } }: Fac
   return typed
 }
 
-function keptLocal({ build, local, slots }: Facts): readonly Change[] {
+function keptLocal({ ownSlots, local, slots }: Facts): readonly Change[] {
   return local
     .filter(({ remedy }) => !remedy.startsWith('No action needed'))
     .map(({ count, why, remedy, shareMs, longestMs }) => {
-      const gainMs = Math.min(shareMs * (1 - build.self.cores / slots), shareMs - longestMs)
+      const gainMs = Math.min(shareMs * (1 - ownSlots / slots), shareMs - longestMs)
       return { code: 'local-compiles', gainMs, why: `${compiles(count)} could not use other machines (${why})`, remedy }
     })
 }

@@ -33,11 +33,16 @@ export interface Machine extends MachineUse {
 
 /** How much a build used each machine, and why not more: its own first, then the peers by their compiles. */
 export function machinesOf(
-  { self, peers = [] }: RecordedBuild,
+  { self, peers: watched = [] }: RecordedBuild,
   timeline: Timeline,
   local: readonly TimedGroup[],
 ): readonly Machine[] {
-  const { wallMs, time, calls, compiled } = timeline
+  const { wallMs, time, calls, compiled, periods } = timeline
+  const peers = watched.filter((each) => !each.self)
+  const allSlots = self.cores + sumOf(peers, ({ slots, obstacle }) => (obstacle === null ? slots : 0))
+  const scarceMs = sumOf(periods, ({ part, ms, awaited, running }) =>
+    part === 'compilesMs' ? ms * Math.max(0, 1 - Math.max(awaited, running) / allSlots) : 0,
+  )
   const callsOn = Map.groupBy(calls, ({ call }) => call.peer)
   const compiledMs = sumOf(compiled, ({ shareMs }) => shareMs)
 
@@ -50,13 +55,15 @@ export function machinesOf(
     const kept = isSelf ? [] : local.filter(({ code }) => code !== 'peers-busy' || own.length === 0)
     const keptMs = sumOf(kept, ({ shareMs }) => shareMs)
     const taken = (cores: number) => compiledMs * Math.min(1, cores / Math.max(1, slots))
+    const restMs = compiledMs - keptMs - taken(load + forOthers) - busy * wallMs
     const idleMsByCause: readonly (readonly [number, string])[] = [
       [wallMs - time.compilesMs, 'the build was not compiling'],
       [time.compilesMs - compiledMs, 'results came from the cache'],
       [keptMs, `compiles stayed on ${self.name}`],
       [taken(load), 'other programs used its cores'],
       [taken(forOthers), 'it worked for other builds'],
-      [compiledMs - keptMs - taken(load + forOthers) - busy * wallMs, 'too few compiles were ready at once'],
+      [Math.min(restMs, scarceMs), 'too few compiles were ready at once'],
+      [restMs - scarceMs, 'compiles were in transit or ran elsewhere'],
     ]
     const cause =
       obstacle === null
@@ -80,7 +87,7 @@ export function machinesOf(
   )
   const others = [...peers, ...missing.slice(0, PEERS_MAX)].map((peer) => describe(peer))
   return [
-    describe(unwatched(self.name, self.cores), true),
+    describe(watched.find((each) => each.self) ?? unwatched(self.name, self.cores), true),
     ...others.sort((a, b) => b.compiles - a.compiles || (a.name < b.name ? -1 : 1)),
   ]
 }

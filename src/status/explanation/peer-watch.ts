@@ -3,7 +3,7 @@ import type { NodeDescription } from '../../protocols/announcement.ts'
 import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
 import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
 import { OBSTACLES } from './machines.ts'
-import type { WatchedPeer } from './recorded-build.ts'
+import type { RecordedBuild, WatchedPeer } from './recorded-build.ts'
 import { largest, sumOf } from './timeline.ts'
 
 interface Sums {
@@ -22,13 +22,15 @@ export class PeerWatch {
   /** The toolchains that the build's compiles would accept. */
   readonly #toolchains = new Set<string>()
   #samples = 0
+  #ownLoad = 0
 
   noteCall({ place, compile }: JobRecord, { toolchains = [] }: CalledWith): void {
     if (place.at === 'peer' && this.#helpers.size < PEERS_MAX) this.#helpers.add(place.peer)
     if (compile && this.#toolchains.size < TOOLCHAINS_MAX) for (const id of toolchains) this.#toolchains.add(id)
   }
 
-  sample(peers: readonly Pick<KnownPeer, 'id' | 'announcement'>[]): void {
+  sample(peers: readonly Pick<KnownPeer, 'id' | 'announcement'>[], ownLoad: number): void {
+    this.#ownLoad += ownLoad
     this.#samples += 1
     for (const { id, announcement: last } of peers) {
       if (!this.#peers.has(id) && this.#peers.size >= PEERS_MAX) continue
@@ -44,15 +46,17 @@ export class PeerWatch {
   }
 
   /** Jobs name their peer only by its name, so peers that share one count as one machine. */
-  result(): readonly WatchedPeer[] {
+  result(self: RecordedBuild['self']): readonly WatchedPeer[] {
     const all = [...this.#peers].map(([id, sums]) => this.#watched(id, sums))
-    return [...Map.groupBy(all, ({ name }) => name)].map(([name, same]) => ({
+    const peers = [...Map.groupBy(all, ({ name }) => name)].map(([name, same]) => ({
       name,
       slots: sumOf(same, ({ slots }) => slots),
       running: sumOf(same, ({ running }) => running),
       load: sumOf(same, ({ load }) => load),
       obstacle: same.some(({ obstacle }) => obstacle === null) ? null : (same[0]?.obstacle ?? null),
     }))
+    const load = this.#ownLoad / this.#samples
+    return [{ name: self.name, self: true, slots: self.cores, running: 0, load, obstacle: null }, ...peers]
   }
 
   #watched(id: string, { last, slots, running, load, samples }: Sums): WatchedPeer {

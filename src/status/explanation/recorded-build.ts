@@ -1,10 +1,12 @@
 import { PEERS_MAX } from '../../base/limits.ts'
-import { fields, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
 import type { LastCall } from '../job-listing.ts'
 
-/** A peer during one build. The numbers are averages, except for `slots`. */
+/** A machine during one build. The numbers are averages, except for `slots`. */
 const isWatchedPeer = fields({
   name: text,
+  /** Set for the build's own machine, whose slots are its cores. */
+  self: added(flag),
   /** The most that it offered. */
   slots: number,
   /** Compiles that it ran for anyone, and cores that other programs used. */
@@ -14,7 +16,7 @@ const isWatchedPeer = fields({
   obstacle: nullable(text),
 })
 export type WatchedPeer = Shaped<typeof isWatchedPeer>
-export const isWatchedPeers = list(isWatchedPeer, PEERS_MAX)
+export const isWatchedPeers = list(isWatchedPeer, PEERS_MAX + 1)
 
 /** A call of a build. Times are in milliseconds since 1970. */
 export interface RecordedCall extends LastCall {

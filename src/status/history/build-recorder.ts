@@ -18,6 +18,8 @@ export interface BuildRecorderComponents {
   readonly jobs: Pick<JobLog, 'running'>
   /** The peers that builds may use. */
   readonly peers: () => readonly Pick<KnownPeer, 'id' | 'announcement'>[]
+  /** The cores of this machine that other programs use. */
+  readonly ownLoad: () => number
   readonly self: RecordedBuild['self']
 }
 
@@ -54,11 +56,11 @@ export class BuildRecorder {
   }
 
   end(id: string, exitCode: number | null, endedAt?: number): void {
-    const { history, peers } = this.#components
+    const { history, peers, ownLoad, self } = this.#components
     const watch = this.#watches.get(id)
     this.#watches.delete(id)
-    watch?.sample(peers())
-    history.endBuild(id, exitCode, { endedAt, peers: watch?.result() })
+    watch?.sample(peers(), ownLoad())
+    history.endBuild(id, exitCode, { endedAt, peers: watch?.result(self) })
   }
 
   /** Undefined while the build runs. */
@@ -83,13 +85,13 @@ export class BuildRecorder {
 
   /** Runs only during builds. */
   async #watch(): Promise<void> {
-    const { clock, peers } = this.#components
+    const { clock, peers, ownLoad } = this.#components
     const { signal } = this.#stopping
     do {
       await pause(clock, ANNOUNCE_INTERVAL_MS, signal)
       const isIdeIdle = this.#ide !== undefined && !this.#isIdeBusy()
       if (isIdeIdle && clock.wallTime() - (this.#ide?.endedAt ?? 0) >= IDE_PAUSE_MS) this.#endIdeBuild()
-      for (const [id, watch] of this.#watches) if (!isIdeIdle || id !== this.#ide?.id) watch.sample(peers())
+      for (const [id, watch] of this.#watches) if (!isIdeIdle || id !== this.#ide?.id) watch.sample(peers(), ownLoad())
     } while (this.#watches.size > 0 && !signal.aborted)
     this.#loop = undefined
   }

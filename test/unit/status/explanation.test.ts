@@ -91,6 +91,19 @@ test('there is no advice where no single change helps', () => {
     assert.equal(explainBuild(play(project)).bestChange, null, name)
 })
 
+test('machines that others keep busy are not called short of work', () => {
+  const busy = { slots: 4, running: 0, load: 0, obstacle: null }
+  const peers = [
+    { ...busy, name: 'mac', self: true, load: 3 },
+    { ...busy, name: 'pi', running: 4 },
+  ]
+  const { machines } = explainBuild({ ...play({ jobs: 1, facts: { peer: 'pc', reason: null } }), peers })
+  assert.deepEqual(
+    machines.map(({ whyIdle }) => whyIdle),
+    ['other programs used its cores', null, 'it worked for other builds'],
+  )
+})
+
 test('a guess keeps its peer busy, but the build waits only for its call', () => {
   const guess = call('a.c', 0, 0, { peer: 'pc', askedAt: 900, phases: { totalMs: 800, remoteMs: 800, callMs: 10 } })
   const { time, machines } = explainBuild({ ...play({ peerSlots: 1 }), endedAt: 1000, calls: [guess] })

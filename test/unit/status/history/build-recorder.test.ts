@@ -22,6 +22,7 @@ function node(t: TestContext, others: readonly Partial<Announcement>[] = []) {
     history,
     jobs: new JobLog(),
     peers,
+    ownLoad: () => 0,
     self: { name: 'mac', cores: 1 },
   })
   t.after(() => recorder.stop())
