@@ -3,6 +3,11 @@ export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
+/** Releases a large buffer without waiting for a garbage collection. Only its sole owner may, because it is empty afterwards. */
+export function free({ buffer }: Uint8Array): void {
+  if (buffer instanceof ArrayBuffer) buffer.transfer(0)
+}
+
 /** Like `subarray`, but throws a `RangeError` if the range ends beyond the file. */
 export function rangeOf(file: Buffer, offset: number, bytes: number): Buffer {
   if (!(offset + bytes <= file.length)) throw new RangeError('a range ends beyond the file')

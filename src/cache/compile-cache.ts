@@ -12,7 +12,13 @@ import type { CompileResult } from './compile-result.ts'
 import { DeferredStores } from './deferred-stores.ts'
 import { type ActionKey, asBlobDigest } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'
-import { type LargeOutputsComponents, openResult, withLargeDigests, withLargeStored } from './large-outputs.ts'
+import {
+  type LargeOutputsComponents,
+  movedToStore,
+  openResult,
+  withLargeDigests,
+  withLargeStored,
+} from './large-outputs.ts'
 import { LocalClaims } from './local-claims.ts'
 import { type CacheEntry, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import type { MeshCache } from './mesh/mesh-cache.ts'
@@ -124,6 +130,11 @@ export class CompileCache {
    */
   storeLarge(result: CompileResult): Promise<CompileResult> {
     return withLargeStored(this.#components.localStore, result)
+  }
+
+  /** Moves large outputs that a peer has just sent from memory to the blob store. */
+  offload(outputs: CompileResult['outputs']): Promise<CompileResult['outputs']> {
+    return movedToStore(this.#components.localStore, outputs)
   }
 
   /** Stores a result locally and queues it for the storage and its replicas, except `from`. Resolves when it can be found locally. */

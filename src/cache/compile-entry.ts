@@ -1,7 +1,8 @@
+import { bytesOf, type Content, isInStore } from '../base/content.ts'
 import { isDamaged, isDamagedExtraOutput } from '../toolchain/formats/outputs.ts'
 import type { ActionOutput, ActionResult } from './action-result.ts'
 import type { CompileResult } from './compile-result.ts'
-import { type BlobDigest, blobDigest } from './digest.ts'
+import { asBlobDigest, type BlobDigest, blobDigest } from './digest.ts'
 import { isNamed } from './lookup.ts'
 import type { CacheEntry } from './mesh/cache-entry.ts'
 import { formatOf } from './stored-diagnostics.ts'
@@ -15,24 +16,26 @@ export function matchesOutputs(result: ActionResult, outputs: readonly string[])
 }
 
 /** Earlier versions stored whatever a faulty worker returned, and still pass it on. */
-export function isDamagedEntry({ result, contents }: CacheEntry, [main = '']: readonly string[]): boolean {
+export function isDamagedEntry({ result, contents }: CacheEntry<Content>, [main = '']: readonly string[]): boolean {
   const mainAt = result.outputs.findIndex(({ path }) => isNamed(path, main))
-  return (
-    isDamaged(contents[mainAt] ?? EMPTY) ||
-    result.outputs.some(({ path }, at) => at !== mainAt && isDamagedExtraOutput(path, contents[at] ?? EMPTY))
-  )
+  const isDamagedOutput = ({ path }: ActionOutput, at: number) => {
+    const content = contents[at] ?? EMPTY
+    if (isInStore(content)) return false // It was checked when it was in memory.
+    return at === mainAt ? isDamaged(content) : isDamagedExtraOutput(path, content)
+  }
+  return mainAt < 0 || result.outputs.some(isDamagedOutput)
 }
 
 /** The compile that a cache entry records. */
-export function resultOf({ result, contents }: CacheEntry): CompileResult {
+export function resultOf({ result, contents }: CacheEntry<Content>): CompileResult {
   const { stdout, stderr, costMs, origin } = result
   const producer = origin && { id: origin.id, name: origin.name }
-  const outputs = new Map<string, Uint8Array>()
+  const outputs = new Map<string, Content>()
   const diagnostics = new Map<string, Uint8Array>()
   for (const [at, output] of result.outputs.entries()) {
     const format = formatOf(output)
     if (format === undefined) outputs.set(output.path, contents[at] ?? EMPTY)
-    else diagnostics.set(format, contents[at] ?? EMPTY)
+    else diagnostics.set(format, bytesOf(contents[at] ?? EMPTY))
   }
   const modes = result.outputs[0]?.isExecutable !== undefined && {
     executables: result.outputs.flatMap(({ path, isExecutable }) => (isExecutable ? path : [])),
@@ -51,8 +54,8 @@ export function resultOf({ result, contents }: CacheEntry): CompileResult {
 }
 
 /** An output's digest, computed only if it is not known yet. */
-export function digestOf({ digests }: Pick<CompileResult, 'digests'>, path: string, bytes: Uint8Array): BlobDigest {
-  return digests?.get(path) ?? blobDigest(bytes)
+export function digestOf({ digests }: Pick<CompileResult, 'digests'>, path: string, content: Content): BlobDigest {
+  return isInStore(content) ? asBlobDigest(content.digest) : (digests?.get(path) ?? blobDigest(content))
 }
 
 /** The paths and digests of a compile's outputs. */

@@ -1,12 +1,13 @@
+import type { Content } from '../base/content.ts'
 import { STDOUT_NAME } from '../base/file-name.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { BlobDigest } from './digest.ts'
 import type { CheckableFile } from './store/blob-store.ts'
 
-/** The result of a successful compile, with its contents in memory. */
+/** The result of a successful compile. */
 export interface CompileResult {
   /** Output contents, by their names on the command line. */
-  readonly outputs: ReadonlyMap<string, Uint8Array>
+  readonly outputs: ReadonlyMap<string, Content>
   /** The outputs that may be executed. Undefined if their modes were not recorded. */
   readonly executables?: readonly string[] | undefined
   /** Local cache files that hold the large outputs. */

@@ -1,10 +1,12 @@
+import { free } from '../base/bytes.ts'
 import { checksums, HASH_NOW_MAX_BYTES } from '../base/checksums.ts'
+import { type Content, isInStore } from '../base/content.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../base/limits.ts'
 import type { ActionResult } from './action-result.ts'
 import { isDamagedEntry, resultOf } from './compile-entry.ts'
 import type { CompileResult, StoredOutputs } from './compile-result.ts'
 import { asBlobDigest, type BlobDigest } from './digest.ts'
-import { type LocalStore, openEntry, totalBytes } from './mesh/cache-entry.ts'
+import { type LocalStore, totalBytes } from './mesh/cache-entry.ts'
 import type { ResultMemory } from './result-memory.ts'
 import type { CheckableFile } from './store/blob-store.ts'
 
@@ -31,11 +33,36 @@ export async function openResult(
     releaseMemory?.()
     releaseFiles()
   }
-  const opened = await openEntry(localStore, found)
+  const { blobs } = localStore
+  const reading = found.outputs.map(
+    ({ digest, bytes }) => (bytes > IN_MEMORY_MAX_BYTES && blobs.content(digest)) || blobs.read(digest),
+  )
+  const contents = (await Promise.all(reading)).filter((content) => content !== undefined)
+  const opened = contents.length === reading.length ? { result: found, contents } : undefined
   const result = opened && (isDamagedEntry(opened, outputs) ? 'damaged' : resultOf(opened))
   if (typeof result === 'object' && large.length > 0) return { ...result, stored: stored(localStore, large, release) }
   release()
   return result
+}
+
+/** A larger output is passed on as a file of the store. */
+const IN_MEMORY_MAX_BYTES = HASH_NOW_MAX_BYTES
+
+/** Moves the large ones among checked outputs from memory to the blob store. Nothing else may refer to their bytes. */
+export async function movedToStore(
+  { blobs }: LocalStore,
+  outputs: ReadonlyMap<string, Content>,
+): Promise<ReadonlyMap<string, Content>> {
+  const moved = new Map(outputs)
+  for (const { path, content, digest, crc32 } of await hashed(
+    [...outputs].filter(([, { length }]) => length > IN_MEMORY_MAX_BYTES),
+  )) {
+    const inStore = (await blobs.write(digest, content)) && blobs.checkable(digest, crc32) && blobs.content(digest)
+    if (!inStore) continue
+    moved.set(path, { ...inStore, head: Uint8Array.from(content.subarray(0, 16)) })
+    free(content)
+  }
+  return moved
 }
 
 /** Writes a result's large outputs to the blob store, and returns it with their digests and files. */
@@ -59,8 +86,9 @@ export function withLargeDigests(result: CompileResult): Promise<CompileResult> 
   })
 }
 
-function hashed(outputs: readonly (readonly [string, Uint8Array])[]) {
-  const hashing = outputs.map(async ([path, content]) => {
+function hashed(outputs: readonly (readonly [string, Content])[]) {
+  const inMemory = outputs.flatMap(([path, content]) => (isInStore(content) ? [] : { path, content }))
+  const hashing = inMemory.map(async ({ path, content }) => {
     const { digest, crc32 } = await checksums(content)
     return { path, content, digest: asBlobDigest(digest), crc32 }
   })

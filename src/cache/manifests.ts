@@ -1,4 +1,5 @@
 import { encode } from 'cborg'
+import { bytesOf } from '../base/content.ts'
 import { SavedState, type SavedStateComponents } from '../base/saved-state.ts'
 import { bytesUpTo, fields, list, text } from '../base/shape.ts'
 import { decodeAs } from '../protocols/notices.ts'
@@ -30,7 +31,7 @@ export async function findManifest(
 ): Promise<Uint8Array | undefined> {
   const hit = await cache.look(key, [name], 'mesh', signal, sharing)
   hit?.result.stored?.release()
-  return hit?.result.outputs.get(name)
+  return bytesOf(hit?.result.outputs.get(name))
 }
 
 export const RECENT_MANIFESTS_FILE = 'cache-layouts.cbor'

@@ -1,5 +1,7 @@
+import { free } from '../base/bytes.ts'
 import { HybridgridError } from '../base/errors.ts'
 import { TRANSFER_CHUNK_BYTES } from '../base/limits.ts'
+import { decompress } from './compression.ts'
 import type { MeshSession } from './mesh.ts'
 
 export type TransferFailure =
@@ -36,4 +38,16 @@ export async function receiveBytes(
   }
   const [only] = frames
   return frames.length === 1 && only !== undefined ? only : Buffer.concat(frames, expectedBytes)
+}
+
+/** Receives `sentBytes`, which must decompress to `bytes`. The caller must bound both. */
+export async function receiveCompressed(
+  session: MeshSession,
+  { sentBytes, bytes }: { readonly sentBytes: number; readonly bytes: number },
+  signal?: AbortSignal,
+): Promise<Uint8Array> {
+  const packed = await receiveBytes(session, sentBytes, signal)
+  const plain = await decompress(packed, bytes)
+  if (sentBytes > TRANSFER_CHUNK_BYTES) free(packed) // A single frame may share its memory with others.
+  return plain
 }

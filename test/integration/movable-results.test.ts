@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
+import { loaded } from '../../src/base/content.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import type { CompileResult } from '../../src/cache/compile-result.ts'
@@ -184,7 +185,7 @@ function write(folder: string, { files }: MovableProject): void {
 }
 
 function told({ outputs, stdout, stderr }: CompileResult) {
-  const texts = new Map([...outputs].map(([name, bytes]) => [name, Buffer.from(bytes).toString('latin1')]))
+  const texts = new Map([...loaded(outputs)].map(([name, bytes]) => [name, Buffer.from(bytes).toString('latin1')]))
   return { texts, stdout: Buffer.from(stdout).toString(), stderr: Buffer.from(stderr).toString() }
 }
 

@@ -1,3 +1,4 @@
+import { bytesOf } from '../../src/base/content.ts'
 import { DEFERRED_STORES_MAX_BYTES } from '../../src/base/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { CompileCache } from '../../src/cache/compile-cache.ts'
@@ -85,7 +86,7 @@ export class CachingNode {
     const began = clock.now()
     const sought = await this.cache.lookUpAndClaim(key, ['main.o'], NEVER, { sharing: WITH_REPLICAS })
     if (sought.kind === 'hit') {
-      const object = String(Buffer.from(sought.result.outputs.get('main.o') ?? ''))
+      const object = String(Buffer.from(bytesOf(sought.result.outputs.get('main.o')) ?? ''))
       return { key, object, from: sought.from ?? this.id, tookMs: clock.now() - began }
     }
     await clock.sleep(compileMs)

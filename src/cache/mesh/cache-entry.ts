@@ -1,5 +1,6 @@
 import { CACHE_ENTRY_MAX_BYTES } from '../../base/cache-limits.ts'
 import { checksums } from '../../base/checksums.ts'
+import { type Content, isInStore } from '../../base/content.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { compress, decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
@@ -9,16 +10,16 @@ import type { ActionKey } from '../digest.ts'
 import type { BlobStore } from '../store/blob-store.ts'
 
 /** A result together with the contents of all its outputs. */
-export interface CacheEntry {
+export interface CacheEntry<Output extends Content = Uint8Array> {
   readonly result: ActionResult
   /** In the order of the result's outputs. */
-  readonly contents: readonly Uint8Array[]
+  readonly contents: readonly Output[]
 }
 
 /** This node's result and blob stores. */
 export interface LocalStore {
   readonly results: ActionResults
-  readonly blobs: Pick<BlobStore, 'read' | 'write' | 'hold' | 'has' | 'checkable' | 'recheck'>
+  readonly blobs: Pick<BlobStore, 'read' | 'write' | 'hold' | 'has' | 'checkable' | 'recheck' | 'content'>
 }
 
 /** Received outputs do not match their result. */
@@ -43,12 +44,15 @@ export async function openEntry(
 export async function storeEntry(
   { results, blobs }: LocalStore,
   key: ActionKey,
-  cacheEntry: CacheEntry,
+  cacheEntry: CacheEntry<Content>,
 ): Promise<boolean> {
   const { result, contents } = cacheEntry
   const release = blobs.hold(result.outputs.map(({ digest }) => digest))
   try {
-    const writing = result.outputs.map(({ digest }, at) => blobs.write(digest, contents[at] ?? EMPTY, 'recent'))
+    const writing = result.outputs.map(({ digest }, at) => {
+      const content = contents[at] ?? EMPTY
+      return isInStore(content) ? blobs.has(digest) : blobs.write(digest, content, 'recent')
+    })
     const written = await Promise.all(writing)
     if (written.includes(false)) return false // The disk is full.
     return await results.store(key, result)

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { BLOB_READ_NOW_MAX_BYTES, BLOB_RECENT_MAX_BYTES, BLOBS_RECENT_MAX_BYTES } from '../../base/cache-limits.ts'
 import { checksums } from '../../base/checksums.ts'
+import type { StoredContent } from '../../base/content.ts'
 import { type BlobDigest, blobDigest } from '../digest.ts'
 import { type CacheFile, pathOf } from './cache-file.ts'
 import type { CacheFiles } from './cache-files.ts'
@@ -29,6 +30,11 @@ export interface BlobStore {
    * A `crc` that was computed together with the digest saves reading the file.
    */
   checkable(digest: BlobDigest, crc?: number): CheckableFile | undefined
+  /**
+   * The blob, without reading it. Undefined unless it was `checkable` in this run of the node and is unchanged since, and
+   * for one that is so large that a few others could evict it.
+   */
+  content(digest: BlobDigest): StoredContent | undefined
   /** Verifies a blob that a reader found corrupt, and drops it if so. */
   recheck(digest: BlobDigest): void
   /** Removes a blob, unless it is held. */
@@ -51,15 +57,22 @@ export interface BlobStoreComponents {
 
 export interface BlobStoreInit {
   readonly folder: string
+  readonly maxBytes: number
 }
+
+/** A larger share of the cache might be evicted before its job has ended. */
+const UNHELD_SHARE_MAX = 1 / 32
 
 /** Blobs stored on disk. */
 export class DiskBlobs implements BlobStore {
   readonly #files: CacheFiles
   readonly #recent = new RecentBlobs({ maxBytes: BLOBS_RECENT_MAX_BYTES, blobMaxBytes: BLOB_RECENT_MAX_BYTES })
+  readonly #handedOut = new WeakSet<CacheFile>()
+  readonly #maxBytes: number
   readonly folder: string
 
-  constructor({ files }: BlobStoreComponents, { folder }: BlobStoreInit) {
+  constructor({ files }: BlobStoreComponents, { folder, maxBytes }: BlobStoreInit) {
+    this.#maxBytes = maxBytes
     this.#files = files
     this.folder = folder
   }
@@ -99,8 +112,23 @@ export class DiskBlobs implements BlobStore {
     if (file === undefined) return undefined
     this.#files.use(file)
     file.crc32 ??= known
+    this.#handedOut.add(file)
     const crc = file.crc32 ?? this.#checksum(file)
     return crc === undefined ? undefined : { path: `${this.folder}/${pathOf('blobs', digest)}`, crc32: crc }
+  }
+
+  content(digest: BlobDigest): StoredContent | undefined {
+    const known = this.#files.get('blobs', digest)
+    if (known === undefined || !this.#handedOut.has(known) || known.bytes > UNHELD_SHARE_MAX * this.#maxBytes)
+      return undefined
+    const file = this.#files.isUnchanged(known) ? this.checkable(digest) : undefined
+    const read = () => {
+      const bytes = this.#files.readNow(known)
+      if (bytes?.length === known.bytes && crc32(bytes) === file?.crc32) return bytes
+      this.#files.drop(known)
+      return undefined
+    }
+    return file && { length: known.bytes, digest, file, read }
   }
 
   recheck(digest: BlobDigest): void {

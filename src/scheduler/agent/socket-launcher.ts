@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import type { Socket } from 'node:net'
 import type { Clock } from '../../base/clock.ts'
+import { bytesOf, type Content } from '../../base/content.ts'
 import { LAUNCHER_DATA_CHUNK_BYTES, LAUNCHER_SILENCE_MS, PLACES_COMPARED_MAX_BYTES } from '../../base/limits.ts'
 import type { PathState } from '../../base/path-states.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
@@ -90,12 +91,10 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     await this.#finish({ type: 'exec', argv: this.#asCalled(argv) })
   }
 
-  async write(path: string, mode: number, bytes: Uint8Array, from?: CheckableFile): Promise<void> {
-    this.#send({ type: 'write', path, mode, size: bytes.length })
-    if (from !== undefined) {
-      this.#send({ type: 'copy', ...from })
-      return
-    }
+  async write(path: string, mode: number, content: Content, from?: CheckableFile): Promise<void> {
+    const bytes = from === undefined ? bytesOf(content) : new Uint8Array()
+    this.#send({ type: 'write', path, mode, size: content.length })
+    if (from !== undefined) this.#send({ type: 'copy', ...from })
     for (let at = 0; at < bytes.length; at += LAUNCHER_DATA_CHUNK_BYTES) {
       const chunk = bytes.subarray(at, at + LAUNCHER_DATA_CHUNK_BYTES)
       if (!this.#sendData(chunk)) await this.#drained()

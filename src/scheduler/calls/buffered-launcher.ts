@@ -1,4 +1,5 @@
 import assert from 'node:assert'
+import { bytesOf, type Content } from '../../base/content.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import type { PathState } from '../../base/path-states.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
@@ -93,9 +94,9 @@ export class BufferedLauncher implements LauncherConnection {
     } else if (this.#isReleased) await (this.#init.become?.(argv) ?? this.#real.become(argv))
   }
 
-  async write(path: string, mode: number, bytes: Uint8Array, from?: CheckableFile): Promise<void> {
-    if (this.#isReleased) await this.#real.write(path, mode, bytes, from)
-    else this.#files.push({ path, mode, bytes })
+  async write(path: string, mode: number, content: Content, from?: CheckableFile): Promise<void> {
+    if (this.#isReleased) await this.#real.write(path, mode, content, from)
+    else this.#files.push({ path, mode, bytes: bytesOf(content) })
   }
 
   print(stream: 'stdout' | 'stderr', text: string | Uint8Array): void {

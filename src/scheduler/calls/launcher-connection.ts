@@ -1,3 +1,4 @@
+import type { Content } from '../../base/content.ts'
 import type { PathState } from '../../base/path-states.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
@@ -57,7 +58,7 @@ export interface LauncherConnection {
    * Writes a file under a temporary name, until `commit` or `exit` renames it. `from` is a file with the same bytes to
    * copy.
    */
-  write(path: string, mode: number, bytes: Uint8Array, from?: CheckableFile): Promise<void>
+  write(path: string, mode: number, content: Content, from?: CheckableFile): Promise<void>
   commit(): void
   /** Names a file, or a directory of files, to be removed when the launcher ends. */
   temporary(path: string): void

@@ -27,7 +27,11 @@ export interface ExecutorComponents {
   readonly privacy: Privacy
   readonly reasonText: (reason: LocalReason, tool: ToolName) => ReasonText
 
-  readonly cache: Pick<CompileCache, 'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'>
+  readonly cache: Pick<
+    CompileCache,
+    'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'
+  > &
+    Partial<Pick<CompileCache, 'offload'>>
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests

@@ -41,6 +41,10 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       }
       reputation.succeeded(peer)
       if (!policy.light) learn(components, job, peer, answer, clock.now() - since)
+      const isForCache =
+        inputs.kind === 'tree' && policy.cache?.store === 'now' && job.call.options.cache && answer.exitCode === 0
+      if (isForCache)
+        answer = { ...answer, outputs: (await components.cache.offload?.(answer.outputs)) ?? answer.outputs }
 
       const accepted = await remote.accept(answer, action, peer)
       const { alternative } = action

@@ -1,3 +1,4 @@
+import { loaded } from '../../base/content.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Destinations } from '../privacy/destinations.ts'
@@ -19,7 +20,7 @@ export function privacyExecutor({ privacy }: Pick<ExecutorComponents, 'privacy'>
       }
       if (job.policy.where === 'remote') return { kind: 'declined', reason: allowed }
       const deliver: Job['deliver'] = (launcher, produced, note) => {
-        privacy.noteOutputs(job.call, produced.result.outputs)
+        privacy.noteOutputs(job.call, loaded(produced.result.outputs))
         return job.deliver(launcher, produced, note)
       }
       return inner.execute(onlyLocal(withoutPeers({ ...job, deliver }), allowed), signal)

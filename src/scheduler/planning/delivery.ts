@@ -1,10 +1,14 @@
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
+import { bytesOf, type Content, isInStore, loaded } from '../../base/content.ts'
 import { messageOf } from '../../base/errors.ts'
 import { STDOUT_NAME } from '../../base/file-name.ts'
+import { ifThere } from '../../base/if-there.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import { printAll } from '../calls/launcher-connection.ts'
 import type { DiagnosticsReader, Produced } from '../execution/action.ts'
 import type { ToolComponents } from './tool.ts'
+
+type Output = readonly [path: string, content: Content]
 
 /** Has the launcher write a result's files, print its diagnostics and exit. False if a file could not be written. */
 export async function writeFiles(
@@ -15,21 +19,23 @@ export async function writeFiles(
   note?: string,
 ): Promise<boolean> {
   const { outputs, stored } = result
-  const write = async (copies: typeof stored) => {
-    for (const [path, bytes] of outputs) {
-      if (path === STDOUT_NAME) launcher.print('stdout', bytes)
-      else await launcher.write(path, modeOf(path), bytes, copies?.files.get(path))
+  const fileOf = ([path, content]: Output) => (isInStore(content) ? content.file : stored?.files.get(path))
+  const write = async (files: typeof outputs, sourceOf?: typeof fileOf) => {
+    for (const [path, content] of files) {
+      if (path === STDOUT_NAME) launcher.print('stdout', bytesOf(content))
+      else await launcher.write(path, modeOf(path), content, sourceOf?.([path, content]))
     }
     printAll(launcher, result, note)
     return launcher.exit(exitCode)
   }
   const writing = pendingOutputs.begin(launcher.hello.cwd, outputs.keys())
   try {
-    if (await write(stored)) return true
-    if (stored === undefined || stored.files.size === 0) return false
-    // The bytes in memory were verified, but the cache's file may have been damaged since.
-    stored.doubt()
-    return await write(undefined)
+    if (await write(outputs, fileOf)) return true
+    if (![...outputs].some(fileOf)) return false
+    // The cache's file may have been damaged since it was verified.
+    stored?.doubt()
+    const inMemory = ifThere(() => loaded(outputs))
+    return inMemory !== undefined && (await write(inMemory))
   } finally {
     writing.end()
   }

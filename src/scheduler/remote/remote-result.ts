@@ -1,12 +1,12 @@
 import type { RunUsage } from '../../action/runner.ts'
+import { type Content, loaded } from '../../base/content.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { COMPILE_HEADER_MAX_BYTES, OUTPUT_MAX_BYTES } from '../../base/limits.ts'
 import type { CompileEnd, CompileReply, WorkerRefusal } from '../../protocols/compile.ts'
 import { decodeCompileReply } from '../../protocols/compile-codec.ts'
-import { decompress } from '../../protocols/compression.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
-import { receiveBytes } from '../../protocols/transfer.ts'
+import { receiveCompressed } from '../../protocols/transfer.ts'
 import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
 import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
 
@@ -25,7 +25,7 @@ export interface RemoteResult {
   readonly stdout: Uint8Array
   readonly stderr: Uint8Array
   /** By the names in the request; those that the compiler did not write are absent. */
-  readonly outputs: ReadonlyMap<string, Uint8Array>
+  readonly outputs: ReadonlyMap<string, Content>
   readonly usage: RunUsage
   readonly queuedMs: number
   readonly sandboxMs?: number | undefined
@@ -61,7 +61,7 @@ export async function receiveResult(
   await reserve?.(total, signal) // Until then, flow control keeps the outputs at the worker.
   for (const { path, bytes, sentBytes, content } of reply.outputs) {
     if (!wanted.includes(path) || outputs.has(path)) throw malformed('the peer sent a file that nobody asked for')
-    outputs.set(path, content ?? (await decompress(await receiveBytes(session, sentBytes, signal), bytes)))
+    outputs.set(path, content ?? (await receiveCompressed(session, { sentBytes, bytes }, signal)))
   }
   const { exitCode, signal: endedBy, stdout, stderr, usage, queuedMs, sandboxMs, cached, kept, producer } = reply
   return {
@@ -83,7 +83,8 @@ export async function receiveResult(
 export function checked(result: RemoteResult, expected: readonly ExpectedOutput[]): RemoteResult {
   // A driver that does not recognize its input warns, writes nothing and succeeds.
   const ignoredInput = result.outputs.size === 0 && result.stderr.length > 0
-  const defective = result.exitCode === 0 && !ignoredInput ? defectiveOutput(expected, result.outputs) : undefined
+  const defective =
+    result.exitCode === 0 && !ignoredInput ? defectiveOutput(expected, loaded(result.outputs)) : undefined
   if (defective !== undefined)
     throw malformed(`the peer reported success, but ${defective.path} is missing or incomplete`)
   return result

@@ -2,6 +2,7 @@ import { formatName, PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import type { RunResult } from '../../action/runner.ts'
 import { CACHE_REPLICAS_TOLERATED, CACHE_WAIT_MS } from '../../base/cache-limits.ts'
 import type { Clock } from '../../base/clock.ts'
+import { loaded } from '../../base/content.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { whyNothingToStore } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
@@ -139,7 +140,7 @@ function asRun({ outputs, stdout, stderr, costMs = 0, producer }: CompileResult)
     signal: undefined,
     stdout,
     stderr,
-    outputs: [...outputs].map(([path, bytes]) => ({ path, bytes })),
+    outputs: [...loaded(outputs)].map(([path, bytes]) => ({ path, bytes })),
     usage: { wallMs: 0, userMs: costMs, systemMs: 0, maxRssBytes: 0 },
   }
 }

@@ -1,4 +1,5 @@
 import { asBuffer, rangeOf, unlessMalformed } from '../../base/bytes.ts'
+import { bytesOf, type Content, isInStore } from '../../base/content.ts'
 import { type Sha256Hex, sha256 } from '../../base/digest.ts'
 import { STRINGS_BLOCK, topLevelBlocks } from './bitstream.ts'
 import { ElfReader } from './elf.ts'
@@ -28,7 +29,11 @@ export function symbolNames(object: Uint8Array): readonly Buffer[] {
  * The digest by which two compiles' outputs are compared. It takes the timestamp of a COFF object for zero, because
  * clang writes the current second there when it targets MSVC. `plainDigest` saves hashing any other format.
  */
-export function objectDigest(object: Uint8Array, plainDigest?: Sha256Hex): Sha256Hex {
+export function objectDigest(object: Content, plainDigest?: Sha256Hex): Sha256Hex {
+  if (isInStore(object)) {
+    const mayHaveTimestamp = object.head === undefined || formatOf(asBuffer(object.head))?.timestampAt !== undefined
+    return mayHaveTimestamp ? objectDigest(bytesOf(object), object.digest) : object.digest
+  }
   const at = formatOf(asBuffer(object))?.timestampAt
   const hasTimestamp = at !== undefined && objectState(object) === 'complete'
   return hasTimestamp ? sha256(Buffer.from(object).fill(0, at, at + 4)) : (plainDigest ?? sha256(object))

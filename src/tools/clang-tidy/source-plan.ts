@@ -1,6 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
+import { bytesOf } from '../../base/content.ts'
 import { absolutePath, STDOUT_NAME } from '../../base/file-name.ts'
 import { isSameFile } from '../../base/sync-files.ts'
 import { subjectOf } from '../../base/tool-names.ts'
@@ -153,7 +154,7 @@ function remotePlan(components: TidyComponents, toolchain: Toolchain, tree: Pack
     prepare: async () => (tree.distributable ? undefined : 'tells-time'),
     actionFor: (action) => action,
     accept({ exitCode, outputs }) {
-      const report = decodeReport(outputs.get(STDOUT_NAME))
+      const report = decodeReport(bytesOf(outputs.get(STDOUT_NAME)))
       // Only the local clang-tidy may report compile errors. Its report is then stored.
       if (exitCode !== 0 || report === undefined || !isClean(report)) return 'remote-printed'
       return { result: { outputs, stdout: new Uint8Array(), stderr: new Uint8Array() }, readFrom: 'copies' }
@@ -174,7 +175,7 @@ function cachingPlan(components: TidyComponents, call: Call, { key, tree, databa
   return {
     watchInputs: () => check.watch(joinPaths(tree.inputs(), { probed })),
     async isValid({ result, readFrom }, ended) {
-      const report = decodeReport(result.outputs.get(STDOUT_NAME))
+      const report = decodeReport(bytesOf(result.outputs.get(STDOUT_NAME)))
       if (readFrom === undefined || report === undefined || !isRepeatable(report)) return false
       const run = { clock: tree.clocks, exitCode: 0, stdoutBytes: 0, began: call.began, ended }
       return whyNotStored(run) === undefined && (readFrom === 'copies' || isUnchanged())

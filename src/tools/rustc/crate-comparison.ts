@@ -1,3 +1,4 @@
+import { bytesOf } from '../../base/content.ts'
 import type { Comparison } from '../../scheduler/execution/action.ts'
 import type { RustcComponents } from './components.ts'
 import { type Crate, withTarget } from './crate.ts'
@@ -15,7 +16,7 @@ export function crateComparison(components: RustcComponents, crate: Crate, looke
     learnsInputs: {
       storedForm: (result) => storedForm(crate, result),
       async isValid(result) {
-        const depFile = withTarget(crate, Buffer.from(result.outputs.get(outputs[0]) ?? []).toString())
+        const depFile = withTarget(crate, Buffer.from(bytesOf(result.outputs.get(outputs[0])) ?? []).toString())
         const inputs = [...looked.inputs, ...listedInputs(crate, parseDepInfo(Buffer.from(depFile)))]
         return !('reason' in (await placeInCache(components, crate, looked, { result, inputs })))
       },

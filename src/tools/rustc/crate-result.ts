@@ -4,6 +4,7 @@ import type { DiagnosticsFormat } from '../../action/diagnostic-format.ts'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { asBuffer } from '../../base/bytes.ts'
 import { ACTION_PRINTED_MAX_BYTES } from '../../base/cache-limits.ts'
+import { bytesOf, loaded } from '../../base/content.ts'
 import { inFolder } from '../../base/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import { pathsIn } from '../../cache/inputs/input-paths.ts'
@@ -29,7 +30,7 @@ export function messageFormat({ options }: RustcCommand): DiagnosticsFormat {
 export function storedForm(crate: Crate, { outputs, stdout, stderr }: CompileResult): CompileResult {
   const moved = (bytes: Uint8Array) => Buffer.from(withoutTarget(crate, asBuffer(bytes).toString()))
   const files = [...outputs].map(
-    ([path, bytes]) => [basename(path), path.endsWith('.d') ? moved(bytes) : bytes] as const,
+    ([path, bytes]) => [basename(path), path.endsWith('.d') ? moved(bytesOf(bytes)) : bytes] as const,
   )
   return {
     outputs: new Map(files),
@@ -44,7 +45,7 @@ export function deliveredForm(crate: Crate, result: CompileResult): CompileResul
     outputs: [depFile],
     outDir,
   } = crate.command
-  const listed = Buffer.from(withTarget(crate, Buffer.from(result.outputs.get(depFile) ?? []).toString()))
+  const listed = Buffer.from(withTarget(crate, Buffer.from(bytesOf(result.outputs.get(depFile)) ?? []).toString()))
   return movedOutputs(result, (name) => `${outDir}/${name}`, new Map([[depFile, listed]]))
 }
 
@@ -92,9 +93,9 @@ export async function placeInCache(
 ): Promise<Pick<Produced, 'identity'> | Obstacle> {
   const { privacy } = components
   const { targetFolder } = crate
-  const contents = [...result.outputs.values(), result.stdout, result.stderr].map(asBuffer)
+  const contents = [...loaded(result.outputs).values(), result.stdout, result.stderr].map(asBuffer)
   const spellings = targetFolder === undefined ? [] : [targetFolder, realpathSync.native(targetFolder)]
-  const { sources } = parseDepInfo(result.outputs.get(crate.command.outputs[0]) ?? result.stdout)
+  const { sources } = parseDepInfo(bytesOf(result.outputs.get(crate.command.outputs[0])) ?? result.stdout)
   // A crate's hash covers the paths of its sources, even where no output spells them.
   const isBound =
     sources.some((path) => withTarget(crate, path) !== path) ||

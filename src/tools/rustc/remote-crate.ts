@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { asBuffer } from '../../base/bytes.ts'
+import { bytesOf, loaded } from '../../base/content.ts'
 import type { Accepted, RemotePlan } from '../../scheduler/execution/action.ts'
 import type { RemoteResult } from '../../scheduler/remote/remote-result.ts'
 import { readArchive } from '../../toolchain/formats/archive.ts'
@@ -74,10 +75,10 @@ export class RemoteCrate {
     const [depFile = ''] = outputPaths(command)
     if (answer.exitCode !== 0 || this.#packed === undefined) return 'remote-failed'
     const info = parseDepInfo(this.#packed.depFile)
-    const isComplete = answer.outputs.size === command.outputs.length && [...answer.outputs].every(isWhole)
-    const readTheSame = isDeepStrictEqual(parseDepInfo(answer.outputs.get(depFile) ?? answer.stdout), info)
+    const isComplete = answer.outputs.size === command.outputs.length && [...loaded(answer.outputs)].every(isWhole)
+    const readTheSame = isDeepStrictEqual(parseDepInfo(bytesOf(answer.outputs.get(depFile)) ?? answer.stdout), info)
     const result = storedForm(crate, answer)
-    const metadata = result.outputs.get(command.earlyOutput ?? '')
+    const metadata = bytesOf(result.outputs.get(command.earlyOutput ?? ''))
     const keepsMetadata = this.announced === undefined || (metadata && asBuffer(metadata).equals(this.announced))
     if (!isComplete || !readTheSame || !keepsMetadata) return 'peers-unable'
     // The worker cannot quote the source of the standard library.

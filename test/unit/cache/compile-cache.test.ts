@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/cache-limits.ts'
 import { systemClock } from '../../../src/base/clock.ts'
+import { loaded } from '../../../src/base/content.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../../../src/base/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
@@ -62,7 +63,11 @@ const OUTPUTS = ['main.o', 'main.d', 'main.su']
 /** What a peer has of `RESULT`. */
 const ENTRY: CacheEntry = {
   result: {
-    outputs: [...RESULT.outputs].map(([path, bytes]) => ({ path, bytes: bytes.length, digest: blobDigest(bytes) })),
+    outputs: [...loaded(RESULT.outputs)].map(([path, bytes]) => ({
+      path,
+      bytes: bytes.length,
+      digest: blobDigest(bytes),
+    })),
     stdout: RESULT.stdout,
     stderr: RESULT.stderr,
     producer: 'other',
@@ -71,7 +76,7 @@ const ENTRY: CacheEntry = {
     origin: { ...ME, epoch: 0, replaces: false },
     signature: Uint8Array.of(9),
   },
-  contents: [...RESULT.outputs.values()],
+  contents: [...loaded(RESULT.outputs).values()],
 }
 
 function cacheOverMemory() {
@@ -89,6 +94,7 @@ function cacheOverMemory() {
     },
     blobs: {
       has: (digest) => blobs.has(digest),
+      content: () => undefined,
       checkable: (digest) => {
         const bytes = blobs.get(digest)
         return bytes && { path: `/blobs/${digest}`, crc32: crc32(bytes) }
@@ -234,7 +240,7 @@ test('a large output is written to a file before it is delivered', async () => {
   await cache.store(KEY, await cache.storeLarge(made), 40, undefined, WITH_REPLICAS)
   assert.deepEqual(
     results.get(KEY)?.outputs.map(({ digest }) => digest),
-    [...made.outputs.values()].map(blobDigest),
+    [...loaded(made.outputs).values()].map(blobDigest),
   )
 })
 

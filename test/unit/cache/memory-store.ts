@@ -37,6 +37,7 @@ export class MemoryStore implements LocalStore {
       return !this.full
     },
     hold: () => () => undefined,
+    content: () => undefined,
     checkable: () => undefined,
     recheck: () => undefined,
   }

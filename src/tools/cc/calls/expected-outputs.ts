@@ -1,3 +1,4 @@
+import { bytesOf, type Content } from '../../../base/content.ts'
 import type { ExpectedOutput } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation } from './invocation.ts'
 
@@ -13,8 +14,8 @@ export function expectedOutputs(
 /** Whether an optional output that the compiler may have written is missing. An object names its `.dwo`, if any. */
 export function lacksOptionalOutput(
   expected: readonly ExpectedOutput[],
-  outputs: ReadonlyMap<string, Uint8Array>,
+  outputs: ReadonlyMap<string, Content>,
 ): boolean {
-  const namesDwo = () => Buffer.from(outputs.get(expected[0]?.path ?? '') ?? []).includes('.dwo')
+  const namesDwo = () => Buffer.from(bytesOf(outputs.get(expected[0]?.path ?? '')) ?? []).includes('.dwo')
   return expected.some(({ path }) => !outputs.has(path) && (!path.endsWith('.dwo') || namesDwo()))
 }

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
+import { bytesOf } from '../../../base/content.ts'
 import { withDeadline } from '../../../base/deadline.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
@@ -130,7 +131,7 @@ class ProbeRun {
     const { exitCode, stderr, outputs } = await withDeadline(clock, PEER_MAX_MS, this.#signal, (deadline) =>
       compileOn(peer, { toolchain: theirs.id, ...command }, shipment, deadline),
     )
-    const made = exitCode === 0 ? outputs.get(command.outputs[0]) : undefined
+    const made = exitCode === 0 ? bytesOf(outputs.get(command.outputs[0])) : undefined
     if (made === undefined)
       return { fault: 'peer', why: `does not compile: ${firstError(Buffer.from(stderr).toString())}` }
     await writeFile(join(cwd, object), made)

@@ -1,4 +1,5 @@
 import { asBuffer } from '../../../base/bytes.ts'
+import { bytesOf } from '../../../base/content.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
@@ -42,7 +43,7 @@ export function failureLookup(
       return { outputs: new Map([[DIAGNOSTICS, result.stderr], ...result.outputs]), stdout: NOTHING, stderr: NOTHING }
     },
     fromStored(result) {
-      const stderr = result.outputs.get(DIAGNOSTICS)
+      const stderr = bytesOf(result.outputs.get(DIAGNOSTICS))
       const written = new Map([...result.outputs].filter(([name]) => name !== DIAGNOSTICS))
       return stderr && isRepeatable(outputs) ? own.fromStored({ ...result, outputs: written, stderr }) : undefined
     },

@@ -1,4 +1,5 @@
 import { asBuffer } from '../../../base/bytes.ts'
+import { loaded } from '../../../base/content.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ElfSection } from '../../../toolchain/formats/elf.ts'
 import { elfSections } from '../../../toolchain/formats/elf.ts'
@@ -23,7 +24,7 @@ export function movedCompile(
 ): CompileResult | undefined {
   const spellings = [...new Set([...move.from, ...move.from.map(escaped)])]
   const contents = new Map<string, Uint8Array>()
-  for (const [name, bytes] of result.outputs) {
+  for (const [name, bytes] of loaded(result.outputs)) {
     const isNamed = (text: string) =>
       move.sharesDebugInfo ? namesOutsideDebugInfo(asBuffer(bytes), text) : asBuffer(bytes).includes(text)
     if (!spellings.some(isNamed)) continue

@@ -1,4 +1,5 @@
 import { asBuffer } from '../../../base/bytes.ts'
+import { loaded } from '../../../base/content.ts'
 import { STDOUT_NAME } from '../../../base/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { StoredForm } from '../../../cache/lookup.ts'
@@ -22,7 +23,7 @@ export function formWithout(names: RandomNames, outputs: readonly string[]): Sto
   return {
     names: outputs.map((name) => movedText(name, names)),
     toStored: (result) =>
-      [...result.outputs.values(), ...(result.diagnostics?.values() ?? []), result.stdout, result.stderr].every(
+      [...loaded(result.outputs).values(), ...(result.diagnostics?.values() ?? []), result.stdout, result.stderr].every(
         (bytes) => isMovable(asBuffer(bytes), names),
       )
         ? movedEverywhere(result, names, (text) => PADDING + text)
@@ -54,7 +55,7 @@ function movedEverywhere(
   pad: (text: string) => string,
 ): CompileResult | undefined {
   const move = (text: string) => movedText(text, map)
-  const contents = [...result.outputs].map(
+  const contents = [...loaded(result.outputs)].map(
     ([name, bytes]) =>
       [name, movedBytes(bytes, (text) => move(name === STDOUT_NAME ? pad(text) : text)) ?? bytes] as const,
   )

@@ -1,4 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
+import { bytesOf } from '../../../base/content.ts'
 import { sha256 } from '../../../base/digest.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
@@ -124,7 +125,7 @@ function compatibleRemote(
   }
 
   async function judge(answer: RemoteResult, { outputs }: Action, expanded: ExpandedSource): Promise<Accepted> {
-    const object = answer.outputs.get(outputs[0]?.path ?? '')
+    const object = bytesOf(answer.outputs.get(outputs[0]?.path ?? ''))
     if (answer.exitCode !== 0 || object === undefined || callsUnknownBuiltin(object)) return 'remote-failed'
     if (hashesSourcePath(object)) return 'text-unfit'
     const verdict = diagnosticsVerdict(answer.stderr)

@@ -1,3 +1,4 @@
+import { bytesOf } from '../../../base/content.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
@@ -114,6 +115,6 @@ export function isDeliverable(
   const [output = ''] = action.outputs
   const stat = treeFiles.stat(inFolder(hello.cwd, output))
   const isExecutable = typeof stat === 'object' && (stat.mode & 0o7777) === (0o777 & ~hello.umask)
-  const head = Buffer.from(outputs.get(output)?.subarray(0, 64) ?? [])
+  const head = Buffer.from(bytesOf(outputs.get(output))?.subarray(0, 64) ?? [])
   return isExecutable && (action.machO ? isMachO(head) : isElf(head)) && outputs.size === action.outputs.length
 }

@@ -1,4 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
+import type { Content } from '../../../base/content.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
@@ -18,7 +19,7 @@ import type { TreeJob } from './tree-packer.ts'
 /** A compile in preprocessed mode. */
 export interface Preprocessed extends Packed, Pick<PreprocessorRun, 'unwritten'> {
   /** All outputs of the call: a peer's object, and the dependency file that preprocessing wrote. Undefined if they may not be stored. */
-  readonly outputsWith?: ((object: Uint8Array) => ReadonlyMap<string, Uint8Array>) | undefined
+  readonly outputsWith?: ((object: Content) => ReadonlyMap<string, Content>) | undefined
 }
 
 /** Preprocesses a source locally, for peers that take no input tree. `outputs` are those that the cache knows the call by. */

@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path'
+import { bytesOf } from '../../../base/content.ts'
 import { sha256 } from '../../../base/digest.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { joinPaths } from '../../../cache/inputs/input-paths.ts'
@@ -86,7 +87,7 @@ export class ReportedLink {
   /** The result with the objects' present times in its debug map; `result` itself if it has them. */
   refreshed(result: CompileResult): CompileResult | undefined {
     const { output } = this.#link.command
-    const stored = result.outputs.get(output) ?? new Uint8Array()
+    const stored = bytesOf(result.outputs.get(output)) ?? new Uint8Array()
     const before = Buffer.from(stored.buffer, stored.byteOffset, stored.length)
     const after = withObjectTimes(before, objectTimes(this.#components.treeFiles, this.#cwd))
     if (after === before) return result

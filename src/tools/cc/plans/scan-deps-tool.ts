@@ -1,6 +1,7 @@
 import { realpath } from 'node:fs/promises'
 import { dirname, isAbsolute } from 'node:path'
 import { prerequisites } from '../../../action/make-rule.ts'
+import { bytesOf } from '../../../base/content.ts'
 import { inFolder, STDOUT_NAME } from '../../../base/file-name.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../../scheduler/calls/call.ts'
@@ -62,7 +63,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
 
   /** The scanner works out its search path by itself, so it may have found headers that the compiler would not. */
   const readOnlyInputs = async ({ result }: Produced) => {
-    const rule = result.outputs.get(dependency.path)
+    const rule = bytesOf(result.outputs.get(dependency.path))
     if (rule === undefined || result.stderr.length > 0) return false
     const paths = prerequisites(Buffer.from(rule).toString()).map((name) => inFolder(cwd, name))
     const real = await Promise.all(paths.filter((path) => !inputs.has(path)).map(realPathOf))

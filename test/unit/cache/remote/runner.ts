@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../src/base/clock.ts'
+import { bytesOf } from '../../../../src/base/content.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { CompileCache } from '../../../../src/cache/compile-cache.ts'
@@ -80,7 +81,7 @@ export class Runner {
   async build(source: string, object = `object of ${source}`): Promise<string> {
     const found = await this.cache.lookUpAndClaim(keyOf(source), ['main.o'], NEVER, { sharing: this.sharing })
     if (found.kind === 'hit')
-      return `${Buffer.from(found.result.outputs.get('main.o') ?? [])} from ${found.from ?? 'here'}`
+      return `${Buffer.from(bytesOf(found.result.outputs.get('main.o')) ?? [])} from ${found.from ?? 'here'}`
     await this.cache.store(keyOf(source), objectOf(object), COST_MS, undefined, this.sharing)
     found.end()
     return 'compiled'

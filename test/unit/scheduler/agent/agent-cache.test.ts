@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { systemClock } from '../../../../src/base/clock.ts'
+import { bytesOf } from '../../../../src/base/content.ts'
 import type { CompileCache, LookupOptions } from '../../../../src/cache/compile-cache.ts'
 import type { CompileResult, StoredOutputs } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
@@ -284,7 +285,7 @@ test('what was compiled here is kept too, with what it printed', async () => {
   assert.equal(cache.kept.length, 0, 'a build without peers does not wait for that')
   cache.keepAll()
   const [kept] = cache.kept
-  assert.equal(Buffer.from(kept?.result.outputs.get('main.o') ?? '').toString(), 'HERE')
+  assert.equal(Buffer.from(bytesOf(kept?.result.outputs.get('main.o')) ?? '').toString(), 'HERE')
   assert.equal(Buffer.from(kept?.result.stderr ?? '').toString(), 'main.c:1: warning')
 })
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { bytesOf } from '../../../../src/base/content.ts'
 import type { CompileResult } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
@@ -89,7 +90,7 @@ test('peers list sources while the cores here are busy, and what they say is kep
   }
   const made = bench(world)
   const storeLater = async (_: ActionKey, { outputs }: CompileResult) => {
-    for (const [name, bytes] of outputs) kept.push(`${name} ${Buffer.from(bytes)}`.trim())
+    for (const [name, bytes] of outputs) kept.push(`${name} ${Buffer.from(bytesOf(bytes))}`.trim())
   }
   Object.assign(made.components, { cache: { ...made.components.cache, storeLater } })
   const launcher = new FakeLauncher(LIST, ['HG_QUIET=1'], listed)

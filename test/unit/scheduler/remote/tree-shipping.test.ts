@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RunRequest } from '../../../../src/action/runner.ts'
 import { type Clock, systemClock } from '../../../../src/base/clock.ts'
+import { bytesOf } from '../../../../src/base/content.ts'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { CONTENTS_WAIT_MS, SOURCE_IN_REQUEST_MAX_BYTES } from '../../../../src/base/limits.ts'
 import { decodeCompileReply, encodeCompileRequest } from '../../../../src/protocols/compile-codec.ts'
@@ -19,7 +20,7 @@ const HEADER = { '/home/ada/project/a.h': '#define A 1\n' }
 test('a tree is compiled where the client has it, with the same arguments', async () => {
   const { client, runs, contents } = workerBench()
   const result = await client('ada')(WORKER, REQUEST, shipmentOf({ ...SOURCE, ...HEADER }), NEVER)
-  assert.equal(Buffer.from(result.outputs.get('main.o') ?? []).toString(), 'OBJECT')
+  assert.equal(Buffer.from(bytesOf(result.outputs.get('main.o')) ?? []).toString(), 'OBJECT')
   const [run] = runs
   assert.deepEqual(run?.args, ['-pipe', ...REQUEST.args])
   assert.equal(run?.cwd, REQUEST.cwd)
@@ -61,7 +62,7 @@ test('outputs arrive whole, be they small enough for the reply itself or not', a
     const bytes = Buffer.alloc(size, 'OBJECT')
     const { client } = workerBench({ run: async () => compiled({ outputs: [{ path: 'main.o', bytes }] }) })
     const result = await client('ada')(WORKER, REQUEST, shipmentOf(SOURCE), NEVER)
-    assert.ok(bytes.equals(result.outputs.get('main.o') ?? Buffer.of(1)), `${size} bytes`)
+    assert.ok(bytes.equals(bytesOf(result.outputs.get('main.o')) ?? Buffer.of(1)), `${size} bytes`)
   }
 })
 

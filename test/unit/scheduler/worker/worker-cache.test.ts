@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import type { DiagnosticsFormat } from '../../../../src/action/diagnostic-format.ts'
 import type { RunResult } from '../../../../src/action/runner.ts'
 import { CACHE_WAIT_MS } from '../../../../src/base/cache-limits.ts'
+import { bytesOf } from '../../../../src/base/content.ts'
 import type { CompileResult } from '../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import { Claims } from '../../../../src/cache/mesh/claims.ts'
@@ -100,7 +101,7 @@ test('what it knows it answers at once, when the client wishes to know', async (
   const { compile, runs } = keepingWorker()
   await compile('keep')
   const { outputs, cached, kept, usage } = await compile('find')
-  assert.equal(Buffer.from(outputs.get('main.o') ?? []).toString(), 'OBJECT')
+  assert.equal(Buffer.from(bytesOf(outputs.get('main.o')) ?? []).toString(), 'OBJECT')
   assert.deepEqual({ cached, kept, exitCode: 0 }, { cached: true, kept: true, exitCode: 0 })
   assert.equal(usage.userMs, 0, 'nobody told what it had taken')
   assert.equal(runs.length, 1)

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { bytesOf } from '../../../../../src/base/content.ts'
 import { isDamaged } from '../../../../../src/toolchain/formats/outputs.ts'
 import { randomNamesOf } from '../../../../../src/tools/cc/calls/random-names.ts'
 import { formWithout } from '../../../../../src/tools/cc/keys/test-results.ts'
@@ -19,7 +20,7 @@ test('a stored text gets the names of the call that finds it', () => {
 
 test('an empty text is not stored as a damaged output', () => {
   const stored = formWithout(FIRST, []).toStored(printing(''))
-  assert.equal(isDamaged(stored?.outputs.get('-') ?? Buffer.from('')), false)
+  assert.equal(isDamaged(bytesOf(stored?.outputs.get('-')) ?? Buffer.from('')), false)
   assert.deepEqual(stored && formWithout(SECOND, []).fromStored(stored), printing(''))
 })
 

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import type { RunRequest } from '../../../../../src/action/runner.ts'
 import { ByteBudget } from '../../../../../src/base/byte-budget.ts'
 import { systemClock } from '../../../../../src/base/clock.ts'
+import { bytesOf } from '../../../../../src/base/content.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import { INPUTS_HELD_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES } from '../../../../../src/base/limits.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
@@ -87,7 +88,7 @@ test('a program is built from the files that were sent, with the worker’s own 
   const { build, runs, placed } = bench()
   const files = [{ path: 'hello.c', bytes: SOURCE }]
   const result = await build(files)
-  assert.equal(Buffer.from(result.outputs.get('hello') ?? '').toString(), 'PROGRAM')
+  assert.equal(Buffer.from(bytesOf(result.outputs.get('hello')) ?? '').toString(), 'PROGRAM')
   assert.deepEqual([runs[0]?.compiler, placed()], [GCC.driver, files])
 })
 
