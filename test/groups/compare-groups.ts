@@ -57,14 +57,16 @@ export function probeFailure({ compiler, mode }: ComparedPreprocessor): Promise<
   )
 }
 
-/** Offers the compiles among these calls to groups, and compares all that those serve with the single command. */
+/** Offers the first compile of each source to groups, and compares all that those serve with the single command. */
 export function compareGroups({ compiler, mode }: ComparedPreprocessor, calls: readonly RecordedCall[]) {
   const { argsFor } = MODES[mode]
   return withSpawners(async (run, folder) => {
     const path = join(folder, 'dependencies')
+    const seen = new Set<string>()
     const compiles = calls.flatMap((call) => {
       const parsed = parseInvocation({ ...call, family: 'clang', tool: 'clang', env: new Map() }, localFiles)
-      if (parsed.kind !== 'compile') return []
+      if (parsed.kind !== 'compile' || seen.has(join(call.cwd, parsed.source))) return []
+      seen.add(join(call.cwd, parsed.source))
       const args = parsed.dependency?.args.with(2, path) ?? ['-MD', '-MF', path, '-MQ', parsed.output]
       return { cwd: call.cwd, invocation: { ...parsed, dependency: { path, args } } }
     })
