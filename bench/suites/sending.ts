@@ -43,6 +43,7 @@ export const sending: Suite = {
         await mkdir(tree)
         await writeFile(join(tree, 'Makefile'), makefileFor(project, sources))
       })
+      const grouped: number[] = []
       const entrants = [plain, hybridgridCompatible].map((contender) => ({
         name: contender.name,
         measure: () =>
@@ -51,12 +52,16 @@ export const sending: Suite = {
             const options = isPlain ? ['MODE=-E'] : ['MODE=-c', 'HG_FALLBACK=off']
             const expected = isPlain ? {} : { remote: sources.length }
             const init = { host: client, hosts: [client], options, expected, restMs: REST_MS }
+            const groupedSoFar = async () => (await deployed.lookAhead?.())?.grouped ?? 0
+            const before = await groupedSoFar()
             const { clientCpu } = await timeBuild(deployed, work, init)
+            if (!isPlain) grouped.push((await groupedSoFar()) - before)
             return { cpu: { ...clientCpu, value: (1000 * clientCpu.value) / sources.length } }
           }),
       }))
       const { cpu: rows } = await inRounds(rounds, ['cpu'], entrants)
-      yield { title: "client's CPU for one source", unit: 'ms', rows, notes: [], at: null }
+      const notes = [`Of ${sources.length} sources, ${grouped.join(', ')} were preprocessed in groups.`]
+      yield { title: "client's CPU for one source", unit: 'ms', rows, notes, at: null }
     }),
 }
 

@@ -247,3 +247,6 @@ export function announcedReason(reason: LocalReason, { why }: ReasonText, cause?
 export function withCause(message: string, cause: string | undefined): string {
   return cause === undefined ? message : `${message}: ${printable(cause)}`
 }
+
+/** The cause of `peers-busy` for a compile that costs this machine less than sending it. Summaries count these apart. */
+export const TOO_SHORT = 'it was too short to send'

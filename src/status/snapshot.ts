@@ -122,6 +122,8 @@ export const isBuildSummary = fields({
   probesCached: added(number),
   /** The duration of the longest link with clang's full LTO. */
   serialLtoMs: added(number),
+  /** Those of the compiles with the reason `peers-busy` that were too short to send. */
+  tooShort: added(number),
   /** Whether the build runs programs that may come from the cache. */
   runsResults: added(flag),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
@@ -247,6 +249,7 @@ export interface BuildTotals {
   readonly links?: number
   readonly linksCached?: number
   readonly serialLtoMs?: number
+  readonly tooShort?: number
   readonly runsResults?: boolean
   readonly needsOptIn?: boolean
   readonly probes: number
@@ -284,6 +287,7 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(probes > 0 && { probes, probesCached }),
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(totals.runsResults && { runsResults: true }),
+    ...(totals.tooShort && { tooShort: totals.tooShort }),
     ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(compilesByPeer),
     localReasons: Object.fromEntries(compilesByReason),

@@ -10,6 +10,7 @@ const equal = (cores: number) => {
 }
 const MESHES: Readonly<Record<string, ReplayInit>> = {
   desk: { workers: [PC, PI], form: 'text' },
+  'desk, -j16': { workers: [PC, PI], form: 'text', jobs: 16 },
   'desk without groups': { workers: [PC, PI], form: 'text', lacksGroups: true },
   'desk without the Pi': { workers: [PC], form: 'text' },
   'desk without the PC': { workers: [PI], form: 'text' },

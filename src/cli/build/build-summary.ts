@@ -36,7 +36,7 @@ function linksPart({ links = 0, linksCached = 0 }: BuildSummary): readonly strin
   return [`${linksCached < links ? `${linksCached} of ` : ''}${counted(links, 'link')} cached`]
 }
 
-function compilesPart({ compiles, cached, ahead = 0, byPlace, localReasons }: BuildSummary): string {
+function compilesPart({ compiles, cached, ahead = 0, tooShort = 0, byPlace, localReasons }: BuildSummary): string {
   if (compiles === 0) return 'no compiles'
   const remote = Object.values(byPlace).reduce((sum, count) => sum + count, 0)
   const local = Math.max(0, compiles - remote - cached)
@@ -44,7 +44,10 @@ function compilesPart({ compiles, cached, ahead = 0, byPlace, localReasons }: Bu
     ...(cached > 0 ? [`${cached} cached${ahead > 0 ? ` (${ahead} ready before it began)` : ''}`] : []),
     ...sortedByCount(byPlace).map(([name, count]) => `${count} on ${name}`),
   ]
-  const reasons = sortedByCount(localReasons).map(([reason, count]) => countedReason(count, reason))
+  const reasons = sortedByCount(localReasons).flatMap(([reason, count]) => {
+    if (reason !== 'peers-busy' || tooShort === 0) return countedReason(count, reason)
+    return [`${tooShort} too short to send`, ...(count > tooShort ? [countedReason(count - tooShort, reason)] : [])]
+  })
   const shown = reasons.slice(0, REASONS_SHOWN)
   if (reasons.length > REASONS_SHOWN) shown.push('…')
   if (local > 0) places.push(shown.length === 0 ? `${local} here` : `${local} here (${shown.join(', ')})`)

@@ -1,4 +1,4 @@
-import type { LocalReason } from '../../action/local-reason.ts'
+import { type LocalReason, TOO_SHORT } from '../../action/local-reason.ts'
 import { PEERS_MAX } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
 import type { ActionKey } from '../../cache/digest.ts'
@@ -140,6 +140,8 @@ export interface JobTotals {
   probesCached: number
   /** The duration of the longest link with `serialLto`. */
   serialLtoMs?: number
+  /** The compiles that stayed local because they were too short to send. */
+  tooShort?: number
   /** Whether that is true of any call. */
   needsOptIn?: boolean
   runsResults?: boolean
@@ -295,6 +297,7 @@ function count(
     increment(totals.byCache, nameIn(totals.byCache, place.name))
   } else {
     if (serialLto) totals.serialLtoMs = Math.max(totals.serialLtoMs ?? 0, phases.localMs ?? 0)
+    if (compile && place.cause === TOO_SHORT) totals.tooShort = (totals.tooShort ?? 0) + 1
     if (needsOptIn) totals.needsOptIn = true
     increment(totals.byReason, place.reason)
     if (compile) increment(totals.compilesByReason, place.reason)

@@ -1,3 +1,4 @@
+import { TOO_SHORT } from '../../action/local-reason.ts'
 import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits.ts'
 import { type Random, sample } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -64,7 +65,7 @@ export interface LocalPlacement {
 export const LOCAL_CAUSES = {
   busy: 'the other machines were busy',
   slower: 'the other machines are slower',
-  brief: 'it was too short to send',
+  brief: TOO_SHORT,
   guesses: 'the other machines were left to the following compiles',
   critical: 'it is one of the longest compiles',
   slots: 'the other machines offer no slots',

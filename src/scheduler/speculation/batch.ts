@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts'
 /** Guesses wait for each other this long at most, since one of them may hang in its cache lookup. */
 const WAIT_MAX_MS = 500
 export const BATCH_MAX = 48
-/** A batch gives the peers at most this much to do. With longer compiles, preparing them matters less than their order. */
+/** A batch gives each slot at most this much to do. With longer compiles, preparing them matters less than their order. */
 const WORK_MAX_MS = 2_000
 
 /** A guess calls this when it is ready to be prepared, or never will be. Resolves when its whole batch is. Safe to repeat. */
@@ -12,8 +12,8 @@ export type Arrive = () => Promise<void>
 export interface BatchInit {
   /** How many guesses the build has had. Batches begin small, so that the first compiles start at once. */
   readonly guessed: number
-  /** How many local cores the peers are worth. */
-  readonly throughput: number
+  /** The peers' slots, weighted by their announced speed. */
+  readonly slots: number
 }
 
 /** Guesses that are prepared at the same moment, so that their tool can share work between them. */
@@ -23,9 +23,9 @@ export class Batch {
   readonly #expected = new Set<Arrive>()
   readonly #left: { guesses: number; ms: number }
 
-  constructor(clock: Clock, { guessed, throughput }: BatchInit) {
+  constructor(clock: Clock, { guessed, slots }: BatchInit) {
     this.#clock = clock
-    this.#left = { guesses: Math.min(BATCH_MAX, guessed + 1), ms: WORK_MAX_MS * throughput }
+    this.#left = { guesses: Math.min(BATCH_MAX, guessed + 1), ms: WORK_MAX_MS * slots }
   }
 
   get isOpen(): boolean {

@@ -79,7 +79,7 @@ export class BuildSpeculation {
   /** The guesses that have not started yet, and those that may run locally. */
   readonly #waiting = new Map<Guess, Candidate>()
   readonly #local = new Set<Guess>()
-  /** The latest batch, if the latest guess was of a kind that is prepared in batches. */
+  /** The latest batch, if guesses are prepared in batches. */
   #batch: Batch | undefined
   #hasFailed = false
   #awake = new AbortController()
@@ -210,13 +210,15 @@ export class BuildSpeculation {
   }
 
   /** Resolves to whether a guess was started. */
-  async #guessOne({ peers, mayGet }: GuessPeers): Promise<boolean> {
+  async #guessOne({ peers, prefersBatches, mayGet }: GuessPeers): Promise<boolean> {
     const { clock, costs, cores, dispatcher, relativeSpeeds, treeFiles } = this.#components
     const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
     const sumOf = (figure: (peer: PlacementPeer) => number) => peers.reduce((sum, peer) => sum + figure(peer), 0)
     const slots = sumOf(capacity)
     const free = sumOf((peer) => Math.max(0, freeSlots(peer)))
-    const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : free + READY_PER_SLOT * slots
+    // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
+    const reserve = READY_PER_SLOT * slots + (prefersBatches ? mostRunning : 0)
+    const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : free + reserve
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
     const isHopeful = failures < FAILURES_MAX && wastedScans < WASTED_SCANS.first + WASTED_SCANS.perCompile * compiles
@@ -241,22 +243,25 @@ export class BuildSpeculation {
       (each) => accepts(each) || (exists(dirname(each.id)) === true && this.#localRoom(each, peers) > 0),
     )
     if (critical === undefined && dispatcher.waiting.size >= room) return false
+    const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput(peers) : 0
+    const leavesNone = prefersBatches && all[0]?.like.job.call.options.fallback === false
     const next =
       critical ??
       nextGuess(all, {
         position: this.#forecast.position,
-        idleMs: running > 0 ? 0 : clock.now() - this.#calledAt,
-        queuedMs: this.#batch ? totalCost([...this.#waiting.values()]) / throughput(peers) : 0,
+        idleMs: leavesNone ? Number.POSITIVE_INFINITY : running > 0 ? 0 : clock.now() - this.#calledAt,
+        queuedMs,
         localJobs,
         hasIdleSlot: free > this.#waiting.size,
         speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
         accepts,
       })
     if (next === undefined) return false
-    const prefersBatches = peers.every(({ id }) => next.like.job.remote?.prefersBatches?.(id))
     if (!prefersBatches) this.#batch?.close()
     if (!this.#batch?.isOpen)
-      this.#batch = prefersBatches ? new Batch(clock, { guessed, throughput: throughput(peers) }) : undefined
+      this.#batch = prefersBatches
+        ? new Batch(clock, { guessed, slots: sumOf((peer) => capacity(peer) * peer.speed) })
+        : undefined
     await this.#start(next, critical && { isLocal: this.#localRoom(critical, peers) > 0 })
     return true
   }

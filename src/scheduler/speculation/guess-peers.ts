@@ -14,6 +14,8 @@ type GuessPeersComponents = ExecutorComponents & {
 export interface GuessPeers {
   /** The peers that may get any guess. */
   readonly peers: readonly PlacementPeer[]
+  /** Whether some guesses cost less in batches, whichever of these peers gets them. */
+  readonly prefersBatches: boolean
   /** Whether one of them may get a compile that is like one of the build's calls. */
   mayGet(like: Seen, costMs: number): boolean
 }
@@ -32,8 +34,10 @@ export function guessPeers(components: GuessPeersComponents, examples: readonly 
     const usable = usablePeers(guess, all, { relativeSpeed: relativeSpeeds.local })
     return 'to' in usable ? [] : usable.filter(({ id }) => job.only?.has(id) !== false)
   }
+  const peers = [...new Set([...placements.keys()].flatMap((like) => peersFor(like)))]
   return {
-    peers: [...new Set([...placements.keys()].flatMap((like) => peersFor(like)))],
+    peers,
+    prefersBatches: examples.some(({ job }) => peers.every(({ id }) => job.remote?.prefersBatches?.(id))),
     mayGet: (like, costMs) => peersFor(like, costMs).length > 0,
   }
 }

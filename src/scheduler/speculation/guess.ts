@@ -73,6 +73,7 @@ export class Guess {
   readonly #asked = Promise.withResolvers<void>()
   #lease: Attempt['lease'] | undefined
   #needsPeer = false
+  #isBatched = false
   #sentAt: number | undefined
   #endedAt: number | undefined
   #answered: Pick<Answered, 'produced' | 'place'> | undefined
@@ -132,6 +133,7 @@ export class Guess {
       },
     }
     this.#needsPeer = true
+    this.#isBatched = arrive !== undefined
     void this.started.then(arrive)
     // The rules for --no-cache and --recache are for the job that takes it over.
     const cache = job.call.options.cache ? job.policy.cache : undefined
@@ -224,6 +226,11 @@ export class Guess {
   /** Whether it has a peer's slot, or waits for one. */
   get isRunning(): boolean {
     return this.#needsPeer && this.localRun === undefined && !this.hasEnded
+  }
+
+  /** Whether it was made with a batch, and so earlier than a peer had room, and has not been sent yet. */
+  get waitsInBatch(): boolean {
+    return this.#isBatched && this.isRunning && this.#sentAt === undefined
   }
 
   get hasEnded(): boolean {

@@ -120,6 +120,8 @@ export class Speculator implements Executor {
       else if (guess.spentMs > 0) build.guesses.doubtAll()
       return undefined
     }
+    if (guess.waitsInBatch && this.#components.dispatcher.look(placementOf(this.#components, job)).to === 'local')
+      return undefined
     const started = await guess.attempt()
     if (started === undefined) return guess.localRun && { startedLocally: guess.localRun }
     return guess.hasEnded || !this.#isHopeless(started, job) ? { started, lease: started.lease } : undefined

@@ -22,6 +22,11 @@ suite('the summary of a build', () => {
     )
   })
 
+  test('which were too short to send', () => {
+    const summary = { compiles: 9, cached: 0, tooShort: 7, byPlace: {}, localReasons: { 'peers-busy': 9 }, ms: 0 }
+    assert.match(summaryLine(summary, 0), /9 here \(7 too short to send, 2 because that was quickest\)/)
+  })
+
   test('what was ready when it began', () => {
     const summary = { compiles: 9, cached: 9, ahead: 7, byPlace: {}, localReasons: {}, ms: 0 }
     assert.equal(summaryLine(summary, 900), '9 compiles: 9 cached (7 ready before it began) · 900 ms')
