@@ -1,3 +1,4 @@
+import { pragmaLines } from '../preprocessed/pragma-lines.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import type { ShippableText } from '../preprocessed/shippable-text.ts'
 
@@ -5,8 +6,9 @@ import type { ShippableText } from '../preprocessed/shippable-text.ts'
 export function compatibleText(output: Uint8Array): ShippableText {
   const bytes = asBuffer(output)
   if (bytes.includes('.incbin')) return { kind: 'local', reason: 'assembler-input' }
-  if (bytes.includes('#pragma clang module')) return { kind: 'local', reason: 'modules' }
-  if (!MACRO_PRAGMAS.some((pragma) => bytes.includes(pragma))) return { kind: 'text', bytes }
+  const pragmas = pragmaLines(output)
+  if (pragmas.some((line) => line.startsWith('pragma clang module'))) return { kind: 'local', reason: 'modules' }
+  if (!pragmas.some((line) => MACRO_PRAGMA.test(line))) return { kind: 'text', bytes }
   const text = bytes.toString('latin1').replaceAll(MINGW_PACKING, '#pragma pack(push,8)')
   return NAMES_MACRO.test(text)
     ? { kind: 'local', reason: 'text-unfit' }
@@ -14,7 +16,7 @@ export function compatibleText(output: Uint8Array): ShippableText {
 }
 
 /** `-E` leaves the macros in these pragmas unexpanded, and the worker would silently take one for a label or a name. */
-const MACRO_PRAGMAS = ['#pragma pack', '#pragma weak', '#pragma redefine_extname']
+const MACRO_PRAGMA = /^pragma (?:pack|weak|redefine_extname)/
 const NAMES_MACRO = /^[ \t]*#pragma (?:pack\b.*\b(?!(?:push|pop|show)\b)[A-Za-z_]|weak\b|redefine_extname\b)/m
 /** Nearly every header of MinGW has this, and defines the macro as 8. */
 const MINGW_PACKING = /#pragma pack\(push, ?_CRT_PACKING\)/g

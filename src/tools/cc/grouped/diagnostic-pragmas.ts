@@ -1,3 +1,5 @@
+import { pragmaLines } from '../preprocessed/pragma-lines.ts'
+
 /**
  * Warnings that only the parser and later stages give, without `-W`. They are those that headers commonly silence; any
  * other counts as the preprocessor's. A test compares them with clang's tables.
@@ -23,12 +25,9 @@ const UNDERSTOOD = /^pragma\s+\w+\s+diagnostic\s+(?:push|pop|\w+\s+"-W([^"]+)")\
  * by file number and offset, and applies them to the following sources too, even after a `pop`.
  */
 export function switchesPreprocessorWarnings(text: Buffer): boolean {
-  for (let at = text.indexOf('pragma'); at >= 0; at = text.indexOf('pragma', at + 1)) {
-    const end = text.indexOf('\n', at)
-    const line = text.toString('latin1', at, end < 0 ? text.length : end)
-    if (!MAY_BE_DIAGNOSTIC.test(line)) continue
+  return pragmaLines(text).some((line) => {
+    if (!MAY_BE_DIAGNOSTIC.test(line)) return false
     const [understood, warning] = UNDERSTOOD.exec(line) ?? []
-    if (understood === undefined || (warning !== undefined && !LATER_WARNINGS.test(warning))) return true
-  }
-  return false
+    return understood === undefined || (warning !== undefined && !LATER_WARNINGS.test(warning))
+  })
 }

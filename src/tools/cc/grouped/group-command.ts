@@ -36,7 +36,7 @@ export interface GroupCommand extends Omit<SharedCommand, 'listsSystemHeaders'> 
  * The include graph lacks forced includes, and does not describe modules or overlays. Microsoft's extensions have further
  * pragmas for warnings.
  */
-const UNCHECKED = /^--?(?:include|imacros|i?vfsoverlay|fmodule|fms-|load$|traditional)/
+const UNCHECKED = /^--?(?:include|imacros|i?vfsoverlay|fmodules?\b|fms-|load$|traditional)/
 const QUOTED = /"((?:\\.|[^"\\])*)"/g
 
 /** Asks the driver what it would run for a source. Undefined if that command cannot be shared. No source may contain `target`. */

@@ -35,7 +35,7 @@ interface KnownCommand {
 }
 
 /** The output of dependency rules grows with the square of a group's size, and beyond this outweighs the saved starts. */
-const SOURCES_MAX = 24
+const SOURCES_MAX = 16
 /** A new process takes about as long as this many sources in a running one. */
 const SOURCES_PER_START = 3
 /** Of the texts of each command, the second is a sample, and then one in this many. */
