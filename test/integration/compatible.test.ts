@@ -5,12 +5,13 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
+import { checkGroups } from '../../src/cli/selftest/group-check.ts'
 import { isJobList, type JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, mustRun, type Running, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { programsMissing } from '../lab/support.ts'
 import { debianMachinesMissing, onDebian } from '../setup/debian-machines.ts'
-import { PAUSE, pausedBuild } from './ahead/paused-build.ts'
+import { guessTotals, PAUSE, pausedBuild } from './ahead/paused-build.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const PROJECT = join(import.meta.dirname, '../..')
@@ -84,6 +85,24 @@ suite('a worker that has another build of the same clang version', { skip }, () 
     const { files } = (await pausedBuild(make, init)).ending
     assert.deepEqual([ours.used, ours.ending.files.get('two.d')], [2, files.get('two.d')], ours.ending.stderr)
     assert.match(ours.ending.stderr, /3 objects from compatible compilers/)
+  })
+
+  test('gets guesses that were preprocessed in groups, whose dependency files are exact', async () => {
+    const init = { cwd: join(cwd, 'grouped'), env: client.env }
+    const ask = agentOf(client.env['HG_HOME'] ?? '', systemClock)
+    assert.deepEqual(await checkGroups(ask, { ...init, cwd, command: CLANG }), { status: 'pass' })
+    mkdirSync(init.cwd)
+    for (const stem of 'abcdefg')
+      writeFileSync(join(init.cwd, `${stem}.c`), `#include <stdio.h>\nint grouped_${stem};\n`)
+    const rules = `CFLAGS = -MD -MP\nall: a.o pause b.o c.o d.o e.o f.o g.o\npause: ; ${PAUSE}\n`
+    writeFileSync(join(init.cwd, 'Makefile'), rules)
+    const make = ['make', `CC=${CLANG}`]
+    const ours = await pausedBuild([join(BIN, 'hgbuild'), ...REMOTELY.split(' '), ...make], { ...init, guesses: 6 })
+    const [made, expected] = [ours, await pausedBuild(make, init)].map(({ ending }) =>
+      [...ending.files].filter(([name]) => name.endsWith('.d')),
+    )
+    assert.deepEqual([ours.used, made], [6, expected], ours.ending.stderr)
+    assert.ok((await guessTotals(client.env)).grouped > 0)
   })
 
   test("compiles with the client's macros, and prints no warning that only expansion causes", async () => {

@@ -21,7 +21,7 @@ for (const name of ['clang-19', 'clang-22'])
       assert.equal(await probeFailure(preprocessor), undefined)
       const { grouped, differences } = await compareGroups(
         preprocessor,
-        writeRandomSources(join(folder, name + mode), 1),
+        writeRandomSources(join(folder, name + mode), 3),
       )
       assert.deepEqual([differences, grouped.length > 1], [[], true])
     })

@@ -12,9 +12,9 @@ type Env = Readonly<Record<string, string>>
 export const PAUSE = 'until test -e go; do sleep 0.05; done'
 
 /** The node's totals of guesses. */
-export async function guessTotals(env: Env): Promise<{ started: number; used: number }> {
+export async function guessTotals(env: Env): Promise<{ started: number; grouped: number; used: number }> {
   const stats = await agentOf(env['HG_HOME'] ?? '', systemClock)('stats', isStats)
-  return { started: 0, used: 0, ...stats?.lookAhead }
+  return { started: 0, grouped: 0, used: 0, ...stats?.lookAhead }
 }
 
 /**

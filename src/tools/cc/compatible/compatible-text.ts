@@ -1,5 +1,5 @@
-import { pragmaLines } from '../preprocessed/pragma-lines.ts'
 import { asBuffer } from '../../../base/bytes.ts'
+import { pragmaLines } from '../preprocessed/pragma-lines.ts'
 import type { ShippableText } from '../preprocessed/shippable-text.ts'
 
 /** Checks the output of `preprocessArgs`, and prepares it for a compatible compiler. */
