@@ -34,6 +34,14 @@ export async function findManifest(
   return bytesOf(hit?.result.outputs.get(name))
 }
 
+/** The manifests that one job may read. */
+export interface Manifests {
+  readonly recent: RecentManifests | undefined
+  /** Whether the last few lookups on other machines have missed. */
+  readonly expectsMiss: boolean
+  find(manifest: Omit<Manifest, 'bytes'> & { readonly isLocal: boolean }): Promise<Uint8Array | undefined>
+}
+
 export const RECENT_MANIFESTS_FILE = 'cache-layouts.cbor'
 
 /** A few large builds, in a file of about 5 MB. The oldest go first. */

@@ -14,7 +14,7 @@ import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { actionKey } from '../../src/tools/cc/keys/action-key.ts'
-import { inLayout } from '../../src/tools/cc/keys/layout.ts'
+import { inLayout, layoutOf } from '../../src/tools/cc/keys/layout.ts'
 import type { Site } from '../../src/tools/cc/keys/site.ts'
 import { formAt, siteOf } from '../../src/tools/cc/keys/site.ts'
 import { actionOf, TreePacker, type TreePackerComponents } from '../../src/tools/cc/plans/tree-packer.ts'
@@ -144,12 +144,17 @@ async function isMovedApart(tool: Tool, project: MovableProject, oldName: string
     const args = project.args.map((arg) => arg.replace(/@(?=\/(src|include))/, (_, part: string) => copy(part)))
     const call = [copy('build'), tool, { ...project, args }] as const
     const found = await scanned(...call)
-    return { layout: found?.tree.layout?.(found.action), compile: () => compiledIn(...call) }
+    const question = found?.tree.question
+    return {
+      question,
+      layout: found && question && layoutOf(found.action, question),
+      compile: () => compiledIn(...call),
+    }
   }
   const [before, now] = [await place('old', oldName), await place('newer', newName)]
   if (!before.layout || !now.layout || before.layout.digest !== now.layout.digest) return false
   const made = before.compile()
-  const brought = made && inLayout(made, before.layout, now.layout)
+  const brought = made && now.question && inLayout(made, before.layout, now.layout, now.question)
   if (brought === undefined) return false
   const expected = now.compile()
   assert.deepEqual(told(brought), expected && told(expected), JSON.stringify({ project, oldName, newName }))

@@ -107,6 +107,7 @@ export const strangersStayApart: Rule = ({ path, text }) => {
 
 /** Files outside src/tools/cc/families that may tell gcc from clang by name, and why. */
 export const FAMILY_EXCEPTIONS: Readonly<Record<string, string>> = {
+  'src/tools/cc/keys/moved-dependencies.ts': "holds one writer for each family's dependency files",
   'src/tools/cc/toolchain/native-args.ts': "holds one parser for each family's output of -march=native",
   'src/tools/cc/includes/scan-directives.ts': 'compares the namespace of a pragma, not a family',
   'src/action/shown-paths.ts': 'compares the name of a directory, not a family',

@@ -2,6 +2,8 @@ import { formatName } from '../../action/diagnostic-format.ts'
 import type { LookupOptions } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { Lookup } from '../../cache/lookup.ts'
+import type { Manifests } from '../../cache/manifests.ts'
+import { findManifest } from '../../cache/manifests.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { diagnosticsIn } from '../../cache/stored-diagnostics.ts'
@@ -41,16 +43,22 @@ export async function lookUp(
 ): Promise<Hit | Miss | ActionIdentity> {
   const { cache, cacheRules, previousActions } = components
   const { lookup: scope, sharing = NOT_SHARED } = job.policy.cache ?? {}
+  const staysHere = scope === 'local' || options.where === 'here'
+  const manifests: Manifests = {
+    recent: components.recentManifests,
+    expectsMiss: components.compileLookups.expectsMiss,
+    find: (manifest) => findManifest(cache, manifest, manifest.isLocal || staysHere ? NOT_SHARED : sharing, signal),
+  }
   let end: Miss['end'] | undefined
   let reason: MissReason | undefined
   let isMiss = false
   try {
-    for await (const lookup of lookupsOf(components, job, identity)) {
+    for await (const lookup of lookupsOf(manifests, job, identity)) {
       const { key, names, exitCode = 0, alternative } = lookup
       const isOwn = key === identity.key
       // Another key may still have the result that was overruled.
       if (!isOwn && !alternative && exitCode === 0 && cacheRules.isOverruled(identity.key)) continue
-      const where = lookup.isLocal || scope === 'local' ? 'here' : (options.where ?? 'mesh')
+      const where = lookup.isLocal || staysHere ? 'here' : 'mesh'
       const found = await (isOwn && scope === 'exclusive' && !options.isBackground
         ? cache.lookUpAndClaim(key, names, signal, { ...options, sharing })
         : cache.look(key, names, where, signal, sharing))
@@ -74,11 +82,11 @@ export async function lookUp(
 
 /** The action's own lookups, and then those of its alternatives, first on this machine. */
 async function* lookupsOf(
-  { recentManifests }: ExecutorComponents,
+  manifests: Manifests,
   { action: { alternatives = [] } }: Job,
   identity: ActionIdentity,
 ): AsyncIterable<Lookup & Pick<Hit, 'alternative'>> {
-  yield* identity.lookups?.({ recent: recentManifests }) ?? [identity]
+  yield* identity.lookups?.(manifests) ?? [identity]
   for (const isLocal of [true, false])
     for (const alternative of alternatives)
       if (alternative.lookup) yield { ...alternative.lookup, isLocal, alternative }

@@ -1,5 +1,6 @@
 import { formatName } from '../../action/diagnostic-format.ts'
 import { momentOf } from '../../cache/cacheable.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import { manifestResult } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
@@ -193,19 +194,25 @@ function saverOf(
     const stored = lookup.toStored(withDiagnosticsIn(made, formatName(format)))
     if (stored === undefined) return
     const { cache, cacheRules, privacy } = components
-    const manifest = alternative ? undefined : own.manifest?.(made)
     // The run may have shown more inputs, and other keys.
     const isPrivate = job.policy.cache?.isPrivate || privacy.ofJob(job) !== undefined
-    if (!isPrivate && (produced.identity || manifest)) privacy.noteResults([key, manifest?.key ?? []].flat(), job)
     const result = isPrivate ? { ...stored, isPrivate } : stored
+    const manifest = alternative ? undefined : own.manifest?.(result)
+    if (!isPrivate && (produced.identity || manifest)) privacy.noteResults([key, manifest?.key ?? []].flat(), job)
     if (job.caching?.store !== undefined) return job.caching.store(result, costMs)
     // No peer was asked, so one may have a different result, which must not take this one's place.
     if (result.isPrivate && own.step !== undefined) cacheRules.overrule(key, result, NOT_SHARED)
     const { sharing = NOT_SHARED } = job.policy.cache ?? {}
-    if (manifest) await cache.store(manifest.key, manifestResult(manifest, { isPrivate }), 0, undefined, sharing)
-    return when === 'later'
-      ? cache.storeLater(key, result, costMs, sharing)
-      : cache.store(key, result, costMs, replica, sharing)
+    const store = (at: ActionKey, what: Produced['result'], ms: number, from?: PeerId) =>
+      when === 'later' ? cache.storeLater(at, what, ms, sharing) : cache.store(at, what, ms, from, sharing)
+    const storing = store(key, result, costMs, replica)
+    if (manifest !== undefined) {
+      const leading = manifestResult(manifest, { isPrivate })
+      const { replaces = false } = made
+      if (replaces) cacheRules.overrule(manifest.key, leading, isPrivate ? NOT_SHARED : sharing)
+      await store(manifest.key, { ...leading, replaces }, 0)
+    }
+    await storing
   }
 }
 

@@ -1,6 +1,8 @@
 // The ELF format: System V ABI, chapters 4 and 5.
 
+import { inflateSync, zstdDecompressSync } from 'node:zlib'
 import { asBuffer, rangeOf, unlessMalformed } from '../../base/bytes.ts'
+import { OUTPUT_MAX_BYTES } from '../../base/limits.ts'
 
 export function isElf(bytes: Buffer): boolean {
   return bytes.toString('latin1', 0, 4) === '\x7fELF'
@@ -123,4 +125,31 @@ export function elfSections(bytes: Uint8Array): readonly ElfSection[] | undefine
       return { name, bytes: elf.contents(header), ...(isCompressed && { isCompressed }) }
     })
   })
+}
+
+/** By `ch_type`. */
+const DECOMPRESSORS = [undefined, inflateSync, zstdDecompressSync]
+
+/** The contents of a file's compressed sections. Undefined if one cannot be read, or they are too large. */
+export function decompressedSections(bytes: Uint8Array): readonly Buffer[] | undefined {
+  const file = asBuffer(bytes)
+  if (!isElf(file)) return file.includes('zdebug_') ? undefined : []
+  const elf = new ElfReader(file)
+  let maxOutputLength = OUTPUT_MAX_BYTES
+  const decompressed = (header: SectionHeader) => {
+    const packed = elf.contents(header).subarray(elf.isWide ? 24 : 12)
+    const contents = DECOMPRESSORS[elf.number(header.offset, 4)]?.(packed, { maxOutputLength })
+    maxOutputLength -= contents?.length ?? 0
+    return contents
+  }
+  try {
+    if (elf.contents(elf.section(elf.namesIndex())).includes('.zdebug_')) return undefined
+    const all = elf
+      .sections()
+      .filter(({ flags }) => flags & SHF_COMPRESSED)
+      .map(decompressed)
+    return all.every((contents) => contents !== undefined) ? all : undefined
+  } catch {
+    return undefined // The file or a stream in it is malformed.
+  }
 }

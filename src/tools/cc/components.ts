@@ -54,7 +54,7 @@ export interface CcComponents extends ToolComponents {
   readonly groups?: GroupComponents | undefined
   readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
   readonly driverDecisions: Pick<DriverDecisions, 'of'>
-  readonly nativeTuning: Pick<NativeTuning, 'concrete'>
+  readonly nativeTuning: Pick<NativeTuning, 'concrete' | 'asTyped'>
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>

@@ -65,6 +65,24 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
   })
 
+  test('a runner with another checkout and build directory gets a mapped debug build', async (t) => {
+    const compile = async (build: string, mode: string) => {
+      const project = runner(t, 'mapped', { HG_CACHE_REMOTE_MODE: mode })
+      const maps = `-ffile-prefix-map=${project.path}=/m -ffile-prefix-map=$(CURDIR)=/m/_build`
+      project.write(`${build}/Makefile`, `a.o:\n\tgcc -g ${maps} -c ${project.path}/a.c\n`)
+      return { project, summary: await (await connected(project)).hgbuild('make', '-C', build) }
+    }
+    await (await compile('build', 'read-write')).project.stopNode()
+    const second = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
+      const { project, summary } = await compile('out/debug', 'read-only')
+      return /1 compile: 1 cached/.test(summary) && project
+    })
+    assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
+    const cached = readFileSync(join(second.path, 'out/debug/a.o'))
+    await second.run('make', '-B', '-C', 'out/debug')
+    assert.deepEqual(cached, readFileSync(join(second.path, 'out/debug/a.o')))
+  })
+
   test('wrong credentials are named by the summary, flush and doctor, and are written nowhere', async (t) => {
     const secrets = { AWS_ACCESS_KEY_ID: 'wrong-user-5c1d', AWS_SECRET_ACCESS_KEY: 'wrong-secret-77ab' }
     const project = await connected(runner(t, 'refused', secrets))

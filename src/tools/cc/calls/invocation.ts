@@ -59,6 +59,8 @@ export interface CompileInvocation {
   readonly extraInputs: readonly string[]
   /** The specs files that its options make gcc's driver read or look for. `state` changes whenever one of them does. */
   readonly specs?: { readonly paths: readonly string[]; readonly state: string }
+  /** What the driver makes of `-march=native`, if that option has to stay. The compile is then cached, but runs locally. */
+  readonly processor?: string
   /** The extra inputs that are precompiled headers named on clang's command line. */
   readonly precompiled: readonly string[]
   /** The compiled interface that the source exports, if any, is among the outputs. */

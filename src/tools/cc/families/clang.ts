@@ -59,6 +59,7 @@ export const CLANG: Family = {
     recordsOptionsInDebugInfo: false,
     honoursEpochSince: undefined,
     mapsAllFileNames: false,
+    mapsSince: { fileNames: 14, functionNames: 19, literalOptions: 14 },
     namesOpenMpAfterInodes: true,
     stampsWithoutSeed: false,
     profileFormat: 'profdata',

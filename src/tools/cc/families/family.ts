@@ -127,6 +127,11 @@ interface OutputTraits {
   readonly honoursEpochSince: number | undefined
   /** Whether `-fmacro-prefix-map` covers every way in which a source can get at the name of a file. */
   readonly mapsAllFileNames: boolean
+  /**
+   * The first major version, for clang that of LLVM, that is known to map `__FILE__` and let a later map of an inner directory
+   * win; to map the paths in functions' names; and to hide no path in split DWARF, sanitizers' data and precompiled headers.
+   */
+  readonly mapsSince: Readonly<Record<'fileNames' | 'functionNames' | 'literalOptions', number>>
   /** Whether `-fopenmp` puts the inode of a source into the names of functions. */
   readonly namesOpenMpAfterInodes: boolean
   /** Whether `-flto` and coverage write a random number or the time into the object, unless `-frandom-seed` is given. */

@@ -60,6 +60,7 @@ export const GCC: Family = {
     recordsOptionsInDebugInfo: true,
     honoursEpochSince: 7,
     mapsAllFileNames: true,
+    mapsSince: { fileNames: 0, functionNames: 0, literalOptions: 12 },
     namesOpenMpAfterInodes: false,
     stampsWithoutSeed: true,
     profileFormat: 'gcda',

@@ -3,7 +3,7 @@ import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../..
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'
-import type { ClockMacro, ComputedRequest, IncludeRequest } from './directive-scan.ts'
+import type { ClockMacro, ComputedRequest, DirectiveScan, IncludeRequest } from './directive-scan.ts'
 import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
 import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
 import type { IncludeGraph, IncludeNode, RelativeName, Resolution } from './include-graph.ts'
@@ -61,12 +61,9 @@ export class ClosureWalk {
   #blocked: FileEntry | undefined
   #pending: Promise<void> | undefined
   #listsFolder = false
-  #usesDate = false
-  #usesTime = false
-  #usesTimestamp = false
-  #usesModules = false
-  #namesFiles = false
-  #marksSystem = false
+  readonly #uses = { usesDate: false, usesTime: false, usesTimestamp: false, usesModules: false }
+  readonly #naming = { namesFiles: false, namesFunctions: false, marksSystem: false, includesByPath: false }
+  readonly #linePaths: string[] = []
 
   constructor({ files, graph, skipped }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
     this.#files = files
@@ -188,12 +185,10 @@ export class ClosureWalk {
       pending: this.#pending,
       orphan: this.#orphan,
       listsFolder: this.#listsFolder,
-      usesDate: this.#usesDate,
-      usesTime: this.#usesTime,
-      usesTimestamp: this.#usesTimestamp,
-      usesModules: this.#usesModules,
-      namesFiles: this.#namesFiles,
-      marksSystem: this.#marksSystem,
+      ...this.#uses,
+      ...this.#naming,
+      linePaths: this.#linePaths,
+      foundAs: this.#graph.foundAs,
     }
   }
 
@@ -267,13 +262,13 @@ export class ClosureWalk {
       }
       this.#texts.push(entry)
       if (scan.opaque !== undefined) this.giveUp(scan.opaque)
-      if (scan.usesDate) this.#usesDate = true
-      if (scan.usesTime) this.#usesTime = true
-      if (scan.usesTimestamp) this.#usesTimestamp = true
+      if (scan.usesDate) this.#uses.usesDate = true
+      if (scan.usesTime) this.#uses.usesTime = true
+      if (scan.usesTimestamp) this.#uses.usesTimestamp = true
       if (scan.clockMacros.length > 0) this.clockMacros.push(...scan.clockMacros)
-      if (scan.usesModules) this.#usesModules = true
-      if (namesFiles) this.#namesFiles = true
-      if (marksSystem) this.#marksSystem = true
+      if (scan.usesModules) this.#uses.usesModules = true
+      if (namesFiles) this.#noteNaming(scan)
+      if (marksSystem) this.#naming.marksSystem = true
       for (const request of scan.computed) {
         this.computed.push({ includer: { folder: entry.folder.path, index, cwd }, request })
       }
@@ -284,10 +279,17 @@ export class ClosureWalk {
     }
   }
 
+  #noteNaming({ namesFunctions, requests }: DirectiveScan): void {
+    this.#naming.namesFiles = true
+    this.#naming.namesFunctions ||= namesFunctions
+    for (const { start, name } of requests) if (start === 'marker' && name.startsWith('/')) this.#linePaths.push(name)
+  }
+
   /** An `#include` that finds its file needs no note, since a compile that succeeded without the file has skipped it. */
   #noteAbsolute({ mayMove, request, nodes, present }: Resolution): void {
-    if (mayMove && nodes.length === 0)
-      this.#absoluteLookups.add(`${present.length > 0 ? 'found' : 'missing'} ${request.name}`)
+    if (!mayMove) return
+    if (nodes.length > 0) this.#naming.includesByPath = true
+    else this.#absoluteLookups.add(`${present.length > 0 ? 'found' : 'missing'} ${request.name}`)
   }
 
   #take(resolution: Resolution): void {

@@ -3,7 +3,7 @@
  * every change to the rules in `scan-*.ts`, `directive-lines.ts`, `header-name.ts` or `text-scanner.ts`. Scans are
  * saved across restarts (`saved-memory.ts`), and those of another version are discarded.
  */
-export const SCAN_RULES_VERSION = 11
+export const SCAN_RULES_VERSION = 12
 
 /** Where the search for a name begins. */
 export type SearchStart =
@@ -94,6 +94,8 @@ export interface DirectiveScan {
   readonly usesModules: boolean
   /** Uses `__FILE__` or similar, which exposes the paths by which the compiler opened files. */
   readonly namesFiles: boolean
+  /** Whether one of those ways is a function's full name, which may hold the path of a lambda or an unnamed type. */
+  readonly namesFunctions: boolean
   /** `#pragma GCC system_header`. */
   readonly marksSystem: boolean
 }

@@ -87,6 +87,13 @@ export interface IncludeClosure {
   readonly usesModules: boolean
   /** Whether `__FILE__` or similar occurs outside the standard library (see `isStandardHeader`). */
   readonly namesFiles: boolean
+  readonly namesFunctions: boolean
+  /** Whether a file includes another by its absolute path. */
+  readonly includesByPath: boolean
+  /** The absolute paths in `#line` directives. */
+  readonly linePaths: readonly string[]
+  /** The longest relative name by which this or a similar compile has found a file. */
+  readonly foundAs: Pick<WeakMap<FileEntry, string>, 'get'>
   /** Whether a file outside `/usr` has `#pragma GCC system_header`. */
   readonly marksSystem: boolean
 }

@@ -1,3 +1,4 @@
+import { tidyPath } from '../../../base/file-name.ts'
 import { PairMap } from '../../../base/pair-map.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
@@ -100,6 +101,8 @@ export interface IncludeGraphInit {
  * once per epoch, by checking that found files still exist and absent ones are still absent.
  */
 export class IncludeGraph {
+  /** The longest relative name by which any search has found a file. */
+  readonly foundAs = new WeakMap<FileEntry, string>()
   readonly #files: KnownFiles
   readonly #searchPath: SearchPath
   readonly #family: CompilerFamily
@@ -258,6 +261,8 @@ export class IncludeGraph {
       if (entry.state === 'blocked') search.blocked = entry
       else if (request.purpose === 'text') nodes.push(this.#node(entry, index))
       else present.push(entry)
+      const relative = searched.startsWith('/') ? '' : tidyPath(name)
+      if (relative.length > (this.foundAs.get(entry)?.length ?? 0)) this.foundAs.set(entry, relative)
       if (!takesAll && index === -1) searchesPath = false
       if (!takesAll || search.blocked !== undefined) break
     }

@@ -40,6 +40,7 @@ const FLAGS = {
   usesTimestamp: 's',
   usesModules: 'm',
   namesFiles: 'f',
+  namesFunctions: 'p',
   marksSystem: 'y',
 } as const
 type FlagName = keyof typeof FLAGS
@@ -94,6 +95,7 @@ export function scanFromRow(row: unknown): DirectiveScan | undefined {
     clockMacros,
     usesModules: is('usesModules'),
     namesFiles: is('namesFiles'),
+    namesFunctions: is('namesFunctions'),
     marksSystem: is('marksSystem'),
   }
 }

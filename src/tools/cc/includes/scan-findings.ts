@@ -21,6 +21,7 @@ export class ScanFindings {
   usesTimestamp = false
   usesModules = false
   namesFiles = false
+  namesFunctions = false
   marksSystem = false
 
   /** Records a request. `latin1` is the name as written in the source, one character per byte. */
@@ -62,9 +63,9 @@ export class ScanFindings {
   }
 
   done(): DirectiveScan {
-    const { opaque, usesDate, usesTime, usesTimestamp, usesModules, namesFiles, marksSystem } = this
+    const { opaque, usesDate, usesTime, usesTimestamp, usesModules, namesFiles, namesFunctions, marksSystem } = this
     const requests = [...this.#requests.values()]
-    const uses = { usesDate, usesTime, usesTimestamp, usesModules, namesFiles, marksSystem }
+    const uses = { usesDate, usesTime, usesTimestamp, usesModules, namesFiles, namesFunctions, marksSystem }
     const clockMacros = [...this.#clockMacros.values()].filter(({ tells }) => !this[tells])
     return { requests, computed: [...this.#computed.values()], opaque, clockMacros, ...uses }
   }

@@ -54,7 +54,9 @@ export function scanNeedles(scanner: TextScanner): void {
  * `__FUNCSIG__` (clang names a lambda after its file) and the functions that `assert` passes file names to.
  */
 function fileNaming(scanner: TextScanner, at: number): void {
-  if (!scanner.isInert(at)) scanner.findings.namesFiles = true
+  if (scanner.isInert(at)) return
+  scanner.findings.namesFiles = true
+  if (!scanner.text.startsWith('__builtin_FILE', at)) scanner.findings.namesFunctions = true
 }
 
 /** After `#pragma GCC system_header`, gcc refers to included files by their canonical path if that is shorter. */

@@ -1,12 +1,5 @@
-import { isSha256 } from '../../../base/digest.ts'
-import { OUTPUTS_MAX } from '../../../base/limits.ts'
-import { added, fields, list, text } from '../../../base/shape.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import type { CompileResult } from '../../../cache/compile-result.ts'
-import type { ActionKey } from '../../../cache/digest.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
-import { MANIFEST_MAX_BYTES } from '../../../cache/manifests.ts'
-import { decodeAs } from '../../../protocols/notices.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { ActionIdentity } from '../../../scheduler/execution/action.ts'
 import type { WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
@@ -16,8 +9,8 @@ import { importsModules } from '../includes/module-inputs.ts'
 import type { ActionDescription } from './action-key.ts'
 import { actionKey, isKeyComputableByReplicas } from './action-key.ts'
 import { failureLookup } from './cached-failures.ts'
-import type { Layout } from './layout.ts'
-import { inLayout } from './layout.ts'
+import { layoutLookups } from './layout-lookups.ts'
+import type { DirectoriesQuestion } from './movable.ts'
 import { formAt, siteOf } from './site.ts'
 import { formWithout } from './test-results.ts'
 
@@ -53,45 +46,25 @@ export const requestLookup: NonNullable<WorkerRules['lookup']> = (request, { com
 export interface CompileKeys {
   /** The call's environment. */
   readonly env: ReadonlyMap<string, string>
-  readonly sharesDebugInfo?: boolean | undefined
-  /** Called only after a miss. */
-  readonly layout: () => Layout | undefined
+  /** Set if its directories may move. */
+  readonly question?: DirectoriesQuestion | undefined
 }
 
 /** A compile is looked up under its own key, under those of earlier versions, and in other directories. */
 export function compileIdentity(description: ActionDescription, keys: CompileKeys): CcIdentity {
-  const own = identityOf(description, keys.sharesDebugInfo)
-  const site = siteOf(description)
+  const own = identityOf(description, keys.question?.sharesDebugInfo)
+  const layouts = keys.question && layoutLookups(own, keys.question)
   return {
     ...own,
-    inDirectory: site && (() => compileIdentity({ ...description, root: undefined }, keys)),
-    async *lookups({ recent }) {
+    ...layouts,
+    inDirectory: description.root ? () => compileIdentity({ ...description, root: undefined }, keys) : undefined,
+    async *lookups(manifests) {
       yield own
       yield* oldLookups(description, keys.env)
-      const layout = keys.layout()
-      const earlier = layout && decodeAs(isLayoutManifest, recent?.find(layout.digest))
-      if (!layout || !earlier || earlier.key === own.key) return
-      const there = formAt(earlier.site, earlier.outputs)
-      const fromStored = (stored: CompileResult) => {
-        const result = there.fromStored(stored)
-        return result && inLayout(result, earlier, layout)
-      }
-      yield { ...there, key: earlier.key, isLocal: true, fromStored }
-    },
-    onRun(recent) {
-      const { digest, directories, outputs } = keys.layout() ?? {}
-      if (digest !== undefined) recent.remember({ digest, key: own.key, site, directories, outputs })
+      yield* layouts?.lookups(manifests) ?? []
     },
   }
 }
-
-/** Leads from a layout's digest to a result, which thus keeps the one key that peers and the result rules know it by. */
-const isLayoutManifest = fields({
-  key: (value): value is ActionKey => isSha256(value),
-  site: added(fields({ root: text, cwd: text, freeName: added(text) })),
-  directories: list(text, MANIFEST_MAX_BYTES),
-  outputs: list(text, OUTPUTS_MAX),
-})
 
 /** Version 0.1.0 put the working directory and the locale into every key, and later ones kept the directory for more compiles. */
 function* oldLookups(description: ActionDescription, callEnv: CompileKeys['env']): Iterable<Lookup> {

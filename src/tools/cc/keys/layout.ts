@@ -1,73 +1,104 @@
+import { hash } from 'node:crypto'
+import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { sha256 } from '../../../base/digest.ts'
+import { isBelow } from '../../../base/is-below.ts'
+import { lazy } from '../../../base/memoize.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
+import { encodeList } from '../../../cache/digest.ts'
 import { movedOutputs, movedPath } from '../../shared/path-map.ts'
 import { type ActionDescription, actionKey } from './action-key.ts'
-import { type DirectoriesQuestion, movableDirectories, overlaps } from './movable-directories.ts'
+import { movedList } from './include-lists.ts'
+import type { DirectoriesQuestion } from './movable.ts'
+import { prefixMap } from './movable.ts'
+import type { CompilePaths } from './movable-directories.ts'
+import { compilePaths, movableDirectories, overlaps } from './movable-directories.ts'
 import { movedCompile } from './moved-compile.ts'
+import { definedMacro, isUnused } from './unused-macros.ts'
 
-/** Where the movable directories of a compile are (tools/cc/keys/movable-directories.ts). */
+/** Where the movable directories of a compile are (movable-directories.ts). */
 export interface Layout {
   /** Equal for compiles that differ only in `directories`. No result is stored under it. */
   readonly digest: string
   readonly directories: readonly string[]
-  /** The object, then the dependency file. */
+  /** The object comes first. */
   readonly outputs: readonly string[]
-  /** Whether the compiler may call one of its inputs by this absolute path. */
-  readonly isInput: (path: string) => boolean
+  /** The MD5 of each list of includes, which clang's debug information may record. */
+  readonly checksums?: readonly string[] | undefined
 }
 
 /** Undefined if none of the action's directories may move. */
 export function layoutOf(action: ActionDescription, question: DirectoriesQuestion): Layout | undefined {
-  const directories = movableDirectories(question)
+  const paths = compilePaths(question)
+  const directories = movableDirectories(question, paths)
   if (directories.length === 0) return undefined
-  const { openedPaths } = question
-  const { tree, outputs = [] } = action
-  const of = sha256([actionKey(action), action.cwd, ...directories, ...action.args].join('\0'))
-  const known = DIGESTS.get(openedPaths)
-  const digest = known?.of === of ? known.digest : layoutDigest(action, directories, openedPaths())
-  DIGESTS.set(openedPaths, { of, digest })
-  let inputs: ReadonlySet<string> | undefined
-  const isInput = (path: string) => {
-    inputs ??= new Set([...openedPaths(), ...tree.files.map((file) => file.path)])
-    return inputs.has(path)
+  const { compiler, cwd, args, env, tree, outputs = [] } = action
+  const map = directories.map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
+  const hide = (path: string) => movedPath(path, map)
+  const hideIn = (arg: string) =>
+    arg.replace(prefixMap(arg) ? /(?<==)[^=]*/ : definedMacro(arg) ? /\/[^"]*/ : /\/.*/s, hide)
+  const hideFile = (file: TreeFile): TreeFile => {
+    const [path, list] = [hide(file.path), paths.lists.find((each) => each.file === file)]
+    if (list) return { ...file, path, digest: sha256(movedList(list, map)) }
+    const made = file.madeBy && question.layoutOf?.(file)
+    return made
+      ? { ...file, path, madeBy: sha256(encodeList([made.digest, ...made.directories.map(hide)])) }
+      : withPath(file, path)
   }
-  return { digest, directories, outputs, isInput }
-}
-
-/** By the scan that a guess and the build's own call have in common. */
-const DIGESTS = new WeakMap<DirectoriesQuestion['openedPaths'], { readonly of: string; readonly digest: string }>()
-
-function layoutDigest(action: ActionDescription, directories: readonly string[], opened: readonly string[]): string {
-  const { compiler, cwd, args, env, tree } = action
-  const placeholders = directories.map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
-  const hide = (path: string) => movedPath(path, placeholders)
-  return actionKey({
+  const names = (recorded: readonly string[], mapped: CompilePaths['debugNames']) =>
+    recorded.map((path) => mapped(path).join('\0')).join('\0\0')
+  const opened = paths.opened.map(hide)
+  const facts = [
+    ...(action.facts ?? []),
+    // A name such as `build/config.h` leads from one directory into another only as long as both keep their relation.
+    ...(question.openedNames?.() ?? []).flatMap((name, at) =>
+      name === '' || opened[at]?.endsWith(`/${name}`)
+        ? []
+        : [`${at} ${name}`, hide(paths.opened[at]?.slice(0, -name.length) ?? '')],
+    ),
+    // Where `..` leaves a directory, it must lead to the same place.
+    ...paths.withParents.flatMap((path) => {
+      const [spelt, reached] = [hide(path), hide(posix.normalize(path))]
+      return posix.normalize(spelt) === reached ? [] : [spelt, reached]
+    }),
+    ...(args.some(prefixMap)
+      ? [names(paths.inMacros, paths.macroNames), names(paths.inDebugInfo, paths.debugNames)]
+      : []),
+  ]
+  const digest = actionKey({
     ...action,
     root: undefined,
     compiler: hide(compiler),
     cwd: hide(cwd),
-    args: args.map((arg) => arg.replace(/\/.*/s, hide)),
-    env: [...env, opened.map(hide).join('\0\0')],
+    args: args.map(hideIn),
+    env: [...env, opened.join('\0\0')],
     tree: {
-      files: tree.files.map((file) => withPath(file, hide(file.path))),
+      files: tree.files.map(hideFile),
       links: tree.links.map(({ path, target }) => ({ path: hide(path), target })),
       folders: tree.folders.map(hide),
     },
+    facts: facts.length > 0 ? facts : undefined,
   })
+  return { digest, directories, outputs, checksums: paths.lists.map(({ text }) => hash('md5', text)) }
 }
 
 /** Converts a result to what the compiler gives in another layout with the same digest. Undefined if that is uncertain. */
 export function inLayout(
   result: CompileResult,
-  from: Pick<Layout, 'directories' | 'outputs'>,
+  from: Layout,
   to: Layout,
+  question: DirectoriesQuestion,
 ): CompileResult | undefined {
+  if (from.directories.length !== to.directories.length || from.outputs.length !== to.outputs.length) return undefined
   const left = from.directories.filter((directory, index) => directory !== to.directories[index])
   // If directories trade places, an absolute `#include` finds another file among the same inputs.
   const isReused = (directory: string) =>
-    to.directories.some((other, index) => from.directories[index] !== directory && overlaps(directory, other))
+    to.directories.some((other, index) => {
+      const old = from.directories[index]
+      return old !== directory && overlaps(directory, other) && !(old === other && isBelow(directory, other))
+    })
   if (left.some(isReused)) return undefined
+  const inputs = lazy(() => new Set([...question.openedPaths(), ...question.tree.files.map(({ path }) => path)]))
   const gone = left.map(asLatin1)
   const map = from.directories.map((old, index) => [asLatin1(old), asLatin1(to.directories[index] ?? '')] as const)
   const move = (name: string) => {
@@ -75,10 +106,21 @@ export function inLayout(
     const now = movedPath(name, map)
     const path = Buffer.from(now, 'latin1').toString()
     // Any other name, such as that of a `#line`, may be text that does not move.
-    return now !== name && (to.isInput(path) || to.outputs.includes(path)) ? now : undefined
+    return now !== name && (inputs().has(path) || to.outputs.includes(path)) ? now : undefined
   }
   const local = movedOutputs(result, (name) => to.outputs[from.outputs.indexOf(name)] ?? name)
-  return movedCompile(local, to.outputs, { from: left, path: move })
+  const checksums = from.checksums?.filter((checksum, index) => checksum !== to.checksums?.[index])
+  const moved = movedCompile(local, to.outputs, {
+    from: left,
+    path: move,
+    checksums,
+    family: question.invocation.family,
+  })
+  const entered = to.directories.filter((directory, index) => directory !== from.directories[index])
+  const macros = question.invocation.args.filter(
+    (arg) => definedMacro(arg) && entered.some((directory) => arg.includes(directory)),
+  )
+  return moved && macros.every((arg) => isUnused(arg, question)) ? moved : undefined
 }
 
 /** Digests are memoized by identity, so a moved file is reused. */

@@ -1,58 +1,219 @@
 import { posix } from 'node:path'
-import type { InputTree, TreeLink } from '../../../action/input-tree.ts'
-import { inFolder, isPrecompiledName } from '../../../base/file-name.ts'
+import type { TreeLink } from '../../../action/input-tree.ts'
+import { isInstalled } from '../../../action/shown-paths.ts'
+import { inFolder, isPrecompiledName, tidyPath } from '../../../base/file-name.ts'
+import { isBelow } from '../../../base/is-below.ts'
+import { lazy } from '../../../base/memoize.ts'
+import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { belowRoot } from '../../shared/path-map.ts'
+import type { ClassifiedOption } from '../calls/invocation.ts'
+import { isAssembly, isPreprocessed } from '../calls/source-language.ts'
+import { includeLists } from './include-lists.ts'
+import type { DirectoriesQuestion } from './movable.ts'
 import {
   hasDebugInfo,
-  isKnown,
-  isMovableKind,
-  type MovableQuestion,
+  isMovableLanguage,
+  mappedFolders,
   mayResolveRelativePaths,
   namesFiles,
   prefixMap,
 } from './movable.ts'
+import { isProved, mappedNames } from './prefix-maps.ts'
+import { definedMacro } from './unused-macros.ts'
 
-export interface DirectoriesQuestion extends MovableQuestion {
-  readonly tree: Pick<InputTree, 'files' | 'folders' | 'links'>
-  /** The absolute paths by which the compiler may open its inputs, including `..` and symlinks. */
-  readonly openedPaths: () => readonly string[]
+/** Why a result may be of no use where a directory has another path. */
+export interface SharingObstacle {
+  /**
+   * `debug-info`, `file-macro`: no prefix map covers the directory. `function-name`: this compiler leaves it in the names of
+   * lambdas in spite of a map. `argument`, `variable`: `detail` names it. `option`: `detail` may hide paths in the result.
+   * `path`: its spelling or its length matters. `precompiled-header`: `detail` was not made under hgbuild, or cannot move.
+   */
+  readonly cause:
+    | 'debug-info'
+    | 'file-macro'
+    | 'function-name'
+    | 'argument'
+    | 'option'
+    | 'variable'
+    | 'symlink'
+    | 'path'
+    | 'language'
+    | 'precompiled-header'
+  /** Undefined if it concerns all directories. */
+  readonly directory?: string
+  readonly detail?: string | undefined
+}
+
+/** All that may bind a compile's result to its directories, except to those of installed software. */
+export function sharingObstacles(question: DirectoriesQuestion): readonly SharingObstacle[] {
+  const paths = compilePaths(question)
+  const isOwn = (directory: string) =>
+    isBelow(question.cwd, directory) || !(isInstalled(`${directory}/`) || MEANINGFUL.test(directory))
+  const directories = candidates(question, paths).filter(isOwn)
+  return [
+    ...commonObstacles(question, paths),
+    ...directories.flatMap((directory) =>
+      [...obstaclesOf(directory, question, paths)].map((each) => ({ ...each, directory })),
+    ),
+  ]
 }
 
 /**
- * The directories of a compile that may each move by itself, such as those of the source, the build, a dependency and
- * the compiler. As with `movableRoot`, moving one changes only literal occurrences of its path. None contains another.
+ * The directories of a compile that may each move by itself, such as those of the source, the build, a dependency and the
+ * compiler. One may contain another. Moving one changes only literal occurrences of its path, and the names that prefix
+ * maps give its files. A macro's value does not keep it in place: whether that is used is decided when a result is found.
  */
-export function movableDirectories(question: DirectoriesQuestion): readonly string[] {
-  const { invocation, cwd, compiler, env, outputs, tree, naming } = question
-  const { source, options, mode, args } = invocation
-  if (mode !== 'object' || hasDebugInfo(options) || !isMovableKind(question) || posix.resolve(cwd) !== cwd) return []
-  if (env.some((variable) => variable.includes('PATH=')) || tree.files.some(({ path }) => isPrecompiledName(path)))
-    return []
-  const searched = options.flatMap(({ path }) => path ?? [])
-  const named = [source, compiler, ...searched]
-  const isFile = (path: string) => tree.files.some((file) => file.path === path)
-  const candidates = outermost([
-    cwd,
-    ...[source, ...outputs].map((path) => posix.resolve(cwd, path, '..')),
-    ...searched.map((path) => posix.resolve(cwd, path, isFile(path) ? '..' : '.')),
-    posix.resolve(cwd, compiler, '../..'),
-    ...parentsReached([...[...named, ...outputs].map((path) => inFolder(cwd, path)), ...question.openedPaths()]),
-  ])
-  const mapped = args.flatMap((arg) => prefixMap(arg)?.from ?? [])
-  const usesNames = namesFiles(options, naming)
-
-  return candidates.filter((directory) => {
-    const holds = (path: string) => belowRoot(path, directory) !== undefined
-    if (!SPELT_LITERALLY.test(directory) || MEANINGFUL.test(directory)) return false
-    if (env.some((variable) => variable.includes(directory))) return false
-    if ([...named, ...outputs].some((path) => path.startsWith('=') || path.lastIndexOf(directory) > 0)) return false
-    if (!options.every((option) => isKnown(option, directory))) return false
-    if (mapped.some((from) => directory.startsWith(from) || from.includes(directory))) return false
-    if (tree.links.some((link) => mayCross(link, directory))) return false
-    if (holds(cwd) && mayResolveRelativePaths(question)) return false
-    const hasAbsoluteNames = !holds(cwd) || named.some(holds)
-    return !(usesNames && hasAbsoluteNames && tree.files.some(({ path }) => holds(path)))
+export function movableDirectories(question: DirectoriesQuestion, paths = compilePaths(question)): readonly string[] {
+  const isMacro = ({ cause, detail = '' }: SharingObstacle) =>
+    cause === 'argument' && question.invocation.mode === 'object' && definedMacro(detail)
+  const directories = candidates(question, paths).filter((directory) => {
+    for (const obstacle of obstaclesOf(directory, question, paths)) if (!isMacro(obstacle)) return false
+    return true
   })
+  return directories.length > 0 && commonObstacles(question, paths).next().done ? directories : []
+}
+
+export type CompilePaths = ReturnType<typeof compilePaths>
+
+/** The paths that a compile is given, and those that it may record. */
+export function compilePaths(question: DirectoriesQuestion) {
+  const {
+    invocation: { source, options },
+    cwd,
+    tree,
+    outputs,
+    layoutOf,
+  } = question
+  const searched = options.flatMap((option) => pathOf(option) ?? [])
+  const lists = includeLists(question, [source, ...searched])
+  const named = [source, ...searched, ...lists.flatMap(({ paths }) => paths)]
+  const opened = question.openedPaths()
+  const withParents = [...named, ...outputs]
+    .map((path) => inFolder(cwd, path))
+    .concat(opened)
+    .filter((path) => !path.startsWith('/usr/') && path.includes('/..'))
+  const precompiled = lazy(() => tree.files.filter(({ path }) => isPrecompiledName(path)))
+  // A compiler keeps a path as it is spelt, but gcc may resolve that of a system header.
+  const inMacros = opened.concat(
+    question.naming.linePaths ?? [],
+    named.filter((path) => path.startsWith('/') && tidyPath(path) !== path),
+    withParents.map((path) => posix.resolve(path)),
+    tree.links.length > 0 ? tree.files.map(({ path }) => path) : [],
+  )
+  const hasDwarf =
+    hasDebugInfo(options) || options.some((option) => option.args[0]?.startsWith('-g') && isLiteral(option))
+  const inDebugInfo = hasDwarf
+    ? [
+        cwd,
+        ...outputs.filter((path) => /^\/.*\.dwo$/.test(path)),
+        ...precompiled().flatMap((file) => layoutOf?.(file)?.cwd ?? []),
+        ...inMacros,
+      ]
+    : []
+  const [debugNames, macroNames] = [mappedNames(question, 'debug'), mappedNames(question, 'macro')]
+  return { searched, named, opened, withParents, lists, precompiled, inMacros, inDebugInfo, debugNames, macroNames }
+}
+
+/** The directories that the user maps and, outside those, the ones that the call names. Their order does not depend on their paths. */
+function candidates(
+  { invocation, cwd, compiler, outputs, tree }: DirectoriesQuestion,
+  paths: CompilePaths,
+): readonly string[] {
+  const mapped = mappedFolders(invocation).filter((folder) => posix.resolve(folder) === folder)
+  const source = posix.resolve(cwd, invocation.source)
+  const isFile = (path: string) => !tree.folders.includes(path) && tree.files.some((file) => file.path === path)
+  const all = [
+    ...mapped,
+    cwd,
+    ...[source, ...outputs, ...paths.lists.flatMap((list) => list.paths)].map((path) => posix.resolve(cwd, path, '..')),
+    ...paths.searched.map((path) => posix.resolve(cwd, path, isFile(path) ? '..' : '.')),
+    posix.resolve(cwd, compiler, '../..'),
+    ...parentsReached(paths.withParents),
+  ]
+  const build = outermost(all.filter((directory) => isBelow(cwd, directory) && !isBelow(source, directory)))
+  return [...new Set([...build, ...mapped, ...outermost(all)])]
+}
+
+function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): Generator<SharingObstacle> {
+  const { invocation, cwd, env, target = '', layoutOf } = question
+  const { options, mode, args, extraOutputs, extraInputs, precompiled } = invocation
+  const unproved = options.filter((option) =>
+    isLiteral(option)
+      ? !isProved(question, 'literalOptions')
+      : option.paths === undefined && prefixMap(option.args[0] ?? '')?.to.includes('=') !== false,
+  )
+  for (const option of unproved) yield { cause: 'option', detail: option.args.join(' ') }
+  const extra =
+    extraOutputs.find((path) => !path.endsWith('.dwo')) ?? extraInputs.find((path) => !precompiled.includes(path))
+  if (extra !== undefined && unproved.length === 0) yield { cause: 'option', detail: extra }
+  if (mode !== 'object' && mode !== 'precompile')
+    yield { cause: 'option', detail: mode === 'assembly' ? '-S' : undefined }
+  // CodeView records the command line, and hashes its records.
+  if (!isMovableLanguage(question) || (paths.inDebugInfo.length > 0 && mayTargetMsvc(target, args)))
+    yield { cause: 'language' }
+  if (posix.resolve(cwd) !== cwd) yield { cause: 'path' }
+  for (const variable of env)
+    if (variable.includes('PATH=')) yield { cause: 'variable', detail: variable.split('=')[0] }
+  for (const file of paths.precompiled())
+    if (file.madeBy === undefined || !layoutOf?.(file) || !isProved(question, 'literalOptions'))
+      yield { cause: 'precompiled-header', detail: file.path }
+}
+
+/** The most common come first, because one is enough to keep a directory in place. */
+function* obstaclesOf(
+  directory: string,
+  question: DirectoriesQuestion,
+  paths: CompilePaths,
+): Generator<SharingObstacle> {
+  const { invocation, cwd, compiler, env, outputs, tree, naming } = question
+  const { options, language } = invocation
+  const holds = (path: string) => belowRoot(path, directory) !== undefined
+  const named = [compiler, ...paths.named]
+  if (!SPELT_LITERALLY.test(directory) || MEANINGFUL.test(directory)) yield { cause: 'path' }
+  if (paths.inDebugInfo.some((path) => holds(path) && paths.debugNames(path).length === 0))
+    yield { cause: 'debug-info' }
+  if (namesFiles(options, naming) && (!holds(cwd) || named.some(holds)) && paths.inMacros.some(holds)) {
+    if (paths.inMacros.some((path) => holds(path) && paths.macroNames(path).length === 0)) yield { cause: 'file-macro' }
+    const namesFunctions = naming.namesFunctions !== false || namesFiles(options, { ...naming, namesFiles: false })
+    if (!isProved(question, namesFunctions ? 'functionNames' : 'fileNames')) yield { cause: 'function-name' }
+  }
+  for (const variable of env)
+    if (variable.includes(directory)) yield { cause: 'variable', detail: variable.split('=')[0] }
+  for (const path of [...named, ...outputs])
+    if (path.startsWith('=') || path.lastIndexOf(directory) > 0) yield { cause: 'path', detail: path }
+  for (const option of options) {
+    const detail = option.args.join(' ')
+    const map = prefixMap(detail)
+    if (pathOf(option) === undefined && (map?.to ?? detail).includes(directory)) yield { cause: 'argument', detail }
+    // Such a source names files in directives of its own, which the maps change too.
+    const isMapped = map && (directory.startsWith(map.from) || map.from.includes(directory))
+    if (isMapped && (isAssembly(language) || isPreprocessed(language))) yield { cause: 'language' }
+  }
+  const link = tree.links.find((each) => mayCross(each, directory))
+  if (link !== undefined) yield { cause: 'symlink', detail: link.path }
+  if (holds(cwd) && mayResolveRelativePaths(question)) yield { cause: 'path' }
+}
+
+/**
+ * Options that record a path in full or not at all, though perhaps compressed or in a `.dwo`. Earlier versions do not look
+ * there, so these have no `paths` in the allowlist, and their keys keep the project root.
+ */
+const LITERAL_OPTIONS = [
+  /^-g(?:split-dwarf(?:=split)?|z(?:=(?:none|zlib|zstd))?|line-tables-only|mlt|lldb)$/,
+  /^-f(?:no-)?sanitize=(?:(?:address|undefined|thread|leak|memory|vptr|function)(?:,|$))+$/,
+  /^-f(?:no-)?sanitize-(?:address-use-after-scope$|(?:recover|trap)(?:=|$))/,
+  /^-fpch-instantiate-templates$|^-include-pch |^-Xclang -(?:include|include-pch|emit-pch|fno-pch-timestamp)(?: |$)/,
+]
+
+function isLiteral({ args, paths }: ClassifiedOption): boolean {
+  return paths === undefined && LITERAL_OPTIONS.some((pattern) => pattern.test(args.join(' ')))
+}
+
+function pathOf(option: ClassifiedOption): string | undefined {
+  return (
+    option.path ??
+    (isLiteral(option) && option.args.some((arg) => arg.startsWith('-include')) ? option.args.at(-1) : undefined)
+  )
 }
 
 /** Paths in which compilers escape nothing but spaces. */
@@ -66,12 +227,11 @@ export function overlaps(one: string, other: string): boolean {
 }
 
 function outermost(directories: readonly string[]): readonly string[] {
-  const all = [...new Set(directories)]
-  if (all.includes('/')) return []
+  const all = [...new Set(directories)].filter((directory) => directory !== '/')
   return all.filter((directory) => !all.some((other) => belowRoot(directory, other)))
 }
 
-/** Where each `..` leads. Whatever lies below such a directory can only move together. */
+/** Where each `..` leads. */
 function parentsReached(paths: readonly string[]): readonly string[] {
   const prefixes = new Set<string>()
   for (const path of paths) {

@@ -1,11 +1,12 @@
 import { posix } from 'node:path'
-import type { InputTree } from '../../../action/input-tree.ts'
+import type { InputTree, TreeFile } from '../../../action/input-tree.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { PrecompiledOrigin } from './precompiled-headers.ts'
 import type { Site } from './site.ts'
 import { treeRoot } from './tree-root.ts'
 
@@ -13,11 +14,17 @@ import { treeRoot } from './tree-root.ts'
 export interface FileNaming {
   /** Whether `__FILE__` or similar may be expanded other than by `assert`. */
   readonly namesFiles: boolean
+  /** False if that is surely not through a function's full name. */
+  readonly namesFunctions?: boolean
+  /** Whether a file includes another by its absolute path. */
+  readonly includesByPath?: boolean
+  /** The absolute paths in `#line` directives. They do not move, but prefix maps apply to them. */
+  readonly linePaths?: readonly string[]
   /** Whether a project header declares itself a system header. */
   readonly marksSystem: boolean
 }
 
-/** The facts about a compile that decide whether it is relocatable. */
+/** The facts about a compile that decide whether it is movable. */
 export interface MovableQuestion {
   readonly invocation: CompileInvocation
   readonly cwd: string
@@ -35,13 +42,33 @@ export interface MovableQuestion {
   readonly sharesDebugInfo: boolean
 }
 
+/** What else decides whether its directories may move independently. */
+export interface DirectoriesQuestion extends MovableQuestion {
+  readonly tree: Pick<InputTree, 'files' | 'folders' | 'links'>
+  /** The absolute paths by which the compiler may open its inputs, including `..` and symlinks. */
+  readonly openedPaths: () => readonly string[]
+  /** For each of them, the longest relative name by which it may be included. */
+  readonly openedNames?: (() => readonly string[]) | undefined
+  readonly contents?: (index: number) => Uint8Array | undefined
+  /** The compiler's major version; for clang, that of LLVM. */
+  readonly major?: number | undefined
+  /** The layout of the compile that made a precompiled header. */
+  readonly layoutOf?: (header: TreeFile) => PrecompiledOrigin['layout']
+}
+
 /**
- * The project root, if the compile is relocatable: moving the project changes nothing in the result except literal
+ * The project root, if the compile is movable: moving the project changes nothing in the result except literal
  * occurrences of the root's path. A dependence on the path's length, a part of it or its hash cannot be detected in an
  * object, so only options known to have none are accepted.
  */
 export function movableRoot(question: MovableQuestion): string | undefined {
-  const root = treeRoot(question.cwd, question.tree, mappedFolders(question.invocation))
+  const { invocation, cwd, tree, naming, sharesDebugInfo } = question
+  const { source, options } = invocation
+  const mapped = mappedFolders(invocation)
+  // The usual obstacle needs no look at the headers: every root holds the source, whose absolute path is recorded.
+  const isRecorded = naming.namesFiles || (!sharesDebugInfo && hasDebugInfo(options))
+  if (isRecorded && mapped.length === 0 && source === tree.files[0]?.path) return undefined
+  const root = treeRoot(cwd, tree, mapped)
   return root !== undefined && isMovable(question, root) ? root : undefined
 }
 
@@ -58,6 +85,7 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   const isTold = paths.some((path) => path.startsWith(root))
   if (mayResolveRelativePaths(question)) return false
   const maps = options.flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? [])
+  if (maps.length > 0 && naming.linePaths?.some((path) => path.startsWith(root))) return false
   // Mapping a prefix of the root leaves the rest of the root's path in the output.
   if (maps.some(({ from }) => root.startsWith(from) && from !== root)) return false
   const mapped = (...kinds: readonly string[]) =>
@@ -69,10 +97,14 @@ function isMovable(question: MovableQuestion, root: string): boolean {
   return mapped('file', 'debug') || (placed && !isTold)
 }
 
-/** Whether a compile's mode, language and target allow any directory to move. */
-export function isMovableKind({ invocation, target = '' }: MovableQuestion): boolean {
-  const { source, extraOutputs, extraInputs, precompiled, mode } = invocation
-  if (mode === 'dependencies' || extraOutputs.length + extraInputs.length + precompiled.length > 0) return false
+/** Whether a compile's mode, language and target allow its project root to move. */
+export function isMovableKind(question: MovableQuestion): boolean {
+  const { extraOutputs, extraInputs, mode } = question.invocation
+  return mode !== 'dependencies' && extraOutputs.length + extraInputs.length === 0 && isMovableLanguage(question)
+}
+
+export function isMovableLanguage({ invocation, target = '' }: MovableQuestion): boolean {
+  const { source } = invocation
   // The GNU runtimes of Objective-C record the source's path, and no prefix map applies to it.
   if (LANGUAGES[invocation.language].objectiveC) return false
   // Microsoft's ABI names anonymous namespaces after a hash of the source's path.
@@ -114,7 +146,7 @@ export function prefixMap(arg: string): { kind: string; from: string; to: string
 }
 
 /** The absolute directories that prefix map options rename. */
-function mappedFolders({ options }: Pick<CompileInvocation, 'options'>): readonly string[] {
+export function mappedFolders({ options }: Pick<CompileInvocation, 'options'>): readonly string[] {
   return options.flatMap(({ args: [arg = ''] }) => {
     const from = prefixMap(arg)?.from
     return from?.startsWith('/') ? (/^.+(?=\/$)/.exec(from)?.[0] ?? from) : []
@@ -125,7 +157,7 @@ const PREFIX_MAP = /^-f(file|debug|macro)-prefix-map=([^=]*)=(.*)$/s
 const COMPILATION_FOLDER = /^-f(?:file|debug)-compilation-dir=/
 const NAMES_FILES = /__(?:BASE_)?FILE__|source_location|__builtin_FILE|__PRETTY_FUNCTION__|_FUNCSIG/
 
-/** Whether a path is safe to relocate: it stays inside the project, or is absolute and independent of the root. */
+/** Whether a path is safe to move: it stays inside the project, or is absolute and independent of the root. */
 function staysInside(path: string, { cwd, root }: Site): boolean {
   if (path.startsWith('=') || path.lastIndexOf(root) > 0) return false
   const isOfMachine = path.startsWith('/') && !path.startsWith(root)

@@ -2,7 +2,8 @@ import { asBuffer } from '../../../base/bytes.ts'
 import { loaded } from '../../../base/content.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ElfSection } from '../../../toolchain/formats/elf.ts'
-import { elfSections } from '../../../toolchain/formats/elf.ts'
+import { decompressedSections, elfSections } from '../../../toolchain/formats/elf.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { movedBytes, movedMessages, movedOutputs } from '../../shared/path-map.ts'
 import { escaped, movedDependencies } from './moved-dependencies.ts'
 
@@ -12,6 +13,10 @@ export interface Move {
   readonly from: readonly string[]
   /** The new form of a path in a message or a dependency file, with one character per byte. Undefined if that is uncertain. */
   path(name: string): string | undefined
+  /** Whose style the dependency file has, if that is known. */
+  readonly family?: CompilerFamily
+  /** The old checksums of inputs that change with the move, in hexadecimal. */
+  readonly checksums?: readonly string[] | undefined
   /** Whether the user accepts debug information that names the old directories. */
   readonly sharesDebugInfo?: boolean | undefined
 }
@@ -25,10 +30,16 @@ export function movedCompile(
   const spellings = [...new Set([...move.from, ...move.from.map(escaped)])]
   const contents = new Map<string, Uint8Array>()
   for (const [name, bytes] of loaded(result.outputs)) {
-    const isNamed = (text: string) =>
-      move.sharesDebugInfo ? namesOutsideDebugInfo(asBuffer(bytes), text) : asBuffer(bytes).includes(text)
-    if (!spellings.some(isNamed)) continue
-    const rule = name === object ? undefined : movedBytes(bytes, (text) => movedDependencies(text, move.path))
+    const hidden = move.sharesDebugInfo ? [] : decompressedSections(bytes)
+    if (hidden === undefined) return undefined
+    const holds = (text: string | Buffer) => [asBuffer(bytes), ...hidden].some((part) => part.includes(text))
+    if (move.checksums?.some((checksum) => holds(Buffer.from(checksum, 'hex')))) return undefined
+    if (!spellings.some((text) => (move.sharesDebugInfo ? namesOutsideDebugInfo(asBuffer(bytes), text) : holds(text))))
+      continue
+    const rule =
+      name === object || bytes.includes(0)
+        ? undefined
+        : movedBytes(bytes, (text) => movedDependencies(text, move.path, move.family))
     if (rule === undefined) return undefined
     contents.set(name, rule)
   }

@@ -1,8 +1,14 @@
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+
 /**
  * Rewrites a dependency file for another checkout exactly as the compiler would have written it there, including line
  * breaks, which depend on the length of the paths. Returns undefined if that is not certain, or `move` is not.
  */
-export function movedDependencies(text: string, move: (name: string) => string | undefined): string | undefined {
+export function movedDependencies(
+  text: string,
+  move: (name: string) => string | undefined,
+  family?: CompilerFamily,
+): string | undefined {
   const rule = readRule(text)
   if (rule === undefined) return undefined
   const [targets, names] = [rule.targets.map(move), rule.names.map(move)]
@@ -11,7 +17,7 @@ export function movedDependencies(text: string, move: (name: string) => string |
   if (targets.some((name) => name.includes(' '))) return undefined
   if (targets.slice(0, -1).some((name, at) => name.startsWith('/') && name === rule.targets[at])) return undefined
   // Several compilers' styles may fit a short file, yet wrap the new paths differently.
-  const asWritten = WRITERS.filter((write) => write(rule) === text)
+  const asWritten = (family ? WRITERS[family] : Object.values(WRITERS).flat()).filter((write) => write(rule) === text)
   const [moved, ...others] = new Set(asWritten.map((write) => write({ ...rule, targets, names })))
   return others.length === 0 ? moved : undefined
 }
@@ -99,10 +105,16 @@ function writeAsClang({ targets, names }: DependencyRule): string {
 
 const CLANG_COLUMNS = 75
 
-/** Every style in which compilers write a rule. Older versions of clang put blank lines between phony rules. */
-const WRITERS = [writeAsGcc, writeAsClang].flatMap((write) =>
-  ['', '\n'].map((gap) => (rule: DependencyRule) => write(rule) + phonyRules(rule, gap)),
-)
+/** Every style in which compilers write a rule. */
+const WRITERS: Readonly<Record<CompilerFamily, ReturnType<typeof withPhonyRules>>> = {
+  gcc: withPhonyRules(writeAsGcc),
+  clang: withPhonyRules(writeAsClang),
+}
+
+/** Older versions put blank lines between them. */
+function withPhonyRules(write: (rule: DependencyRule) => string) {
+  return ['', '\n'].map((gap) => (rule: DependencyRule) => write(rule) + phonyRules(rule, gap))
+}
 
 /** The rules that `-MP` adds: one for each header, none for the source. */
 function phonyRules({ names, sourceAt }: DependencyRule, gap: string): string {

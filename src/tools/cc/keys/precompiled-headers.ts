@@ -7,12 +7,14 @@ import { isPrecompiledName } from '../../../base/file-name.ts'
 import { parseJson } from '../../../base/json.ts'
 import { INCLUDE_CLOSURE_FILES_MAX } from '../../../base/limits.ts'
 import { listOf } from '../../../base/list-of.ts'
+import type { Shaped } from '../../../base/shape.ts'
+import { fields, list, text } from '../../../base/shape.ts'
 import type { CompileCache } from '../../../cache/compile-cache.ts'
 import { outputsOf } from '../../../cache/compile-entry.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import { withLargeDigests } from '../../../cache/large-outputs.ts'
-import { findManifest, manifestResult } from '../../../cache/manifests.ts'
+import { findManifest, MANIFEST_MAX_BYTES, manifestResult } from '../../../cache/manifests.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
 import { isLanguage } from '../calls/source-language.ts'
 import type { PrecompiledSource } from '../includes/precompiled-sources.ts'
@@ -29,7 +31,11 @@ export interface PrecompiledOrigin {
   readonly timed: readonly Pick<TreeFile, 'path' | 'mtimeSeconds'>[]
   /** Absent in the records of earlier versions. */
   readonly source?: PrecompiledSource
+  /** Stands for `key` where the header's users move to other directories. */
+  readonly layout?: Shaped<typeof isLayout> | undefined
 }
+
+const isLayout = fields({ digest: text, cwd: text, directories: list(text, MANIFEST_MAX_BYTES) })
 
 /**
  * Tracks precompiled headers built on this machine, which are too large to replicate. gcc writes different bytes each
@@ -93,6 +99,11 @@ export class PrecompiledHeaders {
     return (await this.#originOf(digest))?.source
   }
 
+  /** Known for the headers of a tree that has just been marked. */
+  layoutOf(digest: Sha256Hex): PrecompiledOrigin['layout'] {
+    return this.#origins.get(digest)?.layout
+  }
+
   async #mark(tree: InputTree): Promise<InputTree> {
     const times = new Map(tree.files.map(({ path, mtimeSeconds }) => [path, mtimeSeconds]))
     const holds = ({ timed }: PrecompiledOrigin) =>
@@ -130,8 +141,8 @@ function keyOf(header: Sha256Hex): ActionKey {
 
 const RECORD = 'making.json'
 
-function toResult({ key, timed, source }: PrecompiledOrigin): CompileResult {
-  const row = [key, timed.map(({ path, mtimeSeconds }) => [path, mtimeSeconds]), source?.path, source?.language]
+function toResult({ key, timed, source, layout }: PrecompiledOrigin): CompileResult {
+  const row = [key, timed.map(({ path, mtimeSeconds }) => [path, mtimeSeconds]), source?.path, source?.language, layout]
   return manifestResult({ name: RECORD, bytes: Buffer.from(JSON.stringify(row)) }, { isPrivate: true })
 }
 
@@ -142,9 +153,16 @@ function decodeOrigin(bytes: Uint8Array): PrecompiledOrigin | undefined {
     const [path, mtimeSeconds]: readonly unknown[] = Array.isArray(file) ? file : []
     return typeof path === 'string' && typeof mtimeSeconds === 'number' ? { path, mtimeSeconds } : undefined
   })
-  const [, , path, language]: readonly unknown[] = row
+  const [, , path, language, layout]: readonly unknown[] = row
   const hasSource = typeof path === 'string' && typeof language === 'string' && isLanguage(language)
-  return timed && { key: row[0] as ActionKey, timed, ...(hasSource && { source: { path, language } }) }
+  return (
+    timed && {
+      key: row[0] as ActionKey,
+      timed,
+      ...(hasSource && { source: { path, language } }),
+      ...(isLayout(layout) && { layout }),
+    }
+  )
 }
 
 const NEVER = new AbortController().signal

@@ -58,26 +58,33 @@ export async function planCompile(
     hedges: options.peer === undefined,
     cache: identity && { lookup: 'exclusive', isUnshared, store: 'now', remoteOnly: mode === 'link' },
   }
-  return withCompatible(components, call, toolchain, {
+  const plan: Planned = {
     kind: 'action',
     subject: source,
     isCompile: true,
-    invocation,
-    listsAllInputs:
-      FAMILIES[invocation.family].dependencies.listsProbedHeaders &&
-      !invocation.dependency?.args.includes('-MMD') &&
-      invocation.needsTree === undefined,
-    recipeEnv: () => recipeEnvironment(invocation, identity?.description.tree.files ?? [], hello.env),
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },
     },
     policy,
     reader,
-    remote: withDecision(components, compile.job, tree, remotePlan(components, call, compile, tree)),
     caching: compile,
     comparison: comparisonOf(invocation, toolchain, tree),
     deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),
+  }
+  if (invocation.processor !== undefined) {
+    const localCause = invocation.args.find((arg) => arg.endsWith('=native'))
+    return { ...plan, policy: { ...policy, where: 'local', localReason: 'host-specific', localCause } }
+  }
+  return withCompatible(components, call, toolchain, {
+    ...plan,
+    invocation,
+    listsAllInputs:
+      FAMILIES[invocation.family].dependencies.listsProbedHeaders &&
+      !invocation.dependency?.args.includes('-MMD') &&
+      invocation.needsTree === undefined,
+    recipeEnv: () => recipeEnvironment(invocation, identity?.description.tree.files ?? [], hello.env),
+    remote: withDecision(components, compile.job, tree, remotePlan(components, call, compile, tree)),
   })
 }
 

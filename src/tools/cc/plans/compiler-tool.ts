@@ -48,7 +48,11 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   }
 
   const args = await concreteArgs(components, call, toolchain)
-  const parsed = parseInvocation({ family: toolchain.family, toolchain, tool, args, cwd, env }, components.files)
+  const parse = (given: readonly string[]) =>
+    parseInvocation({ family: toolchain.family, toolchain, tool, args: given, cwd, env }, components.files)
+  let parsed = parse(args)
+  if (parsed.kind === 'local' && parsed.reason === 'host-specific')
+    parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args }, parse)) ?? parsed
   const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])
   if (compiled !== undefined && runsOtherPrograms(components, call, compiled))
     return untouched(call, withOtherPrograms(parsed))
@@ -64,7 +68,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, allowed)
   if (invocation.kind === 'compile') {
     const planned = await planCompile(components, call, invocation, toolchain)
-    if (planned.kind === 'untouched') return planned
+    if (planned.kind === 'untouched' || planned.invocation === undefined) return planned
     const hintFor = (reason: LocalReason) =>
       reason === 'no-toolchain' && needsOptIn(components, call, invocation, toolchain) ? OPT_IN_HINT : undefined
     return { ...planned, hintFor, ahead: aheadPlan(components, call, invocation) }

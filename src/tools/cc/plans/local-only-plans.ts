@@ -11,6 +11,8 @@ import { randomNamesOf } from '../calls/random-names.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { compileIdentity, withFailures } from '../keys/identity.ts'
+import { layoutOf } from '../keys/layout.ts'
+import type { PrecompiledOrigin } from '../keys/precompiled-headers.ts'
 import { endAsDriver } from './compiler-splits.ts'
 import { writeOutputs } from './delivery.ts'
 import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
@@ -95,19 +97,24 @@ export async function planPrecompiledHeader(
 ): Promise<Planned | Untouched> {
   const { precompiled } = components
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
-  const { identity, ...action } = compile.action(await compile.scan())
+  const tree = await compile.scan()
+  const { identity, ...action } = compile.action(tree)
   if (identity === undefined) return untouched(call, local)
   const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
   const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
-  const timed = compileIdentity(description, { env: call.env, layout: () => undefined })
+  const timed = compileIdentity(description, { env: call.env })
   const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
-  const making = { key: identity.key, timed: holdsTimes ? description.tree.files : [], source }
+  const making = (): PrecompiledOrigin => {
+    const own = tree?.question && layoutOf(identity.description, tree.question)
+    const layout = own && { digest: own.digest, directories: own.directories, cwd: call.hello.cwd }
+    return { key: identity.key, timed: holdsTimes ? description.tree.files : [], source, ...(layout && { layout }) }
+  }
   return {
     ...plan({ ...action, identity: timed }, { lookup: 'local', store: 'now' }),
     caching: {
       watchInputs: compile.watchInputs.bind(compile),
       isValid: compile.isValid.bind(compile),
-      store: (result, costMs) => precompiled.store(timed.key, result, costMs, making),
+      store: (result, costMs) => precompiled.store(timed.key, result, costMs, making()),
     },
     // The compiles that include it are about to start.
     onOutcome: (outcome) => outcome.kind === 'finished' && outcome.stored && precompiled.expect(outcome.stored),

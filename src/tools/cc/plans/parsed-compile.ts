@@ -1,6 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { inFolder } from '../../../base/file-name.ts'
-import { lazy } from '../../../base/memoize.ts'
 import { type Moment, whyNotStored } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { type InputPaths, joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
@@ -105,8 +104,7 @@ export class ParsedCompile {
     const action = { command, inputs: tree?.shipment, outputs: expectedOutputs(invocation, command.outputs), size }
     const description = tree && actionOf(tree, call.began)
     if (tree === undefined || description === undefined) return action
-    const layout = lazy(() => tree.layout?.(description))
-    const identity = compileIdentity(description, { env: call.env, sharesDebugInfo: tree.sharesDebugInfo, layout })
+    const identity = compileIdentity(description, { env: call.env, question: tree.question })
     this.#scanned = { tree, key: identity.key }
     return { ...action, identity }
   }

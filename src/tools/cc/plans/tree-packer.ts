@@ -11,18 +11,20 @@ import type { PeerId } from '../../../protocols/mesh.ts'
 import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { majorVersion } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import type { RandomNames } from '../calls/random-names.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
-import { type Layout, layoutOf } from '../keys/layout.ts'
+import type { DirectoriesQuestion } from '../keys/movable.ts'
 import { movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
 import type { PrecompiledHeaders } from '../keys/precompiled-headers.ts'
 import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
 import { sharingCure } from '../sharing-cure.ts'
 import { epochToSend, honoursEpoch, isStamped } from '../source-date-epoch.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { Frontend } from '../trees/frontend.ts'
 import { localOnlyArguments, type TreeArguments, treeArguments } from '../trees/tree-arguments.ts'
 import type { Look, TreeBuilder, TreeContext } from '../trees/tree-builder.ts'
@@ -32,7 +34,8 @@ export interface TreePackerComponents {
   readonly trees: TreeBuilder
   /** Whether a peer announces that it takes input trees. */
   readonly takesTrees: (peer: PeerId) => boolean
-  readonly precompiled: Pick<PrecompiledHeaders, 'marked' | 'markedInTime' | 'sourceOf'>
+  readonly precompiled: Pick<PrecompiledHeaders, 'marked' | 'markedInTime' | 'sourceOf'> &
+    Partial<Pick<PrecompiledHeaders, 'layoutOf'>>
   /** This node's TZ. */
   readonly timeZone: string | undefined
   /** Whether debug information may name another worktree (`--shared-debug-info`). */
@@ -48,9 +51,8 @@ export interface PackedTree extends Packed {
   readonly pathStates: () => readonly PathState[]
   /** False if a peer would write its own time or time zone into the object. */
   readonly distributable: boolean
-  readonly sharesDebugInfo?: boolean
-  /** Its directories that may move independently, if there are any. */
-  readonly layout?: ((action: ActionDescription) => Layout | undefined) | undefined
+  /** What decides whether its directories may move. */
+  readonly question?: DirectoriesQuestion | undefined
   readonly randomNames?: RandomNames | undefined
   readonly revision?: ActionDescription['revision']
   readonly facts?: ActionDescription['facts']
@@ -150,18 +152,26 @@ export class TreePacker {
     const given = isIdle ? shippedEnv.filter((variable) => !variable.startsWith('SOURCE_DATE_EPOCH=')) : shippedEnv
     const request = { toolchain: toolchain.id, args, cwd, env: [...given, ...(timeVariables ?? [])], outputs }
     const { target } = toolchain
-    const question = { invocation, cwd, compiler, target, env: given, outputs, tree, naming: built, sharesDebugInfo }
+    const question: DirectoriesQuestion = {
+      ...{ invocation, cwd, compiler, target, env: given, outputs, tree, naming: built, sharesDebugInfo },
+      openedPaths: built.openedPaths ?? (() => tree.files.map(({ path }) => path)),
+      openedNames: built.openedNames,
+      contents: (index) => built.bytes(index),
+      major: toolchain.versionScheme === undefined ? majorVersion(toolchain) : llvmMajorOf(toolchain),
+      layoutOf: ({ digest }) => precompiled.layoutOf?.(digest),
+    }
     const root = movable ? movableRoot(question) : undefined
-    const { openedPaths, decision, absoluteLookups = [] } = built
+    const { decision, absoluteLookups = [] } = built
     const driver = (calledAs ?? compiler) === toolchain.driver ? undefined : toolchain.driver
     return {
       request: { ...request, ...formatField(format), ...(root && { root }), ...(calledAs && { calledAs }) },
-      sharesDebugInfo,
-      layout: movable && openedPaths ? (action) => layoutOf(action, { ...question, openedPaths }) : undefined,
+      question:
+        built.openedPaths && (movable || (invocation.mode === 'precompile' && !calledAs)) ? question : undefined,
       randomNames,
       decision,
       facts: [
         ...absoluteLookups,
+        ...(invocation.processor ? [invocation.processor] : []),
         ...(decision?.gcc ? [decision.digest] : []),
         ...(calledAs ? [`called as ${calledAs}`] : []),
       ],

@@ -3,6 +3,7 @@ import { QUERY_RETRY_MS } from '../../../base/limits.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
+import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
 import type { FileReader } from '../calls/local-files.ts'
 import { recordsOptions } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
@@ -58,6 +59,41 @@ export class NativeTuning {
     const args = expandResponseFiles(call.args, call.cwd, this.#components.files)
     // The replacement would be visible in recorded options, and in the features that LLVM's IR lists.
     if (typeof args === 'string' || recordsOptions(family, args) || args.includes('-emit-llvm')) return undefined
+    const { detecting = [], command } = (await this.#detect(call, args)) ?? {}
+    const languages = new Set(parseCommandLine(family, args, cxx).sources.flatMap(({ language }) => language ?? []))
+    const lines = languages.size === 0 ? [detecting] : [...languages].map((each) => dryRunArgs(family, args, each))
+    for (const replacement of command ? nativeArgs(family, command) : []) {
+      const verdicts = await Promise.all(lines.map((line) => this.#changesNothing(call, line, replacement)))
+      if (verdicts.every(Boolean)) return replacement
+    }
+    return undefined
+  }
+
+  /** Parses a compile whose `native` options cannot be replaced. Undefined for any other call. */
+  async asTyped(
+    call: NativeCall,
+    parse: (args: readonly string[]) => Invocation,
+  ): Promise<CompileInvocation | undefined> {
+    const args = expandResponseFiles(call.args, call.cwd, this.#components.files)
+    if (typeof args === 'string' || !args.some((arg) => NATIVE.test(arg))) return undefined
+    const rest = parse(replaced(args, []))
+    if (rest.kind !== 'compile' || rest.mode === 'link') return undefined
+    const { command } = (await this.#detect(call, args)) ?? {}
+    if (command === undefined || command.some((arg) => /(?:^|=)native$/.test(arg))) return undefined
+    const native = args.filter((arg) => NATIVE.test(arg))
+    const options = [...native.map((arg) => ({ args: [arg], stage: 'both', paths: 'none' }) as const), ...rest.options]
+    // Their places among the other options may be recorded, too.
+    return {
+      ...rest,
+      args,
+      options,
+      processor: JSON.stringify([native.map((arg) => args.indexOf(arg)), command.slice(1)]),
+    }
+  }
+
+  /** The command of the compiler proper for the `-m` options alone. */
+  async #detect(call: NativeCall, args: readonly string[]) {
+    const { family } = call.toolchain
     const tuning = decidingOptions(family, args).filter(([name = '']) => name.startsWith('-m'))
     // Drivers disagree on which duplicate wins, and an argument that looks like one may be another option's value.
     const processors = new Set(tuning.flatMap(([name = '']) => PROCESSOR.exec(name)?.[0] ?? []))
@@ -66,13 +102,7 @@ export class NativeTuning {
     const detecting = [...tuning.flat(), '-###', '-S', '-x', 'c', '/dev/null', '-o', '/dev/null']
     const detected = await this.#dryRun(call, detecting)
     const command = detected?.commands.find((each) => each.slice(0, 2).some((arg) => COMPILER_PROPER.test(arg)))
-    const languages = new Set(parseCommandLine(family, args, cxx).sources.flatMap(({ language }) => language ?? []))
-    const lines = languages.size === 0 ? [detecting] : [...languages].map((each) => dryRunArgs(family, args, each))
-    for (const replacement of command ? nativeArgs(family, command) : []) {
-      const verdicts = await Promise.all(lines.map((line) => this.#changesNothing(call, line, replacement)))
-      if (verdicts.every(Boolean)) return replacement
-    }
-    return undefined
+    return { detecting, command }
   }
 
   async #changesNothing(call: NativeCall, args: readonly string[], replacement: readonly string[]): Promise<boolean> {

@@ -4,6 +4,7 @@ import type { SyncFiles } from '../../../base/sync-files.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import type { IncludeClosure } from '../includes/include-closure.ts'
 import type { FoundTree } from './closure-tree.ts'
 import { foundPathStates } from './found-path-states.ts'
 
@@ -17,11 +18,13 @@ export interface TreeAccessors {
   pathStates(): readonly PathState[]
   /** The paths by which the compiler may open the files, including `..` and symlinks. */
   readonly openedPaths?: () => readonly string[]
+  /** For each of them, the longest relative name by which it may be included. */
+  readonly openedNames?: () => readonly string[]
 }
 
 interface TreeAccessorsInit extends FoundTree {
   /** The source and its headers. */
-  readonly included: readonly FileEntry[]
+  readonly included: Pick<IncludeClosure, 'files' | 'foundAs'>
   /** All candidates for the search path. */
   readonly searched: readonly Readonly<Folder>[]
 }
@@ -29,7 +32,8 @@ interface TreeAccessorsInit extends FoundTree {
 /** Thousands of trees stay in memory, so these functions are made where they can capture nothing else. */
 export function treeAccessors(disk: SyncFiles, init: TreeAccessorsInit): TreeAccessors {
   const { tree, examined, searched } = init
-  const opened = isEqual(init.included, examined.files) ? examined.files : init.included.slice()
+  const { files, foundAs } = init.included
+  const opened = isEqual(files, examined.files) ? examined.files : files.slice()
   return {
     bytes(index) {
       const file = tree.files[index]
@@ -39,7 +43,16 @@ export function treeAccessors(disk: SyncFiles, init: TreeAccessorsInit): TreeAcc
     inputs: () => examined,
     pathStates: () => foundPathStates({ ...examined, folders: [...examined.folders, ...searched] }),
     openedPaths: () => opened.map(({ path }) => path),
+    openedNames: () => opened.map((entry) => foundAs.get(entry) ?? ''),
   }
+}
+
+/** What a tree keeps of its closure's findings. */
+export function usesOf(closure: IncludeClosure) {
+  const { usesDate, usesTime, usesTimestamp, absoluteLookups } = closure
+  const { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths } = closure
+  const naming = { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths }
+  return { usesDate, usesTime, usesTimestamp, absoluteLookups, ...naming }
 }
 
 function isEqual(a: readonly FileEntry[], b: readonly FileEntry[]): boolean {

@@ -27,7 +27,7 @@ import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths, filesAmo
 import { type Frontend, pathsAbove } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { RememberedTrees } from './remembered-trees.ts'
-import { type TreeAccessors, treeAccessors } from './tree-accessors.ts'
+import { type TreeAccessors, treeAccessors, usesOf } from './tree-accessors.ts'
 
 export interface TreeBuilderComponents {
   readonly files: SyncFiles
@@ -340,12 +340,10 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const { tree } = found
     const { files, probed, folders } = found.examined
     if (identifiesFilesByInode && filesAmong(files) < tree.files.length) return { built: unfit('several-names') }
-    const { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem, absoluteLookups } = closure
-    const uses = { usesDate, usesTime, usesTimestamp, namesFiles, marksSystem, absoluteLookups, decision }
     const examined = { files, probed: probed.concat(notThere, linked.absentLinkers), folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
-    const accessors = treeAccessors(this.#files, { tree, examined, searched, included: included.files })
-    const built = { kind: 'tree', tree, ...accessors, ...uses } as const
+    const accessors = treeAccessors(this.#files, { tree, examined, searched, included })
+    const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision } as const
     return closure.listsFolder ? { built } : { built, examined, reported: included.reported }
   }
 

@@ -145,7 +145,7 @@ export function agentBench({
     ltoCompilers: new LtoCompilers({ clock, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
     driverDecisions: { of: async () => ({ digest: GCC.id, dependsOnGcc: false }) },
-    nativeTuning: { concrete: ({ args }) => args },
+    nativeTuning: { concrete: ({ args }) => args, asTyped: async () => undefined },
     implicitOptions: { plain: ({ args }) => args, withInputs: async (_call, invocation) => invocation },
     localSlots,
     lightSlots,

@@ -3,8 +3,10 @@ import { posix } from 'node:path'
 import { test } from 'node:test'
 import type { TreeLink } from '../../../../../src/action/input-tree.ts'
 import { isStandardHeader } from '../../../../../src/tools/cc/includes/system-headers.ts'
-import { movableDirectories } from '../../../../../src/tools/cc/keys/movable-directories.ts'
+import type { DirectoriesQuestion } from '../../../../../src/tools/cc/keys/movable.ts'
+import { movableDirectories, sharingObstacles } from '../../../../../src/tools/cc/keys/movable-directories.ts'
 import { movedDiagnostics } from '../../../../../src/tools/cc/keys/moved-compile.ts'
+import { mappedNames } from '../../../../../src/tools/cc/keys/prefix-maps.ts'
 import { treeFile } from '../../../cache/actions.ts'
 import { compileOf } from '../calls/compile-of.ts'
 
@@ -19,34 +21,51 @@ interface Case {
 const CASES: readonly (readonly [string, Case, string])[] = [
   ['build, source and dependency move independently', {}, '/w/build /w/src /w/dep'],
   ['so does a compiler outside /usr', { compiler: '/w/sdk/bin/gcc' }, '/w/build /w/src /w/dep /w/sdk'],
-  ['an include with .. ties them together', { header: '/w/src/../dep/a.h' }, '/w'],
-  ['so does a relative search path', { option: '-I../other' }, '/w'],
-  ['a directory in a macro stays', { option: '-DDATA=/w/dep/data' }, '/w/build /w/src'],
-  ['so does one that is mapped', { option: '-ffile-prefix-map=/w/d=x' }, '/w/build /w/src'],
+  ['an include with .. adds the directory that it reaches', { header: '/w/src/../dep/a.h' }, '/w/build /w'],
+  ['so does a relative search path', { option: '-I../other' }, '/w/build /w'],
+  [
+    'a mapped directory replaces those in it, except for the build',
+    { option: '-ffile-prefix-map=/w=x' },
+    '/w/build /w',
+  ],
+  ['a directory in an argument stays', { option: '-frandom-seed=/w/dep/data' }, '/w/build /w/src'],
   ['so does one that a symlink leaves', { links: [{ path: '/w/dep/b.h', target: '../b.h' }] }, '/w/build /w/src'],
   ['with __FILE__, only directories without inputs move', { namesFiles: true }, '/w/build'],
   ['the same with __BASE_FILE__ in a macro', { option: '-DF=__BASE_FILE__' }, '/w/build'],
-  ['nothing moves with debug information', { option: '-g' }, ''],
+  ['with debug information, only mapped directories move', { option: '-g -ffile-prefix-map=/w/src=x' }, '/w/src'],
+  ['nothing moves without a map', { option: '-g' }, ''],
   ['nor with an option that hashes paths', { option: '-flto' }, ''],
 ]
 
 for (const [name, given, expected] of CASES) {
-  test(name, () => {
-    const { option = '-O2', header = '/w/dep/a.h', compiler = '/usr/bin/gcc', links = [], namesFiles = false } = given
-    const opened = ['/w/src/a.c', header]
-    const directories = movableDirectories({
-      invocation: compileOf(`gcc ${option} -I/w/dep -c /w/src/a.c`),
-      cwd: '/w/build',
-      compiler,
-      env: [],
-      outputs: ['a.o'],
-      tree: { files: opened.map((path) => treeFile(posix.normalize(path))), folders: [], links },
-      openedPaths: () => opened,
-      naming: { namesFiles, marksSystem: false },
-      sharesDebugInfo: false,
-    })
-    assert.equal(directories.join(' '), expected)
-  })
+  test(name, () => assert.equal(movableDirectories(questionOf(given)).join(' '), expected))
+}
+
+test('all obstacles are named, each with its directory', () => {
+  const of = (option: string) => sharingObstacles(questionOf({ option }))
+  assert.deepEqual(of('-g -ffile-prefix-map=/w=.'), [])
+  assert.deepEqual(of('-g -flto -DDATA=/w/src -ffile-prefix-map=/w/src=a -ffile-prefix-map=/w/build=b'), [
+    { cause: 'option', detail: '-flto' },
+    { cause: 'argument', detail: '-DDATA=/w/src', directory: '/w/src' },
+    { cause: 'debug-info', directory: '/w/dep' },
+  ])
+  assert.equal(of('-fsanitize-undefined-strip-path-components=2')[0]?.cause, 'option')
+})
+
+function questionOf(given: Case): DirectoriesQuestion {
+  const { option = '-O2', header = '/w/dep/a.h', compiler = '/usr/bin/gcc', links = [], namesFiles = false } = given
+  const opened = ['/w/src/a.c', header]
+  return {
+    invocation: compileOf(`gcc ${option} -I/w/dep -c /w/src/a.c`),
+    cwd: '/w/build',
+    compiler,
+    env: [],
+    outputs: ['a.o'],
+    tree: { files: opened.map((path) => treeFile(posix.normalize(path))), folders: [], links },
+    openedPaths: () => opened,
+    naming: { namesFiles, marksSystem: false },
+    sharesDebugInfo: false,
+  }
 }
 
 test('assert and libc++ are standard headers in an Apple SDK too', () => {
@@ -63,4 +82,11 @@ test('diagnostics that escape the old directory are not reused', () => {
     movedDiagnostics(fixIt, ['/w/caf\xc3\xa9'], () => '/w/new/a.c'),
     undefined,
   )
+})
+
+test('every name counts where compilers disagree on which map wins', () => {
+  const names = (option: string) => mappedNames(questionOf({ option }), 'debug')('/w/build/a.h')
+  assert.deepEqual(names('-ffile-prefix-map=/w=s -ffile-prefix-map=/w/build=b'), ['b/a.h'])
+  assert.deepEqual(names('-ffile-prefix-map=/w/build=b -ffile-prefix-map=/w=s'), ['b/a.h', 's/build/a.h'])
+  assert.deepEqual(names('-fmacro-prefix-map=/w=s'), [])
 })
