@@ -20,7 +20,8 @@ export function lostNotice(
 }
 
 /** What the summary says about a machine that the build was using. */
-export function lostDuringBuild({ name, lostAt, returnedAt }: LostPeer): string {
+export function lostDuringBuild({ name, lostAt, returnedAt, hasLeft }: LostPeer): string {
   const until = returnedAt === null ? '' : ` until ${timeOfDay(returnedAt)}`
-  return `lost contact with ${printable(name)} at ${timeOfDay(lostAt)}; the build went on without it${until}`
+  const what = hasLeft ? `${printable(name)} left the mesh` : `lost contact with ${printable(name)}`
+  return `${what} at ${timeOfDay(lostAt)}; the build went on without it${until}`
 }

@@ -1,4 +1,4 @@
-import { fields, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+import { added, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
 
 /** How many losses a node remembers. In a mesh of short-lived machines, more would bury the live ones. */
 export const LOSSES_MAX = 16
@@ -10,6 +10,8 @@ const isLostPeer = fields({
   /** When that was noticed, in milliseconds since 1970. */
   lostAt: number,
   returnedAt: nullable(number),
+  /** Set if it was stopped on purpose. Only the builds that were using it mention that. */
+  hasLeft: added(flag),
 })
 export type LostPeer = Shaped<typeof isLostPeer>
 

@@ -29,6 +29,8 @@ export class LostPeers {
     { readonly name: string; readonly loss?: Loss | undefined; readonly isLeaving?: boolean }
   >()
   #losses: readonly Loss[] = []
+  /** The machines that were stopped on purpose, and are not back. */
+  #departures: readonly Loss[] = []
 
   constructor(components: LostPeersComponents) {
     this.#components = components
@@ -53,7 +55,7 @@ export class LostPeers {
       totals?.byReason.has(reason),
     )
     const wasUsed = ({ name, builds }: Loss) => builds.has(id) || totals?.byPeer.has(name) || lackedHelp
-    return [...this.#losses, ...[...this.#members.values()].flatMap(({ loss }) => loss ?? [])]
+    return [...this.#departures, ...this.#losses, ...[...this.#members.values()].flatMap(({ loss }) => loss ?? [])]
       .filter((loss) => loss.lostAt >= startedAt && wasUsed(loss))
       .slice(-LOSSES_MAX)
       .map(withoutBuilds)
@@ -63,6 +65,7 @@ export class LostPeers {
     const { clock, log, peers } = this.#components
     const name = peers.get(id)?.announcement.name ?? id
     this.#members.set(id, { name, isLeaving: peers.get(id)?.announcement.unavailable === 'leaving' })
+    this.#departures = this.#departures.filter((departure) => departure.id !== id)
     // A machine that was set up again has a new id.
     const missing = this.#losses.filter(({ returnedAt }) => returnedAt === null)
     const ended = missing.find((loss) => loss.id === id) ?? missing.find((loss) => loss.name === name)
@@ -75,7 +78,11 @@ export class LostPeers {
     if (peer === undefined) return
     const { name, unavailable } = peer.announcement
     const isLeaving = unavailable === 'leaving'
-    this.#members.set(id, { name, isLeaving, loss: isLeaving || isSchedulable(peer) ? undefined : this.#lossOf(id) })
+    this.#members.set(id, {
+      name,
+      isLeaving,
+      loss: isLeaving ? { ...this.#lossOf(id), hasLeft: true } : isSchedulable(peer) ? undefined : this.#lossOf(id),
+    })
   }
 
   #left(id: PeerId): void {
@@ -83,6 +90,7 @@ export class LostPeers {
     const { isLeaving } = this.#members.get(id) ?? {}
     this.#members.delete(id)
     if (isLeaving) {
+      this.#departures = [...this.#departures, { ...loss, hasLeft: true }].slice(-LOSSES_MAX)
       this.#components.log.info('a machine left the mesh', { name: loss.name, peer: id })
       return
     }

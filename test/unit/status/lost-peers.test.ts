@@ -40,6 +40,17 @@ test('a silent machine is missed until it returns, even with another id', async 
   assert.deepEqual(logged, ['a machine joined the mesh', 'lost contact with a machine', 'a lost machine is back'])
 })
 
+test('a machine that says it is leaving is not missed, except by the build that used it', async () => {
+  const { peers, lost, logged, wait, build } = building()
+  peers.heard(PI, announcementOf({ name: 'pi', unavailable: 'leaving' }))
+  peers.disconnected(PI)
+  for (const ms of [0, PEER_RECONNECT_MS]) {
+    await wait(ms)
+    assert.deepEqual([lost.missing(), lost.during(build).map(({ hasLeft }) => hasLeft)], [[], [true]])
+  }
+  assert.equal(logged.at(-1), 'a machine left the mesh')
+})
+
 test('a quick reconnect is no loss', () => {
   const { peers, lost, join, build } = building()
   peers.disconnected(PI)
