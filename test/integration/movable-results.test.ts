@@ -49,6 +49,8 @@ const TOOLS = [
 ] as const
 type Tool = (typeof TOOLS)[number]
 
+const VERSIONS = new Map(TOOLS.map(({ tool }) => [tool, String(spawnSync(tool, ['-dumpversion']).stdout)]))
+
 let moved = 0
 
 for (const seed of seeds('1-2')) {
@@ -97,6 +99,15 @@ test('shared debug information may name another folder, but nothing else in an o
 })
 
 const NAMES = ['b', 'a b c d e', 'café à 日本', `${'long/'.repeat(9)}tree`]
+const MAPPED_OPTIONS = [
+  '-g',
+  '-g3 -gz',
+  '-g -gsplit-dwarf',
+  '-gdwarf-4',
+  '-fsanitize=address',
+  '-g -fsanitize=undefined',
+  '-O2',
+]
 const APART = ['-Wall', '-I@/include', '-MD', '-MP', '-MF', 'out.d', '-c', '@/src/main.c', '-o', 'out.o']
 const WITH_WARNINGS = {
   'src/main.c': '#include <assert.h>\n#include <dep.h>\nint f(void) { int unused; return g(); }\n',
@@ -119,6 +130,26 @@ for (const tool of TOOLS.filter((each) => existsSync(`/usr/bin/${each.tool}`))) 
       }
     })
   }
+  test(`nor do mapped directories, nested or apart: ${tool.tool}`, async (t) => {
+    let hits = 0
+    for (const seed of seeds('1')) {
+      const random = new SimRandom(seed).fork(`mapped ${tool.tool}`)
+      for (let call = 0; call < CALLS_PER_SEED; call += 1) {
+        const { files, args } = movableProject(random, tool.language)
+        const maps = ['src', 'include', 'build'].flatMap((part) =>
+          random.float() < 0.1
+            ? []
+            : `-f${random.pick(['file', 'file', 'file', 'debug'])}-prefix-map=@/${part}=${random.pick(['.', `/m/${part}`])}`,
+        )
+        const absolute = args.map((arg) => arg.replace(/(?:@\/build\/)?\.\.\//, '@/'))
+        const added = [...random.pick(MAPPED_OPTIONS).split(' '), ...(call % 4 === 0 ? maps.reverse() : maps)]
+        const project = { files, args: [...added, ...absolute], nestedIn: random.pick(['old', 'newer', 'none']) }
+        if (await isMovedApart(tool, project, random.pick(NAMES), random.pick(NAMES))) hits += 1
+      }
+    }
+    t.diagnostic(`${hits} results moved`)
+    assert.ok(hits > 0)
+  })
   if (tool.language !== 'c') continue
 
   test(`warnings and dependencies follow paths with spaces and accents: ${tool.tool}`, async () => {
@@ -137,9 +168,17 @@ for (const tool of TOOLS.filter((each) => existsSync(`/usr/bin/${each.tool}`))) 
 }
 
 /** Whether a result is reused after the source, the headers and the build have each moved; asserts that it is right then. */
-async function isMovedApart(tool: Tool, project: MovableProject, oldName: string, newName: string): Promise<boolean> {
+async function isMovedApart(
+  tool: Tool,
+  project: MovableProject & { readonly nestedIn?: string },
+  oldName: string,
+  newName: string,
+): Promise<boolean> {
   const place = async (side: string, name: string) => {
-    const copy = (part: string) => join(scratch, `${part}-${side}`, name)
+    const copy = (part: string): string =>
+      part === 'build' && side === project.nestedIn
+        ? join(copy('src'), 'src/out')
+        : join(scratch, `${part}-${side}`, name)
     for (const part of ['src', 'include', 'build']) write(copy(part), project)
     const args = project.args.map((arg) => arg.replace(/@(?=\/(src|include))/, (_, part: string) => copy(part)))
     const call = [copy('build'), tool, { ...project, args }] as const
@@ -200,7 +239,9 @@ function compiledIn(folder: string, { tool }: Tool, { args }: MovableProject): C
   const words = args.map((word) => word.replaceAll('@', folder))
   const { status, stdout, stderr } = spawnSync(tool, words, { cwd, env: { PATH: '/usr/bin:/bin', LC_ALL: 'C' } })
   const object = words.at(-1) ?? ''
-  const names = [object, 'out.d'].filter((name) => existsSync(name.startsWith('/') ? name : join(cwd, name)))
+  const names = [object, 'out.d', object.replace(/o$/, 'dwo')].filter((name) =>
+    existsSync(name.startsWith('/') ? name : join(cwd, name)),
+  )
   const outputs = new Map(names.map((name) => [name, readFileSync(name.startsWith('/') ? name : join(cwd, name))]))
   return status === 0 ? { outputs, stdout, stderr } : undefined
 }
@@ -221,7 +262,7 @@ async function scanned(folder: string, { tool, family }: Tool, { args }: Movable
   const toolchain = {
     id: sha256(tool) as ToolchainId,
     family,
-    version: '12',
+    version: VERSIONS.get(tool) ?? '',
     target: 'x',
     driver: realpathSync(compiler),
   }

@@ -12,6 +12,7 @@ std::string name() { return std::string("shape") + char('0' + NUMBER + corners(3
 `,
   'src/plain.c': '#include "inner/shapes.h"\n#include "numbers.h"\nint number(void) { return NUMBER + corners(4); }\n',
   'src/names.c': 'const char *name(void) { return __FILE__; }\n',
+  'src/here.c': 'int length = sizeof HERE;\n',
   'src/length.c': 'unsigned long length(void) { return sizeof __FILE__; }\n',
   'src/pasted.c': '#define A(x, y) x##y\n#define B(x, y) A(x, y)\nint length(void) { return sizeof B(__FI, LE__); }\n',
   'src/asserts.c': '#include <assert.h>\nint half(int x) { assert(x % 2 == 0); return x / 2; }\n',
@@ -53,6 +54,8 @@ describe('a result of one worktree is good for another', () => {
     ['gcc', '-g', '-ffile-prefix-map=@=.', '-I@/include', '-c', '@/src/plain.c', '-o', 'out.o'],
     ['gcc', '-ffile-prefix-map=@/=', '-c', '@/src/length.c', '-o', 'out.o'],
     ['gcc', '-c', '../src/length.c', '-o', 'out.o'],
+    ['gcc', '-g', '-gz', '-ffile-prefix-map=@=.', '-c', '@/src/names.c', '-o', 'out.o'],
+    ['gcc', '-DHERE="@"', '-c', '../src/plain.c', '-I../include', '-o', 'out.o'],
     ['gcc', '-DNDEBUG', '-c', '@/src/asserts.c', '-o', 'out.o'],
   ]) {
     test(words.join(' '), async () => assert.equal(await inSecond(words), 'cache'))
@@ -62,12 +65,12 @@ describe('a result of one worktree is good for another', () => {
 describe('but not where it tells the folder', () => {
   for (const words of [
     ['gcc', '-g', '-c', '../src/plain.c', '-I../include', '-o', 'out.o'],
-    ['gcc', '-g', '-gz', '-ffile-prefix-map=@=.', '-c', '@/src/names.c', '-o', 'out.o'],
     ['gcc', '-c', '@/src/names.c', '-o', 'out.o'],
     ['gcc', '-c', '@/src/length.c', '-o', 'out.o'],
     ['gcc', '-c', '@/src/pasted.c', '-o', 'out.o'],
     ['gcc', '-c', '@/src/asserts.c', '-o', 'out.o'],
-    ['gcc', '-DHERE="@"', '-c', '../src/plain.c', '-I../include', '-o', 'out.o'],
+    ['gcc', '-DHERE="@"', '-c', '../src/here.c', '-o', 'out.o'],
+    ['gcc', '-g', '-gz', '-c', '../src/names.c', '-o', 'out.o'],
     ['gcc', '-flto', '-frandom-seed=1', '-I@/include', '-c', '@/src/plain.c', '-o', 'out.o'],
     ['gcc', '--coverage', '-frandom-seed=1', '-I../include', '-c', '../src/plain.c', '-o', 'out.o'],
   ]) {

@@ -59,9 +59,11 @@ export async function lookUp(
       // Another key may still have the result that was overruled.
       if (!isOwn && !alternative && exitCode === 0 && cacheRules.isOverruled(identity.key)) continue
       const where = lookup.isLocal || staysHere ? 'here' : 'mesh'
+      // The storage learns of local hits, but must not learn the key of a failure or of another directory's result.
+      const told = lookup.isLocal && !isOwn && !alternative ? NOT_SHARED : sharing
       const found = await (isOwn && scope === 'exclusive' && !options.isBackground
         ? cache.lookUpAndClaim(key, names, signal, { ...options, sharing })
-        : cache.look(key, names, where, signal, sharing))
+        : cache.look(key, names, where, signal, told))
       if (found?.kind === 'miss') end = found.end
       if (found?.kind !== 'hit') continue
       const result = lookup.fromStored(found.result)
