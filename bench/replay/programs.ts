@@ -70,7 +70,7 @@ export function mountStandIns(folders: Readonly<Record<'standIns' | 'relinked' |
   for (const name of RELINKED) mount('--bind', join(folders.relinked, name), join(folders.checkout, 'dist', name))
 }
 
-const COMPILER_NAME = /\/(clang(\+\+|-tidy)?|rustc|(.*-)?g(cc|\+\+))(-\d+|-posix|-win32)*$/
+const COMPILER_NAME = /\/(clang(\+\+|-tidy)?|rustc|(.*-)?(gcc|[gc]\+\+))(-[\d.]+|-posix|-win32)*$/
 
 /** Saves every node the time to check compilers that the replay does not use. */
 export function hideOtherCompilers(): void {

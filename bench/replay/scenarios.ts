@@ -53,6 +53,7 @@ export const SCENARIOS = {
   'quantlib-costs': besideCcache({ project: 'quantlib', sources: 60, costs: BRIEF }, [COLD, HIT, RESTART]),
   'large-objects': besideCcache({ project: 'generated', sources: 30, costs: { ...BRIEF, objectBytes: 10_000_000 } }, [
     COLD,
+    WARM,
   ]),
   'unlike-workers': withEach(['hybridgrid', 'distcc'], {
     clients: machines(1, 8),

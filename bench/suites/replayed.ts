@@ -81,7 +81,8 @@ export const REPLAYED_SUITES: readonly Suite[] = [
         MAIN_THREAD,
         ...both('llvm-costs', 'pump', 'warm', 'cold'),
       ],
-      ['a new object of 10 MB', CLIENT_CPU, ...both('large-objects', 'ccache')],
+      ['a new object of 10 MB', CLIENT_CPU, ...both('large-objects', 'ccache', 'warm', 'cold')],
+      ['the same in the first build of new nodes', CLIENT_CPU, ...both('large-objects', 'ccache')],
     ],
   ),
   replayedSuite(

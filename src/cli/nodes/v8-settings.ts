@@ -11,6 +11,8 @@ const SUPPORTED_V8 = /^13\./
  */
 export function tuneV8(v8Version: string = process.versions.v8, memory: number = memoryBytes()): void {
   limitHeapGrowth()
+  // Otherwise the buffers that a minor collection has found dead still count towards the next full one.
+  if (SUPPORTED_V8.test(v8Version)) setFlagsFromString('--no-concurrent-array-buffer-sweeping')
   if (SUPPORTED_V8.test(v8Version) && memory >= BUFFERS_AS_HEAP_MEMORY_MIN_BYTES) countBuffersAsHeap()
 }
 

@@ -1,4 +1,4 @@
-import { BUFFER_GROWTH_MAX_BYTES, RESULTS_IN_FLIGHT_MAX_BYTES } from '../../base/cache-limits.ts'
+import { BUFFER_GROWTH_MAX_BYTES } from '../../base/cache-limits.ts'
 
 export interface Buffers {
   /** The memory outside the heap, including that of unreachable buffers. */
@@ -14,16 +14,18 @@ export function bufferCollector(buffers: Buffers): (bytes: number) => void {
   let leastBytes = Number.POSITIVE_INFINITY
   let youngBytes = 0
   return (bytes) => {
-    const presentBytes = buffers.bytes()
-    leastBytes = Math.min(leastBytes, presentBytes)
     youngBytes += bytes
-    if (presentBytes + bytes - leastBytes > BUFFER_GROWTH_MAX_BYTES) {
-      buffers.collect('major')
-      leastBytes = buffers.bytes()
-      youngBytes = 0
-    } else if (youngBytes > RESULTS_IN_FLIGHT_MAX_BYTES) {
-      buffers.collect('minor') // Far cheaper, and most results die young.
+    if (youngBytes > YOUNG_MAX_BYTES) {
+      buffers.collect('minor')
       youngBytes = 0
     }
+    const presentBytes = buffers.bytes()
+    leastBytes = Math.min(leastBytes, presentBytes)
+    if (presentBytes + bytes - leastBytes <= BUFFER_GROWTH_MAX_BYTES) return
+    buffers.collect('major')
+    leastBytes = buffers.bytes()
   }
 }
+
+/** The packets of a transfer die young, and a minor collection takes about a millisecond. */
+const YOUNG_MAX_BYTES = 8 * 1024 * 1024
