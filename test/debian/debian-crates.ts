@@ -8,6 +8,7 @@ import { debianMirror, optionsFor, run } from '../setup/unpacked-packages.ts'
 const SUITE = 'trixie'
 /** Larger programs take many minutes. Debian lists the crates of optional features too: ripgrep has 131, and compiles 39. */
 const CRATES_MAX = 210
+const REGISTRY = 'usr/share/cargo/registry'
 const LISTS = join(cacheFolder(), `apt-${SUITE}`)
 
 /** Runs one of apt's programs on lists of its own, as if nothing were installed. */
@@ -40,22 +41,39 @@ export function rustPrograms(): readonly string[] {
 }
 
 /** A source package with Debian's patches, set up to build offline from Debian's crates. It is kept; copy it before use. */
-export function debianCrate(name: string): string {
+export function debianCrate(name: string, cratesMax = CRATES_MAX): string {
   const kept = join(cacheFolder(), `${name}-${SUITE}`)
   if (!existsSync(kept))
     fillFolder(kept, (fresh) => {
       mkdirSync(fresh, { recursive: true })
-      const planned = apt(fresh, 'apt-get', 'build-dep', '--print-uris', '--no-install-recommends', '-qq', name)
-      const crates = planned.match(/(?<= )librust-[^_]+/g) ?? []
-      if (crates.length > CRATES_MAX) throw new Error(`${name} needs ${crates.length} crates`)
+      const crates = cratesFor('build-dep', name)
+      if (crates.length > cratesMax) throw new Error(`${name} needs ${crates.length} crates`)
       apt(fresh, 'apt-get', 'source', '--download-only', name)
       run(fresh, ['dpkg-source', '--no-check', '-x', ...globSync('*.dsc', { cwd: fresh }), 'tree'])
-      if (crates.length > 0) apt(fresh, 'apt-get', 'download', ...crates)
-      for (const file of globSync('*.deb', { cwd: fresh })) run(fresh, ['dpkg-deb', '-x', file, '.'])
-      mkdirSync(join(fresh, 'usr/share/cargo/registry'), { recursive: true })
-      useRegistry(join(fresh, 'tree'), join(kept, 'usr/share/cargo/registry'))
+      unpackCrates(fresh, crates)
+      useRegistry(join(fresh, 'tree'), join(kept, REGISTRY))
     })
   return join(kept, 'tree')
+}
+
+/** A directory with these crates and all that they depend on. It is kept. */
+export function debianRegistry(names: readonly string[]): string {
+  const kept = join(cacheFolder(), `crates-${names.join('-')}-${SUITE}`)
+  const packages = names.map((name) => `librust-${name}-dev`)
+  if (!existsSync(kept)) fillFolder(kept, (fresh) => unpackCrates(fresh, cratesFor('install', ...packages)))
+  return join(kept, REGISTRY)
+}
+
+/** The packages of crates that a command of apt-get would install. */
+function cratesFor(...command: readonly string[]): readonly string[] {
+  const planned = apt('/', 'apt-get', '--print-uris', '--no-install-recommends', '-qq', ...command)
+  return planned.match(/(?<= )librust-[^_]+/g) ?? []
+}
+
+function unpackCrates(folder: string, crates: readonly string[]): void {
+  mkdirSync(join(folder, REGISTRY), { recursive: true })
+  if (crates.length > 0) apt(folder, 'apt-get', 'download', ...crates)
+  for (const file of globSync('*.deb', { cwd: folder })) run(folder, ['dpkg-deb', '-x', file, '.'])
 }
 
 /** Debian's build dependencies leave out the crates for tests and for optional features. */
@@ -66,6 +84,9 @@ function useRegistry(tree: string, registry: string): void {
   for (const name of ['Cargo.lock', '.cargo', 'rust-toolchain', 'rust-toolchain.toml'])
     rmSync(join(tree, name), { recursive: true, force: true })
   mkdirSync(join(tree, '.cargo'))
-  const config = `[source.crates-io]\nreplace-with = "debian"\n[source.debian]\ndirectory = "${registry}"\n[net]\noffline = true\n`
-  writeFileSync(join(tree, '.cargo/config.toml'), config)
+  writeFileSync(join(tree, '.cargo/config.toml'), registryConfig(registry))
+}
+
+export function registryConfig(registry: string): string {
+  return `[source.crates-io]\nreplace-with = "debian"\n[source.debian]\ndirectory = "${registry}"\n[net]\noffline = true\n`
 }

@@ -21,9 +21,8 @@ let builds = 0
 
 /** The digests and modes of all that rustc wrote into a target directory. */
 export function outputsIn(target: string): Record<string, string> {
-  const names = globSync('*/{deps/*,build/*/build_script*}', { cwd: target }).filter((name) =>
-    statSync(join(target, name)).isFile(),
-  )
+  const patterns = ['deps/*', 'build/*/build_script*', 'build/*/*/{out,deps}/*'].map((below) => `{*,*/*}/${below}`)
+  const names = globSync(patterns, { cwd: target }).filter((name) => statSync(join(target, name)).isFile())
   return Object.fromEntries(
     names.map((name) => [name, `${statSync(join(target, name)).mode} ${sha256(readFileSync(join(target, name)))}`]),
   )
