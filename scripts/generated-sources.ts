@@ -34,6 +34,9 @@ function constants(): string {
     ARCHITECTURES,
     C_COMPILER_NAMES: TOOLS[DEFAULT_TOOL].programs.names,
     OTHER_COMPILER_NAMES: others.flatMap(({ programs }) => programs.names),
+    WRAPPED_BUILD_TOOL_NAMES: others.flatMap(({ programs }) =>
+      programs.startedBy.filter((name) => !name.endsWith('*')),
+    ),
     DRIVER_MARKERS: Object.values(FAMILIES).map(({ identity }) => identity.driverMarker),
   })
   return [

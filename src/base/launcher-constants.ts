@@ -18,6 +18,10 @@ export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'
 export const CALL_VARIABLE = 'HG_WRAPPER_CALL'
 /** The path of the library that follows wrappers. */
 export const LIBRARY_VARIABLE = 'HG_WRAPPER_LIBRARY'
+/** The path of a build's preload library, for the wrappers of build tools. */
+export const PRELOAD_VARIABLE = 'HG_PRELOAD'
+/** For the observer: the file names of macros and the names of the imports to trap, each between slashes. */
+export const TRAPS_VARIABLE = 'HG_TRAPPED_IMPORTS'
 /** Makes the launcher act for this program within a link. */
 export const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
 export const STATE_VARIABLE = 'HG_PROCESS_STATE'

@@ -85,7 +85,7 @@ static struct call read_followed(char **argv) {
 char **build_arguments(char **argv) {
   if (argv[0] == NULL || argv[1] == NULL || !is_hgbuild(argv[0]) || is_followed(argv) || link_compiler() != NULL) return NULL;
   char **args = argv + 1 + count_options(argv + 1);
-  return *args == NULL || looks_like_compiler(*args) ? NULL : argv + 1;
+  return *args == NULL || looks_like_compiler(*args) || is_workspace_wrapper(args) ? NULL : argv + 1;
 }
 
 static void restore_path(void) {
@@ -93,11 +93,20 @@ static void restore_path(void) {
   if (path != NULL) setenv("PATH", path, 1);
 }
 
-/* CMake records where it finds programs, so its wrapper only hides the other wrappers from it. */
+/* Returns false if the build has no preload library, so that only PATH leads to the wrappers. */
+static bool restore_preload(void) {
+  const char *library = getenv(PRELOAD_VARIABLE), *others = getenv("LD_PRELOAD");
+  if (library == NULL || access(library, R_OK) < 0) return false;
+  if (others != NULL && strstr(others, library) != NULL) return true;
+  return setenv("LD_PRELOAD", others == NULL ? library : text("%s:%s", others, library), 1) == 0;
+}
+
+/* CMake and cargo record what they find in PATH, so their wrappers only hide the other wrappers from them. */
 static struct call read_wrapped(char **argv) {
   struct call call = compile_with(argv, false);
-  if (strcmp(base_name(call.compiler), "cmake") != 0) return call;
-  restore_path();
+  bool is_cmake = strcmp(base_name(call.compiler), "cmake") == 0;
+  if (!is_cmake && !is_wrapped_build_tool(call.compiler)) return call;
+  if (is_cmake || restore_preload()) restore_path();
   argv[0] = call.compiler;
   execvp(call.compiler, argv);
   fatal(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", call.compiler, strerror(errno));
@@ -125,6 +134,7 @@ static struct call read_arguments(char **argv) {
     return read_followed(argv);
   }
   char **args = argv + 1 + count_options(argv + 1);
+  if (is_workspace_wrapper(args)) exec_restored(args);
   if (*args == NULL || !looks_like_compiler(*args)) {
     bool is_build = *args != NULL && **args != '-';
     /* Node.js cannot pass such a command on unchanged, and the agent would take none of its compiles. */

@@ -39,6 +39,17 @@ static const char *find_driver(const char *name) {
 
 bool is_other_compiler(const char *arg) { return is_among(OTHER_COMPILERS, base_name(arg), name_length(base_name(arg))); }
 
+bool is_wrapped_build_tool(const char *path) {
+  static const char *const NAMES[] = WRAPPED_BUILD_TOOL_NAMES;
+  return is_among(NAMES, base_name(path), name_length(base_name(path)));
+}
+
+bool is_workspace_wrapper(char *const *argv) {
+  static const char *const FIRST_ARGS[] = {"--crate-name", "-vV", "-", NULL};
+  if (argv[0] == NULL || argv[1] == NULL || argv[2] == NULL || looks_like_compiler(argv[0])) return false;
+  return argv[0][0] != '-' && is_other_compiler(argv[1]) && is_among(FIRST_ARGS, argv[2], strlen(argv[2]));
+}
+
 bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL || is_other_compiler(arg); }
 
 /* An architecture may have a version or a byte order: armv7a, mipsel. */

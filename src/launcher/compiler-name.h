@@ -7,6 +7,12 @@
 /* Whether this is a compiler's name: gcc, aarch64-linux-gnu-g++-12, /usr/bin/clang-14, gcc.exe. */
 bool looks_like_compiler(const char *arg);
 
+/* Whether it is a build tool whose wrapper preloads our library, such as cargo. */
+bool is_wrapped_build_tool(const char *path);
+
+/* Whether this is `WRAPPER rustc …`, which cargo passes to RUSTC_WRAPPER if there is a wrapper for the workspace too. */
+bool is_workspace_wrapper(char *const *argv);
+
 /* Whether it is a compiler for another language than C and C++. */
 bool is_other_compiler(const char *arg);
 

@@ -12,12 +12,14 @@
 #define LIBRARY_VARIABLE "HG_WRAPPER_LIBRARY"
 #define LOCAL_SLOTS_EXTRA 1
 #define NODE_STOPPED "the node stopped during the build; the rest was compiled locally"
+#define PRELOAD_VARIABLE "HG_PRELOAD"
 #define RESTORE_OPTION "--restore-process-state"
 #define SOCKET_NAME "agent.sock"
 #define SPAWNER_OPTION "--spawn-for-node"
 #define STATE_VARIABLE "HG_PROCESS_STATE"
 #define TABLE_MARK "hg-written-here:"
 #define TABLE_MAX_BYTES 49152
+#define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"
 #define WRAPPER_MARK "hg-stands-in"
 #define LAUNCHER_CHILDREN_MAX 8
 #define LAUNCHER_FILES_MAX 64
@@ -44,6 +46,7 @@
 #define ARCHITECTURES {"aarch64", "alpha", "amd64", "arc", "arm", "avr", "bpf", "csky", "hexagon", "hppa", "i386", "i486", "i586", "i686", "ia64", "loongarch", "m68k", "microblaze", "mips", "msp430", "nios2", "or1k", "powerpc", "ppc", "riscv", "s390", "s390x", "sh", "sparc", "thumb", "wasm", "x86_64", "xtensa", NULL}
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", NULL}
+#define WRAPPED_BUILD_TOOL_NAMES {"cargo", "rustup", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7 };
 enum agent_frame { RUN = 65, EXEC = 66, WRITE = 67, DATA = 68, COMMIT = 69, TEMPORARY = 70, PRINT = 71, EXIT = 72, KILL = 73, KEEPALIVE = 74, ANSWER = 75, COPY = 76, COMPARE = 77, SHOW = 78, FLUSH = 79 };

@@ -20,12 +20,13 @@ export interface ToolDefinition {
     readonly names: readonly string[]
     /** A compiler is also caught outside PATH, and `hgbuild NAME …` is a single call instead of a build. */
     readonly isCompiler: boolean
-    /** The programs that start it during builds, besides shells, make and the like. */
+    /** The programs that start it during builds, besides shells, make and the like. A final `*` matches any ending. */
     readonly startedBy: readonly string[]
   }
   /** The extensions of the sources whose compiles are guessed from build files. */
   readonly guessedExtensions?: readonly string[]
   readonly toolchains: ToolchainKind
+  readonly check?: ToolCheck
   /** Each half is created once for a node, and builds its own components. */
   client(host: ClientHost): ToolClient
   worker(host: WorkerHost): ToolWorker
@@ -52,6 +53,13 @@ export interface SharingRecipe {
   /** The names that this user's directories then have in debug information. */
   readonly mapped: readonly { readonly directory: string; readonly name: string }[]
   readonly notes: readonly string[]
+}
+
+/** A check for `hg doctor`. */
+export interface ToolCheck {
+  readonly name: string
+  /** Undefined if the tool is not installed in `path`. With `todo`, it is a warning. */
+  run(launcherPath: string, path: string | undefined): { readonly found: string; readonly todo?: string } | undefined
 }
 
 /** The half that serves this machine's builds. */

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { downloading } from '../../scripts/packages/downloading.ts'
@@ -31,23 +32,34 @@ function apt(cwd: string, tool: string, ...args: readonly string[]): string {
   return run(cwd, downloading([tool, ...own, ...args]))
 }
 
+/** Bounds on a program's packed source, and on the crates that it names itself. */
+const SIZES = { any: { bytes: Infinity, crates: Infinity }, small: { bytes: 100_000, crates: 4 } }
+
 /** The source packages of Debian 13 that are one crate with a program. */
-export function rustPrograms(): readonly string[] {
+export function rustPrograms(size: keyof typeof SIZES): readonly string[] {
   const file = apt('/', 'apt-get', 'indextargets', '--format', '$(FILENAME)', 'Identifier: Sources').trim()
-  const lines = run('/', ['sh', '-c', '/usr/lib/apt/apt-helper cat-file "$0" | grep -A1 "^Package: rust-"', file])
-  const found = [...lines.matchAll(/^Package: (.*)\nBinary: (.*)/gm)]
-  const names = found.flatMap(([, name = '', binaries = '']) => (/(?:^|, )(?!lib)/.test(binaries) ? name : []))
+  const fields = '^(Package|Binary|Build-Depends[-A-Za-z]*):|^ .{32} .*orig'
+  const script = `/usr/lib/apt/apt-helper cat-file "$0" | sed -n '/^Package: rust-/,/^$/p' | grep -E '${fields}'`
+  const stanzas = execFileSync('sh', ['-c', script, file], { encoding: 'utf8', maxBuffer: Infinity }).split(
+    /^Package: /m,
+  )
+  const names = stanzas.flatMap((stanza) => {
+    const [, name = '', binaries = 'lib'] = /^(.*)\nBinary: (.*)/.exec(stanza) ?? []
+    const bytes = Number(/^ \w+ (\d+) /m.exec(stanza)?.[1] ?? 0)
+    const crates = new Set(stanza.match(/librust-[a-z][\w-]*?(?=-\d)/g)).size
+    return /(?:^|, )(?!lib)/.test(binaries) && bytes <= SIZES[size].bytes && crates <= SIZES[size].crates ? name : []
+  })
   return [...new Set(names)].sort()
 }
 
 /** A source package with Debian's patches, set up to build offline from Debian's crates. It is kept; copy it before use. */
-export function debianCrate(name: string, cratesMax = CRATES_MAX): string {
+export function debianCrate(name: string): string {
   const kept = join(cacheFolder(), `${name}-${SUITE}`)
   if (!existsSync(kept))
     fillFolder(kept, (fresh) => {
       mkdirSync(fresh, { recursive: true })
       const crates = cratesFor('build-dep', name)
-      if (crates.length > cratesMax) throw new Error(`${name} needs ${crates.length} crates`)
+      if (crates.length > CRATES_MAX) throw new Error(`${name} needs ${crates.length} crates`)
       apt(fresh, 'apt-get', 'source', '--download-only', name)
       run(fresh, ['dpkg-source', '--no-check', '-x', ...globSync('*.dsc', { cwd: fresh }), 'tree'])
       unpackCrates(fresh, crates)

@@ -24,7 +24,8 @@ mkdirSync(values.work, { recursive: true })
 const work = realpathSync(values.work)
 if (!installRust() || !installStorageTools()) throw new Error('Rust or sccache cannot be installed')
 
-const manifest = (name: string, rest: string) => `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n${rest}\n`
+const manifest = (name: string, rest: string) =>
+  `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n${rest}\n`
 const PROJECT = {
   '.cargo/config.toml': registryConfig(debianRegistry(['serde', 'tokio', 'clap', 'tracing'])),
   'Cargo.toml': manifest(
@@ -105,7 +106,11 @@ const TOOLS = {
     await run(`${SCCACHE_WITH_S3} --start-server`, env)
     const { outputs } = await build(command, { ...env, RUSTC_WRAPPER: SCCACHE_WITH_S3 })
     const { stdout } = await run(`${SCCACHE_WITH_S3} --stop-server`, env)
-    return { outputs, hits: Number(/^Cache hits +(\d+)/m.exec(stdout)?.[1]), hasMissed: !/^Cache misses +0/m.test(stdout) }
+    return {
+      outputs,
+      hits: Number(/^Cache hits +(\d+)/m.exec(stdout)?.[1]),
+      hasMissed: !/^Cache misses +0/m.test(stdout),
+    }
   },
   async hgbuild(command: string, env: Environment): Promise<Built> {
     const { outputs, stderr } = await build(`hgbuild ${command}`, env)

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, isAbsolute, join, relative } from 'node:path'
+import { basename, isAbsolute, join, relative, resolve } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import type { RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildFolders } from '../wrappers/cmake-launcher.ts'
@@ -18,9 +18,11 @@ export interface MissedCompilesInit extends Pick<RoutedBuild, 'words' | 'env' | 
  */
 export function missedCompiles(build: MissedCompilesInit): string | undefined {
   const { words, env, cwd, catchesPaths } = build
+  const ofCargo = missedCrates(build)
+  if (ofCargo !== undefined) return ofCargo
   if ([...words, env['CC'], env['CXX'], env['PATH']].some((text) => OTHER_CACHE.test(text ?? ''))) return undefined
   for (const folder of buildFolders(words, cwd).toReversed()) {
-    const object = findNewObject(folder, build)
+    const object = findNewFile(folder, /\.(?:o|obj)$/, build)
     if (object === undefined) continue
     const { compiler, remedy, hasOtherCache } = readSetup(folder)
     if (hasOtherCache || (compiler !== undefined && OTHER_CACHE.test(realName(compiler)))) return undefined
@@ -29,6 +31,19 @@ export function missedCompiles(build: MissedCompilesInit): string | undefined {
       : `this build wrote ${JSON.stringify(relative(cwd, object))} without the mesh; if gcc or clang compiled that, ${remedy}`
   }
   return undefined
+}
+
+/** cargo's own dependency files are rewritten in every build, so only libraries and metadata show a compile. */
+function missedCrates(build: MissedCompilesInit): string | undefined {
+  const { words, env, cwd } = build
+  const target = resolve(cwd, env['CARGO_TARGET_DIR'] ?? 'target')
+  if (words.includes('clippy') || findNewFile(target, /\.r(?:lib|meta)$/, build) === undefined) return undefined
+  const variable = ['RUSTC_WRAPPER', 'CARGO_BUILD_RUSTC_WRAPPER', 'RUSTC_WORKSPACE_WRAPPER'].find(
+    (name) => env[name] && basename(env[name]) !== 'hgbuild',
+  )
+  return variable === undefined
+    ? 'cargo compiled crates without the mesh; unless that was clippy, remove any wrapper, such as sccache, from its config.toml, or else update hybridgrid'
+    : `${env[variable]} hid cargo’s compiles from the mesh; unset ${variable} to use it`
 }
 
 interface Setup {
@@ -71,7 +86,7 @@ function textOf(file: string): string | undefined {
   return ifThere(() => readFileSync(file, 'utf8'))
 }
 
-function findNewObject(top: string, { begunAt, durationMs }: MissedCompilesInit): string | undefined {
+function findNewFile(top: string, names: RegExp, { begunAt, durationMs }: MissedCompilesInit): string | undefined {
   const entriesMax = Math.min(ENTRIES_MAX, durationMs * ENTRIES_PER_BUILD_MS)
   const left = [top]
   let looked = 0
@@ -82,7 +97,7 @@ function findNewObject(top: string, { begunAt, durationMs }: MissedCompilesInit)
       if (SKIPPED.test(entry.name)) continue
       const path = join(folder, entry.name)
       if (entry.isDirectory()) left.push(path)
-      else if (/\.(?:o|obj)$/.test(entry.name) && (ifThere(() => statSync(path).mtimeMs) ?? 0) >= begunAt) return path
+      else if (names.test(entry.name) && (ifThere(() => statSync(path).mtimeMs) ?? 0) >= begunAt) return path
     }
   }
   return undefined

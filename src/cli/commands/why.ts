@@ -40,6 +40,12 @@ export const why: Command = {
     const lastGuess = (source: string) => ask('last-guess', nullable(isSentGuess), source).catch(() => undefined)
     const guess = await lastGuess(job?.path ?? (isSearch ? argument : path))
     if (!job && !guess) {
+      if (/(?<!\b(?:lib|main|build))\.rs$/.test(argument))
+        throw new CommandError(
+          EXIT.failed,
+          `${argument} is not the root of a crate that was compiled in the last 30 days`,
+          'for a module, name the `lib.rs` or `main.rs` of its crate',
+        )
       const hint = namesake?.path
         ? `another file of that name was: ${printable(namesake.path)}`
         : 'build it with `hgbuild`; only compiles that went through this machine’s node are recorded'

@@ -11,6 +11,8 @@ import { offeredSlots } from '../../node/machine/load.ts'
 import { memoryBytes } from '../../node/machine/machine-memory.ts'
 import { isUnidentifiedList } from '../../status/compiler-listing.ts'
 import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
+import type { ToolCheck } from '../../tools/definition.ts'
+import { TOOLS } from '../../tools/registry.ts'
 import { checkCompatible } from '../cc/compatible-check.ts'
 import { currentFolder } from '../current-folder.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
@@ -37,6 +39,7 @@ export const CHECKS: readonly Check[] = [
   { name: 'compiler', run: checkCompiler },
   { name: 'launcher', run: checkLauncher },
   { name: 'sandbox', run: checkSandbox },
+  ...Object.values(TOOLS).flatMap(({ check }) => (check ? ofTool(check) : [])),
   { name: 'agent', run: checkAgent },
   { name: 'directory', run: (context) => checkDirectory(context, currentFolder()) },
   { name: 'memory', run: checkMemory },
@@ -103,6 +106,16 @@ async function checkLauncher(): Promise<Diagnosis> {
   if (launcher?.kind === 'native') return ok(launcher.file)
   const twin = launcher === undefined ? '' : ', so each compile starts Node'
   return (launcher === undefined ? bad : warn)(`${launcherFile} is missing${twin}`, nativeRemedy)
+}
+
+function ofTool({ name, run }: ToolCheck): Check {
+  return {
+    name,
+    async run({ env }) {
+      const result = run(launcherFile, env['PATH'])
+      return result === undefined ? [] : { verdict: result.todo === undefined ? 'ok' : 'warn', ...result }
+    },
+  }
 }
 
 async function checkAgent({ ask, stateDirectory }: CheckContext): Promise<Diagnosis> {

@@ -1,5 +1,5 @@
 import { delimiter, join, resolve } from 'node:path'
-import { DEFAULT_PATH } from '../../base/launcher-constants.ts'
+import { DEFAULT_PATH, PRELOAD_VARIABLE } from '../../base/launcher-constants.ts'
 import { programName } from '../../base/program-name.ts'
 import { parseSwitch } from '../../base/switches.ts'
 import { isOtherTool } from '../../base/tool-names.ts'
@@ -94,14 +94,15 @@ function byPreload(
   if (preload === undefined || !callers.every((file) => preload.tools.has(file))) return undefined
   const [program = ''] = words
   const hgbuild = hgbuildIn(wrappedPath)
-  const withCcache = { ...env, ...ccachePrefix(env, path, hgbuild) }
-  if (!isRunByTool(program, preload.tools, { path, cwd })) return { words, env: withCcache, path: wrappedPath, hgbuild }
-  const own = env['LD_PRELOAD']
-  const LD_PRELOAD = own === undefined ? preload.library : `${own}:${preload.library}`
+  const common = { ...env, ...ccachePrefix(env, path, hgbuild), [PRELOAD_VARIABLE]: preload.library }
   // With `--target`, the build calls `hgbuild` by name.
   const needsOurs = env[MADE_BY_PEERS] !== undefined || findProgram('hgbuild', path) === undefined
-  const entries = withoutMirrors(wrappedPath).slice(needsOurs ? 0 : 1)
-  return { words, env: { ...withCcache, LD_PRELOAD }, path: entries.join(delimiter), hgbuild }
+  const joined = (entries: readonly string[]) => entries.slice(needsOurs ? 0 : 1).join(delimiter)
+  if (!isRunByTool(program, preload.tools, { path, cwd }))
+    return { words, env: common, path: joined(wrappedPath.split(delimiter)), hgbuild }
+  const own = env['LD_PRELOAD']
+  const LD_PRELOAD = own === undefined ? preload.library : `${own}:${preload.library}`
+  return { words, env: { ...common, LD_PRELOAD }, path: joined(withoutMirrors(wrappedPath)), hgbuild }
 }
 
 function withoutMirrors(wrappedPath: string): readonly string[] {

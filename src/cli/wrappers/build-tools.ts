@@ -7,6 +7,11 @@ import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
 import { findProgram } from './programs-in-path.ts'
 
+const STARTERS = Object.values(TOOL_PROGRAMS).flatMap<string>(({ startedBy }) => startedBy)
+
+/** Their wrappers bring the library and the user's PATH back after a program without the library, such as a task runner. */
+export const WRAPPED_BUILD_TOOLS = STARTERS.filter((name) => !name.endsWith('*'))
+
 /**
  * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). Our
  * library (preload.ts) is loaded only into these, never into compilers or a project's tests.
@@ -14,9 +19,9 @@ import { findProgram } from './programs-in-path.ts'
 export const BUILD_TOOL_NAMES = [
   'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
   'make|gmake|bmake|remake|ninja|ninja-build|samu|cmake|ctest|cpack|meson|scons|perl|python|ruby|node',
-  ...Object.values(TOOL_PROGRAMS).flatMap<string>(({ startedBy }) => startedBy),
+  ...STARTERS,
 ].join('|')
-const BUILD_TOOL = new RegExp(`^(?:${BUILD_TOOL_NAMES})[\\d.]*$`)
+const BUILD_TOOL = new RegExp(`^(?:${BUILD_TOOL_NAMES.replaceAll('*', '.*')})[\\d.]*$`)
 
 export function isBuildTool(name: string): boolean {
   return BUILD_TOOL.test(name)

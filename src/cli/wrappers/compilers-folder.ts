@@ -20,6 +20,7 @@ import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { realName } from '../../base/wrapper-record.ts'
 import { moduleScanners } from '../cc/compiler-programs.ts'
+import { isRunByTool, WRAPPED_BUILD_TOOLS } from './build-tools.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
@@ -74,7 +75,7 @@ export class CompilersFolder {
   /** Returns `path` with each directory of wrappers before the directory that it mirrors, and `hgbuild` first. */
   prepare(path: string, { withNice = false }: PreparedPath = {}): string {
     const others = compilersRoots(this.#stateDirectory).reduce(pathWithout, path)
-    const wrapped = new Map([...compilersToWrap(others, this.#ownFile()), ...this.#cmakeIn(others)])
+    const wrapped = new Map([...compilersToWrap(others, this.#ownFile()), ...this.#buildToolsIn(others)])
     const nice = withNice ? findProgram('nice', others) : undefined
     const folder = this.#fill('path', wrapped, nice === undefined ? [] : [['nice', [nice]]])
     this.#install(join(folder, 'hgbuild'), [], [])
@@ -133,11 +134,17 @@ export class CompilersFolder {
     })
   }
 
-  /** CMake records the paths of the programs that it finds. Its wrapper starts it with the user's own PATH (call.c). */
-  #cmakeIn(path: string): Wrappers {
-    const found = this.#hasLinks() ? findProgram('cmake', path) : undefined
-    const cmake = found === undefined ? undefined : compilerAt(found, this.#ownFile())
-    return new Map(found === undefined || cmake === undefined ? [] : [[found, [cmake]]])
+  /** CMake and cargo record what they find in PATH. Their wrappers start them with the user's own (call.c). */
+  #buildToolsIn(path: string): Wrappers {
+    const isPreloadable = (name: string) => this.hasPreload && isRunByTool(name, new Set(), { path, cwd: '/' })
+    const names = this.#hasLinks() ? ['cmake', ...WRAPPED_BUILD_TOOLS.filter(isPreloadable)] : []
+    return new Map(
+      names.flatMap((name) => {
+        const found = findProgram(name, path)
+        const tool = found && compilerAt(found, this.#ownFile())
+        return found && tool ? [[found, [tool]] as const] : []
+      }),
+    )
   }
 
   /** Whether wrappers can be symlinks to each other. Scripts and Windows copies each know only their own compiler. */

@@ -112,6 +112,13 @@ REPLACES int execv(const char *file, char *const argv[]) { return execve(file, a
 
 REPLACES int execvp(const char *file, char *const argv[]) {
   char path[PATH_MAX];
-  redirect(resolve(path, file, environ), argv, environ);
-  return execvpe(file, argv, environ);
+  const char *program = resolve(path, file, environ);
+  redirect(program, argv, environ);
+  /* Another preloaded library may implement `execvpe` with this function, as that of `mold -run` does. */
+  static volatile pid_t caller;
+  if (caller == getpid()) return (int)syscall(SYS_execve, program == NULL ? file : program, argv, environ);
+  caller = getpid();
+  execvpe(file, argv, environ);
+  caller = 0;
+  return -1;
 }

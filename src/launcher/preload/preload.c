@@ -143,13 +143,16 @@ REPLACES int execve(const char *file, char *const argv[], char *const env[]) {
   return start(&(struct start){.argv = argv}, file, env);
 }
 
-REPLACES int execv(const char *file, char *const argv[]) { return execve(file, argv, environ); }
+/* Another preloaded library may implement `execve` with this, or `execvpe` with `execvp`, as that of `mold -run` does. */
+REPLACES int execv(const char *file, char *const argv[]) { return start(&(struct start){.argv = argv}, file, environ); }
 
 REPLACES int execvpe(const char *file, char *const argv[], char *const env[]) {
   return start(&(struct start){.argv = argv, .is_searched = true}, file, env);
 }
 
-REPLACES int execvp(const char *file, char *const argv[]) { return execvpe(file, argv, environ); }
+REPLACES int execvp(const char *file, char *const argv[]) {
+  return start(&(struct start){.argv = argv, .is_searched = true}, file, environ);
+}
 
 REPLACES int posix_spawn(pid_t *pid, const char *file, const posix_spawn_file_actions_t *actions,
                          const posix_spawnattr_t *attributes, char *const argv[], char *const env[]) {

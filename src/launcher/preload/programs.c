@@ -34,6 +34,8 @@ static bool is_tool_name(const char *name) {
   while (length > 0 && strchr("0123456789.", name[length - 1]) != NULL) length--;
   for (const char *at = table_lookup("=tools"); at != NULL; at = strchr(at + 1, '|')) {
     if (strncmp(at + 1, name, length) == 0 && at[1 + length] == '|') return true;
+    size_t stem = strcspn(at + 1, "*|");
+    if (at[1 + stem] == '*' && strncmp(at + 1, name, stem) == 0) return true;
   }
   return false;
 }

@@ -1,5 +1,5 @@
 /*
- * Build tools see the user's own PATH, because this library intercepts their compilers. Any other program (cargo, go,
+ * Build tools see the user's own PATH, because this library intercepts their compilers. Any other program (just, go,
  * ccache) gets a PATH with a wrapper directory before each compiler directory.
  */
 #ifndef HG_WRAPPER_PATH_H

@@ -3,12 +3,14 @@ import type { Clock } from '../../base/clock.ts'
 import { CALL_VARIABLE, LIBRARY_VARIABLE } from '../../base/launcher-constants.ts'
 import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
-import { isOtherTool } from '../../base/tool-names.ts'
+import { isOtherTool, toolOf } from '../../base/tool-names.ts'
+import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { LauncherConnection } from '../../scheduler/calls/launcher-connection.ts'
 import type { Finished } from '../../scheduler/execution/action.ts'
 import { outputsByArgs, type PendingOutputs } from '../../scheduler/execution/pending-outputs.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
+import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import { stampFile } from '../../toolchain/toolchain-files.ts'
 import { reasonText } from '../reasons.ts'
 import { parseCommandLine } from './calls/command-line.ts'
@@ -65,7 +67,11 @@ export class FollowedWrappers {
   async follow(call: Call, launcher: LauncherConnection): Promise<Finished | 'handed-over' | undefined> {
     const { clock, random, pendingOutputs } = this.#components
     const { hello, env, options, times } = call
-    if (isOtherTool(hello.compiler) || (await this.#isDriver(hello.compiler))) return undefined
+    const { compiler } = hello
+    const isWrapper = isOtherTool(compiler)
+      ? TOOL_PROGRAMS[toolOf(compiler)].isCompiler && !isBinary(compiler)
+      : !(await this.#isDriver(compiler))
+    if (!isWrapper) return undefined
     const depth = (this.#wrapperOf(call)?.depth ?? -1) + 1
     const command = depth < DEPTH_MAX && hello.calledAs === undefined ? this.#commandOf(call) : undefined
     const begun = clock.now()
@@ -117,11 +123,15 @@ export class FollowedWrappers {
 
   /** Undefined for links, queries and other calls that would stay local anyway. */
   #commandOf({ hello: { compiler, args, cwd }, env }: Call): readonly string[] | undefined {
-    const { sources, asks, readsStdin } = parseCommandLine('clang', args, false)
-    const mayCompile = sources.length > 0 || args.some((arg) => arg.startsWith('@'))
-    if (!mayCompile || asks || readsStdin || this.#library === undefined) return undefined
+    // Other tools have recognized a compile already.
+    if (this.#library === undefined || !(isOtherTool(compiler) || mayCompile(args))) return undefined
     return wrapperCommand(compiler, pathFolders(env.get('PATH'), cwd), this.#library)
   }
+}
+
+function mayCompile(args: readonly string[]): boolean {
+  const { sources, asks, readsStdin } = parseCommandLine('clang', args, false)
+  return (sources.length > 0 || args.some((arg) => arg.startsWith('@'))) && !asks && !readsStdin
 }
 
 const REASON = 'unknown-compiler'

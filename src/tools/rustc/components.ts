@@ -1,6 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { sha256 } from '../../base/digest.ts'
@@ -12,7 +11,10 @@ import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { FileFacts } from './file-facts.ts'
-import { unobservableImports } from './macro-imports.ts'
+import type { MacroLibrary } from './macro-library.ts'
+import { readMacroLibrary } from './macro-library.ts'
+import { nativeProcessor } from './native-processor.ts'
+import { observerBeside } from './observer-check.ts'
 
 /** What the tool for Rust uses of a node. */
 export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComponents, 'costs'> {
@@ -29,7 +31,9 @@ export interface RustcComponents extends RustcClientComponents {
   readonly depInfos: FileFacts<DepInfo>
   /** What could be the suffixes of other crates' files, in a crate's metadata. */
   readonly suffixes: FileFacts<readonly string[]>
-  readonly unobservable: FileFacts<readonly string[]>
+  readonly macroLibraries: FileFacts<MacroLibrary>
+  /** What `native` means to each rustc. */
+  readonly processors: FileFacts<string>
   /** Whether a source or a crate's metadata may have inline assembly that includes files, which rustc does not list. */
   readonly includesFiles: FileFacts<boolean>
   /** For the dependency file of a crate whose macro read one of the user's variables, the name of that variable. */
@@ -45,22 +49,17 @@ const SYNC_MAX_BYTES = 256 * 1024
 const CRATES_MAX = 4_096
 
 export function rustcComponents(node: RustcClientComponents): RustcComponents {
-  const folder = dirname(node.launcherPath ?? '/')
-  // LD_PRELOAD splits at spaces and colons, and expands `$`.
-  const canObserve =
-    process.platform === 'linux' &&
-    !/[\s:$]/.test(folder) &&
-    ['observe', 'observe.so'].every((name) => existsSync(join(folder, name)))
   return {
     ...node,
-    observerFolder: canObserve ? folder : undefined,
+    observerFolder: observerBeside(node.launcherPath),
     contents: new FileFacts(node, async (path, { size: bytes }) => {
       const digest = bytes <= SYNC_MAX_BYTES ? sha256(readFileSync(path)) : await sha256OfFile(path)
       return { path, digest, bytes, mtimeSeconds: 0 }
     }),
     depInfos: new FileFacts(node, async (path) => parseDepInfo(readFileSync(path))),
     suffixes: new FileFacts(node, async (path) => suffixesIn(await readFile(path))),
-    unobservable: new FileFacts(node, async (path) => unobservableImports(await readFile(path))),
+    macroLibraries: new FileFacts(node, async (path) => readMacroLibrary(await readFile(path))),
+    processors: new FileFacts(node, (driver) => nativeProcessor(node, driver)),
     includesFiles: new FileFacts(node, async (path) =>
       /\.(?:incbin|include)\s*\\?["{]/i.test(await readFile(path, 'latin1')),
     ),

@@ -1,7 +1,8 @@
 import { bytesOf } from '../../base/content.ts'
 import type { Comparison } from '../../scheduler/execution/action.ts'
 import type { RustcComponents } from './components.ts'
-import { type Crate, withTarget } from './crate.ts'
+import type { Crate } from './crate.ts'
+import { withFolders } from './crate-folders.ts'
 import type { CrateKey } from './crate-key.ts'
 import { listedInputs, placeInCache, storedForm } from './crate-result.ts'
 import { parseDepInfo } from './dep-info.ts'
@@ -16,7 +17,10 @@ export function crateComparison(components: RustcComponents, crate: Crate, looke
     learnsInputs: {
       storedForm: (result) => storedForm(crate, result),
       async isValid(result) {
-        const depFile = withTarget(crate, Buffer.from(bytesOf(result.outputs.get(outputs[0])) ?? []).toString())
+        const depFile = withFolders(
+          crate.folders,
+          Buffer.from(bytesOf(result.outputs.get(outputs[0])) ?? []).toString(),
+        )
         const inputs = [...looked.inputs, ...listedInputs(crate, parseDepInfo(Buffer.from(depFile)))]
         return !('reason' in (await placeInCache(components, crate, looked, { result, inputs })))
       },

@@ -14,11 +14,14 @@ import { findManifest } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { ActionIdentity } from '../../scheduler/execution/action.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
+import { movedPath } from '../shared/path-map.ts'
 import { treeFilesDigest } from '../shared/tree-files-digest.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { jobSources, withoutTarget, withTarget } from './crate.ts'
+import { jobSources } from './crate.ts'
+import { PLACEHOLDER, splitRemapping, withFolders, withPlaceholders } from './crate-folders.ts'
 import { FORMAT_OPTIONS } from './rustc-command.ts'
+import { sourceMarker } from './rustc-identity.ts'
 import { keyedVariables } from './variables.ts'
 
 // A crate's inputs are known only after it has been compiled. So the cache holds their list, under the key of what was known
@@ -27,9 +30,9 @@ import { keyedVariables } from './variables.ts'
 
 /**
  * `file`: what is at a path, if anything. `times`: its metadata. `names`: the entries of a directory. `program`: where PATH
- * has a name. `target`: the path of the target directory.
+ * has a name. `place`: the real path of a directory that has a placeholder.
  */
-export type CrateInput = `${'file' | 'times' | 'names' | 'variable' | 'program' | 'target'}:${string}`
+export type CrateInput = `${'file' | 'times' | 'names' | 'variable' | 'program' | 'place'}:${string}`
 
 /** A key, and the listed inputs that it covers. */
 export interface CrateKey extends ActionIdentity {
@@ -41,7 +44,7 @@ export const CRATE_INPUTS_MAX = 32_768
 const LISTS_MAX = 4
 const LIST_NAME = 'inputs'
 /** Raise this when the rules for inputs change. */
-const REVISION = 3
+const REVISION = 4
 /** The values of these are not part of a crate's hash. */
 const LOCATIONS: readonly string[] = ['--out-dir', '--extern', '-L']
 
@@ -51,12 +54,9 @@ export async function keyOf(
   crate: Crate,
   inputs: readonly CrateInput[],
 ): Promise<CrateKey> {
-  const { call, command, toolchain } = crate
+  const { call, command, toolchain, folders, processor } = crate
   const { cwd } = call.hello
-  const moved = (paths: string) => withoutTarget(crate, paths)
-  const env = keyedVariables(call.env, command.links).map((each) =>
-    each.startsWith('LD_LIBRARY_PATH=') ? moved(each) : each,
-  )
+  const env = keyedEnvironment(crate)
   const files = [...crate.files]
   const states: string[] = []
   for (const input of inputs) {
@@ -67,35 +67,66 @@ export async function keyOf(
     if (kind === 'variable') env.push(sha256(state))
     else states.push(state)
   }
-  const args = command.options.flatMap(({ name, args }) =>
-    FORMAT_OPTIONS.includes(name) ? [] : LOCATIONS.includes(name) ? args.map(moved) : args,
-  )
+  const args = keyedArguments(crate)
   const named = files.map((file) => {
-    const path = moved(file.path)
-    return path === file.path ? file : { ...file, path: `(target)${path.slice(1)}` }
+    const path = withPlaceholders(folders, file.path)
+    return path === file.path ? file : { ...file, path: path.replace(NAMED_PLACEHOLDER, '($1)') }
   })
-  const { id, driver } = toolchain
+  const { id } = toolchain
+  const compiler = keyedLocation(components, crate)
   const pathStates = sha256(states.join('\0'))
-  const head = ['hybridgrid action 1', id, driver, cwd, '', treeFilesDigest(named, 'twins')]
-  const key = sha256([head, args, env.toSorted(), [], [pathStates]].map(encodeList).join('') + REVISION) as ActionKey
+  const head = [`hybridgrid crate ${REVISION}`, id, compiler, processor, movedPath(cwd, folders.remapped)]
+  const lists = [head, args, env.toSorted(), [treeFilesDigest(named, 'twins'), pathStates]]
+  const key = sha256(lists.map(encodeList).join('')) as ActionKey
   const tree = { files: named, links: [], folders: [] }
-  const description = { toolchain: id, compiler: driver, cwd, args, env, tree, pathStates, hasNoHeaders: true }
+  const description = { toolchain: id, compiler, cwd, args, env, tree, pathStates, hasNoHeaders: true }
   const step = { cwd, source: command.source, output: command.outputs[0] }
   return { ...plainForm(command.outputs), key, description, step, inputs }
 }
 
+/** `hg why` shows these paths. */
+const NAMED_PLACEHOLDER = new RegExp(`${PLACEHOLDER}(\\w+)`, 'g')
+
+export function keyedArguments({ command, folders }: Crate): readonly string[] {
+  return command.options.flatMap(({ name, value, args }) => {
+    if (FORMAT_OPTIONS.includes(name)) return []
+    if (LOCATIONS.includes(name)) return [name, withPlaceholders(folders, value)]
+    if (name === '') return movedPath(value, folders.remapped)
+    if (name !== '--remap-path-prefix') return args
+    const [from, to] = splitRemapping(value)
+    return [name, movedPath(from, folders.remapped), to]
+  })
+}
+
+export function keyedEnvironment({ call, command, folders, unusedLibraryFolders }: Crate): string[] {
+  const used = call.env
+    .get('LD_LIBRARY_PATH')
+    ?.split(':')
+    .filter((folder) => !unusedLibraryFolders.has(folder))
+  const libraryPath = `LD_LIBRARY_PATH=${used?.map((folder) => withPlaceholders(folders, folder)).join(':')}`
+  return keyedVariables(call.env, command).map((each) => (each.startsWith('LD_LIBRARY_PATH=') ? libraryPath : each))
+}
+
+/** Where the toolchain is, as far as that matters. Outputs name the standard library's source if that is installed. */
+function keyedLocation({ toolchains }: RustcComponents, { toolchain, folders }: Crate): string {
+  const source = sourceMarker(toolchain.driver)
+  return movedPath(source, toolchains.partsOf(toolchain).includes(source) ? folders.remapped : folders.all)
+}
+
 export function splitInput(crate: Crate, input: CrateInput): readonly [kind: string, name: string] {
   const colon = input.indexOf(':')
-  return [input.slice(0, colon), withTarget(crate, input.slice(colon + 1))]
+  return [input.slice(0, colon), withFolders(crate.folders, input.slice(colon + 1))]
 }
 
 /** All that counts of an input, besides the contents of a file. */
-function stateOf({ treeFiles }: RustcComponents, { call, targetFolder }: Crate, kind: string, name: string): unknown {
+function stateOf({ treeFiles }: RustcComponents, { call, folders }: Crate, kind: string, name: string): unknown {
   if (kind === 'variable') return call.env.get(name)
-  if (kind === 'target') return targetFolder
+  if (kind === 'place') return name
   if (kind === 'names') return namesInOrder(name)
   if (kind === 'program')
-    return pathFolders(call.env.get('PATH'), call.hello.cwd).filter((folder) => existsSync(`${folder}/${name}`))
+    return pathFolders(call.env.get('PATH'), call.hello.cwd)
+      .filter((folder) => existsSync(`${folder}/${name}`))
+      .map((folder) => withPlaceholders(folders, folder))
   const stat = treeFiles.stat(name)
   // A link has times of its own, and a target even if that does not exist.
   const own = () => ifThere(() => lstatSync(name, { throwIfNoEntry: false }))
@@ -151,7 +182,7 @@ export function decodeInputs(bytes: Uint8Array | undefined): readonly CrateInput
 const isInputList = list(
   (value): value is CrateInput =>
     cleanText(value) &&
-    /^(?:file|times|names|variable|program|target):/.test(value) &&
+    /^(?:file|times|names|variable|program|place):/.test(value) &&
     !isOfKernel(posix.normalize(value.replace(/^\w+:/, ''))),
   CRATE_INPUTS_MAX,
 )

@@ -1,23 +1,24 @@
-import { realpathSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { DiagnosticsFormat } from '../../action/diagnostic-format.ts'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { asBuffer } from '../../base/bytes.ts'
 import { ACTION_PRINTED_MAX_BYTES } from '../../base/cache-limits.ts'
-import { bytesOf, loaded } from '../../base/content.ts'
+import { bytesOf } from '../../base/content.ts'
 import { inFolder } from '../../base/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import { pathsIn } from '../../cache/inputs/input-paths.ts'
 import type { Produced } from '../../scheduler/execution/action.ts'
 import { movedOutputs } from '../shared/path-map.ts'
+import { boundFolders } from './bound-folders.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { withoutTarget, withTarget } from './crate.ts'
+import { withFolders, withPlaceholders } from './crate-folders.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
 import { CRATE_INPUTS_MAX, inputList, keyOf, namesOf } from './crate-key.ts'
+import { debugFilesIn } from './debug-files.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
-import { withoutNotices } from './notices.ts'
+import { listsOnlyUnusedCrates, withoutNotices } from './notices.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { FORMAT_OPTIONS } from './rustc-command.ts'
 
@@ -26,27 +27,30 @@ export function messageFormat({ options }: RustcCommand): DiagnosticsFormat {
   return { args: options.flatMap(({ name, args }) => (FORMAT_OPTIONS.includes(name) ? args : [])), env: [] }
 }
 
-/** A result as the cache holds it: by file name, without notices, and without the target directory in the dependency file. */
-export function storedForm(crate: Crate, { outputs, stdout, stderr }: CompileResult): CompileResult {
-  const moved = (bytes: Uint8Array) => Buffer.from(withoutTarget(crate, asBuffer(bytes).toString()))
+/** In a stored dependency file, this precedes what rustc prints in every format. No path contains it. */
+const BEFORE_STDERR = '\0'
+
+/** A result as the cache holds it: by file name, without notices, and with placeholders in the dependency file. */
+export function storedForm({ folders }: Crate, { outputs, stdout, stderr }: CompileResult): CompileResult {
+  const messages = withoutNotices(stderr)
+  const common = listsOnlyUnusedCrates(messages) ? BEFORE_STDERR + asBuffer(messages).toString() : ''
+  const stored = (bytes: Uint8Array) => Buffer.from(withPlaceholders(folders, asBuffer(bytes).toString()) + common)
   const files = [...outputs].map(
-    ([path, bytes]) => [basename(path), path.endsWith('.d') ? moved(bytesOf(bytes)) : bytes] as const,
+    ([path, bytes]) => [basename(path), path.endsWith('.d') ? stored(bytesOf(bytes)) : bytes] as const,
   )
-  return {
-    outputs: new Map(files),
-    stdout,
-    stderr: withoutNotices(stderr),
-  }
+  return { outputs: new Map(files), stdout, stderr: common ? new Uint8Array() : messages }
 }
 
 /** The reverse of `storedForm`. */
-export function deliveredForm(crate: Crate, result: CompileResult): CompileResult {
-  const {
-    outputs: [depFile],
-    outDir,
-  } = crate.command
-  const listed = Buffer.from(withTarget(crate, Buffer.from(bytesOf(result.outputs.get(depFile)) ?? []).toString()))
-  return movedOutputs(result, (name) => `${outDir}/${name}`, new Map([[depFile, listed]]))
+export function deliveredForm({ command, folders }: Crate, result: CompileResult): CompileResult {
+  const [depFile] = command.outputs
+  const [listed = '', common] = Buffer.from(bytesOf(result.outputs.get(depFile)) ?? [])
+    .toString()
+    .split(BEFORE_STDERR)
+  const rewritten = new Map([[depFile, Buffer.from(withFolders(folders, listed))]])
+  const moved = movedOutputs(result, (name) => `${command.outDir}/${name}`, rewritten)
+  const outputs = new Map([...moved.outputs, ...debugFilesIn(command, result.outputs)])
+  return { ...moved, outputs, ...(common && { stderr: Buffer.from(common) }) }
 }
 
 /** The outputs of a local run that may be executed. Undefined on a file system that says so even of the dependency file. */
@@ -60,7 +64,7 @@ export function executablesOf({ treeFiles }: RustcComponents, { call, command }:
 
 /** A result has no modes if a worker made it, or if an earlier version stored it or passed it on. */
 export function modeIn({ executables }: CompileResult, path: string): number {
-  return (executables?.includes(basename(path)) ?? !/\.(?:d|rmeta|rlib|a)$/.test(path)) ? 0o777 : 0o666
+  return (executables?.includes(basename(path)) ?? !/\.(?:d|rmeta|rlib|a|o|dw[op])$/.test(path)) ? 0o777 : 0o666
 }
 
 /** The inputs that a dependency file shows. A module may be `NAME.rs` or `NAME/mod.rs`, but having both is an error. */
@@ -92,22 +96,16 @@ export async function placeInCache(
   { result, inputs, seen, sent = [] }: CompiledCrate,
 ): Promise<Pick<Produced, 'identity'> | Obstacle> {
   const { privacy } = components
-  const { targetFolder } = crate
-  const contents = [...loaded(result.outputs).values(), result.stdout, result.stderr].map(asBuffer)
-  const spellings = targetFolder === undefined ? [] : [targetFolder, realpathSync.native(targetFolder)]
-  const { sources } = parseDepInfo(bytesOf(result.outputs.get(crate.command.outputs[0])) ?? result.stdout)
-  // A crate's hash covers the paths of its sources, even where no output spells them.
-  const isBound =
-    sources.some((path) => withTarget(crate, path) !== path) ||
-    [...new Set(spellings)].some((folder) => contents.some((bytes) => bytes.includes(folder)))
-  const needed = new Set(inputs.map((input) => withoutTarget(crate, input) as CrateInput))
-  if (isBound) needed.add('target:')
+  const listed = parseDepInfo(bytesOf(result.outputs.get(crate.command.outputs[0])) ?? result.stdout)
+  const sources = listed.sources.map((path) => withFolders(crate.folders, path))
+  const bound = await boundFolders(components, crate, { result, inputs, sources })
+  const needed = new Set([...inputs, ...bound].map((input) => withPlaceholders(crate.folders, input) as CrateInput))
   if (needed.size > CRATE_INPUTS_MAX || result.stdout.length > ACTION_PRINTED_MAX_BYTES)
     return { reason: 'input-too-large' }
   const isCovered = new Set([...looked.inputs, ...needed]).size === looked.inputs.length
   const identity = await keyOf(components, crate, isCovered ? looked.inputs : [...needed].sort())
   const paths = namesOf(crate, inputs, 'file')
-  const read = [...sources.map((path) => withTarget(crate, path)), ...paths.filter((path) => seen?.has(path))]
+  const read = [...sources, ...paths.filter((path) => seen?.has(path))]
   if (!(await isUnchanged(components, crate, { inputs, read, sent }))) return { reason: 'inputs-changed' }
 
   privacy.ofFilesRead(crate.call, paths)

@@ -1,23 +1,23 @@
 import { basename } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { isBelow } from '../../base/is-below.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { JobSources } from '../../scheduler/privacy/privacy.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
-import type { PathMap } from '../shared/path-map.ts'
-import { movedText, reversed } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
+import type { CrateFolders } from './crate-folders.ts'
+import { crateFolders } from './crate-folders.ts'
 import { crateOrigins } from './crate-origins.ts'
 import type { DepInfo } from './dep-info.ts'
 import type { Dependencies } from './dependencies.ts'
 import { findDependencies } from './dependencies.ts'
 import { findLinkerWrapper } from './linker-wrapper.ts'
+import type { MacroLibrary } from './macro-library.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
-import { behindRustup, standardLibrary } from './rustc-identity.ts'
-import { refusedVariable } from './variables.ts'
+import { standardLibrary, sysrootOf } from './rustc-identity.ts'
+import { refusedVariable, unusedLibraryFolders } from './variables.ts'
 
 /** One compile of a crate, with what is known of it before it runs. */
 export interface Crate {
@@ -26,8 +26,13 @@ export interface Crate {
   readonly command: RustcCommand
   readonly toolchain: AnyToolchain
   readonly dependencies: Dependencies
-  /** cargo's target directory. Keys and results leave it out, so that other checkouts find them. */
-  readonly targetFolder: string | undefined
+  /** The macros among them, by file name. */
+  readonly macros: ReadonlyMap<string, MacroLibrary>
+  readonly folders: CrateFolders
+  /** The entries of LD_LIBRARY_PATH that do not affect its link. */
+  readonly unusedLibraryFolders: ReadonlySet<string>
+  /** What `-C target-cpu=native` selects; empty without that option. */
+  readonly processor: string
   /** Its root source, its dependencies and, for another target than the host, the standard library. */
   readonly files: readonly TreeFile[]
   /** The files whose privacy it inherits. */
@@ -39,17 +44,15 @@ export async function findCrate(
   components: RustcComponents,
   call: Call,
   command: RustcCommand,
+  toolchain: AnyToolchain,
 ): Promise<Crate | Obstacle> {
-  const { toolchains, contents, observerFolder } = components
+  const { toolchains, contents, processors, observerFolder } = components
   const { hello, env } = call
   const variable = refusedVariable(env)
   if (variable !== undefined) return { reason: 'environment', cause: variable }
   if (command.links && observerFolder === undefined) return { reason: 'unobserved', cause: 'the linker' }
   const wrapper = command.links ? findLinkerWrapper(call, command) : undefined
   if (wrapper !== undefined) return { reason: 'unobserved', cause: wrapper }
-  const program = behindRustup(hello.compiler, env)
-  const toolchain = program === undefined ? undefined : await toolchains.ofProgram(program)
-  if (toolchain === undefined) return { reason: program ? 'unknown-compiler' : 'other-programs', cause: hello.compiler }
   if (toolchains.runsOtherPrograms({ ...hello, compiler: toolchain.driver, env }))
     return { reason: 'other-programs', cause: 'the library path' }
   // `extern crate` also searches these.
@@ -57,8 +60,10 @@ export async function findCrate(
   if (withCrates !== undefined) return { reason: 'extra-input', cause: withCrates.args.join(' ') }
 
   const dependencies = await findDependencies(components, command)
-  const obstacle = await macroObstacle(components, dependencies)
-  if (obstacle !== undefined) return obstacle
+  const macros = await readMacros(components, dependencies)
+  if ('reason' in macros) return macros
+  const processor = command.isForThisProcessor ? await processors.of(toolchain.driver) : ''
+  if (processor === undefined) return { reason: 'host-specific' }
   const { target = toolchain.target } = command
   const foreign = target === toolchain.target ? [] : standardLibrary(toolchain.driver, target)
   const paths = [inFolder(hello.cwd, command.source), ...dependencies.files, ...foreign]
@@ -74,7 +79,10 @@ export async function findCrate(
     dependencies,
     files,
     origins,
-    targetFolder: targetFolderOf(hello.cwd, command),
+    macros,
+    processor,
+    folders: crateFolders(hello.cwd, command, sysrootOf(toolchain.driver)),
+    unusedLibraryFolders: unusedLibraryFolders(env, command),
   }
 }
 
@@ -85,37 +93,18 @@ function holdsCrates(cwd: string, searched: string): boolean {
   )
 }
 
-async function macroObstacle(
-  { observerFolder, unobservable }: RustcComponents,
+async function readMacros(
+  { observerFolder, macroLibraries }: RustcComponents,
   { macros }: Dependencies,
-): Promise<Obstacle | undefined> {
-  for (const macro of macros) {
-    const imports = observerFolder === undefined ? undefined : await unobservable.of(macro)
-    if (imports === undefined) return { reason: 'unobserved', cause: basename(macro) }
-    if (imports.length > 0)
-      return { reason: 'unobserved', cause: `${basename(macro)} uses ${imports.slice(0, 3).join(', ')}` }
+): Promise<Crate['macros'] | Obstacle> {
+  const libraries = new Map<string, MacroLibrary>()
+  for (const path of macros) {
+    const library = observerFolder === undefined ? undefined : await macroLibraries.of(path)
+    if (library === undefined) return { reason: 'unobserved', cause: basename(path) }
+    if (library.untrappable) return { reason: 'unobserved', cause: `${basename(path)} uses ${library.untrappable}` }
+    libraries.set(basename(path), library)
   }
-  return undefined
-}
-
-/** The last directory of dependencies is the host's, `TARGET/PROFILE/deps`. Dependency files escape spaces and backslashes. */
-function targetFolderOf(cwd: string, { dependencyFolders, outDir, recordsOutDir }: RustcCommand): string | undefined {
-  const [, folder] = /^(\/[^\s\\"]+)\/[^/]+\/deps$/.exec(dependencyFolders.at(-1) ?? '') ?? []
-  return folder && isBelow(outDir, folder) && !isBelow(cwd, folder) && !recordsOutDir ? folder : undefined
-}
-
-/** Leads from the target directory to its placeholder. */
-function targetMap({ targetFolder }: Crate): PathMap {
-  return targetFolder === undefined ? [] : [[`${targetFolder}/`, '\x01/']]
-}
-
-/** Replaces the target directory wherever a path begins with it. */
-export function withoutTarget(crate: Crate, paths: string): string {
-  return movedText(paths, targetMap(crate), /[\s=:]/)
-}
-
-export function withTarget(crate: Crate, paths: string): string {
-  return movedText(paths, reversed(targetMap(crate)))
+  return libraries
 }
 
 export function outputPaths({ outDir, outputs }: RustcCommand): readonly string[] {

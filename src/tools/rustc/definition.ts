@@ -1,18 +1,22 @@
 import { subjectOf } from '../../base/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { rustcComponents } from './components.ts'
+import { OBSERVER_CHECK } from './observer-check.ts'
 import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
 import { RUSTC_RULES } from './rustc-rules.ts'
 import { rustcTool } from './rustc-tool.ts'
+import { cargoSharingRecipe } from './sharing-recipe.ts'
 
 export const RUSTC: ToolDefinition = {
   // With `RUSTC_WRAPPER=hgbuild`, a call of clippy must not pass for a whole build.
   programs: {
     names: ['rustc', 'clippy-driver'],
     isCompiler: true,
-    startedBy: ['cargo', 'rustup', 'build-script-build', 'build-script-main'],
+    startedBy: ['cargo', 'rustup', 'cargo-*', 'build-script-*', 'build_script_*'],
   },
   toolchains: RUSTC_TOOLCHAINS,
+  sharingRecipe: cargoSharingRecipe,
+  check: OBSERVER_CHECK,
   client(components) {
     const tool = rustcTool(rustcComponents(components))
     return { toolFor: () => tool }

@@ -1,15 +1,28 @@
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
+import { basename } from 'node:path'
 import { inFolder } from '../../base/file-name.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import type { RustcCommand } from './rustc-command.ts'
+import { hasOwnPrefix } from './variables.ts'
 
 /**
  * Finds a script that stands in for a link's driver or linker. Its result could not be stored, and it may do things that
  * fail under the observer, such as tracing the real linker.
  */
-export function findLinkerWrapper({ hello: { cwd }, env }: Call, { options }: RustcCommand): string | undefined {
+export function findLinkerWrapper(call: Call, command: RustcCommand): string | undefined {
+  return driverAndLinker(call, command).find((path) => path !== undefined && !isBinary(path))
+}
+
+/** If the driver is a link to ccache, the changes to the environment with which that passes a link on without counting it. */
+export function bypassingCcache(call: Call, command: RustcCommand): readonly string[] {
+  const [driver] = command.links ? driverAndLinker(call, command) : []
+  if (driver === undefined || basename(realpathSync.native(driver)) !== 'ccache') return []
+  return ['CCACHE_DISABLE=1', ...(hasOwnPrefix(call.env) ? ['CCACHE_PREFIX'] : [])]
+}
+
+function driverAndLinker({ hello: { cwd }, env }: Call, { options }: RustcCommand): readonly (string | undefined)[] {
   const driver = options.findLast(({ name }) => name === '-Clinker')?.value ?? 'cc'
   const args = options.flatMap(({ name, value }) => (name.startsWith('-Clink-arg') ? value.split(' ') : []))
   const valuesOf = (prefix: string) => args.flatMap((arg) => (arg.startsWith(prefix) ? arg.slice(prefix.length) : []))
@@ -20,6 +33,5 @@ export function findLinkerWrapper({ hello: { cwd }, env }: Call, { options }: Ru
     (name.includes('/') ? [name] : folders.map((folder) => `${folder}/${name}`))
       .map((path) => inFolder(cwd, path))
       .find((path) => existsSync(path))
-  const programs = [locate(driver, searched), locate(linker, [...valuesOf('-B'), ...searched])]
-  return programs.find((path) => path !== undefined && !isBinary(path))
+  return [locate(driver, searched), locate(linker, [...valuesOf('-B'), ...searched])]
 }

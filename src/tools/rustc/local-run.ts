@@ -14,10 +14,15 @@ import type { Crate } from './crate.ts'
 import { findAssemblerInput, outputPaths } from './crate.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
 import { executablesOf, listedInputs, messageFormat, placeInCache, storedForm } from './crate-result.ts'
+import { canRestoreDebugFiles } from './debug-files.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
+import { bypassingCcache } from './linker-wrapper.ts'
+import { areVariablesKnown, endOfExpansion, macroVariables, trapsFor } from './macro-activity.ts'
 import { announcesMetadata, keepingTimeOf, quietCommand, withoutNotices } from './notices.ts'
-import { type Access, macroVariables, observedInputs, openedFiles, parseLog, recordsIn } from './observation.ts'
+import { observedInputs, openedFiles } from './observation.ts'
+import type { ObserverLog } from './observer-log.ts'
+import { parseLog } from './observer-log.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { clearOutputs, secretAmong, unobservedDependency } from './secrets.ts'
 
@@ -44,9 +49,9 @@ export async function compileCrate(
   // A dependent crate may end first. All macros have been expanded by the time that it starts.
   const metadata = `${crate.command.outDir}/${crate.command.earlyOutput}`
   compiling.set(metadata, () => {
-    const accesses = accessesSoFar(components, crate, log)
-    const isExpanded = accesses.some(({ kind, path }) => kind === 'w' && path === outputPaths(crate.command)[0])
-    return isExpanded && secretAmong(components, crate, macroVariables(crate, accesses)) === undefined
+    const soFar = readLog(components, crate, log)
+    const isKnown = endOfExpansion(crate, soFar) >= 0 && areVariablesKnown(crate, soFar)
+    return isKnown && secretAmong(components, crate, macroVariables(crate, soFar)) === undefined
   })
   try {
     return await runObserved(components, crate, run, log)
@@ -78,6 +83,7 @@ async function runObserved(
   let unfinishedLine = Buffer.alloc(0)
   const child = await launcher.run({
     argv: [...(run.isAnnounced ? keepingTimeOf(metadata) : []), ...observer, ...argv],
+    env: [...trapsFor(crate), ...bypassingCcache(crate.call, command)],
     stdout: 'send',
     stderr: 'send',
     maxBytes: PRINTED_MAX_BYTES,
@@ -90,7 +96,7 @@ async function runObserved(
         if (announcesMetadata(lines)) {
           quiet = quietCommand(launcher.hello, metadata)
           // The crates that start now inherit what this one has read.
-          components.privacy.ofFilesRead(crate.call, openedFiles(command, accessesSoFar(components, crate, log)))
+          components.privacy.ofFilesRead(crate.call, openedFiles(command, readLog(components, crate, log)))
         }
         launcher.print(stream, run.isAnnounced ? withoutNotices(lines) : lines)
       }
@@ -118,8 +124,8 @@ async function runObserved(
   }
 }
 
-function accessesSoFar({ treeFiles }: RustcComponents, { call }: Crate, log: string): readonly Access[] {
-  return recordsIn(treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd)
+function readLog({ treeFiles }: RustcComponents, { call }: Crate, log: string): ObserverLog {
+  return parseLog(treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd)
 }
 
 interface Ended {
@@ -139,11 +145,11 @@ async function store(
   const outputs = writing.shared ? undefined : freshOutputs()
   const info = parseDepInfo(outputs?.get(depFile) ?? new Uint8Array())
   if (outputs?.size !== command.outputs.length) return { reason: 'extra-output' }
-  const accesses = parseLog(components.treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd)
+  const observed = readLog(components, crate, log)
   // Its outputs inherit this even if they are not stored.
-  const reason = components.privacy.ofFilesRead(call, [...info.sources, ...openedFiles(command, accesses ?? [])])
+  const reason = components.privacy.ofFilesRead(call, [...info.sources, ...openedFiles(command, observed)])
   const listed = listedInputs(crate, info)
-  const secret = secretAmong(components, crate, [...listed, ...macroVariables(crate, accesses ?? [])])
+  const secret = secretAmong(components, crate, [...listed, ...macroVariables(crate, observed)])
   components.secrets.delete(depFile)
   if (secret !== undefined) {
     components.secrets.set(depFile, secret)
@@ -151,10 +157,14 @@ async function store(
   }
   const unobserved = await unobservedDependency(components, crate)
   if (unobserved !== undefined) return unobserved
-  if (accesses && (command.links || crate.dependencies.macros.length > 0)) await clearOutputs(components, crate)
+  const runsOtherCode = command.links || crate.macros.size > 0
+  if (runsOtherCode && observed.isComplete && areVariablesKnown(crate, observed)) await clearOutputs(components, crate)
+  if (runsOtherCode && observed.accesses.length === 0) return { reason: 'unobserved', cause: 'ptrace was refused' }
+  if (!canRestoreDebugFiles(components.treeFiles, command, outputs, call.began.wallTime))
+    return { reason: 'extra-output', cause: '-C split-debuginfo=unpacked' }
   if (child.overflowed) return { reason: 'input-too-large' }
-  const found = accesses
-    ? observedInputs(components, crate, accesses)
+  const found = observed.isComplete
+    ? observedInputs(components, crate, observed)
     : await inferredInputs(components, crate, info, outputs)
   if ('reason' in found) return found
   const result = {
@@ -162,7 +172,7 @@ async function store(
     costMs: child.cpuMs,
     executables: executablesOf(components, crate),
   }
-  const seen = new Set(accesses?.flatMap(({ found, path }) => (found === 'f' ? path : [])))
+  const seen = new Set(observed.accesses.flatMap(({ found, path }) => (found === 'file' ? path : [])))
   const place = await placeInCache(components, crate, looked, { result, inputs: [...listed, ...found], seen })
   if ('reason' in place) return place
   await onResult?.({ ...place, result, exitCode: 0, format: messageFormat(command), readFrom: 'files' })
@@ -195,5 +205,5 @@ async function inferredInputs(
 
 /** Whether a Rust library has other members than its own code and metadata. */
 function bundlesLibrary(rlib: Uint8Array): boolean {
-  return readArchive(asBuffer(rlib))?.times.some(({ name = '' }) => !/^lib\.rmeta|\.rcgu\.o$/.test(name)) ?? true
+  return readArchive(asBuffer(rlib))?.times.some(({ name = '' }) => !/^lib\.rmeta|\.rcgu\.(?:dw)?o$/.test(name)) ?? true
 }

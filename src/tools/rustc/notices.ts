@@ -20,6 +20,11 @@ export function withoutNotices(stderr: Uint8Array): Uint8Array {
   return Buffer.from(asBuffer(stderr).toString('latin1').replace(NOTICES, ''), 'latin1')
 }
 
+/** For cargo's lints, rustc lists the unused dependencies of every crate. cargo itself renders that. */
+export function listsOnlyUnusedCrates(stderr: Uint8Array): boolean {
+  return /^\{"\$message_type":"unused_extern",.*\n$/.test(asBuffer(stderr).toString())
+}
+
 /** Descriptor 0 holds stdout meanwhile, because any higher one may be the jobserver's. */
 const FILTER = `exec 0>&1; said=$("$@" 2>&1 >&0 </dev/null); code=$?; printf %s "$said" | grep -aEv '${NOTICE}' >&2; exit $code`
 

@@ -1,10 +1,10 @@
 import { realpathSync } from 'node:fs'
-import { basename, dirname, posix } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { isAtOrBelow } from '../../action/shown-paths.ts'
-import { asBuffer } from '../../base/bytes.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { isBelow } from '../../base/is-below.ts'
+import { withAncestors } from '../../scheduler/privacy/marker.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import type { RustcComponents } from './components.ts'
@@ -12,102 +12,76 @@ import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'
 import { isOfKernel } from './crate-key.ts'
+import { isDebugFile } from './debug-files.ts'
 import { stemOf } from './dependencies.ts'
+import {
+  endOfExpansion,
+  hasSeenRealPaths,
+  macroAccesses,
+  macroObstacle,
+  macroVariables,
+  timedAccesses,
+} from './macro-activity.ts'
+import type { Access, ObserverLog } from './observer-log.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { isLinkerName } from './rustc-command.ts'
-
-/**
- * One record of the observer's log, which is two letters and a text, ended by NUL. `kind` is `o` for opening a path to read,
- * `s` for looking it up, `w` for changing it, `m` for making a directory, `x` for starting a program, `c` for any other
- * system call, and `e` for the end. `found` is what was at the path: `f` a file, `d` a directory, `?` another thing, `-` nothing.
- */
-export interface Access {
-  readonly kind: string
-  readonly found: string
-  readonly path: string
-}
-
-/** Undefined unless the log is complete, and all its paths are UTF-8. */
-export function parseLog(log: Uint8Array, cwd: string): readonly Access[] | undefined {
-  const records = asBuffer(log).toString()
-  if (!records.endsWith('\0e-\0') || records.includes('\ufffd')) return undefined
-  return recordsIn(log, cwd).slice(0, -1)
-}
-
-/** The whole records of a log that may still be growing. */
-export function recordsIn(log: Uint8Array, cwd: string): readonly Access[] {
-  return asBuffer(log)
-    .toString()
-    .split('\0')
-    .slice(0, -1)
-    .map((record) => {
-      const [kind, found, rest] = [record.charAt(0), record.charAt(1), record.slice(2)]
-      return { kind, found, path: kind === 'c' ? rest : inFolder(cwd, rest) }
-    })
-}
-
-/** A report of observer/library-calls.c. */
-const REPORT = /^\/dev\/null\/(\w+)\/([^/]*)\/(.*)$/s
-/** What the allocator and the check for stack overflows read. */
-const OF_RUNTIME = /^\/(?:proc\/self\/maps|proc\/sys\/vm\/overcommit_memory|sys\/devices\/system\/cpu\/online)$/
 
 /** All that a compile took in besides what its crate already names, or why its result must not be stored. */
 export function observedInputs(
   components: RustcComponents,
   crate: Crate,
-  log: readonly Access[],
+  log: ObserverLog,
 ): readonly CrateInput[] | Obstacle {
-  const { call, command, dependencies } = crate
-  const macros = new Set(dependencies.macros.map((path) => basename(path)))
-  const accesses = log.filter(({ path }) => !REPORT.test(path))
-  // Until it opens the source, rustc only starts up. It writes the dependency file once all macros have been expanded.
-  const [source, depFile] = [inFolder(call.hello.cwd, command.source), outputPaths(command)[0]]
-  const begun = accesses.findIndex(({ kind, path }) => kind === 'o' && path === source)
-  const expanded = accesses.findLastIndex(({ kind, path }) => kind === 'w' && path === depFile)
-  const isReported = macros.size === 0 || log.some(({ path }) => REPORT.exec(path)?.[1] === 'loaded')
-  if (begun < 0 || expanded < begun || !isReported) return { reason: 'unobserved' }
+  const { call, command, macros, folders } = crate
+  const { accesses, reports } = log
+  // Until it opens the source, rustc only starts up.
+  const source = inFolder(call.hello.cwd, command.source)
+  const begun = accesses.findIndex(({ kind, path }) => kind === 'open' && path === source)
+  const expanded = endOfExpansion(crate, log)
+  const loaded = new Set(reports.flatMap(({ topic, library }) => (topic === 'loaded' ? library : [])))
+  if (begun < 0 || expanded < begun || (macros.size > 0 && loaded.size === 0)) return { reason: 'unobserved' }
+  const obstacle = macroObstacle(crate, log)
+  if (obstacle !== undefined) return obstacle
 
-  const isKnown = knownPaths(components, crate)
   const expansion = accesses.slice(begun, expanded)
-  const stranger = expansion.find(({ kind, path }) => kind === 'o' && path.endsWith('.so') && !isKnown(path))
+  const rejected = new Set(macroCandidates(crate, expansion).filter(({ path }) => !loaded.has(basename(path))))
+  const isKnown = knownPaths(components, crate)
+  const isInput = (access: Access) => !rejected.has(access) && !isKnown(access.path)
+  const stranger = expansion.find((access) => access.kind === 'open' && access.path.endsWith('.so') && isInput(access))
   if (stranger !== undefined) return { reason: 'unobserved', cause: stranger.path }
-  const loaded = expansion.findIndex(({ path }) => macros.has(basename(path)))
-  const ofMacros = loaded < 0 ? [] : expansion.slice(loaded).filter(({ path }) => !OF_RUNTIME.test(path))
-  const effect = ofMacros.find(
-    ({ kind, found, path }) => !'os'.includes(kind) || found === '?' || isOfKernel(posix.normalize(path)),
-  )
-  if (effect !== undefined)
-    return { reason: 'side-effect', cause: effect.kind === 'c' ? `system call ${effect.path}` : effect.path }
 
-  const inputs = fileInputs(components, crate, accesses.slice(begun), { isKnown, ofMacros: new Set(ofMacros) })
+  const ofMacros = new Set(macroAccesses(crate, log).filter(isInput))
+  const inputs = fileInputs(components, crate, accesses.slice(begun).filter(isInput), ofMacros)
   if ('reason' in inputs) return inputs
-  // rustc itself looks directories up, so those count only if the macro opened them, or just after its report.
-  const asked = new Set(log.filter((_, at) => at > 0 && reportsOf(crate, log.slice(at - 1, at), 'times').length > 0))
-  const isTimed = (access: Access) => access.found === 'f' || access.kind === 'o' || asked.has(access)
-  const timed = asked.size > 0 ? ofMacros.filter((access) => isTimed(access) && !isKnown(access.path)) : []
-  return [...inputs, ...macroVariables(crate, log), ...timed.map(({ path }) => `times:${path}` as const)]
+  const timed = timedAccesses(crate, log).filter(isInput)
+  // rustc itself looks only for modules. A macro may look for a file by a path that is the same for every user.
+  const hasProbed = [...ofMacros].some(({ found, path }) => found === 'nothing' && !path.endsWith('.rs'))
+  const places = hasProbed || hasSeenRealPaths(crate, log) ? folders.remapped : []
+  return [
+    ...inputs,
+    ...macroVariables(crate, log),
+    ...timed.map(({ path }) => `times:${path}` as const),
+    ...places.map(([folder]) => `place:${folder}` as const),
+  ]
+}
+
+/** To find a dependency's macro, rustc reads the metadata of every crate whose name begins like it, old builds included. */
+function macroCandidates({ macros, command }: Crate, accesses: readonly Access[]): readonly Access[] {
+  const prefixes = [...macros.keys()].map((name) => name.replace(/[-.].*/, ''))
+  const folders = new Set(prefixes.length > 0 ? command.dependencyFolders.flatMap(withRealPath) : [])
+  return accesses.filter(
+    ({ path }) =>
+      /\.(?:so|rlib|rmeta)$/.test(path) &&
+      folders.has(dirname(path)) &&
+      prefixes.some((prefix) => basename(path).startsWith(prefix)),
+  )
 }
 
 /** The files that a compile has opened. Crates do not count: rustc also opens those that it then rejects. */
-export function openedFiles(
-  { outDir, dependencyFolders }: RustcCommand,
-  accesses: readonly Access[],
-): readonly string[] {
-  const opened = new Set(accesses.flatMap(({ kind, found, path }) => (kind === 'o' && found === 'f' ? path : [])))
-  const ofCrates = [outDir, ...dependencyFolders]
-  return [...opened].filter((path) => !path.startsWith('/proc/') && !ofCrates.some((folder) => isBelow(path, folder)))
-}
-
-export function macroVariables(crate: Crate, log: readonly Access[]): readonly CrateInput[] {
-  return reportsOf(crate, log, 'variable').map((name) => `variable:${name}` as const)
-}
-
-/** The reports of one kind that concern a macro. */
-function reportsOf({ dependencies: { macros } }: Crate, log: readonly Access[], wanted: string): readonly string[] {
-  return log.flatMap(({ path }) => {
-    const [, what, library, name = ''] = REPORT.exec(path) ?? []
-    return what === wanted && macros.some((macro) => basename(macro) === library) ? name : []
-  })
+export function openedFiles({ outDir, dependencyFolders }: RustcCommand, { accesses }: ObserverLog): readonly string[] {
+  const opened = new Set(accesses.flatMap(({ kind, found, path }) => (kind === 'open' && found === 'file' ? path : [])))
+  const isCrate = (path: string) => /\.(?:so|rlib|rmeta)$/.test(path) && dependencyFolders.includes(dirname(path))
+  return [...opened].filter((path) => !path.startsWith('/proc/') && !isBelow(path, outDir) && !isCrate(path))
 }
 
 /** The outputs, and what the crate's key covers anyway. rustc also reaches these through their real paths. */
@@ -116,50 +90,55 @@ function knownPaths({ toolchains }: RustcComponents, { toolchain, command, files
   const paths = Map.groupBy([...toolchains.partsOf(toolchain), ...crates, ...outputPaths(command)], (path) =>
     basename(path),
   )
-  const real = (path: string) => ifThere(() => realpathSync.native(path)) ?? path
-  return (path) => paths.get(basename(path))?.some((known) => known === path || real(known) === real(path)) ?? false
+  return (path) => {
+    const name = basename(path)
+    const namesakes = isDebugFile(command, name) ? [`${command.outDir}/${name}`] : paths.get(name)
+    return namesakes?.some((known) => known === path || realPath(known) === realPath(path)) ?? false
+  }
 }
 
-const FOUND = { file: 'f', folder: 'd', other: '?' } as const
+const realPath = (path: string) => ifThere(() => realpathSync.native(path)) ?? path
+const withRealPath = (path: string) => [path, realPath(path)]
 
 function fileInputs(
   { treeFiles }: RustcComponents,
-  { call, command }: Crate,
+  { call, command, toolchain, unusedLibraryFolders }: Crate,
   accesses: readonly Access[],
-  { isKnown, ofMacros }: { readonly isKnown: (path: string) => boolean; readonly ofMacros: ReadonlySet<Access> },
+  ofMacros: ReadonlySet<Access>,
 ): readonly CrateInput[] | Obstacle {
   const searched = new Set(pathFolders(call.env.get('PATH'), call.hello.cwd))
   const realOutDir = realpathSync.native(command.outDir)
-  // These exist in every checkout. rustc looks at them to resolve links.
-  const isImplied = (path: string) =>
-    [command.outDir, realOutDir, ...command.dependencyFolders].some((own) => isBelow(own, path))
+  // These exist wherever the same call is made. rustc looks at them to resolve links.
+  const given = [command.outDir, ...command.dependencyFolders, dirname(toolchain.driver)]
+  const implied = new Set(withAncestors(given.flatMap(withRealPath)))
   const spelled = ({ path }: Access) =>
     isBelow(path, realOutDir) ? command.outDir + path.slice(realOutDir.length) : path
   const withPaths = accesses.filter(
-    ({ kind, path }) => kind !== 'c' && !isOfKernel(path) && path !== '/etc/ld.so.cache',
+    ({ kind, path }) => kind !== 'other-call' && !isOfKernel(path) && path !== '/etc/ld.so.cache',
   )
-  const byPath = Map.groupBy(withPaths, spelled)
-  const isMade = ({ kind, found }: Access) => kind === 'w' || (kind === 'm' && found === '-')
+  const isMade = ({ kind, found }: Access) => kind === 'write' || (kind === 'make-folder' && found === 'nothing')
   const made = new Set(withPaths.filter(isMade).map(spelled))
   const inputs: CrateInput[] = []
-  for (const [path, all] of byPath) {
-    if (isKnown(path)) continue
-    const has = (wanted: string) => all.some(({ kind }) => kind === wanted)
+  for (const [path, all] of Map.groupBy(withPaths, spelled)) {
+    const has = (wanted: Access['kind']) => all.some(({ kind }) => kind === wanted)
     const stat = treeFiles.stat(path)
-    const now = typeof stat === 'object' ? FOUND[stat.kind] : '-'
+    const now = typeof stat === 'object' ? stat.kind : 'nothing'
     if (isAtOrBelow(path, made)) {
-      const isTemporary = now === '-' && (all[0]?.found === '-' || isAtOrBelow(dirname(path), made))
+      const isTemporary = now === 'nothing' && (all[0]?.found === 'nothing' || isAtOrBelow(dirname(path), made))
       if (!isTemporary) return { reason: 'side-effect', cause: path }
       continue
     }
-    if (now === '?') return { reason: 'side-effect', cause: path }
-    if (all.some(({ found }) => found !== now)) return { reason: 'inputs-changed', cause: path }
-    if (has('x') && now === 'f' && !(isLinkerName(path) && isBinary(path))) return { reason: 'unobserved', cause: path }
+    if (now === 'other') return { reason: 'side-effect', cause: path }
     const isOfMacro = all.some((access) => ofMacros.has(access))
-    const isInPath = !isOfMacro && searched.has(dirname(path)) && !has('o')
+    // The loader searches these in vain, while cargo is still creating them.
+    if (!isOfMacro && isAtOrBelow(path, unusedLibraryFolders) && all.every(({ found }) => found !== 'file')) continue
+    if (all.some(({ found }) => found !== now)) return { reason: 'inputs-changed', cause: path }
+    if (has('execute') && now === 'file' && !(isLinkerName(path) && isBinary(path)))
+      return { reason: 'unobserved', cause: path }
+    const isInPath = !isOfMacro && searched.has(dirname(path)) && !has('open')
     if (isInPath) inputs.push(`program:${basename(path)}`)
-    if (now === 'd' && has('o') && (isOfMacro || !isImplied(path))) inputs.push(`names:${path}`)
-    if (!isImplied(path) && !(isInPath && now === '-')) inputs.push(`file:${path}`)
+    if (now === 'folder' && has('open') && (isOfMacro || !implied.has(path))) inputs.push(`names:${path}`)
+    if (!implied.has(path) && !(isInPath && now === 'nothing')) inputs.push(`file:${path}`)
   }
   return inputs
 }

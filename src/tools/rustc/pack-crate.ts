@@ -39,7 +39,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const read = ['CARGO', ...info.variables.keys()].flatMap((name) =>
     call.env.has(name) ? `${name}=${call.env.get(name)}` : [],
   )
-  const env = [...new Set([...keyedVariables(call.env, false), ...read])]
+  const env = [...new Set([...keyedVariables(call.env, command), ...read])]
   if (env.length > ENVIRONMENT_MAX || !env.every(mayGoToWorker)) return 'environment'
   const originals = await inputFiles(components, crate, info)
   if (originals === undefined) return 'extra-input'

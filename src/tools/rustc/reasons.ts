@@ -30,13 +30,19 @@ const OWN = {
     why: 'it is not cached, because it runs code whose inputs cannot all be observed',
     brief: 'unknown inputs',
     counted: 'with unknown inputs',
-    remedy: 'See docs/rust.md for what can be observed on each system.',
+    remedy: '`hg doctor` checks the observer. docs/rust.md lists what it cannot see.',
   },
   'side-effect': {
     why: 'it is not cached, because a macro or the linker did more than read files',
     brief: 'side effects',
     counted: 'with side effects',
     remedy: 'Move that work into a build script, which always runs.',
+  },
+  'unknown-layout': {
+    why: 'this cargo arranges its target directory in an unknown way, so other checkouts and machines cannot help',
+    brief: 'unknown layout of the target directory',
+    counted: 'with an unknown layout of the target directory',
+    remedy: 'Update hybridgrid. If that does not help, please report your version of cargo.',
   },
   'private-variable': {
     why: 'it may contain a secret from one of your variables or from a build script',
@@ -46,11 +52,24 @@ const OWN = {
   },
 }
 
+const FOR_WORKERS =
+  'A worker needs Linux with the full sandbox, and either a mesh key or the same rustc, with rust-src if yours has it. Run `hg doctor` there.'
+
 export const RUSTC_REASONS = {
   own: OWN,
   reworded: {
+    'host-specific': {
+      why: 'crates are distributed only between Linux machines, and not with `-C target-cpu=native`',
+      remedy: 'No action needed: such results can be cached.',
+    },
+    'unknown-compiler': {
+      why: 'rustc could not be identified, or is a wrapper that cannot be followed',
+      remedy: 'Put `$(rustc --print sysroot)/bin` first in PATH. If it is there already, run `hg doctor`.',
+    },
+    'no-toolchain': { why: 'no other machine can run this rustc', remedy: FOR_WORKERS },
+    'peers-unable': { why: 'the other machines declined it', remedy: FOR_WORKERS },
     'other-programs': {
-      why: 'rustc is a script, or the library path replaces its libraries',
+      why: 'rustup had not chosen a toolchain, or the library path replaces rustc’s libraries',
       remedy:
         'Put `$(rustc --print sysroot)/bin` first in PATH, and remove other builds of its libraries from the library path.',
     },

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { parseCompilerName } from '../../base/compiler-name.ts'
+import { LAUNCHER_FILES_MAX } from '../../base/limits.ts'
 import { isNormalPath } from '../../base/normal-path.ts'
 
 /** A call in which cargo has one crate compiled. */
@@ -19,12 +20,15 @@ export interface RustcCommand {
   readonly dependencyFolders: readonly string[]
   /** The directories that are searched for native libraries. */
   readonly nativeFolders: readonly string[]
-  /** Whether its outputs depend on their directory in a way that searching them would not show. */
+  /** Whether its outputs depend on their directory, or on the command line, in a way that searching them would not show. */
   readonly recordsOutDir: boolean
+  /** The extension of the files with debug information that it leaves beside its outputs, one for each codegen unit. */
+  readonly debugExtension: 'o' | 'dwo' | undefined
+  readonly isForThisProcessor: boolean
   readonly options: readonly RustcOption[]
 }
 
-/** The name of a codegen option includes its `-C`. */
+/** The name of a codegen or unstable option includes its `-C` or `-Z`. */
 export interface RustcOption {
   readonly name: string
   readonly value: string
@@ -40,14 +44,16 @@ export interface Obstacle {
 const names = (words: string) => words.split(/\s+/)
 const WITH_VALUE = new Set(
   names(`--crate-name --crate-type --edition --emit --out-dir --extern --target --cfg --check-cfg --cap-lints --json
-  --error-format --diagnostic-width --remap-path-prefix --allow --warn --deny --forbid --force-warn -A -W -D -F -L -l -C`),
+  --error-format --diagnostic-width --remap-path-prefix --remap-path-scope --allow --warn --deny --forbid --force-warn
+  -A -W -D -F -L -l -C -Z`),
 )
 const CODEGEN =
   names(`opt-level debuginfo debug-assertions overflow-checks panic lto linker-plugin-lto embed-bitcode strip
   codegen-units metadata extra-filename prefer-dynamic rpath target-cpu target-feature relocation-model code-model
   force-frame-pointers force-unwind-tables symbol-mangling-version dwarf-version split-debuginfo linker link-arg link-args
-  link-dead-code link-self-contained linker-features default-linker-libraries relro-level`)
-const KNOWN = new Set([...WITH_VALUE, '--test', '-g', '-O', ...CODEGEN.map((name) => `-C${name}`)])
+  link-dead-code link-self-contained linker-features default-linker-libraries relro-level instrument-coverage`)
+const UNSTABLE = names('-Zembed-metadata -Zshare-generics -Zmacro-backtrace')
+const KNOWN = new Set([...WITH_VALUE, '--test', '-g', '-O', ...UNSTABLE, ...CODEGEN.map((name) => `-C${name}`)])
 
 /** These change only the messages. `--json` does not belong here: it is part of a crate's hash. */
 export const FORMAT_OPTIONS: readonly string[] = ['--diagnostic-width']
@@ -63,6 +69,11 @@ const FILE_OF_TYPE: ReadonlyMap<string, string> = new Map(
   }),
 )
 
+const FILE_FOR_WASM: ReadonlyMap<string, string> = new Map([...FILE_OF_TYPE, ['bin', '%.wasm'], ['cdylib', '%.wasm']])
+
+/** The launcher writes their debug files together with the dependency file, the metadata and the library. */
+const CODEGEN_UNITS_MAX = LAUNCHER_FILES_MAX - 3
+
 /** Splits arguments into options. An input is an option without a name. */
 export function splitOptions(args: readonly string[]): readonly RustcOption[] {
   const options: RustcOption[] = []
@@ -71,14 +82,14 @@ export function splitOptions(args: readonly string[]): readonly RustcOption[] {
     const [, flag = '', joined] = /^(--[^=]*)(?:=(.*))?$/s.exec(arg) ?? /^(-.)(.+)?$/s.exec(arg) ?? ['', '', arg]
     const next = joined === undefined && WITH_VALUE.has(flag) ? args[++at] : undefined
     const given = joined ?? next ?? ''
-    const [key = '', value = ''] = flag === '-C' ? given.split(/=(.*)/s) : ['', given]
+    const [key = '', value = ''] = flag === '-C' || flag === '-Z' ? given.split(/=(.*)/s) : ['', given]
     options.push({ name: flag + key.replaceAll('_', '-'), value, args: next === undefined ? [arg] : [arg, next] })
   }
   return options
 }
 
-/** Parses a command line against the allowlist. The worker does the same. */
-export function parseRustcCommand(args: readonly string[]): RustcCommand | Obstacle {
+/** Parses a command line against the allowlist. The worker does the same. `host` is rustc's default target. */
+export function parseRustcCommand(args: readonly string[], host = ''): RustcCommand | Obstacle {
   if (args.some((arg) => arg.startsWith('@'))) return { reason: 'unknown-option', cause: '@FILE' }
   const options = splitOptions(args)
   const all = (name: string) => options.flatMap((option) => (option.name === name ? option.value : []))
@@ -94,27 +105,38 @@ export function parseRustcCommand(args: readonly string[]): RustcCommand | Obsta
   if (source === '-' || another !== undefined || !emits.includes('dep-info')) return { reason: 'unknown-option' }
   const hasCode = emits.includes('link')
   const hasDebugInfo = last('-g') !== undefined || !['0', 'none', undefined].includes(last('-Cdebuginfo'))
-  if (hasCode && hasDebugInfo && (last('-Csplit-debuginfo') ?? 'off') !== 'off')
-    return { reason: 'extra-output', cause: '-C split-debuginfo' }
+  const split = (hasCode && hasDebugInfo && last('-Csplit-debuginfo')) || 'off'
+  if (split === 'unpacked' && Number(last('-Ccodegen-units')) > CODEGEN_UNITS_MAX)
+    return { reason: 'extra-output', cause: '-C codegen-units' }
+  const target = last('--target') ?? host
+  const isApple = target.includes('-apple-')
 
   const stem = name + (last('-Cextra-filename') ?? '')
-  const types = last('--test') === undefined ? all('--crate-type') : ['bin']
-  if (types.length === 0) return { reason: 'unknown-option' } // An attribute in the source decides then.
-  const code = hasCode ? [...new Set(types.flatMap((type) => FILE_OF_TYPE.get(type)?.replace('%', stem) ?? []))] : []
+  // A test without a harness has no type. If its source declares another one, the expected output is missing.
+  const types = last('--test') === undefined && last('--crate-type') !== undefined ? all('--crate-type') : ['bin']
+  const fileOfType = target.startsWith('wasm') ? FILE_FOR_WASM : FILE_OF_TYPE
+  const code = hasCode ? [...new Set(types.flatMap((type) => fileOfType.get(type)?.replace('%', stem) ?? []))] : []
+  const packages = split === 'packed' ? code.flatMap((file) => (/\.(?:rlib|a)$/.test(file) ? [] : `${file}.dwp`)) : []
   const metadata = emits.includes('metadata') ? [`lib${stem}.rmeta`] : []
   const searched = Object.groupBy(all('-L'), (value) => (value.startsWith('dependency=') ? 'crates' : 'native'))
   const folders = (values: readonly string[] = []) => values.map((value) => value.replace(/^[a-z]+=/, ''))
   return {
     source,
     outDir,
-    outputs: [`${stem}.d`, ...metadata, ...code],
+    outputs: [`${stem}.d`, ...metadata, ...packages, ...code],
     earlyOutput: hasCode && all('--json').join().includes('artifacts') ? metadata[0] : undefined,
     links: code.some((file) => !file.endsWith('.rlib')),
     target: last('--target'),
     externs: all('--extern').flatMap((value) => value.split(/=(.*)/s)[1] ?? []),
     dependencyFolders: folders(searched.crates),
     nativeFolders: folders(searched.native),
-    recordsOutDir: last('-Crpath') !== undefined || args.some((arg) => /compress-debug|-gz\b/.test(arg)),
+    debugExtension: split !== 'unpacked' ? undefined : isApple ? 'o' : 'dwo',
+    isForThisProcessor: last('-Ctarget-cpu') === 'native',
+    recordsOutDir:
+      (split !== 'off' && !isApple) ||
+      /-(?:msvc|uefi)$/.test(target) ||
+      last('-Crpath') !== undefined ||
+      args.some((arg) => /compress-debug|-gz\b/.test(arg)),
     options,
   }
 }
@@ -144,7 +166,6 @@ const VALUES: Readonly<Record<string, (value: string) => boolean>> = {
   '-Clink-args': isRepeatable,
   '-Clinker': isLinkerName,
   '-Clinker-plugin-lto': matches(/^(?:|yes|no|on|off|true|false)$/),
-  '-Ctarget-cpu': (value) => value !== 'native',
 }
 
 /** Whether a program is a C compiler or a linker. Of other programs it is not known which variables they read. */

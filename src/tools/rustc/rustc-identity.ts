@@ -1,9 +1,11 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
+import { headOf } from '../../base/file-head.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { allHomes } from '../../base/user-home.ts'
 import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'
+import { SHELL_START_VARIABLE } from '../../toolchain/forwarding-script.ts'
 import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import { absentPart, hasText, stampFile } from '../../toolchain/toolchain-files.ts'
@@ -50,19 +52,24 @@ async function identify(
   const beside = process.platform === 'linux' ? [] : namesIn(`${sysroot}/lib`).toSorted()
   const own = beside.filter((name) => LIBRARIES.test(name))
   const compiler = new Set([...own.map((name) => `${sysroot}/lib/${name}`), ...loaded])
-  // With the standard library's source installed, outputs name that instead of `/rustc/…`.
-  const source = `${sysroot}/lib/rustlib/src/rust/library/std/src/lib.rs`
+  const source = sourceMarker(driver)
   const sources = existsSync(source) ? new Set([source, realpathSync(source)]) : []
   const files = [driver, ...compiler, ...standardLibrary(driver, target), ...sources].flatMap(
     (path) => stampFile(path) ?? [],
   )
   const lines = await Promise.all(files.map(async (file) => `${basename(file.path)} ${await digests.of(file)}`))
-  const identity = [about, ...lines].join('\n')
+  // Outputs may name where a link to the source leads.
+  const identity = [about, ...lines, ...[...sources].slice(1)].join('\n')
   const toolchain = { id: sha256(identity) as ToolchainId, version: `rustc ${release}`, target, driver }
   return { toolchain, identity, files, absent: [absentPart(source) ?? []].flat(), configFolders: [], fromPath: [] }
 }
 
-function sysrootOf(driver: string): string {
+/** If this file of the standard library's source is installed, outputs name that source instead of `/rustc/…`. */
+export function sourceMarker(driver: string): string {
+  return `${sysrootOf(driver)}/lib/rustlib/src/rust/library/std/src/lib.rs`
+}
+
+export function sysrootOf(driver: string): string {
   return dirname(dirname(driver))
 }
 
@@ -87,13 +94,25 @@ function findOnDemand(pathFolders: readonly string[]): readonly string[] {
 
 /** The rustc that a call runs. Under cargo, rustup has chosen it already. Undefined if rustup has yet to choose. */
 export function behindRustup(compiler: string, env: ReadonlyMap<string, string>): string | undefined {
-  if (!isProxy(compiler)) return compiler
+  if (!isProxy(forwardedTo(compiler, env) ?? compiler)) return compiler
   const [home, toolchain] = [env.get('RUSTUP_HOME'), env.get('RUSTUP_TOOLCHAIN')]
   return home && toolchain ? resolve(home, 'toolchains', toolchain, 'bin/rustc') : undefined
+}
+
+/** Homebrew's proxies are scripts of this form. */
+const PROXY_SCRIPT = /^#!\/bin\/(?:ba)?sh\n((?:\w+=(?:"[^"$`\\]*"|[\w./-]*) +)*)exec "(\/[^"$`\\]+\/rustc)" +"\$@"\n$/
+const SCRIPT_MAX_BYTES = 4096
+
+/** The program that such a script starts, if it sets only what the script for cargo has set already. */
+function forwardedTo(script: string, env: ReadonlyMap<string, string>): string | undefined {
+  const [, assignments = '', program] = PROXY_SCRIPT.exec(headOf(script, SCRIPT_MAX_BYTES).toString()) ?? []
+  const settings = [...assignments.matchAll(/(\w+)=("?)(.*?)\2 /gs)]
+  const changesNothing = settings.every(([, name = '', , value]) => env.get(name) === value)
+  return changesNothing && !env.has(SHELL_START_VARIABLE) ? program : undefined
 }
 
 /** rustup's proxies are links to it, or copies of it. */
 function isProxy(compiler: string): boolean {
   const rustup = stampFile(join(dirname(compiler), 'rustup'))
-  return rustup !== undefined && rustup.size === stampFile(compiler)?.size
+  return rustup !== undefined && rustup.size === stampFile(compiler)?.size && isBinary(compiler)
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { WorkerRules } from '../../scheduler/worker/worker-rules.ts'
 import { refused } from '../../scheduler/worker/worker-tool.ts'
 import { outputPaths } from './crate.ts'
+import { relocatedToolchain } from './relocated-toolchain.ts'
 import { parseRustcCommand } from './rustc-command.ts'
 import { mayGoToWorker } from './variables.ts'
 
@@ -9,11 +10,19 @@ import { mayGoToWorker } from './variables.ts'
 export const RUSTC_RULES: WorkerRules = {
   refusal({ args, env, input, outputs, format }) {
     const command = parseRustcCommand(args)
-    if ('reason' in command || command.links || input.kind !== 'tree' || format !== undefined)
+    if (
+      'reason' in command ||
+      command.links ||
+      command.isForThisProcessor ||
+      input.kind !== 'tree' ||
+      format !== undefined
+    )
       return 'arguments-refused'
     const isAllowed = env.every(mayGoToWorker) && command.externs.every((path) => /\.r(?:meta|lib)$/.test(path))
     return isAllowed && isDeepStrictEqual(outputs, outputPaths(command)) ? undefined : 'arguments-refused'
   },
+
+  relocated: (own, { compiler }) => relocatedToolchain(own, compiler),
 
   async run({ args, cwd, env, outputs }, { runner, ended }, placed, signal) {
     const result = await runner.run({ ...placed, args, cwd, env, outputs }, signal)

@@ -3,6 +3,7 @@ import { basename } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { isShown, NOTHING_MORE } from '../../action/shown-paths.ts'
 import { inFolder } from '../../base/file-name.ts'
+import { LAUNCHER_FILES_MAX } from '../../base/limits.ts'
 import { subjectOf } from '../../base/tool-names.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import { hasOtherView } from '../../scheduler/calls/call.ts'
@@ -13,6 +14,7 @@ import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findCrate, outputPaths } from './crate.ts'
 import { crateComparison } from './crate-comparison.ts'
+import { targetFolderOf } from './crate-folders.ts'
 import type { CrateKey } from './crate-key.ts'
 import { findKey, namesOf } from './crate-key.ts'
 import { deliveredForm, messageFormat, modeIn, watchInputs } from './crate-result.ts'
@@ -21,6 +23,7 @@ import { quietCommand } from './notices.ts'
 import { RemoteCrate } from './remote-crate.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { parseRustcCommand } from './rustc-command.ts'
+import { behindRustup } from './rustc-identity.ts'
 import { hasSecretCfg, inheritedSecret } from './secrets.ts'
 
 /** A rough first estimate. The size of a crate is not known before it is compiled. */
@@ -37,13 +40,19 @@ export function rustcTool(components: RustcComponents): Tool {
 async function plan(components: RustcComponents, call: Call): Promise<Planned | Untouched> {
   const { hello, env, launcher } = call
   const isOfCargo = env.has('CARGO_CRATE_NAME') && basename(hello.compiler).startsWith('rustc')
-  const command = isOfCargo ? parseRustcCommand(hello.args) : ({ reason: 'not-a-compile' } as const)
-  if ('reason' in command) return untouchedCrate(call, command)
+  const parsed = isOfCargo ? parseRustcCommand(hello.args) : ({ reason: 'not-a-compile' } as const)
+  if ('reason' in parsed) return untouchedCrate(call, parsed)
   if (hasOtherView(components, call)) return untouchedCrate(call, { reason: 'other-files' })
   // Only the native launcher for POSIX systems can print while the compiler runs.
   if (launcher === undefined || process.platform === 'win32' || !existsSync(components.launcherPath ?? ''))
     return untouchedCrate(call, { reason: 'unknown-language' })
-  const crate = await findCrate(components, call, command)
+  const program = behindRustup(hello.compiler, env)
+  if (program === undefined) return untouchedCrate(call, { reason: 'other-programs', cause: hello.compiler })
+  const toolchain = await components.toolchains.ofProgram(program)
+  if (toolchain === undefined) return untouchedCrate(call, { reason: 'unknown-compiler', cause: hello.compiler })
+  // The outputs depend on the target, which only the toolchain may know.
+  const command = parseRustcCommand(hello.args, toolchain.target)
+  const crate = 'reason' in command ? command : await findCrate(components, call, command, toolchain)
   if ('reason' in crate) return untouchedCrate(call, crate)
   const secret = await inheritedSecret(components, crate)
   if (secret !== undefined) return untouchedCrate(call, secret)
@@ -93,21 +102,18 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
       // Written again, the metadata would be newer than the crates that were compiled from it.
       const outputs = new Map([...result.outputs].filter(([name]) => !remote.announced || name !== command.earlyOutput))
       const modeOf = (path: string) => modeIn(result, path)
-      return writeFiles(
-        components,
-        modeOf,
-        launcher,
-        { result: deliveredForm(crate, { ...result, outputs }), exitCode },
-        note,
-      )
+      const delivered = deliveredForm(crate, { ...result, outputs })
+      if (delivered.outputs.size > LAUNCHER_FILES_MAX) return false
+      return writeFiles(components, modeOf, launcher, { result: delivered, exitCode }, note)
     },
   }
 }
 
 function whyLocal({ command, dependencies, toolchain }: Crate): LocalReason | undefined {
+  if (targetFolderOf(command) === undefined) return 'unknown-layout'
   if (command.links) return 'links'
   if (dependencies.macros.length > 0) return 'loads-macro'
-  if (process.platform !== 'linux') return 'host-specific'
+  if (process.platform !== 'linux' || command.isForThisProcessor) return 'host-specific'
   // A worker would bundle its own library of that name. A source can name one too, in a directory of the system.
   const isStatic =
     command.nativeFolders.some((folder) => isShown(folder, NOTHING_MORE)) ||

@@ -31,7 +31,8 @@ const ROOT = join(import.meta.dirname, '../../..')
 /** More than rows at once, so that a machine that is busy with others still takes all. */
 const WORKER_SLOTS = '16'
 const START_MAX_MS = 60_000
-const RUN_MAX_MS = 1_800_000
+/** A sample of Debian's Rust programs takes hours. */
+const RUN_MAX_MS = 6 * 3_600_000
 /** Ends the nodes of a test run that was killed. On a busy machine the rows that stay here keep a worker idle for minutes. */
 const IDLE_EXIT_MS = '600000'
 
@@ -51,7 +52,17 @@ export function startKeyedMesh(): Promise<OracleMesh> {
   return startMesh('trees', true, [])
 }
 
-async function startMesh(way: Way, hasKey: boolean, clientOptions: readonly string[]): Promise<OracleMesh> {
+/** Without a key, and with a worker whose user has another home directory. */
+export function startMeshWithWorkerIn(HOME: string): Promise<OracleMesh> {
+  return startMesh('trees', false, [], { HOME })
+}
+
+async function startMesh(
+  way: Way,
+  hasKey: boolean,
+  clientOptions: readonly string[],
+  workerEnv = {},
+): Promise<OracleMesh> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-oracle-mesh-')))
   const nodes: Running[] = []
   const homes: string[] = []
@@ -77,7 +88,13 @@ async function startMesh(way: Way, hasKey: boolean, clientOptions: readonly stri
           ...options,
         ],
         {
-          env: { ...machineEnvironment(), HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0' },
+          env: {
+            ...machineEnvironment(),
+            ...(name === 'worker' && workerEnv),
+            HG_HOME: home,
+            HG_PORT: '0',
+            HG_HTTP_PORT: '0',
+          },
           log: join(folder, `${name}.log`),
           timeoutMs: RUN_MAX_MS,
         },

@@ -161,13 +161,57 @@ suite('the cache for Rust', { skip }, () => {
       .expect({ mac: 'cache', top: 'side-effect' })
   })
 
-  test('a macro that can read the clock or the whole environment runs untouched, also through a library', async () => {
-    for (const source of ['std::time::SystemTime::now()', 'std::env::vars().count()']) {
-      const project = withMacro(`format!("{:?}", ${source})`).crate('lib', 'pub use mac::text;', 'mac')
-      await project
-        .crate('top', 'pub static TEXT: &str = lib::text!();', 'lib')
-        .expect({ mac: 'links', lib: 'unobserved', top: 'unobserved' })
-    }
+  test('a macro is judged by what it did, and the crates above it by whether it may have read a secret', async () => {
+    const project = withMacro(`{
+      let run = |program: &str, arg| format!("{:?}", std::process::Command::new(program).arg(arg).output().map(|end| end.status));
+      match &*input {
+        "clock" => std::time::UNIX_EPOCH.elapsed().is_ok().to_string(),
+        "environment" => std::env::vars().any(|(name, _)| name == "HOME").to_string(),
+        "cargo" => run(&std::env::var("CARGO").unwrap(), "locate-project"),
+        "tracer" => run("strace", "true"),
+        "missing" => run("no-such-program", ""),
+        _ => input } }`).crate('top', 'pub static TEXT: &str = lib::TEXT;', 'lib')
+    const calling = (input: string) => project.crate('lib', `pub const TEXT: &str = mac::text!(${input});`, 'mac')
+    await calling('').expect({ mac: 'links', lib: 'loads-macro', top: 'loads-macro' })
+    await project.expect({ mac: 'cache', lib: 'cache', top: 'cache' })
+    for (const [input, lib] of Object.entries({ clock: 'unobserved', cargo: 'side-effect' }))
+      await calling(input).expectAlike(['loads-macro', 'cache'].map((top) => ({ mac: 'cache', lib, top })))
+    for (const [input, lib] of Object.entries({
+      environment: 'unobserved',
+      tracer: 'side-effect',
+      missing: 'side-effect',
+    }))
+      await calling(input).expectAlike([{ mac: 'cache', lib, top: 'unobserved' }])
+  })
+
+  test('a macro that reads the clock in a constructor is noticed', async () => {
+    await withMacro(`{ extern "C" fn early() { std::hint::black_box(std::time::Instant::now()); }
+      #[used] #[link_section = ".init_array"] static EARLY: extern "C" fn() = early; input }`).expect({
+      mac: 'links',
+      top: 'unobserved',
+    })
+  })
+
+  test('the times of a file count only if a macro asks for them', async () => {
+    const project =
+      withMacro(`{ use std::{fs, io::Read}; let mut file = fs::File::open("page").unwrap(); let mut text = String::new();
+      let time = (input == "time").then(|| file.metadata().unwrap().modified());
+      format!("{:?}", (fs::read("page"), fs::read_to_string("page"), file.read_to_string(&mut text), file.read_to_end(&mut vec![]), time)) }`)
+    await project.write('page', 'one').expect({ mac: 'links', top: 'loads-macro' })
+    await project.write('page', 'one').expect({ mac: 'cache', top: 'cache' })
+    await project.write('page', 'two').expect({ mac: 'cache', top: 'loads-macro' })
+    await project
+      .crate('top', 'pub static TEXT: &str = mac::text!(time);', 'mac')
+      .expect({ mac: 'cache', top: 'loads-macro' })
+    await project.write('page', 'two').expect({ mac: 'cache', top: 'loads-macro' })
+  })
+
+  test('an older build of a dependency’s macro is no input', async () => {
+    const project = withMacro('input').crate('lib', 'pub use mac::text;', 'mac')
+    project.crate('top', 'pub static TEXT: &str = lib::text!();', 'lib')
+    const updated = 'cargo build -q -p mac && sed -i s/0.1.0/0.1.1/ mac/Cargo.toml && hgbuild cargo build -q'
+    await project.expect({ mac: 'links', lib: 'loads-macro', top: 'loads-macro' }, updated)
+    await project.expectAlike([{ mac: 'cache', lib: 'cache', top: 'cache' }])
   })
 
   test('a variable of the user is stored nowhere, not even in the crates that depend on it', async () => {

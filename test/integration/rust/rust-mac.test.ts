@@ -8,21 +8,30 @@ import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isJobList } from '../../../src/status/job-listing.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { macCodePath } from '../../lab/simulated-mac.ts'
-import { RUST_PATH, skip, Workspace } from './workspace.ts'
+import { NEWEST_RUST_BIN } from '../../setup/rust-toolchain.ts'
+import { homebrewRustup, RUSTUP } from './installations.ts'
+import { skip, Workspace } from './workspace.ts'
 
 test('on the simulated Mac, libraries are cached, and macros and links run untouched', { skip }, async (t) => {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
   const home = join(root, 'state')
   const jobsOf = async (build: string) =>
     ((await agentOf(home, systemClock)('jobs', isJobList, { last: 100 })) ?? []).filter((job) => job.build === build)
-  const project = new Workspace(root, { jobsOf, env: { HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0' } })
-  project.env['PATH'] = `${macCodePath(root, []).program}/bin:${RUST_PATH}`
+  const project = new Workspace(root, { jobsOf, env: { HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0' } }, 'newest')
+  project.firstInPath(`${macCodePath(root, []).program}/bin`)
+  if (RUSTUP) project.firstInPath(homebrewRustup(join(root, 'keg'), NEWEST_RUST_BIN))
   t.after(async () => {
     await project.run('hg node stop')
     rmSync(root, { recursive: true, force: true })
   })
   await project.crate('top', '').run('hg node start --detach')
   await eventually('rustc is identified', 30_000, () => project.expect({ top: 'cache' }))
+
+  const rounds = [{ top: 'host-specific' }, { top: 'cache' }]
+  const { outputs } = await project
+    .crate('top', 'pub fn f() {}')
+    .expectAlike(rounds, 'cargo build -q --target aarch64-apple-darwin')
+  assert.match(Object.keys(outputs).join(), /\.rcgu\.o/, 'debug information is split by default')
 
   project
     .crate('lib', '#[link(name = "n", kind = "static")] extern "C" { pub fn n() -> u32; }')

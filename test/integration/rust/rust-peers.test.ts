@@ -6,7 +6,6 @@ import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
-import { eventually } from '../../lab/eventually.ts'
 import { type OracleMesh, startKeyedMesh } from '../oracle/oracle-mesh.ts'
 import { SLOW, skip, Workspace } from './workspace.ts'
 
@@ -24,16 +23,7 @@ const ON_PEER = 'hgbuild --no-fallback'
 suite('Rust on a worker that does not know the toolchain', { skip }, () => {
   before(async () => {
     mesh = await startKeyedMesh()
-    const first = workspace().crate('top', '')
-    await eventually('the worker has rustc', 60_000, async () => {
-      const { exitCode } = await first.fromScratch(`${ON_PEER} cargo check -q || ! sleep 2`)
-      assert.equal(
-        exitCode,
-        0,
-        exitCode ? (await first.run('hg toolchains', { HG_HOME: mesh.homes[1] ?? '' })).stdout : '',
-      )
-      return true
-    })
+    await workspace().untilPeerCompiles()
   })
 
   test('libraries equal the local ones, with warnings and the columns of inlined panics', async () => {
@@ -80,7 +70,7 @@ suite('Rust on a worker that does not know the toolchain', { skip }, () => {
     await project.expect({ lib: 'worker', top: 'worker' }, `${ON_PEER} cargo build -q -j2`)
     // At the end, the dependency file is written first.
     const [metadata = 0, depFile = 0] = ['liblib-*.rmeta', 'lib-*.d'].map(
-      (name) => statSync(globSync(`${project.cwd}/target/debug/deps/${name}`)[0] ?? '').mtimeMs,
+      (name) => statSync(globSync(`${project.cwd}/target/debug/*/**/${name}`)[0] ?? '').mtimeMs,
     )
     assert.ok(metadata < depFile)
     assert.doesNotMatch((await project.run('cargo build')).stderr, /Compiling/)
@@ -89,7 +79,7 @@ suite('Rust on a worker that does not know the toolchain', { skip }, () => {
   test('the build survives the loss of the node after cargo has heard of the metadata', async () => {
     const project = workspace().crate('lib', SLOW).crate('top', 'pub use lib;', 'lib')
     const status = await agentOf(mesh.homes[0] ?? '', systemClock)('status', isNodeStatus)
-    const killer = `until ls target/debug/deps/liblib*.rmeta >/dev/null 2>&1; do sleep 0.05; done; sleep 0.1; kill -9 ${status?.pid}`
+    const killer = `until find target -name 'liblib*.rmeta' 2>/dev/null | grep -q .; do sleep 0.05; done; sleep 0.1; kill -9 ${status?.pid}`
     const { exitCode, stderr, outputs } = await project.fromScratch(`(${killer}) & hgbuild cargo build -q -j1`)
     assert.equal(exitCode, 0, stderr)
     assert.deepEqual(outputs, (await project.fromScratch('cargo build -q')).outputs)

@@ -17,8 +17,10 @@ import { findCrate, outputPaths } from '../../../src/tools/rustc/crate.ts'
 import { splitInput } from '../../../src/tools/rustc/crate-key.ts'
 import { listedInputs } from '../../../src/tools/rustc/crate-result.ts'
 import { parseDepInfo } from '../../../src/tools/rustc/dep-info.ts'
-import { observedInputs, parseLog } from '../../../src/tools/rustc/observation.ts'
+import { observedInputs } from '../../../src/tools/rustc/observation.ts'
+import { parseLog } from '../../../src/tools/rustc/observer-log.ts'
 import { parseRustcCommand } from '../../../src/tools/rustc/rustc-command.ts'
+import { behindRustup } from '../../../src/tools/rustc/rustc-identity.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { isHarmless } from '../oracle/harmless-files.ts'
 import { NO_STRACE, type TracedFile, tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
@@ -80,13 +82,14 @@ async function unaccountedFiles(cwd: string, name: string): Promise<readonly str
   assert.ok(!('reason' in command))
   const call = { hello: { compiler, args, cwd }, env: new Map(Object.entries(env)) } as unknown as Call
   const crate = await eventually('rustc is identified', 60_000, async () => {
-    const found = await findCrate(components, call, command)
-    return !('reason' in found) && found
+    const toolchain = await toolchains.ofProgram(behindRustup(compiler, call.env) ?? '')
+    const found = toolchain && (await findCrate(components, call, command, toolchain))
+    return found !== undefined && !('reason' in found) && found
   })
   const argv = [crate.toolchain.driver, ...args]
   const log = join(root, `${name}.log`)
   execFileSync(`${DIST}/observe`, [log, `${DIST}/observe.so`, ...argv], { cwd, env, stdio: 'pipe' })
-  const observed = observedInputs(components, crate, parseLog(readFileSync(log), cwd) ?? [])
+  const observed = observedInputs(components, crate, parseLog(readFileSync(log), cwd))
   assert.ok(!('reason' in observed), JSON.stringify(observed))
   const listed = listedInputs(crate, parseDepInfo(readFileSync(outputPaths(command)[0] ?? '')))
   const keyed = [...listed, ...observed].flatMap((input) => {

@@ -5,15 +5,18 @@ import { sha256 } from '../../../src/base/digest.ts'
 import { parseSubject } from '../../../src/base/tool-names.ts'
 import { runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
-import { RUST_BIN } from '../../setup/rust-toolchain.ts'
+import { NEWEST_RUST_BIN, NEXT_CARGO, RUST_BIN } from '../../setup/rust-toolchain.ts'
 import { writeFile } from '../clang-tidy/project.ts'
 import { machineEnvironment, type OracleMesh } from '../oracle/oracle-mesh.ts'
 
 const BIN = join(import.meta.dirname, '../../../bin')
-/** `HG_RUST_BIN` names the directory of another toolchain, or of rustup's proxies. */
-const CARGO_BIN = process.env['HG_RUST_BIN'] ?? RUST_BIN
-export const skip = !existsSync(CARGO_BIN) && 'needs Rust'
-export const RUST_PATH = `${BIN}:${CARGO_BIN}:${process.env['PATH']}`
+/** `next` is the newest with the switches that its successors turn on, and `installed` the one in PATH. */
+const CARGO_BINS = { oldest: [RUST_BIN], newest: [NEWEST_RUST_BIN], next: [NEWEST_RUST_BIN], installed: [] }
+type Cargo = keyof typeof CARGO_BINS
+const CHOSEN = process.env['HG_CARGO'] as Cargo | undefined
+const pathWith = (cargo: Cargo) => [BIN, ...CARGO_BINS[cargo], process.env['PATH']].join(':')
+export const skip = ![RUST_BIN, NEWEST_RUST_BIN].every((bin) => existsSync(bin)) && 'needs Rust'
+export const RUST_PATH = pathWith(CHOSEN ?? 'oldest')
 /** Its metadata is quick, and its code takes the assembler seconds. */
 export const SLOW = 'std::arch::global_asm!(".rept 2000", ".rept 2000", ".if 0", ".endif", ".endr", ".endr");'
 
@@ -34,17 +37,34 @@ export class Workspace {
   readonly env: Record<string, string>
   readonly #mesh: Pick<OracleMesh, 'jobsOf' | 'env'>
 
-  constructor(root: string, mesh: Pick<OracleMesh, 'jobsOf' | 'env'>) {
+  constructor(root: string, mesh: Pick<OracleMesh, 'jobsOf' | 'env'>, cargo: Cargo = CHOSEN ?? 'oldest') {
     this.#mesh = mesh
     this.cwd = mkdtempSync(join(root, 'workspace-'))
     this.env = {
       ...machineEnvironment(),
       ...mesh.env,
-      PATH: RUST_PATH,
+      ...(cargo === 'next' && NEXT_CARGO),
+      PATH: pathWith(cargo),
       CARGO_NET_OFFLINE: 'true',
       CARGO_INCREMENTAL: '0',
     }
     this.write('Cargo.toml', '[workspace]\nmembers = ["top"]\ndefault-members = ["top"]\nresolver = "2"\n')
+  }
+
+  firstInPath(folder: string): this {
+    this.env['PATH'] = `${folder}:${this.env['PATH']}`
+    return this
+  }
+
+  /** A peer identifies its toolchains only when a client has used one. */
+  async untilPeerCompiles(): Promise<void> {
+    await eventually('a peer has rustc', 180_000, async () => {
+      const { exitCode, stderr } = await this.crate('top', '').fromScratch(
+        'hgbuild --no-fallback cargo check -q || ! sleep 2',
+      )
+      assert.equal(exitCode, 0, stderr)
+      return true
+    })
   }
 
   write(name: string, text: string): this {

@@ -1,7 +1,7 @@
 /*
  * `observe LOG LIBRARY PROGRAM ARG...` becomes PROGRAM, with LIBRARY preloaded unless that is empty. A separate process
  * records what the program and its descendants ask of the system. If it cannot, the program runs all the same.
- * src/tools/rustc/observation.ts describes the log.
+ * src/tools/rustc/observer-log.ts describes the log.
  */
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -14,7 +14,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "import-traps.h"
 #include "system-calls.h"
+
+/*
+ * A macro with trapped imports may start any program, such as a debugger or sudo, which must not be traced. A filter
+ * cannot be removed, so the tracer then stops at every call instead.
+ */
+static bool is_filtered;
 
 /* The build waits for its pipes to close, and the tracer may outlive the program. */
 static bool close_all_but(int kept) {
@@ -35,20 +42,26 @@ static void follow(pid_t program, FILE *log) {
     if (thread < 0 && errno != EINTR) return;
     if (thread < 0 || !WIFSTOPPED(status)) continue;
     int event = status >> 16, signal = WSTOPSIG(status);
-    if (event == PTRACE_EVENT_SECCOMP) record_call(log, program, thread);
+    bool is_call = event == PTRACE_EVENT_SECCOMP || signal == (SIGTRAP | 0x80);
+    bool is_released = is_call && record_call(log, program, thread) && !is_filtered;
     bool is_suspended = event == PTRACE_EVENT_STOP && signal != SIGTRAP;
-    ptrace(is_suspended ? PTRACE_LISTEN : PTRACE_CONT, thread, NULL, (void *)(long)(event == 0 ? signal : 0));
+    if (is_call || event != 0 || (signal == SIGSEGV && record_import(log, thread))) signal = 0;
+    if (is_released) ptrace(PTRACE_DETACH, thread, NULL, NULL);
+    else if (is_suspended) ptrace(PTRACE_LISTEN, thread, NULL, NULL);
+    else ptrace(is_filtered ? PTRACE_CONT : PTRACE_SYSCALL, thread, NULL, (void *)(long)signal);
   }
 }
 
 static void trace(pid_t program, int channel, const char *path) {
-  const long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
+  const long options =
+      PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
   char byte;
   setsid(); /* Signals for the build must not stop or end it. */
   signal(SIGXFSZ, SIG_IGN);
   if (!close_all_but(channel) || read(channel, &byte, 1) != 1) return;
   FILE *log = fopen(path, "wx");
   if (log == NULL || ptrace(PTRACE_SEIZE, program, NULL, (void *)options) < 0) return;
+  if (!is_filtered && ptrace(PTRACE_INTERRUPT, program, NULL, NULL) < 0) return;
   if (send(channel, "", 1, MSG_NOSIGNAL) == 1) follow(program, log);
 }
 
@@ -67,9 +80,17 @@ static bool start_tracer(const char *path) {
   return send(ends[0], "", 1, MSG_NOSIGNAL) == 1 && read(ends[0], &byte, 1) == 1;
 }
 
+static bool preload(const char *library) {
+  char *others = getenv("LD_PRELOAD"), *all;
+  if (asprintf(&all, "%s%s%s", others == NULL ? "" : others, others == NULL ? "" : ":", library) < 0) return false;
+  return setenv("LD_PRELOAD", all, 1) == 0;
+}
+
 int main(int argc, char **argv) {
   if (argc < 4) return 2;
-  if (start_tracer(argv[1]) && filter_calls() && argv[2][0] != '\0') setenv("LD_PRELOAD", argv[2], 1);
+  is_filtered = getenv(TRAPS_VARIABLE) == NULL;
+  bool is_traced = CAN_OBSERVE && start_tracer(argv[1]) && (!is_filtered || filter_calls());
+  if (!is_traced || argv[2][0] == '\0' || !preload(argv[2])) unsetenv(TRAPS_VARIABLE);
   execv(argv[3], argv + 3);
   perror(argv[3]);
   return 127;

@@ -1,21 +1,27 @@
 #define _GNU_SOURCE
 #include "system-calls.h"
 
-#if defined(__LP64__) && (defined(__x86_64__) || defined(__aarch64__))
+#if CAN_OBSERVE
+#include <elf.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
+
+#include "import-traps.h"
 
 #ifdef __x86_64__
 #define ARCH AUDIT_ARCH_X86_64
@@ -23,7 +29,9 @@
 #define ARCH AUDIT_ARCH_AARCH64
 #endif
 /* Older headers lack these. */
-enum { CLONE3 = 435, OPENAT2 = 437, FACCESSAT2 = 439, GET_SYSCALL_INFO = 0x420e };
+enum { CLONE3 = 435, OPENAT2 = 437, FACCESSAT2 = 439, GET_SYSCALL_INFO = 0x420e, SYSCALL_INFO_EXIT = 2 };
+/* TCGETS2, which `isatty` uses since glibc 2.42. */
+#define GET_TERMINAL 0x802c542aU
 
 /* clang-format off */
 /* Memory, threads, signal handlers, and files that are open already. */
@@ -73,12 +81,17 @@ bool filter_calls(void) {
 
 /* The start of `struct ptrace_syscall_info`, which the C libraries name differently. */
 struct call {
-  uint32_t operation, arch;
+  uint8_t operation;
+  uint32_t arch;
   uint64_t instruction, stack, number, args[6];
 };
 
 /* Set when something could not be recorded. The log then gets no end. */
 static bool is_incomplete;
+/* rustc writes its dependency file once all macros have been expanded. */
+static bool is_expanded;
+/* Whether the current call starts a program that exists. */
+static bool starts_program;
 
 static void record(FILE *log, char kind, char found, const char *text) { fprintf(log, "%c%c%s%c", kind, found, text, '\0'); }
 
@@ -105,6 +118,9 @@ static bool record_path(FILE *log, pid_t thread, char kind, int folder, uint64_t
   struct stat file;
   record(log, kind, stat(path, &file) < 0 ? '-' : S_ISREG(file.st_mode) ? 'f' : S_ISDIR(file.st_mode) ? 'd' : '?', path);
   if (kind == 'w') fflush(log); /* Once there is an output, the node may ask what went into it. */
+  const char *extension = strrchr(path, '.');
+  if (kind == 'w' && extension != NULL && strcmp(extension, ".d") == 0) is_expanded = true;
+  starts_program = kind == 'x' && access(path, X_OK) == 0;
   return true;
 }
 
@@ -120,24 +136,63 @@ static bool record_paths(FILE *log, pid_t thread, const struct call *call) {
   return has_path;
 }
 
-void record_call(FILE *log, pid_t program, pid_t thread) {
+static bool is_harmless(const struct call *call) {
+  for (size_t i = 0; i < COUNT(HARMLESS); i++) {
+    if ((uint64_t)HARMLESS[i] == call->number) return true;
+  }
+  uint32_t request = (uint32_t)call->args[1];
+  if (call->number == SYS_ioctl) return request == TCGETS || request == GET_TERMINAL || request == TIOCGWINSZ;
+  /* Hash tables and malloc seed themselves with flags that keep them from blocking. */
+  return call->number == SYS_getrandom && call->args[1] <= 16 && (uint32_t)call->args[2] != 0;
+}
+
+bool record_call(FILE *log, pid_t program, pid_t thread) {
   struct call call = {0};
   char number[24];
-  if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread, sizeof call, &call) < 0 || call.arch != ARCH) is_incomplete = true;
+  /* A thread that has been killed meanwhile does not make its call. */
+  if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread, sizeof call, &call) < 0 && errno == ESRCH) return false;
+  if (call.arch != ARCH) is_incomplete = true;
+  if (call.arch != ARCH || call.operation == SYSCALL_INFO_EXIT || is_harmless(&call)) return false;
   if (call.number == SYS_chdir || call.number == SYS_fchdir || call.number == OPENAT2) is_incomplete = true;
-  if (is_incomplete || record_paths(log, thread, &call)) return;
-  if (call.number == SYS_ioctl && (call.args[1] == TCGETS || call.args[1] == TIOCGWINSZ)) return;
-  /* Hash tables and malloc seed themselves with flags that keep them from blocking. */
-  if (call.number == SYS_getrandom && call.args[1] <= 16 && (uint32_t)call.args[2] != 0) return;
+  starts_program = false;
+  if (record_paths(log, thread, &call)) return starts_program && !is_expanded && thread != program;
   if (call.number == SYS_exit_group && syscall(SYS_tgkill, program, thread, 0) == 0) {
-    if (!ferror(log)) record(log, 'e', '-', "");
+    if (!is_incomplete && !ferror(log)) record(log, 'e', '-', "");
     fflush(log);
-    return;
+    return false;
   }
   snprintf(number, sizeof number, "%d", (int)call.number);
   record(log, 'c', '-', number);
+  return false;
+}
+
+/* Unlike `process_vm_readv`, this works wherever tracing does. */
+static uintptr_t peek(pid_t thread, uintptr_t address) { return (uintptr_t)ptrace(PTRACE_PEEKDATA, thread, (void *)address, NULL); }
+
+bool record_import(FILE *log, pid_t thread) {
+  siginfo_t fault;
+  if (ptrace(PTRACE_GETSIGINFO, thread, NULL, &fault) < 0 || fault.si_code != SEGV_ACCERR) return false;
+  uintptr_t address = (uintptr_t)fault.si_addr, trap = address + TRAP_AREA_BYTES;
+  if (peek(thread, trap + offsetof(struct trap, inverted_address)) != ~address) return false;
+  uintptr_t real = peek(thread, trap + offsetof(struct trap, real)), slot = peek(thread, trap + offsetof(struct trap, slot));
+  char name[PATH_MAX];
+  record(log, 'i', '-', read_string(thread, peek(thread, trap + offsetof(struct trap, name)), name) ? name : "an import");
+  if (slot != 0 && peek(thread, slot) == address) ptrace(PTRACE_POKEDATA, thread, (void *)slot, (void *)real);
+
+  /* The program counter is among these. */
+  uintptr_t registers[64];
+  struct iovec set = {registers, sizeof registers};
+  bool is_repaired = false;
+  if (ptrace(PTRACE_GETREGSET, thread, (void *)NT_PRSTATUS, &set) < 0) return false;
+  for (size_t i = 0; i < set.iov_len / sizeof *registers; i++) {
+    if (registers[i] != address) continue;
+    registers[i] = real;
+    is_repaired = true;
+  }
+  return is_repaired && ptrace(PTRACE_SETREGSET, thread, (void *)NT_PRSTATUS, &set) == 0;
 }
 #else
 bool filter_calls(void) { return false; }
-void record_call(FILE *log, pid_t program, pid_t thread) { (void)log, (void)program, (void)thread; }
+bool record_call(FILE *log, pid_t program, pid_t thread) { return (void)log, (void)program, (void)thread, false; }
+bool record_import(FILE *log, pid_t thread) { return (void)log, (void)thread, false; }
 #endif

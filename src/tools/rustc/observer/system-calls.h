@@ -6,10 +6,19 @@
 #include <stdio.h>
 #include <sys/types.h>
 
+#if defined(__LP64__) && (defined(__x86_64__) || defined(__aarch64__))
+#define CAN_OBSERVE 1
+#else
+#define CAN_OBSERVE 0
+#endif
+
 /* Stops this process and its descendants for the tracer at every call that is not known to be harmless. */
 bool filter_calls(void);
 
-/* Logs the call at which `thread` has stopped. */
-void record_call(FILE *log, pid_t program, pid_t thread);
+/* Logs the call at which `thread` has stopped, unless it is harmless. Returns whether a macro starts a program with it. */
+bool record_call(FILE *log, pid_t program, pid_t thread);
+
+/* If `thread` has faulted at the trap for an import (import-traps.h), logs that, repairs the thread and returns true. */
+bool record_import(FILE *log, pid_t thread);
 
 #endif

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { crateFolders, targetFolderOf } from '../../../../src/tools/rustc/crate-folders.ts'
 import { decodeInputs } from '../../../../src/tools/rustc/crate-key.ts'
 import { parseDepInfo } from '../../../../src/tools/rustc/dep-info.ts'
-import { unobservableImports } from '../../../../src/tools/rustc/macro-imports.ts'
-import { parseLog } from '../../../../src/tools/rustc/observation.ts'
+import { readMacroLibrary } from '../../../../src/tools/rustc/macro-library.ts'
+import { parseLog } from '../../../../src/tools/rustc/observer-log.ts'
 import { parseRustcCommand, splitOptions } from '../../../../src/tools/rustc/rustc-command.ts'
 import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
 import { seededBuffer, seededBytes } from '../../launcher/seeded-bytes.ts'
@@ -30,11 +31,39 @@ test('the outputs follow from the crate type and from what is emitted', () => {
 })
 
 test('what reads, writes or runs more is refused in every spelling', () => {
-  const options = `-Zthreads=2;-Z threads=2;-Cprofile-use=x;-C profile_use=x;--codegen save-temps;-Ctarget_cpu=native;-o x
+  const options = `-Zthreads=2;-Z threads=2;-Cprofile-use=x;-C profile_use=x;--codegen save-temps;-o x
     --sysroot=/x;--target x.json;--emit=asm;--emit=link=/x;@more;other.rs;--extern b;-Clinker=./script;--print cfg
-    -Cextra-filename=/../x;-Clink-arg=-Wl,--build-id=uuid;-g -Csplit-debuginfo=packed;-Cincremental=x;-Cllvm-args=-x;-gZx`
+    -Cextra-filename=/../x;-Clink-arg=-Wl,--build-id=uuid;-g -Csplit-debuginfo=unpacked -Ccodegen-units=256;-Cincremental=x;-Cllvm-args=-x;-gZx`
   for (const option of options.split(/;|\n +/))
     assert.ok('reason' in parseRustcCommand(argsOf(`${LIBRARY} ${option}`)), option)
+})
+
+test('the target directory follows from the output directory, in both layouts', () => {
+  const hash = '0123456789abcdef'
+  for (const below of ['deps', 'examples', `build/a-${hash}`, `build/a/${hash}/out`, `build/build/${hash}/deps`]) {
+    assert.equal(targetFolderOf({ outDir: `/build/t/debug/${below}`, target: undefined }), '/build/t', below)
+    assert.equal(targetFolderOf({ outDir: `/t/wasm32-wasip1/debug/${below}`, target: 'wasm32-wasip1' }), '/t', below)
+  }
+  assert.equal(targetFolderOf({ outDir: '/t/debug/units/a', target: undefined }), undefined)
+})
+
+test('a remapped directory moves only if no output can keep a part of its path', () => {
+  const rows = {
+    '%/h/a/=/x %/h/a/p=/y %/c=': ['/h/a', '/c'],
+    '%/h/a=/x %/=/y': [],
+    '%/h/a=/x %=/y': [],
+    '%/h/a=/x --remap-path-scope=macro': [],
+    '%/h/a=/x -Crpath': [],
+  }
+  for (const [more, expected] of Object.entries(rows)) {
+    const command = parseRustcCommand(argsOf(`${LIBRARY} ${more.replaceAll('%', '--remap-path-prefix=')}`))
+    assert.ok(!('reason' in command))
+    assert.deepEqual(
+      crateFolders('/h/a/p', command, '/r').remapped.map(([folder]) => folder),
+      expected,
+      more,
+    )
+  }
 })
 
 test('a worker takes only libraries without macros, with their own outputs and harmless variables', () => {
@@ -51,14 +80,20 @@ test('a worker takes only libraries without macros, with their own outputs and h
     { args: argsOf('--test --emit=dep-info,link'), outputs: ['/t/a-1.d', '/t/a-1'] },
     { outputs: [...request.outputs, '/usr/bin/cc'] },
     { input: { kind: 'text' } },
+    { args: argsOf(`${LIBRARY} -Ctarget_cpu=native`) },
     ...['LD_PRELOAD=/t/x', 'LD_LIBRARY_PATH=/t', 'RUSTC_LOG=debug', '=x'].map((variable) => ({ env: [variable] })),
   ]
   for (const changes of refused) assert.equal(refusal(changes), 'arguments-refused', JSON.stringify(changes))
 })
 
 test('a log without its end, and a list with files of the kernel, are refused', () => {
-  assert.deepEqual(parseLog(Buffer.from('ofa.rs\0e-\0'), '/w'), [{ kind: 'o', found: 'f', path: '/w/a.rs' }])
-  assert.equal(parseLog(Buffer.from('ofa.rs\0'), '/w'), undefined)
+  assert.deepEqual(parseLog(Buffer.from('ofa.rs\0s-/dev/null/variable/m.so/A\0i-environ\0e-\0'), '/w'), {
+    accesses: [{ kind: 'open', found: 'file', path: '/w/a.rs' }],
+    reports: [{ topic: 'variable', library: 'm.so', detail: 'A', next: 1 }],
+    usedImports: ['environ'],
+    isComplete: true,
+  })
+  assert.equal(parseLog(Buffer.from('ofa.rs\0'), '/w').isComplete, false)
   assert.deepEqual(decodeInputs(Buffer.from('["file:/a"]')), ['file:/a'])
   for (const input of ['file:/a/../proc/kmsg', 'run:/a', 1])
     assert.equal(decodeInputs(Buffer.from(JSON.stringify([input]))), undefined)
@@ -86,7 +121,7 @@ test('random input: options lose no argument, dependency files read back, and no
       ]),
     })
     const noise = seededBuffer(seed, seed)
-    assert.deepEqual([parseLog(noise, '/'), decodeInputs(noise)], [undefined, undefined])
-    assert.throws(() => unobservableImports(Buffer.concat([Buffer.from('\x7fELF\x02\x01'), noise])))
+    assert.deepEqual([parseLog(noise, '/').isComplete, decodeInputs(noise)], [false, undefined])
+    assert.throws(() => readMacroLibrary(Buffer.concat([Buffer.from('\x7fELF\x02\x01'), noise])))
   }
 })

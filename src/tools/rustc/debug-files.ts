@@ -1,0 +1,50 @@
+import { basename } from 'node:path'
+import { asBuffer } from '../../base/bytes.ts'
+import type { Content } from '../../base/content.ts'
+import { bytesOf } from '../../base/content.ts'
+import { namesIn } from '../../base/names-in.ts'
+import type { SyncFiles } from '../../base/sync-files.ts'
+import { readArchive } from '../../toolchain/formats/archive.ts'
+import type { RustcCommand } from './rustc-command.ts'
+
+// With `-C split-debuginfo=unpacked`, rustc leaves a file for each codegen unit. A library has the same files as members,
+// so results do not hold them twice.
+
+type Outputs = ReadonlyMap<string, Content>
+
+export function isDebugFile({ outputs: [depFile], debugExtension }: RustcCommand, name: string): boolean {
+  if (debugExtension === undefined || !/^[\w.-]+$/.test(name)) return false
+  return name.startsWith(`${basename(depFile, '.d')}.`) && name.endsWith(`.rcgu.${debugExtension}`)
+}
+
+/** The debug files in the library among `outputs`, by path. */
+export function debugFilesIn(command: RustcCommand, outputs: Outputs): ReadonlyMap<string, Uint8Array> {
+  const [, library] = [...outputs].find(([name]) => name.endsWith('.rlib')) ?? []
+  const { members = [], times = [] } =
+    (command.debugExtension && library && readArchive(asBuffer(bytesOf(library)))) || {}
+  return new Map(
+    members.flatMap((bytes, at) => {
+      const name = times[at]?.name ?? ''
+      return isDebugFile(command, name) ? [[`${command.outDir}/${name}`, bytes] as const] : []
+    }),
+  )
+}
+
+/** Whether `debugFilesIn` restores exactly what a local run has written since `beganMs`. */
+export function canRestoreDebugFiles(
+  files: Pick<SyncFiles, 'read' | 'stat'>,
+  command: RustcCommand,
+  outputs: Outputs,
+  beganMs: number,
+): boolean {
+  if (command.debugExtension === undefined) return true
+  const restored = debugFilesIn(command, outputs)
+  const isLost = (path: string) => {
+    const stat = files.stat(path)
+    return typeof stat === 'object' && stat.mtimeMs >= beganMs && !restored.has(path)
+  }
+  const isOnDisk = ([path, bytes]: readonly [string, Uint8Array]) =>
+    asBuffer(bytes).equals(files.read(path, bytes.length + 1) ?? new Uint8Array())
+  if (command.links || ![...restored].every(isOnDisk)) return false
+  return !namesIn(command.outDir).some((name) => isDebugFile(command, name) && isLost(`${command.outDir}/${name}`))
+}

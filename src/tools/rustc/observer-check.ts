@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { ifThere } from '../../base/if-there.ts'
+import { pathFolders } from '../../toolchain/program-folders.ts'
+import { findInPath } from '../../toolchain/toolchain-driver.ts'
+import type { ToolCheck } from '../definition.ts'
+import { parseLog } from './observer-log.ts'
+
+/** The directory of the observer; undefined where there is none. */
+export function observerBeside(launcherPath: string | undefined): string | undefined {
+  const folder = dirname(launcherPath ?? '/')
+  const isBuilt = ['observe', 'observe.so'].every((name) => existsSync(join(folder, name)))
+  // LD_PRELOAD splits at spaces and colons, and expands `$`.
+  return process.platform === 'linux' && isBuilt && !/[\s:$]/.test(folder) ? folder : undefined
+}
+
+const LOSS = 'Rust programs and crates that load macros are not cached'
+const RUN_MAX_MS = 10_000
+
+/** Observes a program, on machines that have cargo. */
+export const OBSERVER_CHECK: ToolCheck = {
+  name: 'observer',
+  run(launcherPath, path) {
+    if (process.platform !== 'linux' || findInPath('cargo', pathFolders(path, '/')) === undefined) return undefined
+    const folder = observerBeside(launcherPath)
+    if (folder === undefined)
+      return {
+        found: `it cannot be loaded, so ${LOSS}`,
+        todo: 'install hybridgrid again, at a path without spaces, `:` or `$`',
+      }
+    if (canObserve(folder)) return { found: 'it sees what Rust macros and linkers read' }
+    return {
+      found: `it cannot trace programs, so ${LOSS}`,
+      todo: 'allow ptrace: it needs Linux 5.3, kernel.yama.ptrace_scope of at most 1, and no other tracer',
+    }
+  },
+}
+
+function canObserve(folder: string): boolean {
+  const scratch = mkdtempSync(join(tmpdir(), 'hg-observer-'))
+  try {
+    const log = join(scratch, 'log')
+    const args = [log, join(folder, 'observe.so'), '/usr/bin/env']
+    spawnSync(join(folder, 'observe'), args, { env: {}, stdio: 'ignore', windowsHide: true, timeout: RUN_MAX_MS })
+    const { isComplete, reports } = parseLog(ifThere(() => readFileSync(log)) ?? new Uint8Array(), scratch)
+    return isComplete && reports.length > 0
+  } finally {
+    rmSync(scratch, { recursive: true, force: true })
+  }
+}

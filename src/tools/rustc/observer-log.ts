@@ -1,0 +1,57 @@
+import { asBuffer } from '../../base/bytes.ts'
+import { inFolder } from '../../base/file-name.ts'
+
+// Each record of the observer's log is two letters and a text, ended by NUL. Mirrored in observer/system-calls.c.
+
+const KINDS = { o: 'open', s: 'look-up', w: 'write', m: 'make-folder', x: 'execute', c: 'other-call' } as const
+const FOUND = { f: 'file', d: 'folder', '?': 'other', '-': 'nothing' } as const
+const IMPORT = 'i'
+const END = '\0e-\0'
+const REPORT = /^\/dev\/null\/(\w+)\/([^/]*)\/(.*)$/s
+
+/** A system call of rustc, a macro or the linker. */
+export interface Access {
+  readonly kind: (typeof KINDS)[keyof typeof KINDS]
+  /** What was at the path before the call. */
+  readonly found: (typeof FOUND)[keyof typeof FOUND]
+  /** For `other-call`, the number of the call. */
+  readonly path: string
+}
+
+/** What observer/library-calls.c says about a library. */
+export interface Report {
+  readonly topic: string
+  readonly library: string
+  readonly detail: string
+  /** The index of the access that follows it. */
+  readonly next: number
+}
+
+export interface ObserverLog {
+  readonly accesses: readonly Access[]
+  readonly reports: readonly Report[]
+  /** The trapped imports that macros have used. `environ` is listed for each use. */
+  readonly usedImports: readonly string[]
+  /** Whether rustc has ended, nothing is missing, and all paths are UTF-8. */
+  readonly isComplete: boolean
+}
+
+/** Reads the whole records of a log, which may still be growing. */
+export function parseLog(bytes: Uint8Array, cwd: string): ObserverLog {
+  const log = asBuffer(bytes).toString()
+  const accesses: Access[] = []
+  const reports: Report[] = []
+  const usedImports: string[] = []
+  for (const record of log.split('\0').slice(0, -1)) {
+    const [kind, found, text] = [named(KINDS, record.charAt(0)), named(FOUND, record.charAt(1)), record.slice(2)]
+    const [, topic, library = '', detail = ''] = REPORT.exec(text) ?? []
+    if (record.startsWith(IMPORT)) usedImports.push(text)
+    else if (topic !== undefined) reports.push({ topic, library, detail, next: accesses.length })
+    else if (kind && found) accesses.push({ kind, found, path: kind === 'other-call' ? text : inFolder(cwd, text) })
+  }
+  return { accesses, reports, usedImports, isComplete: log.endsWith(END) && !log.includes('\ufffd') }
+}
+
+function named<Name>(names: Readonly<Record<string, Name>>, letter: string): Name | undefined {
+  return names[letter]
+}
