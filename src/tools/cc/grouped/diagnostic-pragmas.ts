@@ -13,7 +13,7 @@ export const LATER_WARNINGS = new RegExp(
     'deprecated-(?:copy|declarations)|(?:maybe-|conditional-)?uninitialized|strict-(?:aliasing|prototypes)',
     '(?:arith-)?conversion|bad-function-cast|old-style-cast|shorten-64-to-32|zero-as-null-pointer-constant',
     'address-of-packed-member|complex-component-init|extra-semi|gcc-compat|mismatched-tags|format-\\w+=\\d',
-    'overlength-strings|unsafe-buffer-usage|zero-length-array|gnu-anonymous-struct|nested-anon-types|invalid-offsetof',
+    'unsafe-buffer-usage|zero-length-array|gnu-anonymous-struct|nested-anon-types|invalid-offsetof',
     'address|comma|non-virtual-dtor|nonnull|packed|padded|redundant-decls|type-limits|vla|ignored-qualifiers',
   ].join('|')})$`,
 )
