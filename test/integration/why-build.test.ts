@@ -17,6 +17,7 @@ import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nextFileTime } from '../lab/file-time.ts'
 import { SLOW } from '../lab/slow-tests.ts'
+import { programsMissing } from '../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 import { RUST_PATH } from './rust/workspace.ts'
 
@@ -97,6 +98,33 @@ suite('`hg why` for a build', () => {
     }
     const metrics = await fetch(`http://127.0.0.1:${pc.status.httpPort}/metrics`)
     assert.match(await metrics.text(), /served_compiles_total\{client="desk"\} [1-9]/)
+  })
+
+  test('says once that a hit was compiled on save', async () => {
+    await eventually(
+      'a compile on save',
+      20_000,
+      async () => {
+        if (JSON.parse(await run('small', 'hg stats --json')).ahead.compiles > 0) return true
+        return void (await write('small', { 'a.cc': 'int edited;\n' }))
+      },
+      2_000,
+    )
+    assert.equal(
+      await run('small', 'hgbuild -v g++ -c -o a.o a.cc 2>&1 | tail -n 1'),
+      '[cache local] compiled on pc when you saved\n',
+    )
+    assert.match(await run('small', 'hg why a.cc'), /^a\.cc was compiled on pc when you saved/)
+    assert.doesNotMatch(await run('small', 'hgbuild make -B; hg why a.cc; hg why b.cc'), /saved|guess/)
+  })
+
+  test('prints the place of `cc` also if a cross compiler stands in', {
+    skip: programsMissing('aarch64-linux-gnu-gcc'),
+  }, async () => {
+    assert.match(
+      await run('small', 'echo "int c;" >c.c; hgbuild cc -c c.c --target=arm64'),
+      /^\[(?:local|remote) .*\n$/,
+    )
   })
 
   test('finds a slow generator', { skip: SLOW }, async (t) => {

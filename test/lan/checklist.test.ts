@@ -106,7 +106,7 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
     for (const file of [waiting, go]) rmSync(file, { force: true })
     const lose = async () => {
       await eventually('the build is half done', PATIENCE_MS, () => existsSync(waiting))
-      if (machine === 'pc') host('pc').powerOff()
+      if (machine === 'pc') await run('pc', 'hg node stop')
       else host('pi').cut()
       await eventually(`${machine} is gone`, PATIENCE_MS, async () => (await find()) === undefined, POLL_MS)
       writeFileSync(go, '')

@@ -43,7 +43,7 @@ function clientOf(offered: typeof CLANG | typeof THEIRS, world: AgentWorld) {
     const place = bench.ended.at(-1)?.place
     return place?.at === 'local' ? place.reason : place?.at
   }
-  return { components, ledger, compile }
+  return { components, ledger, compile, ended: bench.ended }
 }
 
 test('a peer that has refused some options gets no more sources with them for a while', async () => {
@@ -65,6 +65,23 @@ test('a peer that has refused some options gets no more sources with them for a 
   assert.equal(await compile('-c main.c'), 'peer')
   now += REFUSAL_REMEMBERED_MS
   assert.equal(await compile('-g -c main.c'), 'peers-unable')
+})
+
+test('a compile that stays local says if compatible compilers are still being tested', async () => {
+  const { components, compile, ended } = clientOf(THEIRS, {})
+  const local = { to: 'local', reason: 'no-toolchain' }
+  Object.assign(components.dispatcher, { look: () => local, acquire: async () => local })
+  Object.assign(components.compatible?.compilers ?? {}, {
+    isProbing: true,
+    qualified: () => [],
+    whenQualified: async () => [],
+  })
+  await compile('-c main.c')
+  assert.deepEqual(ended[0]?.place, {
+    at: 'local',
+    reason: 'no-toolchain',
+    cause: 'compatible ones are still being tested',
+  })
 })
 
 test('a compile that depends on a gcc installation goes only to a peer that confirms the decision', async () => {
