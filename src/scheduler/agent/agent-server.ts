@@ -105,7 +105,7 @@ export class AgentServer {
       const isBuild = message.type === 'build'
       const timeSlice = () => this.#arrivals.timeSlice(rank)
       const fresh = new SocketLauncher(
-        { clock, socket, timeSlice },
+        { clock, socket, timeSlice, arrivals: this.#arrivals },
         isBuild ? message : { hello: message, hasScreen: false },
       )
       this.#connections.set(socket, fresh)

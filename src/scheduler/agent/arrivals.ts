@@ -24,6 +24,11 @@ export class Arrivals {
     this.#clock = clock
   }
 
+  /** The number of calls that wait to be planned. */
+  get waiting(): number {
+    return this.#waiting.length
+  }
+
   /** Notes a new connection, and returns its rank in the order of arrival. */
   note(): number {
     this.#count += 1

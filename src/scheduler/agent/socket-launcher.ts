@@ -23,7 +23,7 @@ import { LauncherChildren } from './launcher-children.ts'
 const PID = 'HG_LAUNCHER_PID='
 const GONE = new Error('the launcher is gone')
 
-export interface SocketLauncherComponents extends Pick<LauncherConnection, 'timeSlice'> {
+export interface SocketLauncherComponents extends Pick<LauncherConnection, 'timeSlice' | 'arrivals'> {
   readonly clock: Pick<Clock, 'now'>
   readonly socket: Socket
 }
@@ -36,6 +36,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly abandoned: AbortSignal
   readonly suspension = new Suspension()
   readonly pid: number | undefined
+  readonly arrivals: LauncherConnection['arrivals']
   readonly timeSlice: LauncherConnection['timeSlice']
   readonly #clock: Pick<Clock, 'now'>
   readonly #socket: Socket
@@ -49,7 +50,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   #writtenAt: number
 
   constructor(
-    { clock, socket, timeSlice }: SocketLauncherComponents,
+    { clock, socket, timeSlice, arrivals }: SocketLauncherComponents,
     { hello, hasScreen }: Pick<BuildLauncher, 'hello' | 'hasScreen'>,
   ) {
     this.#clock = clock
@@ -62,6 +63,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     const last = hello.env.at(-1)
     this.pid = last?.startsWith(PID) ? Number(last.slice(PID.length)) : undefined
     this.hello = this.pid === undefined ? hello : { ...hello, env: hello.env.slice(0, -1) }
+    this.arrivals = arrivals
     this.timeSlice = timeSlice && (() => untilAborted(timeSlice(), this.closed))
     this.hasScreen = hasScreen
     this.closed = this.#closing.signal

@@ -42,6 +42,8 @@ export interface LauncherConnection {
   readonly closed: AbortSignal
   /** Waits for this call's turn on the main thread. It precedes long work that many calls may reach at once. */
   readonly timeSlice?: (() => Promise<void>) | undefined
+  /** The calls of all launchers that wait for such a slice. */
+  readonly arrivals?: { readonly waiting: number } | undefined
   /** Aborted just before `closed`, unless the launcher ended on command. */
   readonly abandoned?: AbortSignal | undefined
   /** Undefined for launchers up to 0.3.0, and on Windows. */

@@ -26,7 +26,7 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       const reason = components.privacy.beforeSending({ call: job.call, action })
       if (reason !== undefined) return { kind: 'declined', reason }
 
-      const command = { ...action.command, ...PRIORITY_FIELDS[policy.priority] }
+      const command = { ...action.command, ...PRIORITY_FIELDS[lease.keepsSlot ? 'build' : policy.priority] }
       const send = (until: AbortSignal) =>
         compileOn(peer, command, inputs, until, action.outputs, remote.onEarlyOutput, job.resultMemory?.reserve)
       const since = clock.now()

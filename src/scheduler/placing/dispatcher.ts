@@ -25,6 +25,8 @@ export interface Lease {
   readonly expectedMs: number
   /** Whether the job is surely still queued there: the peer has as many earlier jobs of ours as it has slots. */
   readonly waits?: () => boolean
+  /** Whether the peer is to treat the job as a call, even if it is a guess. */
+  readonly keepsSlot?: boolean
   /** Reports that the peer had no room after all. */
   readonly refused?: () => void
   /** Safe to repeat. */
@@ -137,10 +139,10 @@ export class Dispatcher {
     signal.throwIfAborted()
     const { promise, resolve: settle, reject } = Promise.withResolvers<Assignment>()
     const since = this.#components.clock.now()
-    const enqueue = (kind: (typeof JOB_KINDS)[number]) => {
+    const enqueue = (kind: (typeof JOB_KINDS)[number], keepsSlot = job.keepsSlot ?? false) => {
       // The costliest call decides when a build ends. Waiting time counts as cost, so that none starves.
       const rank = JOB_KINDS.indexOf(kind) * RANKS_PER_KIND + since - (kind === 'call' ? job.costMs : 0)
-      const waiter = { ...job, tried, settle, rank, group: `${kind} ${job.toolchain} ${job.remoteOnly}` }
+      const waiter = { ...job, keepsSlot, tried, settle, rank, group: `${kind} ${job.toolchain} ${job.remoteOnly}` }
       this.#queue.add(waiter)
       this.#serve()
       return waiter
@@ -148,7 +150,7 @@ export class Dispatcher {
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
     void job.asked?.then(async () => {
       if (!this.#queue.delete(waiter)) return
-      waiter = enqueue('call')
+      waiter = enqueue('call', true)
       await this.#components.clock.sleep(ASKED_GUESS_MAX_MS)
       if (this.#queue.delete(waiter)) settle({ to: 'local', reason: 'peers-lost' })
     })
@@ -244,10 +246,16 @@ export class Dispatcher {
   #lease(id: PeerId, job: DispatchJob, peers: readonly PlacementPeer[]): Lease | undefined {
     const peer = peers.find((each) => each.id === id)
     if (peer === undefined) return undefined
-    const held = this.#loads.hold(id, { costMs: job.costMs, memoryBytes: job.memoryBytes, isLent: isPreemptible(job) })
+    const { keepsSlot = false } = job
+    const held = this.#loads.hold(id, {
+      costMs: job.costMs,
+      memoryBytes: job.memoryBytes,
+      isLent: isPreemptible(job) && !keepsSlot,
+    })
     return {
       to: 'peer',
       peer: id,
+      keepsSlot,
       expectedMs: expectedMs(peer, job.costMs),
       waits: () => held.position() >= capacity(peer),
       refused: () => this.#loads.noteRefusal(id, freeSlots(peer) > peer.lent ? 'nothing' : 'slots'),

@@ -25,6 +25,8 @@ export interface PlacementJob {
   readonly beforeMs: number
   /** Whether it may decide when the build ends. */
   readonly isCritical?: boolean
+  /** For a guess: whether its build would be held up if it had to start again, so that it does not give way to other clients. */
+  readonly keepsSlot?: boolean
   /** Whether it is so short that a peer cannot beat an idle local core. */
   readonly brief?: boolean
   /** Whether guesses will keep the peers busy without it. */

@@ -4,6 +4,7 @@ import { inFolder } from '../../base/file-name.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
+import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import type { Attention } from '../peers/attention.ts'
@@ -81,6 +82,7 @@ export class BuildSpeculation {
   readonly #local = new Set<Guess>()
   /** The latest batch, if guesses are prepared in batches. */
   #batch: Batch | undefined
+  #arrivals: LauncherConnection['arrivals']
   #hasFailed = false
   #awake = new AbortController()
   #loop: Promise<void> | undefined
@@ -108,6 +110,7 @@ export class BuildSpeculation {
     this.#candidates.delete(id)
     this.#calledAt = this.#components.clock.now()
     this.#hasFailed = false
+    this.#arrivals ??= call.launcher?.arrivals
     this.#counts.running += 1
     this.#counts.mostRunning = Math.max(this.#counts.mostRunning, this.#counts.running)
     this.guesses.noteCall()
@@ -242,7 +245,8 @@ export class BuildSpeculation {
       workMs / (throughput(peers) + localJobs),
       (each) => accepts(each) || (exists(dirname(each.id)) === true && this.#localRoom(each, peers) > 0),
     )
-    if (critical === undefined && dispatcher.waiting.size >= room) return false
+    // Calls that are not planned yet will fill the queue too, and may be the very ones that would be guessed.
+    if (critical === undefined && dispatcher.waiting.size + (this.#arrivals?.waiting ?? 0) >= room) return false
     const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput(peers) : 0
     const leavesNone = prefersBatches && all[0]?.like.job.call.options.fallback === false
     const next =
@@ -335,6 +339,7 @@ export class BuildSpeculation {
     })
     const terms = {
       isCritical: critical !== undefined,
+      keepsSlot: critical !== undefined && candidate.basis === 'goals',
       backlogMs: () => this.#backlog.ms / (critical ? UNCERTAINTY : 1),
       localRoom: () => (this.#local.has(guess) ? Number.POSITIVE_INFINITY : 0),
     }

@@ -115,7 +115,7 @@ export class Guess {
   /** Queues and runs the planned job, through the same executor as a build's. Never rejects. */
   async run(
     job: GuessedJob,
-    terms: Pick<DispatchJob, 'isCritical' | 'backlogMs'> & Required<Pick<DispatchJob, 'localRoom'>>,
+    terms: Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs'> & Required<Pick<DispatchJob, 'localRoom'>>,
     arrive?: Arrive,
   ): Promise<GuessEnd> {
     const { log, executor } = this.#components

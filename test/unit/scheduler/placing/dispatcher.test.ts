@@ -385,12 +385,13 @@ test('calls and the guesses that may decide the end come before other guesses, a
     guess: { kind: 'guess' },
     asked: { kind: 'guess', asked: Promise.resolve(), costMs: 5_000 },
     call: {},
-    critical: { kind: 'guess', isCritical: true, costMs: 20_000 },
+    critical: { kind: 'guess', isCritical: true, keepsSlot: true, costMs: 20_000 },
   } as const
   const served: string[] = []
   const all = Object.entries(jobs).map(async ([name, job]) => {
     const lease = await dispatcher.acquire({ ...JOB, costMs: 10_000, ...job }, NOBODY, signal)
     served.push(name)
+    assert.equal(lease.to === 'peer' && lease.keepsSlot, name === 'asked' || name === 'critical', name)
     if (lease.to === 'peer') lease.release()
   })
   await settle()
