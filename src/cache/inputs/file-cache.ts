@@ -88,6 +88,7 @@ export class FileCache<Scan = never> {
   /** Saved entries that have not been used yet. */
   readonly #saved: Map<string, SavedEntry<Scan>>
   #reads = 0
+  #changedIn = 0
   readonly #scans = new AgingMap<Sha256Hex, Scan>(INCLUDE_SCANS_MAX / 2)
   readonly #scanner: FileScanner<Scan> | undefined
   /** `failed` leaves the next scan to the main thread, so that a file that keeps changing holds nobody up. */
@@ -132,12 +133,24 @@ export class FileCache<Scan = never> {
   refresh(given: FileEntry, epoch: number): FileEntry {
     const entry = given as Entry<Scan> // All entries are made by `entry`.
     if (entry.epoch >= epoch) return entry
+    const { version, epoch: before } = entry
     entry.epoch = epoch
     if (entry.listedAt === this.#folders.refresh(entry.folder, epoch).changes) return entry
+    this.#examine(entry, epoch)
+    if (entry.version !== version && before >= 0) this.#changedIn = Math.max(this.#changedIn, epoch)
+    return entry
+  }
+
+  /** The last epoch in which a known path was found to have changed. */
+  get changedIn(): number {
+    return Math.max(this.#changedIn, this.#folders.turnedIn)
+  }
+
+  #examine(entry: Entry<Scan>, epoch: number): void {
     if (entry.state !== 'file' && this.#folders.lacks(entry.folder, entry.name, epoch)) {
       entry.listedAt = entry.folder.changes
       change(entry, 'absent', undefined)
-      return entry
+      return
     }
     const stat = this.#files.stat(entry.path)
     if (typeof stat !== 'object') change(entry, stat ?? 'absent', undefined)
@@ -145,7 +158,6 @@ export class FileCache<Scan = never> {
     else if (entry.stat === undefined || !isSameFile(entry.stat, stat)) change(entry, 'file', stat)
     else if (!entry.settled && entry.content !== undefined)
       this.#read(entry, entry.scan === undefined ? 'digest' : 'scan')
-    return entry
   }
 
   /** Returns the directory at `path` without disk access. A path keeps the same object as long as it is in use. */

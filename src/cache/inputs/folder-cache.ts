@@ -47,6 +47,8 @@ export class FolderCache {
   readonly #files: SyncFiles
   readonly #clock: Clock
   readonly #folders = new AgingMap<string, Folder>(INCLUDE_FOLDERS_MAX / 2)
+  /** The last epoch in which a known directory was found to resolve differently. */
+  turnedIn = 0
 
   constructor({ files, clock }: FolderCacheComponents) {
     this.#files = files
@@ -79,6 +81,7 @@ export class FolderCache {
   /** Revalidates `folder` for `epoch`. */
   refresh(folder: Folder, epoch: number): Folder {
     if (folder.epoch >= epoch) return folder
+    const wasKnown = folder.epoch >= 0
     folder.epoch = epoch
     const { parent } = folder
     // Use the parent only if it is already listed: listing it just for this would cost more than one `stat`.
@@ -87,7 +90,10 @@ export class FolderCache {
     const found = surelyAbsent ? undefined : this.#files.stat(folder.path)
     const state = found === 'blocked' ? found : found?.kind === 'folder' ? found : 'absent'
     if (!isUnchanged(folder.state, state)) {
-      if (!resolvesAlike(folder.state, state)) folder.turns += 1
+      if (!resolvesAlike(folder.state, state)) {
+        folder.turns += 1
+        if (wasKnown) this.turnedIn = Math.max(this.turnedIn, epoch)
+      }
       folder.changes += 1
       folder.names = undefined
       folder.lookups = 0

@@ -48,7 +48,7 @@ export interface StoredGuess {
 }
 
 /** A guess trusts file checks of this age. The call that takes it over checks all files itself. */
-const SCAN_REUSE_MS = 100
+const SCAN_REUSE_MS = 500
 const NOT_WANTED = new Error('no build waits for it')
 /** Makes the job that took a guess over start afresh, without blaming the peer. */
 const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }

@@ -3,7 +3,8 @@ import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { isBelow } from '../../../base/is-below.ts'
-import { lazy } from '../../../base/memoize.ts'
+import { lazy, memoize } from '../../../base/memoize.ts'
+import { oncePerObject } from '../../../base/once-per-object.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { encodeList } from '../../../cache/digest.ts'
 import { movedOutputs, movedPath } from '../../shared/path-map.ts'
@@ -33,17 +34,17 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
   const directories = movableDirectories(question, paths)
   if (directories.length === 0) return undefined
   const { compiler, cwd, args, env, tree, outputs = [] } = action
-  const map = directories.map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
-  const hide = (path: string) => movedPath(path, map)
+  const { map, hide, hiddenFile } = placeholders(directories.join('\0'))
   const hideIn = (arg: string) =>
     arg.replace(prefixMap(arg) ? /(?<==)[^=]*/ : definedMacro(arg) ? /\/[^"]*/ : /\/.*/s, hide)
   const hideFile = (file: TreeFile): TreeFile => {
+    if (paths.lists.length === 0 && file.madeBy === undefined) return hiddenFile(file)
     const [path, list] = [hide(file.path), paths.lists.find((each) => each.file === file)]
     if (list) return { ...file, path, digest: sha256(movedList(list, map)) }
     const made = file.madeBy && question.layoutOf?.(file)
     return made
       ? { ...file, path, madeBy: sha256(encodeList([made.digest, ...made.directories.map(hide)])) }
-      : withPath(file, path)
+      : hiddenFile(file)
   }
   const names = (recorded: readonly string[], mapped: CompilePaths['debugNames']) =>
     recorded.map((path) => mapped(path).join('\0')).join('\0\0')
@@ -122,6 +123,13 @@ export function inLayout(
   )
   return moved && macros.every((arg) => isUnused(arg, question)) ? moved : undefined
 }
+
+/** Replaces directories by their numbers. A target's sources have the same directories, and share most of their headers. */
+const placeholders = memoize((directories: string) => {
+  const map = directories.split('\0').map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
+  const hide = memoize((path: string) => movedPath(path, map), 4096)
+  return { map, hide, hiddenFile: oncePerObject((file: TreeFile) => withPath(file, hide(file.path))) }
+}, 4)
 
 /** Digests are memoized by identity, so a moved file is reused. */
 function withPath(file: TreeFile, path: string): TreeFile {

@@ -24,6 +24,7 @@ import type { FileNaming } from '../keys/movable.ts'
 import { type LinkClosure, LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-question.ts'
 import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths, filesAmong } from './closure-tree.ts'
+import { Epochs } from './epochs.ts'
 import { type Frontend, pathsAbove } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { RememberedTrees } from './remembered-trees.ts'
@@ -44,7 +45,7 @@ export interface TreeBuilderComponents {
 export interface Look {
   /** The builder's epoch, set when the first of the trees is built. */
   epoch?: number
-  /** The latest check will do if it began after this time on the monotonic clock. */
+  /** An earlier check will do if it began after this time on the monotonic clock. */
   readonly after?: number | undefined
   /** Precedes the scan. Otherwise all calls that have waited for one answer of the compiler would scan without a pause. */
   readonly timeSlice?: (() => Promise<void>) | undefined
@@ -136,8 +137,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #remembered: RememberedTrees<BuiltTree>
   readonly #precompiledSources: PrecompiledSources
   readonly #clock: Clock
-  #epoch = 0
-  #epochBegan = Number.NEGATIVE_INFINITY
+  readonly #epochs: Epochs
 
   constructor({
     files,
@@ -150,6 +150,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }: TreeBuilderComponents) {
     this.#files = files
     this.#clock = clock
+    this.#epochs = new Epochs(clock)
     this.#view = new KnownFiles({ files, clock, scanLarge, saved: saved.files })
     this.#searchPaths = new SearchPaths({ files: this.#view, disk: files, processes, clock, saved: saved.answers })
     this.#scanner = new IncludeScanner({ files: this.#view })
@@ -174,9 +175,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree> {
     // An epoch from before the call will not do, because the build may have written a file just before it.
     const { toolchain, compiler, cwd, env, look, frontend } = context
-    const isRecent = look?.after !== undefined && this.#epochBegan > look.after
-    const epoch = look?.epoch ?? (isRecent ? this.#epoch : this.#epoch + 1)
-    if (epoch > this.#epoch) [this.#epoch, this.#epochBegan] = [epoch, this.#clock.now()]
+    const epoch = look?.epoch ?? this.#epochs.after(look?.after)
     if (look !== undefined) look.epoch = epoch
     const { options, language, mode, source, output } = invocation
     if (mode === 'precompile')
@@ -254,8 +253,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const began = this.#clock.wallTime()
     const told = await this.#reportedIncludes.find({ invocation, ...context, processes: context.frontend?.processes })
     if (told === undefined) return unfit('computed-include')
-    this.#epoch += 1 // Files may have changed while the compiler read them. Its answer is then not kept.
-    const found = this.#find(invocation, context, { ...asked, told }, this.#epoch)
+    const epoch = this.#epochs.begin() // Files may have changed while the compiler read them. Its answer is then not kept.
+    const found = this.#find(invocation, context, { ...asked, told }, epoch)
     if (found.pending !== undefined) return found.pending.then(() => this.build(invocation, context))
     const { built, examined, reported = [] } = found
     if (built.kind === 'unfit' || !examined?.files.every(({ stat }) => stat && isUnchangedSince(stat, began)))
@@ -285,8 +284,10 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
     { compiler, cwd, outputs, frontend, onBlocked }: TreeContext,
     { answer: { searchPath, options, looked, implicitInputs, decision }, precompiled, linked, told }: Asked,
-    epoch: number,
+    since: number,
   ): Found {
+    // A later check may have seen a change. What was derived before that must not be remembered with the new state.
+    const epoch = Math.max(since, this.#view.changedIn)
     const { defines } = options
     // The sources of precompiled headers define macros that affect includes, even if the command line does not include
     // them.

@@ -8,6 +8,7 @@ import { NOTHING_SAVED, type SavedMemory } from '../../../../../src/tools/cc/inc
 import {
   type BuiltTree,
   createTreeBuilder,
+  type Look,
   type TreeBuilder,
   type TreeBuilderComponents,
   type TreeMemory,
@@ -36,6 +37,7 @@ export interface TreeBench {
     listed: string | undefined
     family: CompilerFamily
     compilerId: string
+    look?: Look | undefined
     /** Where trees name what is absent: everywhere, unless a test says less. */
     mayBeShown: TreeBuilderComponents['mayBeShown']
   }
@@ -107,6 +109,7 @@ export function treeBenchOver(
       cwd: world.cwd,
       env: world.env,
       outputs: [output],
+      look: world.look,
     })
   }
   const tree = async (...args: readonly string[]) => {
