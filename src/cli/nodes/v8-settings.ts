@@ -6,14 +6,17 @@ import { memoryBytes } from '../../node/machine/machine-memory.ts'
 const SUPPORTED_V8 = /^13\./
 
 /**
- * Tunes V8 in the node's process to use less memory and CPU. Other settings save nothing per compile: JIT tiers and their
- * thresholds, inlining, cached bytecode, a larger young generation and huge pages.
+ * Tunes V8 in the node's process to use less memory and CPU. Other settings save nothing per compile: inlining,
+ * cached bytecode, a larger young generation and huge pages.
  */
 export function tuneV8(v8Version: string = process.versions.v8, memory: number = memoryBytes()): void {
   limitHeapGrowth()
+  if (!SUPPORTED_V8.test(v8Version)) return
   // Otherwise the buffers that a minor collection has found dead still count towards the next full one.
-  if (SUPPORTED_V8.test(v8Version)) setFlagsFromString('--no-concurrent-array-buffer-sweeping')
-  if (SUPPORTED_V8.test(v8Version) && memory >= BUFFERS_AS_HEAP_MEMORY_MIN_BYTES) countBuffersAsHeap()
+  setFlagsFromString('--no-concurrent-array-buffer-sweeping')
+  // Ten times the defaults. In a node's first build, the top tier costs more CPU time than its code saves.
+  setFlagsFromString('--invocation-count-for-turbofan=30000 --invocation-count-for-osr=5000')
+  if (memory >= BUFFERS_AS_HEAP_MEMORY_MIN_BYTES) countBuffersAsHeap()
 }
 
 /**

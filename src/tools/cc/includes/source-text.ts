@@ -26,7 +26,8 @@ const ALL_TRIGRAPHS = /\?\?[=/'()!<>-]/g
  */
 export function readingsOf(bytes: Uint8Array): readonly string[] {
   const text = asBuffer(bytes).toString('latin1')
-  if (!TRIGRAPH.test(text)) return joinLines(text)
+  // Here and below, `includes` is many times faster than the expression that it spares.
+  if (!text.includes('??') || !TRIGRAPH.test(text)) return joinLines(text)
   return [text, text.replace(ALL_TRIGRAPHS, (trigraph) => TRIGRAPHS[trigraph] ?? trigraph)].flatMap(joinLines)
 }
 
@@ -37,7 +38,8 @@ export function readingsOf(bytes: Uint8Array): readonly string[] {
 function joinLines(text: string): readonly string[] {
   if (!hasSplice(text)) return [text]
   const joined = text.replace(GCC_SPLICE, '')
-  return DISPUTED_SPLICE.test(text) ? [joined, text.replace(CLANG_SPLICE, '')] : [joined]
+  const isDisputed = (text.includes('\r') || text.includes('\0')) && DISPUTED_SPLICE.test(text)
+  return isDisputed ? [joined, text.replace(CLANG_SPLICE, '')] : [joined]
 }
 
 /** Checks only the backslashes, which is three times faster than the regular expression on text without splices. */
