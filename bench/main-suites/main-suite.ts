@@ -63,7 +63,7 @@ export interface Entry {
   readonly distributable?: number
   /** The timed builds. Without `cold`, an untimed build comes first. */
   readonly steps: readonly Step[]
-  /** `on request` runs once, and only if `--only` names it. */
+  /** `on request` runs only if `--only` names it, and by default once. */
   readonly runs: 'every round' | 'on request'
 }
 

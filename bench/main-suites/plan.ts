@@ -19,7 +19,7 @@ export function planSessions(
     only.length === 0 ? entry.runs !== 'on request' : only.includes(entry.contender.name),
   )
   const runsOf = ({ suite, entry }: SessionPlan) =>
-    entry.runs === 'every round' ? (rounds ?? (quick ? 1 : suite.rounds.full)) : 1
+    rounds ?? (quick || entry.runs === 'on request' ? 1 : suite.rounds.full)
   const inTurn = (round: number): readonly Stage[] => {
     const due = chosen.filter((session) => round < runsOf(session))
     const together = due.filter(({ entry }) => (entry.machines === 1 || entry.staysLocal) && !entry.needsHost)

@@ -1,10 +1,9 @@
-import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { buildReleased, RELEASES } from '../../test/integration/versions/released-program.ts'
 import type { Host } from '../../test/lab/host.ts'
 import type { Contender } from '../contenders/contender.ts'
 import { DAEMON_MAX_MS } from '../contenders/daemons.ts'
 import { hybridgrid, startNodes } from '../contenders/hybridgrid.ts'
+import { LAST_RELEASE, releasedCommands } from '../contenders/last-release.ts'
 import { meshAtRest } from '../contenders/whole-mesh.ts'
 import { Deployments } from '../deployments.ts'
 import { openField } from '../field.ts'
@@ -13,7 +12,7 @@ import type { Suite } from '../suite.ts'
 import { helloSource } from '../workloads/single-source.ts'
 import { sourceTable } from './source-table.ts'
 
-const RELEASE = '0.2.0'
+const RELEASE = LAST_RELEASE.version
 const BIN = join(import.meta.dirname, '../../bin')
 const TABLES = [
   { title: 'hello.c: remote miss, one worker', kind: 'miss', runs: 20, warmup: 5 },
@@ -29,8 +28,7 @@ export const lastRelease: Suite = {
   contenders: [hybridgrid],
   packages: { hyperfine: 'hyperfine', git: 'git' },
   run: async function* (options) {
-    const released = await buildReleased(RELEASES[RELEASE])
-    const versions = [version(hybridgrid.name, BIN), version(RELEASE, join(released, 'bin'))].map((contender) => {
+    const versions = [version(hybridgrid.name, BIN), version(RELEASE, await releasedCommands())].map((contender) => {
       const lab = openField({ hosts: 2, jobs: 2 })
       return { ...lab, contender, deployments: new Deployments(lab.field) }
     })
@@ -52,7 +50,6 @@ export const lastRelease: Suite = {
       }
     } finally {
       for (const { destroy } of versions) destroy()
-      await rm(released, { recursive: true, force: true })
     }
   },
 }

@@ -2,6 +2,7 @@ import { ccache } from '../contenders/ccache.ts'
 import { distcc, distccForLto } from '../contenders/distcc.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
 import { icecc } from '../contenders/icecc.ts'
+import { released } from '../contenders/last-release.ts'
 import { plain } from '../contenders/plain.ts'
 import { OURS_PARALLEL } from '../document/suite-table.ts'
 import { equalMachines } from '../main-suites/equal-machines.ts'
@@ -51,6 +52,7 @@ export const redisSuite: MainSuite = {
     { ...OURS, steps: STEPS },
     { ...DISTCC, runs: 'every round' },
     ICECC,
+    { ...OURS, contender: released, runs: 'on request' },
     { ...OURS, contender: { ...hybridgrid, name: 'hybridgrid-serial' }, jobs: 'serial', runs: 'on request' },
   ],
 }
@@ -98,6 +100,7 @@ function serialSuite(name: string, project: ShippedProject, words: string): Main
     entries: [
       { ...PLAIN, jobs: 'serial' },
       { ...OURS, jobs: 'serial' },
+      { ...OURS, contender: released, jobs: 'serial', runs: 'on request' },
       { ...OURS, contender: { ...hybridgrid, name: OURS_PARALLEL } },
       // With `localhost` first, distcc would send nothing.
       { ...DISTCC, contender: distcc, jobs: 'serial', sendOnly: true, runs: 'on request' },

@@ -2,6 +2,7 @@ import { lua } from '../../test/lan/builds/projects.ts'
 import { ccache } from '../contenders/ccache.ts'
 import type { Contender, Field } from '../contenders/contender.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
+import { released } from '../contenders/last-release.ts'
 import { plain } from '../contenders/plain.ts'
 import type { Deployments } from '../deployments.ts'
 import { onField } from '../field.ts'
@@ -11,7 +12,7 @@ import type { Suite, SuiteOptions } from '../suite.ts'
 import { BUILD_METRICS, type ProjectSource, projectWork, timeBuild } from '../timing/timed-build.ts'
 import { smallRedis, smallRedisWords } from '../workloads/small-redis.ts'
 
-const BUILDERS = [plain, ccache, hybridgrid]
+const BUILDERS = [plain, ccache, hybridgrid, released]
 const CONFIGURERS = [plain, hybridgrid]
 /** A node keeps what was built once nobody has called for half a second; for redis that takes one. */
 const REST_MS = 5_000
