@@ -1,13 +1,13 @@
 import {
   type BigIntStats,
   closeSync,
+  constants,
   fstatSync,
   lstatSync,
   openSync,
   readdirSync,
   readlinkSync,
   readSync,
-  type Stats,
   statfsSync,
   statSync,
 } from 'node:fs'
@@ -96,20 +96,12 @@ function followLink(path: string): FileStat | 'blocked' | undefined {
   return link.includes('\uFFFD') ? 'blocked' : toFileStat(stat, link) // U+FFFD: the target is not valid UTF-8.
 }
 
-function toFileStat(stat: Stats | BigIntStats, link: string | undefined): FileStat {
-  const { dev, ino, size, mode } = stat
-  const [mtimeMs, ctimeMs] =
-    'mtimeNs' in stat ? [Number(stat.mtimeNs) / 1e6, Number(stat.ctimeNs) / 1e6] : [stat.mtimeMs, stat.ctimeMs]
-  return {
-    kind: stat.isFile() ? 'file' : stat.isDirectory() ? 'folder' : 'other',
-    dev: Number(dev),
-    ino: Number(ino),
-    size: Number(size),
-    mode: Number(mode),
-    mtimeMs,
-    ctimeMs,
-    link,
-  }
+type StatFields = Omit<FileStat, 'kind' | 'link'>
+
+function toFileStat({ dev, ino, size, mode, mtimeMs, ctimeMs }: StatFields, link: string | undefined): FileStat {
+  const type = mode & constants.S_IFMT
+  const kind = type === constants.S_IFREG ? 'file' : type === constants.S_IFDIR ? 'folder' : 'other'
+  return { kind, dev, ino, size, mode, mtimeMs, ctimeMs, link }
 }
 
 /** Uses bigint, because Windows file ids do not fit in a double. */
@@ -119,7 +111,9 @@ function statOnWindows(path: string): FileStat | 'blocked' | undefined {
   if (found === undefined) return undefined
   const link = found.isSymbolicLink() ? readlinkSync(path) : undefined
   const stat = link === undefined ? found : statSync(path, exactly)
-  return stat && { ...toFileStat(stat, link), ...identityOnWindows(stat) }
+  if (stat === undefined) return undefined
+  const times = { mtimeMs: Number(stat.mtimeNs) / 1e6, ctimeMs: Number(stat.ctimeNs) / 1e6 }
+  return toFileStat({ ...identityOnWindows(stat), ...times, size: Number(stat.size), mode: Number(stat.mode) }, link)
 }
 
 /**
