@@ -73,6 +73,7 @@ const STATE = new Set([
   'machine',
   'mesh.key',
   'networks.json',
+  'pause.json',
   'private-mesh',
   'probed-linkers',
   'sampling.cbor',

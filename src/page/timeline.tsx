@@ -54,10 +54,11 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
   const bars = known.between(from, to)
   const { rowHeight: row, rows } = rowLayout(mesh.nodes, bars)
   const lanes = [...rows].flatMap(([machine, count]) => Array.from({ length: count }, (_, row) => ({ machine, row })))
-  // Clients keep their colours while the page is open.
+  // Clients keep their colours while the page is open, and this machine chooses first.
   const colours = useMemo(() => new Map<string, string>(), [])
   const clients = [...new Set(bars.filter(({ outcome }) => outcome === 'peer').map(({ client }) => client))]
-  for (const client of clients) if (!colours.has(client)) colours.set(client, CLIENT_COLOURS[colours.size] ?? OTHER_CLIENTS)
+  const isOwn = (client: string) => Number(client === mesh.nodes[0]?.name)
+  for (const client of clients.sort((a, b) => isOwn(b) - isOwn(a))) if (!colours.has(client)) colours.set(client, CLIENT_COLOURS[colours.size] ?? OTHER_CLIENTS)
   const height = HEAD + FOOT + lanes.length * row
 
   /** Shows another time range, and switches to live mode if it reaches the present. */

@@ -185,7 +185,8 @@ function unusedMachines(facts: Facts): readonly Change[] {
 
 function moreMachines(facts: Facts): readonly Change[] {
   if (facts.build.peers === undefined) return []
-  const remedy = 'Run `hg node start` on more machines. The estimate is for twice as many slots.'
+  const remedy =
+    'Run `hg node start` on more machines, and raise `-j` to match. The estimate is for twice as many slots.'
   return [{ code: 'more-machines', gainMs: gainOfSlots(facts, facts.slots), why: 'all usable slots were busy', remedy }]
 }
 
