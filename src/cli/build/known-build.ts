@@ -1,4 +1,4 @@
-import { lstatSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { statStamp } from '../../base/file-stamp.ts'
@@ -73,6 +73,8 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   const folders = path.split(':')
   if (!routed.catchesPaths || !folders.every(isAbsolute)) return undefined
   const [program = ''] = routed.words
+  const found = program.includes('/') ? resolve(cwd, program) : findProgram(program, path)
+  if (found === undefined || !existsSync(found)) return undefined
   const compilers = [...compilersInPath(path).values()].flat()
   const loaded = routed.env['LD_PRELOAD']?.split(':').at(-1)
   const named = [...routed.words, ...Object.values(env)]
@@ -82,7 +84,7 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   const ours = [...(loaded === undefined ? [] : [loaded]), routed.hgbuild]
   const others = [
     ...['dist/hgbuild.js', 'dist/launcher', 'dist/preload.so'].map((file) => join(packageFolder, file)),
-    program.includes('/') ? resolve(cwd, program) : (findProgram(program, path) ?? ''),
+    found,
     ...folders,
     ...buildTools(path),
     ...compilers,

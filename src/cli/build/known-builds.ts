@@ -27,8 +27,6 @@ export interface KnownBuildsComponents {
 const BUILDS_MAX = 50
 /** After this, `hgbuild` runs in full again and marks its wrappers as used; unused ones are removed after a day. */
 const KNOWN_FOR_MS = 3_600_000
-/** As a shell reports it. */
-const NOT_STARTED_EXIT = 127
 
 /**
  * Lets the node start a build the way `hgbuild` last did. Finding compilers and preparing wrappers takes Node.js and
@@ -87,8 +85,8 @@ export class KnownBuilds implements BuildStarter {
       const line = { show: (text: string) => launcher.show(text), end: () => undefined }
       const isShown = launcher.hasScreen && showsProgress
       const child = await (isShown ? withProgress({ ask, clock, line }, build, work) : work())
-      exitCode = child === undefined ? NOT_STARTED_EXIT : (child.exitCode ?? null)
       if (child === undefined) return
+      exitCode = child.exitCode ?? null
     } catch (error) {
       if (!launcher.closed.aborted) throw error // Otherwise the launcher was killed.
     } finally {
