@@ -1,4 +1,5 @@
 import type { InputTree, TreeFile } from '../action/input-tree.ts'
+import { fields, flag, type Shaped, text } from '../base/shape.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 /** What a tool tells of an action besides its key, so that a miss can be explained. */
@@ -20,8 +21,6 @@ export interface ActionFacts {
   readonly date?: string | undefined
   /** Whether the result may depend on the files' modification times. */
   readonly usesTimestamp?: boolean
-  /** The project's directory, if the key leaves it out. */
-  readonly root?: string | undefined
 }
 
 /** Why a lookup missed, judged by comparing the action with the previous one for the same build step. */
@@ -31,7 +30,7 @@ export type MissReason =
   /** The same files were compiled in another directory, whose result cannot be shared. */
   | { readonly code: 'other-directory'; readonly cure?: SharingCure }
   | { readonly code: 'compiler-changed' }
-  | { readonly code: 'arguments-changed' }
+  | { readonly code: 'arguments-changed'; readonly cure?: SharingCure }
   | { readonly code: 'environment-changed' }
   | { readonly code: 'source-changed' }
   /** Headers were changed, added or removed: the first one's path and the total count. */
@@ -93,8 +92,11 @@ function isSameList(before: readonly string[], now: readonly string[]): boolean 
   return before.length === now.length && before.every((item, at) => item === now[at])
 }
 
-/** What puts the project's directory into an object, and the options that keep it out, if there are any. */
-export interface SharingCure {
-  readonly cause: 'debug-info' | 'file-macro'
-  readonly options: readonly string[]
-}
+/** What binds a result to its directories and what to do about it, in the tool's words. */
+export const isCure = fields({
+  why: text,
+  remedy: text,
+  /** Whether the remedy includes the lines of `hg cache share`. */
+  needsRecipe: flag,
+})
+export type SharingCure = Shaped<typeof isCure>

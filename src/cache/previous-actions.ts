@@ -10,15 +10,24 @@ export interface BuildStep {
   /** As on the command line. */
   readonly source: string
   readonly output: string
-  /** Called only if the step's result is bound to its directory. */
-  readonly cure?: ((earlierCwd?: string) => SharingCure | undefined) | undefined
+  /** Undefined if nothing is known to bind the step's result to its directories. */
+  readonly cure?: ((found: FoundElsewhere) => SharingCure | undefined) | undefined
 }
+
+/** What is known of other directories: that the same `files` were compiled there, or even their `result`, which was of no use. */
+export type FoundElsewhere = 'nothing' | 'files' | 'result'
+
+/** A build samples its first misses, and those of one source in 64, which all machines choose alike. */
+const FIRST_SAMPLES = 4
+const SAMPLED_DIGEST = /^0[0-3]/
+const BUILDS_MAX = 64
 
 /** The last action of each build step, used to explain cache misses. It is held in memory and lost on restart. */
 export class PreviousActions {
   readonly #actions = new AgingMap<string, ActionFacts>(ACTIONS_KNOWN_MAX / 2)
   readonly #byContent = new AgingMap<string, ActionFacts>(ACTIONS_KNOWN_MAX / 2)
   readonly #foundElsewhere = new AgingMap<string, true>(ACTIONS_KNOWN_MAX / 2)
+  readonly #samples = new AgingMap<string, number>(BUILDS_MAX)
 
   /** Notes that a lookup for the step, perhaps a guess's, found a result that contains another directory's path. */
   noteFoundElsewhere(step: BuildStep): void {
@@ -30,12 +39,19 @@ export class PreviousActions {
     const reason = missReason(this.#actions.get(nameOf(step)), action)
     const similar = this.#byContent.get(contentName(step, action))
     this.remember(step, action)
-    if (reason.code !== 'first-time' || action.hasNoHeaders) return reason
     const wasFound = this.#foundElsewhere.get(nameOf(step))
-    if (action.root !== undefined && !wasFound) return reason
-    const isMoved = wasFound || (similar !== undefined && isCopyOf(similar, action))
-    const cure = step.cure?.(isMoved && similar?.cwd !== action.cwd ? similar?.cwd : undefined)
-    return { code: isMoved ? 'other-directory' : 'first-time', ...(cure && { cure }) }
+    this.#foundElsewhere.delete(nameOf(step))
+    if ((reason.code !== 'first-time' && reason.code !== 'arguments-changed') || action.hasNoHeaders) return reason
+    const isCopy = similar !== undefined && similar.cwd !== action.cwd && withoutPaths(similar) === withoutPaths(action)
+    const cure = step.cure?.(wasFound ? 'result' : isCopy ? 'files' : 'nothing')
+    return { code: wasFound || (isCopy && cure) ? 'other-directory' : reason.code, ...(cure && { cure }) }
+  }
+
+  /** Whether to ask the mesh if a colleague has compiled the same files. */
+  isSampled(build: string, { tree }: ActionFacts): boolean {
+    const count = this.#samples.get(build) ?? 0
+    this.#samples.set(build, count + 1)
+    return count < FIRST_SAMPLES || SAMPLED_DIGEST.test(tree.files[0]?.digest ?? '')
   }
 
   /** Records an action, such as a hit, for the next miss to be compared with. */
@@ -55,9 +71,7 @@ function contentName({ output }: BuildStep, { tree }: ActionFacts): string {
   return `${tree.files[0]?.digest}\0${baseName(output)}`
 }
 
-/** Whether two actions in different directories differ in nothing but paths. */
-function isCopyOf(before: ActionFacts, now: ActionFacts): boolean {
-  const withoutPaths = ({ toolchain, args, tree }: ActionFacts) =>
-    [toolchain, ...args.filter((arg) => !arg.includes('/')), ...tree.files.map(({ digest }) => digest)].join('\0')
-  return before.cwd !== now.cwd && withoutPaths(before) === withoutPaths(now)
+/** Equal for actions that differ in nothing but paths. */
+export function withoutPaths({ toolchain, args, tree }: ActionFacts): string {
+  return [toolchain, ...args.filter((arg) => !arg.includes('/')), ...tree.files.map(({ digest }) => digest)].join('\0')
 }

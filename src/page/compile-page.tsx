@@ -1,6 +1,5 @@
-import { parseSubject } from '../base/tool-names.ts'
 import { isJobPage, type JobPage } from '../status/activity.ts'
-import { localReason, missOfJob, REMOTE_EXPLANATION } from '../status/reasons.ts'
+import { REMOTE_EXPLANATION } from '../status/reasons.ts'
 import { useFetched } from './fetched.ts'
 import { dayAndTime, describePlace, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
@@ -33,8 +32,7 @@ export function CompileView({ node, id }: { readonly node: string; readonly id: 
 function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullable<JobPage> }) {
   useTitle(job.subject)
   const total = job.phases['totalMs'] ?? 0
-  const here = job.reason === null ? undefined : localReason(job.reason, job.cause, parseSubject(job.subject).tool)
-  const miss = missOfJob(job)
+  const { local: here, missed: miss } = reasonsOfJob(job)
   return (
     <>
       <p>

@@ -1,9 +1,9 @@
 import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
+import { isCure } from '../cache/miss-reason.ts'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
 import type { JobRecord, JobTotals } from '../scheduler/calls/job-log.ts'
 import type { GuessTotals } from '../scheduler/speculation/guess.ts'
-import { isCure } from './cures.ts'
 
 /** The most jobs in one reply; `hg jobs --last` may ask for fewer. */
 export const JOBS_LISTED_MAX = 10_000
@@ -49,7 +49,8 @@ const hasOutlook = fields({
   path: added(text),
   /** Whether this machine's cache holds the job's result now. Absent if that is not known. */
   isCached: added(flag),
-  cure: added(isCure),
+  /** Earlier versions have `cure` instead, in another form. */
+  sharing: added(isCure),
 })
 
 /** A file's last job, as `hg why` describes it. */

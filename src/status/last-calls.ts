@@ -13,17 +13,17 @@ export interface LastCallsComponents {
 
 /** Answers `hg why`: a file's last job in the history and, for a recent miss, what the cache holds now. */
 export function lastCalls({ jobs, history, cache }: LastCallsComponents): (name: string) => Promise<LastCall | null> {
-  const misses = new AgingMap<string, Pick<CalledWith, 'result'> & Pick<LastCall, 'cure'>>(ACTIONS_KNOWN_MAX / 2)
+  const misses = new AgingMap<string, Pick<CalledWith, 'result'> & Pick<LastCall, 'sharing'>>(ACTIONS_KNOWN_MAX / 2)
   jobs.subscribe((record, { result }) => {
     const { miss } = record
-    if (miss !== undefined) misses.set(nameOf(record), { result, ...('cure' in miss && { cure: miss.cure }) })
+    if (miss !== undefined) misses.set(nameOf(record), { result, ...('cure' in miss && { sharing: miss.cure }) })
   })
   return async (name) => {
     const job = history.lastOf(name)
     if (job === undefined) return null
-    const { result, cure } = misses.get(nameOf(job)) ?? {}
+    const { result, sharing } = misses.get(nameOf(job)) ?? {}
     await result?.stored
-    return { ...job, ...(result && { isCached: cache.has(result.key) }), ...(cure && { cure }) }
+    return { ...job, ...(result && { isCached: cache.has(result.key) }), ...(sharing && { sharing }) }
   }
 }
 

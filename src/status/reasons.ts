@@ -126,6 +126,22 @@ export function missOfJob(
   return { why, remedy: job.isCached ? WILL_HIT : MAY_MISS }
 }
 
+/** Why a job ran locally, missed the cache and is not shared. If one remedy is an action, no other says that none is needed. */
+export function reasonsOfJob(job: LastCall) {
+  const { reason, cause, subject, sharing, miss } = job
+  const local = reason === null ? undefined : localReason(reason, cause, parseSubject(subject).tool)
+  const general = missOfJob(job)
+  const missed =
+    general && sharing && miss === 'other-directory' && !hasFailed(job) ? { ...general, remedy: '' } : general
+  const hasAction = [local, missed, sharing].some((text) => text !== undefined && !NO_ACTION_PREFIX.test(text.remedy))
+  const shown = (text: typeof local) =>
+    text && hasAction
+      ? { ...text, remedy: text.remedy.replace(NO_ACTION_PREFIX, (_, first) => first.toUpperCase()) }
+      : text
+  return { local: shown(local), missed: shown(missed), sharing }
+}
+
+const NO_ACTION_PREFIX = /^No action needed[.:] ?(.?)/
 const WILL_HIT = 'No action needed: the same call on the same files in this directory will be a cache hit.'
 const MAY_MISS = 'Its result is not in this machine’s cache, so the next build may run it again.'
 

@@ -128,6 +128,8 @@ export const isBuildSummary = fields({
   runsResults: added(flag),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
   needsOptIn: added(flag),
+  /** Whether compiles missed the cache for want of the settings of `hg cache share`. */
+  needsRecipe: added(flag),
   /** The machines that were lost while the build used them. */
   lost: added(isLostList),
   /** Remote compiles, by peer name. */
@@ -252,6 +254,7 @@ export interface BuildTotals {
   readonly tooShort?: number
   readonly runsResults?: boolean
   readonly needsOptIn?: boolean
+  readonly needsRecipe?: boolean
   readonly probes: number
   readonly probesCached: number
   readonly compilesByPeer: ReadonlyMap<string, number>
@@ -288,6 +291,7 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(totals.runsResults && { runsResults: true }),
     ...(totals.tooShort && { tooShort: totals.tooShort }),
+    ...(totals.needsRecipe && { needsRecipe: true }),
     ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(compilesByPeer),
     localReasons: Object.fromEntries(compilesByReason),

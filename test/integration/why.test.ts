@@ -16,11 +16,11 @@ describe('`hg why`', () => {
   after(() => bench?.close())
 
   /** Runs a build in a directory with `a.c` and `b.c`, and returns what `hg why` then prints. */
-  async function why(folder: string, build: string, file = 'a.c', source = 'int a;\n'): Promise<string> {
+  async function why(folder: string, build: string, file = 'a.c'): Promise<string> {
     const cwd = join(bench.folder, folder)
     // Saving a source again would have it compiled ahead.
     const isNew = mkdirSync(cwd, { recursive: true }) !== undefined
-    for (const name of isNew ? ['a.c', 'b.c'] : []) writeFileSync(join(cwd, name), source)
+    for (const name of isNew ? ['a.c', 'b.c'] : []) writeFileSync(join(cwd, name), 'int a;\n')
     await nextFileTime()
     const options = { cwd, env: bench.gridEnv }
     await runCommand([`${HG}build`, 'sh', '-c', build], options)
@@ -39,23 +39,6 @@ describe('`hg why`', () => {
     assert.match(await why('second', 'true'), /a\.c was not compiled in the last.*\n.*\/first\/a\.c/)
     assert.match(await why('third', 'rm a.c'), /Found by name: .*\/first\/a\.c/)
   })
-
-  const OBSTACLES = [
-    ['-g', 'gcc -g -c a.c', 'int debugged;\n'],
-    ['assert', 'g++ -c $PWD/a.c', '#include <assert.h>\nvoid f(int x) { assert(x); }\n'],
-    ['__FILE__', 'gcc -c $PWD/a.c', 'const char *name = __FILE__;\n'],
-  ] as const
-  for (const [cause, build, source] of OBSTACLES) {
-    test(`gives an option that shares a compile with ${cause} between directories`, async () => {
-      await why(`one${cause}`, build, 'a.c', source)
-      const said = await why(`two${cause}`, build, 'a.c', source)
-      assert.match(said, new RegExp(`compiled in another directory.*between directories: .*${cause}`, 's'))
-      const [, option = ''] = /Add `(.*)`/.exec(said) ?? []
-      await why(`two${cause}`, `${build} ${option}`, 'a.c', source)
-      const cured = `${build} ${option.replace(`/two${cause}`, `/three${cause}`)}`
-      assert.match(await why(`three${cause}`, cured, 'a.c', source), /had the result/)
-    })
-  }
 
   test('promises no hit once the result is gone', async () => {
     assert.match(await why('cleared', 'gcc -O2 -c a.c'), /will be a cache hit/)

@@ -74,6 +74,10 @@ export async function printSummary(
   const bypassed = counts?.compiles === 0 && !counts.linksCached && !counts.probes ? findMissed() : undefined
   if (counts === undefined) report(NODE_STOPPED)
   else report(bypassed ?? summaryLine(counts, ms))
+  if (counts?.needsRecipe)
+    report(
+      'the same files were already compiled in other directories; `hg cache share` shows how to reuse such results',
+    )
   if (counts?.compatible)
     report(
       `${counted(counts.compatible, 'object')} from compatible compilers: valid, but not byte-equal to a local build`,

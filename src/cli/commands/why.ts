@@ -6,10 +6,9 @@ import { parseSubject } from '../../base/tool-names.ts'
 import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import type { SentGuess } from '../../scheduler/privacy/source-records.ts'
-import { describeCure } from '../../status/cures.ts'
 import { isBuildStatus } from '../../status/history/builds.ts'
 import { isLastCall, type LastCall } from '../../status/job-listing.ts'
-import { localReason, missOfJob, REMOTE_EXPLANATION } from '../../status/reasons.ts'
+import { REMOTE_EXPLANATION, reasonsOfJob } from '../../status/reasons.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -75,7 +74,7 @@ async function isOutdated(ask: Context['ask'], { at }: SentGuess, job: LastCall)
 
 /** Explains where a job ran, why, why it missed the cache, and what to do. `now` is in milliseconds since 1970. */
 export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): string {
-  const { subject, startedAt, peer, cache, producer, compatible, reason, phases } = job
+  const { subject, startedAt, peer, cache, producer, compatible, phases } = job
   // The subject of a call with several sources is the compiler, or only the first of them.
   const { path = subject } = job
   const file = paint.strong(printable(basename(subject).startsWith(basename(path)) ? subject : path))
@@ -94,26 +93,20 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
       producer === undefined ? 'unknown, because an earlier version stored or relayed it' : printable(producer)
     return `${file} was not ${made}: ${from} had the result (${when}).\n${paint.strong('Produced by:')} ${madeBy}.\n${compiler}`
   }
-  const local = reason === null || job.link ? undefined : localReason(reason, job.cause, parseSubject(subject).tool)
-  const missed = missOfJob(job)
-  // With a cure below, there is something to do after all.
-  const remedy = (reason: { readonly remedy: string }) => {
-    const rest = job.cure
-      ? reason.remedy.replace(/^No action needed[.:] ?(.?)/, (_, first) => first.toUpperCase())
-      : reason.remedy
-    return rest === '' ? [] : [`  ${printable(rest)}`]
-  }
+  const { local, missed, sharing } = reasonsOfJob(job)
+  const explained = (heading: string, text: typeof local) =>
+    text === undefined
+      ? []
+      : [`${paint.strong(heading)} ${printable(text.why)}.`, ...(text.remedy ? [`  ${printable(text.remedy)}`] : [])]
   const lines = [
     `${file} was ${made} on ${printable(peer ?? 'this machine')} (${when}).`,
     ...(peer === null ? [] : [`${paint.strong('Why remotely:')} ${REMOTE_EXPLANATION}.`]),
     ...(phases['callMs'] === undefined
       ? []
       : [`  It began before the build asked for it, which then waited ${elapsed(phases['callMs'])}.`]),
-    ...(local === undefined ? [] : [`${paint.strong('Why locally:')} ${local.why}.`, ...remedy(local)]),
-    ...(missed === undefined
-      ? []
-      : [`${paint.strong('Why not from the cache:')} ${printable(missed.why)}.`, ...remedy(missed)]),
-    ...cureLines(job, paint),
+    ...explained('Why locally:', job.link ? undefined : local),
+    ...explained('Why not from the cache:', missed),
+    ...explained('Why not shared between directories:', sharing),
   ]
   return `${lines.join('\n')}\n${compiler}`
 }
@@ -122,10 +115,4 @@ function verbOf({ link, subject, reason }: LastCall): string {
   if (link) return 'linked'
   if (!TOOL_PROGRAMS[parseSubject(subject).tool].isCompiler) return 'checked'
   return reason === 'preprocess-only' ? 'preprocessed' : 'compiled'
-}
-
-function cureLines({ cure }: LastCall, paint: Paint): readonly string[] {
-  if (cure === undefined) return []
-  const { why, remedy } = describeCure(cure)
-  return [`${paint.strong('Why not shared between directories:')} ${printable(why)}.`, `  ${printable(remedy)}`]
 }

@@ -144,6 +144,7 @@ export interface JobTotals {
   tooShort?: number
   /** Whether that is true of any call. */
   needsOptIn?: boolean
+  needsRecipe?: boolean
   runsResults?: boolean
   /** The part of `cached` that was made ahead. */
   ahead: number
@@ -279,6 +280,7 @@ function count(
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
+  if (miss?.code === 'other-directory' && miss.cure?.needsRecipe) totals.needsRecipe = true
   if (compile) totals.compiles += 1
   if (probe) totals.probes += 1
   if (link) totals.links += 1

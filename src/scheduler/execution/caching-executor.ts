@@ -9,6 +9,7 @@ import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { Lease } from '../placing/dispatcher.ts'
 import type { ActionIdentity, Alternative, Executor, Job, Outcome, Produced } from './action.ts'
 import { type Hit, lookUp, type Miss } from './cache-lookup.ts'
+import { comparedWithColleagues } from './colleague-misses.ts'
 import type { ExecutorComponents } from './components.ts'
 import { deliverOrFallBack } from './fallback-executor.ts'
 import { placementOf } from './retrying-executor.ts'
@@ -94,7 +95,11 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     if (explained === undefined || outcome.kind !== 'finished') return outcome
     const replicaHadIt = outcome.place.at === 'cache'
     components.compileLookups.note(replicaHadIt)
-    return replicaHadIt ? outcome : { ...outcome, miss: missed.reason ?? explained }
+    if (replicaHadIt) return outcome
+    const miss = missed.reason ?? explained
+    if (outcome.exitCode || (outcome.place.at === 'local' && outcome.place.reason === 'no-peers'))
+      return { ...outcome, miss }
+    return { ...outcome, miss: await comparedWithColleagues(components, job, identity, miss) }
   }
 
   /** With --no-cache or --recache. The new result overrules a different one before the build can look that up again. */

@@ -36,7 +36,7 @@ export interface ExecutorComponents {
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests
   /** Explains cache misses. */
-  readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere'>
+  readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere' | 'isSampled'>
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
   readonly compileLookups: LookupThrottle
 

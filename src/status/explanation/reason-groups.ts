@@ -1,5 +1,4 @@
 import { parseSubject } from '../../base/tool-names.ts'
-import { describeCure } from '../cures.ts'
 import { describeMiss, hasFailed, localReason } from '../reasons.ts'
 import type { ReasonGroup } from './explanation.ts'
 import type { RecordedCall } from './recorded-build.ts'
@@ -25,9 +24,9 @@ export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
   return grouped(
     compiled,
     (call) => (hasFailed(call) ? null : call.miss),
-    ({ miss, cure, subject }) => {
+    ({ miss, sharing, subject }) => {
       const missed = describeMiss(miss ?? '', parseSubject(subject).tool)
-      return missed && cure ? { why: missed.why, remedy: describeCure(cure).remedy } : missed
+      return missed && sharing ? { why: missed.why, remedy: sharing.remedy } : missed
     },
   )
 }

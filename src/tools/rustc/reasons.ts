@@ -10,7 +10,7 @@ const OWN = {
   incremental: {
     why: 'it is an incremental compile, whose result depends on earlier ones',
     brief: 'incremental',
-    remedy: 'No action needed while you edit. In CI, set CARGO_INCREMENTAL=0.',
+    remedy: 'That is quickest while you edit. In CI, set CARGO_INCREMENTAL=0.',
     isExpected: true,
   },
   links: {

@@ -62,5 +62,5 @@ test('places are forgotten before they fill the memory, the last used last', () 
 test('a miss is blamed on the directory if a guess found the result of another one', () => {
   const known = new PreviousActions()
   known.noteFoundElsewhere(PLACE)
-  assert.deepEqual(known.explainMiss(PLACE, { ...ACTION, root: '/p' }), { code: 'other-directory' })
+  assert.deepEqual(known.explainMiss(PLACE, ACTION), { code: 'other-directory' })
 })

@@ -48,7 +48,7 @@ function play(project: Project): RecordedBuild {
   return { command: command ?? `make -j${jobs}`, startedAt: 0, endedAt, self: { name: 'mac', cores: 4 }, peers, calls }
 }
 
-const MOVED = { miss: 'other-directory', cure: { cause: 'debug-info', options: ['-ffile-prefix-map=/p=.'] } }
+const MOVED = { miss: 'other-directory', sharing: { why: '-g', remedy: 'Add -ffile-prefix-map.', needsRecipe: true } }
 
 const BOTTLENECKS: readonly (readonly [
   code: string,

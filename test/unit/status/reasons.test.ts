@@ -67,6 +67,17 @@ test('a crate gets no advice for C, and a C source does', () => {
   assert.match(whyText({ ...JOB, reason: 'host-specific' }, 0), /-march/)
 })
 
+test('“No action needed” never stands beside an action', () => {
+  const cure = { why: '-g', remedy: 'Add a map.', needsRecipe: true }
+  for (const reason of Object.keys(LOCAL_REASONS))
+    for (const miss of MISSES)
+      for (const facts of [{}, { isCached: true }, { sharing: cure }]) {
+        const text = whyText({ ...JOB, reason, miss, ...facts }, 0)
+        const kinds = text.match(/^ {2}.*/gm)?.map((remedy) => remedy.includes('No action needed'))
+        assert.equal(new Set(kinds).size, 1, text)
+      }
+})
+
 test('no two reasons read the same in a summary, and one of a later version reads as its code', () => {
   const brief = Object.keys(LOCAL_REASONS).map(briefReason)
   assert.equal(new Set(brief).size, brief.length)

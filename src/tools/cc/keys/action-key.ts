@@ -9,6 +9,8 @@ import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 
 /** Everything that a compile's result depends on. */
 export interface ActionDescription extends ActionFacts {
+  /** The project's directory, if the key leaves it out. */
+  readonly root?: string | undefined
   /** The output files, as the command line names them. */
   readonly outputs?: readonly string[]
   /** The names in a configure test's paths that the key leaves out. */

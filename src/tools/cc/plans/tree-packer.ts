@@ -6,7 +6,7 @@ import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../
 import type { PathState } from '../../../base/path-states.ts'
 import { type ClockUse, clockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
-import type { SharingCure } from '../../../cache/miss-reason.ts'
+import type { BuildStep } from '../../../cache/previous-actions.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
@@ -22,7 +22,7 @@ import type { DirectoriesQuestion } from '../keys/movable.ts'
 import { movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
 import type { PrecompiledHeaders } from '../keys/precompiled-headers.ts'
 import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
-import { sharingCure } from '../sharing-cure.ts'
+import { sharingCure } from '../sharing/cure.ts'
 import { epochToSend, honoursEpoch, isStamped } from '../source-date-epoch.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { Frontend } from '../trees/frontend.ts'
@@ -57,7 +57,7 @@ export interface PackedTree extends Packed {
   readonly revision?: ActionDescription['revision']
   readonly facts?: ActionDescription['facts']
   readonly decision?: TargetDecision | undefined
-  readonly cure?: (earlierCwd?: string) => SharingCure | undefined
+  readonly cure?: BuildStep['cure']
 }
 
 /** The name that input trees use for a driver, and when that was checked. */
@@ -180,7 +180,7 @@ export class TreePacker {
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       // A fixed SOURCE_DATE_EPOCH is part of the key already.
       clocks: epoch !== undefined && honoursEpoch(toolchain) ? { ...clocks, usesDate: false, usesTime: false } : clocks,
-      cure: (earlierCwd) => sharingCure(question, earlierCwd),
+      cure: movable && built.openedPaths ? (found) => sharingCure(question, root, found) : undefined,
       inputs: built.inputs,
       pathStates: built.pathStates,
       distributable: timeVariables !== undefined && !clocks.usesTimestamp,

@@ -35,16 +35,14 @@ export function sharingRecipe({ cwd, home, dependencies }: SharingRequest): Shar
     where: `${file}, ${system.where}`,
     lines: system.lines(name, options),
     mapped,
-    notes: notesFor(system, others.length),
+    notes: notesFor(configured?.build ?? source, others.length),
   }
 }
 
-function notesFor(system: BuildSystem, dependencies: number): readonly string[] {
+function notesFor(build: string, dependencies: number): readonly string[] {
   return [
     '`__FILE__` and `assert` then show the new names, so a program cannot open files by them.',
-    ...(system === MAKE
-      ? []
-      : ['With clang before 17, build directories inside the checkouts must all have the same name.']),
+    `With -gsplit-dwarf, gdb also needs: set debug-file-directory /usr/lib/debug:${build}`,
     ...(dependencies > 0
       ? ['Whoever has a dependency in another place changes its path, and keeps its new name.']
       : []),

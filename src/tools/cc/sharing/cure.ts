@@ -1,0 +1,135 @@
+import { posix } from 'node:path'
+import { isInstalled } from '../../../action/shown-paths.ts'
+import { isBelow } from '../../../base/is-below.ts'
+import type { SharingCure } from '../../../cache/miss-reason.ts'
+import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
+import { FAMILIES } from '../families/families.ts'
+import { type DirectoriesQuestion, hasDebugInfo, mappedFolders, namesFiles } from '../keys/movable.ts'
+import { type SharingObstacle, sharingObstacles } from '../keys/movable-directories.ts'
+import { isProved, mappedNames } from '../keys/prefix-maps.ts'
+import { definedMacro } from '../keys/unused-macros.ts'
+
+/** All that keeps other checkouts from sharing a compile's result, and what to do. `root` is the directory that its key omits. */
+export function sharingCure(
+  question: DirectoriesQuestion,
+  root: string | undefined,
+  found: FoundElsewhere,
+): SharingCure | undefined {
+  const { options } = question.invocation
+  const recordsPaths = (hasDebugInfo(options) && !question.sharesDebugInfo) || namesFiles(options, question.naming)
+  // The usual miss of a project that can move is spared a look at every header.
+  const mayMove =
+    root !== undefined && (!recordsPaths || unmappedArguments(question).every((path) => isBelow(path, root)))
+  if (mayMove && found === 'nothing') return undefined
+  // What lies in the root moves with it, but the target of a link does not.
+  const obstacles = sharingObstacles(question).filter(
+    ({ cause, directory }) => root === undefined || cause === 'symlink' || !isBelow(directory ?? root, root),
+  )
+  const unmapped = unmappedPaths(question, obstacles, found)
+  const needsMaps = unmapped.length > 0
+  // An unused macro does no harm, and the maps also let a precompiled header move.
+  const mayPass = ({ cause, detail = '' }: SharingObstacle) =>
+    cause === 'precompiled-header'
+      ? needsMaps &&
+        isProved(question, 'literalOptions') &&
+        question.tree.files.some(({ path, madeBy }) => path === detail && madeBy)
+      : cause === 'argument' && definedMacro(detail) && !needsMaps && found !== 'result'
+  const advice = [
+    ...unmapped.map((why) => ({ why, remedy: ADD_MAPS })),
+    ...obstacles.flatMap((obstacle) => (mayPass(obstacle) ? [] : (adviceFor(obstacle, question) ?? []))),
+    ...(needsMaps || found === 'result' ? sanitizerAdvice(question) : []),
+  ]
+  if (advice.length === 0) return undefined
+  const hasCure = advice.every(({ remedy }) => remedy !== SAME_PATHS)
+  return {
+    why: distinct(advice.map(({ why }) => why)).join('; '),
+    remedy: hasCure ? distinct(advice.map(({ remedy }) => remedy)).join(' ') : SAME_PATHS,
+    needsRecipe: needsMaps && hasCure,
+  }
+}
+
+type Advice = Pick<SharingCure, 'why' | 'remedy'>
+
+const ADD_MAPS =
+  'Run `hg cache share` in the build directory, with `--dependency DIR` for any of these paths outside the project. It prints the prefix maps for your build, and the settings that your debugger then needs.'
+const SAME_PATHS = 'No option cures that: use the same paths on every machine.'
+
+/** The obstacles that prefix maps remove. */
+function unmappedPaths(
+  question: DirectoriesQuestion,
+  obstacles: readonly SharingObstacle[],
+  found: FoundElsewhere,
+): readonly string[] {
+  const causes = { 'debug-info': 'debug information (`-g`) names', 'file-macro': '`__FILE__` may name' }
+  const known = Object.entries(causes).flatMap(([code, words]) => {
+    const directories = obstacles.flatMap(({ cause, directory }) => (cause === code && directory) || [])
+    return directories.length === 0 ? [] : `${words} ${directories.join(', ')}`
+  })
+  if (known.length > 0 || found === 'nothing') return known
+  if (lacksBuildMap(question)) return [`debug information (\`-g\`) names the build directory ${question.cwd}`]
+  // Whether an `assert` was expanded shows only in the object.
+  const bare = unmappedArguments(question)
+  return found === 'result' && bare.length > 0 ? [`\`assert\` may name ${bare.join(', ')}`] : []
+}
+
+function unmappedArguments(question: DirectoriesQuestion): readonly string[] {
+  const { source, options } = question.invocation
+  const mapped = mappedNames(question, 'macro')
+  const paths = distinct([posix.dirname(source), ...options.flatMap(({ path }) => path ?? [])])
+  return paths.filter((path) => path.startsWith('/') && !isInstalled(`${path}/`) && mapped(path).length === 0)
+}
+
+function adviceFor(
+  { cause, directory, detail }: SharingObstacle,
+  { cwd, invocation: { family } }: DirectoriesQuestion,
+): Advice | undefined {
+  const bound = (why: string) => ({ why, remedy: SAME_PATHS })
+  switch (cause) {
+    case 'debug-info':
+    case 'file-macro':
+      return undefined
+    case 'function-name':
+      return {
+        why: 'this compiler may put paths into the names of functions, in spite of a prefix map',
+        remedy: `Use ${family} ${FAMILIES[family].outputs.mapsSince.functionNames} or later.`,
+      }
+    case 'argument':
+      return {
+        why: `\`${detail}\` contains a directory’s path`,
+        remedy: `If the source uses \`${detail}\`, make that path relative.`,
+      }
+    case 'option':
+      if (!detail?.startsWith('-') || detail === '-S') return bound('only plain objects are shared')
+      return { why: `\`${detail}\` may record paths that cannot be checked`, remedy: `Build without \`${detail}\`.` }
+    case 'variable':
+      return { why: `the variable ${detail} names directories`, remedy: `Unset ${detail}, and pass them as options.` }
+    case 'symlink':
+      return { why: `${detail} is a symbolic link to another directory`, remedy: `Use the real path of ${detail}.` }
+    case 'precompiled-header':
+      return { why: `${detail} is bound to its directory`, remedy: 'Build without the precompiled header.' }
+    case 'path':
+      return bound(`the result may depend on the spelling or length of ${detail ?? directory ?? cwd}`)
+    case 'language':
+      return bound('this language or target records paths that no prefix map covers')
+  }
+}
+
+function sanitizerAdvice({ invocation }: DirectoriesQuestion): readonly Advice[] {
+  return invocation.args
+    .filter((arg) => /^-fsanitize=.*(?:address|undefined|vptr|function)/.test(arg))
+    .map((arg) => ({
+      why: 'a sanitizer’s data may name files, in spite of a prefix map',
+      remedy: `Build without \`${arg}\`.`,
+    }))
+}
+
+/** Whether debug information names a separate build directory that only the checkout's map covers. */
+function lacksBuildMap({ invocation, cwd, sharesDebugInfo }: DirectoriesQuestion): boolean {
+  const source = posix.resolve(cwd, invocation.source)
+  if (sharesDebugInfo || !hasDebugInfo(invocation.options) || isBelow(source, cwd)) return false
+  return !mappedFolders(invocation).some((folder) => isBelow(cwd, folder) && !isBelow(source, folder))
+}
+
+function distinct(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts)]
+}

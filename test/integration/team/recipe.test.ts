@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict'
+import { after, before, suite, test } from 'node:test'
+import { missingPrograms } from '../../setup/install-packages.ts'
+import { type Checkout, linesBelow, startColleagues } from './colleagues.ts'
+
+const SOURCES = {
+  '~/deps/include/twice.h': 'inline int twice(int n) {\n  return 2 * n; // in the dependency\n}\n',
+  'src/main.cpp':
+    '#include <assert.h>\n#include <twice.h>\nint main(int count, char **) {\n  assert(count > 0); // in the checkout\n  return twice(count) - 2;\n}\n',
+}
+
+const CMAKE = {
+  file: 'CMakeLists.txt',
+  text: `cmake_minimum_required(VERSION 3.16)\nproject(p CXX)\n#PASTE\nfind_path(DEP twice.h)\ninclude_directories(\${DEP} \${CMAKE_BINARY_DIR})\nadd_executable(app src/main.cpp)\n`,
+  configure: 'cmake -G Ninja -B $B -DCMAKE_BUILD_TYPE=Debug -DCMAKE_PREFIX_PATH=$HOME/deps',
+  build: 'ninja -C $B',
+  share: 'hg cache share',
+}
+const MESON = {
+  file: 'meson.build',
+  text: "project('p', 'cpp')\n#PASTE\nexecutable('app', 'src/main.cpp')\n",
+  configure: 'meson setup $B -Dcpp_args=-I$HOME/deps/include',
+  build: 'ninja -C $B',
+  share: 'hg cache share $B --dependency ~/deps',
+}
+const MAKE = {
+  file: 'Makefile',
+  text: 'CXXFLAGS = -g -I$(HOME)/deps/include\n$B/app: src/main.o\n\t$(CXX) $< -o $@\n#PASTE\n',
+  configure: 'mkdir $B',
+  build: 'make',
+  share: 'cd src; hg cache share --dependency ~/deps',
+}
+const CLEAN = 'find . -name "*.o" -delete'
+const DIGESTS = 'find . -name "main*.o" | xargs sha256sum $B/app'
+
+const missing = missingPrograms({
+  cmake: 'cmake',
+  meson: 'meson',
+  ninja: 'ninja-build',
+  'clang-19': 'clang-19',
+  gdb: 'gdb',
+  lldb: 'lldb',
+})
+
+suite('a team that follows `hg cache share`', {
+  skip: missing.length > 0 && `needs ${missing.join(', ')}`,
+}, () => {
+  let team: Awaited<ReturnType<typeof startColleagues>>
+  before(async () => {
+    team = await startColleagues()
+  })
+  after(() => team?.stop())
+
+  for (const [{ file, text, configure, build, share }, compiler] of [
+    [CMAKE, 'g++'],
+    [CMAKE, 'clang++-19'],
+    [MESON, 'g++'],
+    [MAKE, 'g++'],
+  ] as const) {
+    test(`shares a debug build of a ${file} with ${compiler}, and can set breakpoints`, async () => {
+      const [first, second] = team.checkOut()
+      const rebuild = (user: Checkout) => user.run(`${CLEAN}; hgbuild ${build}; hg cache flush`)
+      for (const user of [first, second]) {
+        user.write({ ...SOURCES, [file]: text })
+        await user.run(`CXX=${compiler} ${configure}`)
+      }
+      assert.doesNotMatch(await rebuild(first), /cache share/)
+      assert.match(await rebuild(second), /1 compile: .*\nhybridgrid: .*other directories.* cache share/)
+
+      const lines = linesBelow('Once for the team', await first.run(share))
+      for (const user of [first, second]) user.write({ [file]: text.replace('#PASTE', () => lines) })
+      await rebuild(first)
+      const summary = await rebuild(second)
+      const why = await second.run('hg why src/main.cpp')
+      assert.match(summary, /1 compile: 1 cached/, why)
+      assert.doesNotMatch(summary, /cache share/)
+
+      await assertBreakpoints(second, await second.run(share))
+      assert.equal(await second.run(DIGESTS), await second.run(`${CLEAN}; ${build} >/dev/null; ${DIGESTS}`))
+    })
+  }
+})
+
+/** The debuggers start in an unrelated directory. Neither needs the right to trace a process. */
+async function assertBreakpoints({ root, home, run, write }: Checkout, printed: string): Promise<void> {
+  const places = [`${root}/src/main.cpp:4`, `${home}/deps/include/twice.h:2`]
+  const gdb = `cd /; gdb -batch ${places.map((place) => `-ex 'break ${place}' -ex 'list ${place}'`).join(' ')} ${root}/$B/app`
+  const lldb = `cd /; lldb -b -s ~/lldb-lines ${places.map((place) => `-o 'b ${place}'`).join(' ')} -o 'list main' -o 'list twice' ${root}/$B/app`
+  assert.doesNotMatch(await run(`${gdb} || true`), /Breakpoint \d at/)
+  const [forGdb, forLldb] = [linesBelow('For gdb', printed), linesBelow('For lldb', printed)]
+  write({ '~/.gdbinit': forGdb, '~/lldb-lines': forLldb })
+  assert.match(await run(gdb), /Breakpoint 1 at.*in the checkout.*Breakpoint 2 at.*in the dependency/s)
+  assert.match(await run(lldb), /Breakpoint 1: where.*Breakpoint 2: where.*in the checkout.*in the dependency/s)
+
+  const launch = `{${linesBelow('For VS Code with gdb', printed)},${linesBelow('For VS Code with CodeLLDB', printed)}}`
+  assert.deepEqual(JSON.parse(launch), {
+    setupCommands: forGdb
+      .trim()
+      .split('\n')
+      .map((text) => ({ text })),
+    initCommands: forLldb.trim().split('\n'),
+  })
+}
