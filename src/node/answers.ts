@@ -1,6 +1,8 @@
+import { opendir } from 'node:fs/promises'
 import { AgingMap } from '../base/aging-map.ts'
 import type { Clock } from '../base/clock.ts'
 import { withDeadline } from '../base/deadline.ts'
+import { errnoOf } from '../base/errors.ts'
 import { seesAll } from '../base/path-states.ts'
 import type { CacheMaintenance } from '../cache/cache.ts'
 import { MAINTENANCE_TASKS, type MaintenanceTask } from '../cache/store/cache-maintenance.ts'
@@ -23,7 +25,6 @@ import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } f
 import type { ToolClient } from '../tools/definition.ts'
 
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import { directoryRefusal } from './machine/directory-access.ts'
 import type { AheadPart } from './make-ahead.ts'
 import { networkAnswers } from './networks/network-answers.ts'
 import type { NetworkTrust } from './networks/network-trust.ts'
@@ -227,5 +228,18 @@ function hintsShownOnce(): (args: unknown) => { readonly isNew: boolean } {
     const isNew = hint !== undefined && shown.get(hint) === undefined
     if (isNew) shown.set(hint, true)
     return { isNew }
+  }
+}
+
+/** On macOS the call blocks while a permission prompt is open. Shorter than the request timeout of `hg`. */
+const ANSWER_MAX_MS = 3_000
+
+/** Why this process cannot list a directory; null if it can. */
+async function directoryRefusal(clock: Clock, directory: string): Promise<string | null> {
+  try {
+    await withDeadline(clock, ANSWER_MAX_MS, undefined, async () => (await opendir(directory)).close())
+    return null
+  } catch (error) {
+    return errnoOf(error) || 'no answer from the system'
   }
 }

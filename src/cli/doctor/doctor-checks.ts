@@ -1,35 +1,38 @@
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { join } from 'node:path'
 import { agentAddress } from '../../base/agent-address.ts'
 import { outputOf } from '../../base/child-processes.ts'
 import { messageOf } from '../../base/errors.ts'
 import { wouldShadowListener } from '../../base/ports.ts'
+import { printable } from '../../base/printable.ts'
 import { newerStateFiles } from '../../base/state-files.ts'
 import { DISCOVERY_FAULTS } from '../../node/libp2p/discovery.ts'
 import { probeMulticast } from '../../node/libp2p/discovery-probe.ts'
 import { offeredSlots } from '../../node/machine/load.ts'
 import { memoryBytes } from '../../node/machine/machine-memory.ts'
+import { isAheadStatus } from '../../status/ahead-status.ts'
 import { isUnidentifiedList } from '../../status/compiler-listing.ts'
+import { isPeerFailureList } from '../../status/peer-failure-listing.ts'
 import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
+import { isFaultyList } from '../../status/verification.ts'
 import type { ToolCheck } from '../../tools/definition.ts'
 import { TOOLS } from '../../tools/registry.ts'
 import { checkCompatible } from '../cc/compatible-check.ts'
+import { hgPrograms, programsNamed } from '../command-name.ts'
 import { currentFolder } from '../current-folder.ts'
+import { faultyNotice } from '../faulty-notice.ts'
+import { askNetworks, namesOf, untrustedNotice } from '../network-notices.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
-import { launcherFile, nativeRemedy } from '../package-folder.ts'
+import { launcherFile, nativeRemedy, packageFolder } from '../package-folder.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 import { launcherProgram } from '../wrappers/launcher-program.ts'
-import { checkCommand } from './command-check.ts'
 import type { Check, CheckContext, Diagnosis, Finding } from './diagnosis.ts'
 import { checkDirectory } from './directory-check.ts'
-import { checkNetwork } from './network-check.ts'
-import { checkPeerFailures } from './peer-failures-check.ts'
 import { checkPeers } from './peers-check.ts'
-import { checkQuarantine } from './quarantine-check.ts'
 import { checkSandbox } from './sandbox-check.ts'
 import { checkShipping } from './shipping-check.ts'
 import { checkStorage } from './storage-check.ts'
-import { checkWatches } from './watches-check.ts'
 
 /** The checks of `hg doctor`, in order. */
 export const CHECKS: readonly Check[] = [
@@ -200,4 +203,67 @@ function warn(found: string, todo: string): Diagnosis {
 
 function bad(found: string, todo: string): Diagnosis {
   return { verdict: 'bad', found, todo }
+}
+
+/** Reports a second program named `hg`, which is usually Mercurial. */
+async function checkCommand({ env }: Pick<CheckContext, 'env'>): Promise<readonly Diagnosis[]> {
+  const { oursIsFirst, other } = hgPrograms(env)
+  if (other === undefined) return []
+  if (oursIsFirst) {
+    const found = `hybridgrid's hg comes before ${other} in PATH, and passes it every command that is not its own`
+    return [{ verdict: 'warn', found, todo: 'put that directory first in PATH, and type `hybridgrid` instead of hg' }]
+  }
+  const found = `hg is another program (${other}), so type \`hybridgrid\` instead`
+  if (programsNamed('hybridgrid', env).length > 0) return [{ verdict: 'ok', found }]
+  return [{ verdict: 'warn', found, todo: `add ${join(env.HG_PACKAGE || packageFolder, 'bin')} to the end of PATH` }]
+}
+
+/** Reports whether an open mesh is open on the current network. */
+async function checkNetwork({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
+  const networks = (await askNetworks(ask)) ?? []
+  const notice = untrustedNotice(networks)
+  const open = namesOf(networks.filter(({ current, trusted }) => current && trusted))
+  return [
+    ...(open === '' ? [] : [{ verdict: 'ok', found: `the mesh is open to every machine in ${open}` } as const]),
+    ...(notice === undefined ? [] : [{ verdict: 'warn', found: notice.problem, todo: notice.hint } as const]),
+  ]
+}
+
+/** Reports the compiles that failed on a peer and then succeeded locally. Older nodes lack this query. */
+async function checkPeerFailures({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
+  const failures = (await ask('peer-failures', isPeerFailureList).catch(() => undefined)) ?? []
+  return failures.map(({ peer, compiler, count, source, message }) => ({
+    verdict: 'warn',
+    found: printable(
+      `${counted(count, 'compile')} with ${compiler} failed on ${peer} but succeeded locally, most recently ${source}; ${peer} said: ${message}`,
+    ),
+    todo: 'the build was correct but slower; this is a bug in hybridgrid, so please report it with `hg doctor --report`',
+  }))
+}
+
+/** Reports each peer that has given a wrong result. */
+async function checkQuarantine({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
+  const faulty = (await ask('faulty-peers', isFaultyList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+  return faulty.map(faultyNotice).map(({ problem, hint }) => ({ verdict: 'warn', found: problem, todo: hint }))
+}
+
+/** The inotify limit to raise for each error. */
+const REFUSALS: Readonly<Record<string, string>> = {
+  ENOSPC: 'fs.inotify.max_user_watches=524288',
+  EMFILE: 'fs.inotify.max_user_instances=1024',
+}
+
+/** Checks that the directories of recent builds can be watched. Silent without a node or if compiling ahead is off. */
+async function checkWatches(
+  { ask }: Pick<CheckContext, 'ask'>,
+  platform: NodeJS.Platform = process.platform,
+): Promise<readonly Diagnosis[]> {
+  const status = await ask('ahead', isAheadStatus).catch(() => undefined)
+  if (status === undefined || !status.on) return []
+  const watched = `${counted(status.folders, 'directory', 'directories')} of recent builds ${status.folders === 1 ? 'is' : 'are'} watched`
+  if (status.refused === null) return [{ verdict: 'ok', found: watched }]
+  const limit = platform === 'linux' ? REFUSALS[status.refused] : undefined
+  const todo = limit === undefined ? 'close other programs that watch files' : `raise the limit: sudo sysctl ${limit}`
+  const found = `the system’s limit on file watches is reached (${status.refused}): only ${watched}; files elsewhere are not compiled ahead`
+  return [{ verdict: 'warn', found, todo }]
 }

@@ -20,7 +20,7 @@ import type { DispatchJob, Lease } from '../placing/dispatcher.ts'
 import type { CompileSize } from '../placing/job-costs.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
-import type { JobMemory, Writing } from './pending-outputs.ts'
+import type { OutputMemory, Writing } from './pending-outputs.ts'
 
 /** A command with its inputs, outputs and toolchain. It is data: nothing in it refers to a launcher. */
 export interface Action {
@@ -244,7 +244,7 @@ export interface Job extends Plan {
   /** Whether its result was compiled when a file was saved. */
   readonly wasMadeAhead?: (() => boolean) | undefined
   /** Asked before a new result is read into memory. */
-  readonly resultMemory?: JobMemory
+  readonly resultMemory?: OutputMemory
   /** Called after a cache miss. */
   readonly onMiss?: () => void
   /** Called with a new result before it is delivered. Resolves to the result to deliver. */

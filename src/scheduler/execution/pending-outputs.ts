@@ -119,14 +119,14 @@ export function watchOutputs(
 }
 
 /** A job's access to the node's memory for results. */
-export interface JobMemory {
+export interface OutputMemory {
   fits(bytes: number): boolean
   readonly reserve: ReserveMemory
 }
 
 /** Waits for the memory to read a finished call's outputs. False if they are too large, or have changed meanwhile. */
 export async function reserveForOutputs(
-  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: JobMemory | undefined },
+  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: OutputMemory | undefined },
   cwd: string,
   outputs: readonly string[],
   signal: AbortSignal,

@@ -10,7 +10,7 @@ import { listProbes } from './compatible/start-qualification.ts'
 import { FollowedWrappers } from './followed-wrappers.ts'
 import { groupProbes } from './grouped/probe-query.ts'
 import { LtoTool } from './lto/lto-tool.ts'
-import type { LinkComponents } from './lto/split-link.ts'
+import type { LtoComponents } from './lto/split-link.ts'
 import { ccComponents } from './make-components.ts'
 import { compilerTool } from './plans/compiler-tool.ts'
 import { scanDepsTool } from './plans/scan-deps-tool.ts'
@@ -54,7 +54,7 @@ const namesTarget = fields({ target: text })
 const namesCompilers = fields({ cc: added(text), cxx: added(text) })
 
 /** Link-time optimization is distributed only with the native launcher. */
-export type CcClientComponents = LinkComponents & { readonly launcherPath?: string | undefined }
+export type CcClientComponents = LtoComponents & { readonly launcherPath?: string | undefined }
 
 export function ccTools(components: CcClientComponents): (call: Call) => Tool {
   const { launcherPath } = components

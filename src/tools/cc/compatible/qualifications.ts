@@ -154,8 +154,8 @@ export class Qualifications implements QualifiedCompilers {
     const hasFailed = (subject: Subject) =>
       this.#verdicts.of(subject)?.failure || this.#failedEarly.get(subjectKey(subject))
     for (const [subject, pair] of this.#due(client, needs)) {
-      const isInVain = subject.lto !== 'none' && this.#verdicts.of({ ...subject, lto: 'none' })?.failure !== null
-      if (isInVain || hasFailed(subject)) continue
+      const isPointless = subject.lto !== 'none' && this.#verdicts.of({ ...subject, lto: 'none' })?.failure !== null
+      if (isPointless || hasFailed(subject)) continue
       await this.#start(subject, pair, 'early')
       return true
     }

@@ -24,7 +24,7 @@ import {
 } from '../thin-lto/backend-args.ts'
 import { parseModuleIndex } from '../thin-lto/module-index.ts'
 import { LTO_COST } from './lto-cost.ts'
-import type { LinkComponents } from './split-link.ts'
+import type { LtoComponents } from './split-link.ts'
 import type { ThinModule } from './thin-modules.ts'
 
 export interface BackendInit {
@@ -44,7 +44,7 @@ export interface BackendInit {
  * match, so the key has none of lld's temporary names. Rejects if the index is not understood.
  */
 export async function planBackend(
-  components: LinkComponents,
+  components: LtoComponents,
   call: Call,
   { toolchain, options, module, modules, local, ...init }: BackendInit,
 ): Promise<Planned | Untouched> {
@@ -137,9 +137,9 @@ export async function planBackend(
 
 /** The peers that run backends with this toolchain. */
 export function backendPeers(
-  { peers, treePacker }: LinkComponents,
+  { peers, treePacker }: LtoComponents,
   toolchain: Toolchain,
-): ReturnType<LinkComponents['peers']> {
+): ReturnType<LtoComponents['peers']> {
   return peers().filter(
     ({ id, announcement }) =>
       treePacker.mayGoTo(id, toolchain) &&

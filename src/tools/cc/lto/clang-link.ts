@@ -15,7 +15,7 @@ import { inProcessOrder } from '../thin-lto/module-order.ts'
 import { driverCommands } from '../toolchain/driver-commands.ts'
 import { backendPeers, planBackend } from './backend-plan.ts'
 import { Batch, type BatchInit, type BatchJob } from './batch.ts'
-import type { LinkComponents, LinkInit, SplitLink } from './split-link.ts'
+import type { LinkInit, LtoComponents, SplitLink } from './split-link.ts'
 import { archiveFiles, ThinModule } from './thin-modules.ts'
 
 /** The releases whose backends were compared with lld's own. 21 has a distributor too, but not for archives. */
@@ -30,7 +30,7 @@ const SMALL_BYTES = 32 * 1024
 const WITH_RETRY = 'said=$("$@" "$0" 2>&1) && [ -z "$said" ] || exec "$@"'
 
 /** Splits a ThinLTO link with clang and lld, which hands the backends of all modules to a distributor. */
-export async function splitClangLink(components: LinkComponents, init: LinkInit): Promise<SplitLink | undefined> {
+export async function splitClangLink(components: LtoComponents, init: LinkInit): Promise<SplitLink | undefined> {
   const { toolchain, args } = init
   const isThin = args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) === '-flto=thin'
   if (!isThin || process.platform !== 'linux' || !REVIEWED_VERSIONS.has(majorVersion(toolchain))) return undefined
@@ -47,7 +47,7 @@ function localLanes(): number {
 }
 
 /** Libraries that `-l` finds in the project's directories count as large. */
-function isSmall({ treeFiles }: LinkComponents, { call, args }: LinkInit): boolean {
+function isSmall({ treeFiles }: LtoComponents, { call, args }: LinkInit): boolean {
   let bytes = 0
   return args.every((arg) => {
     const found = /\.(?:o|a)$/.test(arg) ? treeFiles.stat(inFolder(call.hello.cwd, arg)) : undefined
@@ -74,14 +74,14 @@ async function askForLldCommand({ call: { launcher, hello }, toolchain }: LinkIn
 class ClangLink implements SplitLink {
   /** If the node is lost, the inner call fails, and the link starts over without it. */
   readonly compiler = 'false'
-  readonly #components: LinkComponents
+  readonly #components: LtoComponents
   readonly #init: LinkInit
   readonly #command: LldCommand
   #served: Promise<unknown> | undefined
   #batch: Batch | undefined
   #folder: string | undefined
 
-  constructor(components: LinkComponents, init: LinkInit, command: LldCommand) {
+  constructor(components: LtoComponents, init: LinkInit, command: LldCommand) {
     this.#components = components
     this.#init = init
     this.#command = command

@@ -10,7 +10,7 @@ import { expandResponseFiles } from '../calls/response-file.ts'
 import { Batch, type BatchInit, type BatchJob } from './batch.ts'
 import { type LtransCall, ltransArgs, ltransObjection, parseLtransCall, partitionFiles } from './ltrans-call.ts'
 import { planPartition } from './partition-plan.ts'
-import type { LinkComponents, LinkInit, SplitLink } from './split-link.ts'
+import type { LinkInit, LtoComponents, SplitLink } from './split-link.ts'
 
 /** Options with which the link runs other programs than the toolchain's, has a cache of its own, or makes no partitions. */
 const UNSPLIT = /^(?:-wrapper$|-B|--prefix|--?specs|-flto-incremental|-flto-partition=none$)/
@@ -21,19 +21,19 @@ const PLAIN_PATH = /^[\w/.+@-]+$/
  * Splits a link with gcc. Its lto-wrapper runs `$COLLECT_GCC` for the whole-program analysis and then for each partition.
  * The driver sets that variable itself, so only `-wrapper` can change it.
  */
-export function splitGccLink(components: LinkComponents, init: LinkInit): SplitLink | undefined {
+export function splitGccLink(components: LtoComponents, init: LinkInit): SplitLink | undefined {
   const isSplit = PLAIN_PATH.test(init.launcherPath) && !init.args.some((arg) => UNSPLIT.test(arg))
   return isSplit && process.platform === 'linux' ? new GccLink(components, init) : undefined
 }
 
 class GccLink implements SplitLink {
   readonly compiler: string
-  readonly #components: LinkComponents
+  readonly #components: LtoComponents
   readonly #init: LinkInit
   /** By the prefix of their files. A link nearly always has one. */
   readonly #batches = new Map<string, Batch>()
 
-  constructor(components: LinkComponents, init: LinkInit) {
+  constructor(components: LtoComponents, init: LinkInit) {
     const { call, toolchain } = init
     this.#components = components
     this.#init = init

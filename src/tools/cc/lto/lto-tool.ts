@@ -18,7 +18,7 @@ import { untouched } from '../plans/parsed-compile.ts'
 import { splitClangLink } from './clang-link.ts'
 import { splitGccLink } from './gcc-link.ts'
 import { hasBytecode } from './lto-object.ts'
-import type { LinkComponents, SplitLink, Splitter } from './split-link.ts'
+import type { LtoComponents, SplitLink, Splitter } from './split-link.ts'
 
 const SPLITTERS: Readonly<Record<Family['driver']['ltoInterface'], Splitter>> = {
   'lto-wrapper': splitGccLink,
@@ -33,12 +33,12 @@ const SHOWS_STEPS = /^(?:-v|--verbose|-###|--?save-temps.*|-time.*|-Wl,(?:.*,)?-
 
 /** The compiler tool, extended so that the code generation of links with link-time optimization is distributed and cached. */
 export class LtoTool implements Tool {
-  readonly #components: LinkComponents
+  readonly #components: LtoComponents
   readonly #compilers: Tool
   readonly #launcherPath: string
   readonly #running = new Map<string, SplitLink>()
 
-  constructor(components: LinkComponents, { launcherPath }: { readonly launcherPath: string }) {
+  constructor(components: LtoComponents, { launcherPath }: { readonly launcherPath: string }) {
     this.#components = components
     this.#compilers = compilerTool(components)
     this.#launcherPath = launcherPath
@@ -116,7 +116,7 @@ export class LtoTool implements Tool {
 }
 
 /** gcc also optimizes LTO objects if the link has no `-flto`. Projects compile their objects alike, so the first one tells. */
-function usesLto(args: readonly string[], cwd: string, files: LinkComponents['files']): boolean {
+function usesLto(args: readonly string[], cwd: string, files: LtoComponents['files']): boolean {
   const option = args.findLast((arg) => /^-f(?:no-lto$|lto(?:=|$))/.test(arg))
   if (option !== undefined) return option.startsWith('-flto')
   const object = args.find((arg, at) => /^[^-].*\.o$/.test(arg) && args[at - 1] !== '-o')

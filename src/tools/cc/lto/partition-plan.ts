@@ -19,7 +19,7 @@ import { readerOf } from '../plans/diagnostics.ts'
 import { LTO_COST } from './lto-cost.ts'
 import { readLtoObject } from './lto-object.ts'
 import { ltransArgs, PORTABLE_FILES } from './ltrans-call.ts'
-import type { LinkComponents } from './split-link.ts'
+import type { LtoComponents } from './split-link.ts'
 
 export interface PartitionInit {
   readonly toolchain: Toolchain
@@ -33,7 +33,7 @@ export interface PartitionInit {
 
 /** Plans the compile of one partition of a link with gcc. It needs no file but its own. */
 export async function planPartition(
-  components: LinkComponents,
+  components: LtoComponents,
   call: Call,
   init: PartitionInit,
 ): Promise<Planned | Untouched> {
@@ -106,7 +106,7 @@ export async function planPartition(
   }
 }
 
-function remotePlan(components: LinkComponents, { toolchain, input }: PartitionInit): RemotePlan {
+function remotePlan(components: LtoComponents, { toolchain, input }: PartitionInit): RemotePlan {
   let inputs: TextShipment | undefined
   return {
     placement: (job) => ({ ...job, only: ablePeers(components, toolchain) }),
@@ -125,7 +125,7 @@ function remotePlan(components: LinkComponents, { toolchain, input }: PartitionI
   }
 }
 
-function ablePeers({ peers }: LinkComponents, toolchain: Toolchain): ReadonlySet<PeerId> {
+function ablePeers({ peers }: LtoComponents, toolchain: Toolchain): ReadonlySet<PeerId> {
   // Only a sandbox has the client's working directory, which debug information names.
   const able = peers().filter(
     ({ announcement: { takesTrees, toolchains } }) =>

@@ -26,13 +26,13 @@ export interface LinkInit {
   readonly slot: Slot
 }
 
-export interface LinkComponents extends CcComponents {
+export interface LtoComponents extends CcComponents {
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
   readonly ltoCompilers: Pick<LtoCompilers, 'digestOf' | 'prepare'>
 }
 
 /** Returns undefined for a link that has to run untouched. */
 export type Splitter = (
-  components: LinkComponents,
+  components: LtoComponents,
   init: LinkInit,
 ) => Promise<SplitLink | undefined> | SplitLink | undefined

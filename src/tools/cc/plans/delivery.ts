@@ -3,9 +3,12 @@ import { type LauncherConnection, printAll } from '../../../scheduler/calls/laun
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import type { Plan, Produced } from '../../../scheduler/execution/action.ts'
 import { writeFiles } from '../../../scheduler/planning/delivery.ts'
+import { isClangInterface } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { whenWrittenInto } from '../calls/written-into.ts'
+import { isModuleInterface } from '../calls/module-map.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
+import type { Overwriting } from '../families/family.ts'
 
 type Delivered = Pick<Produced, 'result' | 'exitCode'>
 
@@ -60,3 +63,17 @@ export function linkCommand({ args, source }: CompileInvocation, object: string)
   const ending = before.some((arg) => arg.startsWith('-x')) ? ['-x', 'none'] : []
   return [...before, ...ending, object, ...args.slice(at + 1)]
 }
+
+/** When the compiler writes into an existing file at `path`, instead of replacing it with a new one. */
+function whenWrittenInto({ family, mode, output, dependency }: WrittenBy, path: string): Overwriting {
+  const { overwrites } = FAMILIES[family].outputs
+  if (path === dependency?.path) return 'always'
+  if (path === output) {
+    if (mode === 'dependencies') return 'always'
+    return mode === 'link' ? 'never' : overwrites[mode]
+  }
+  if (path.endsWith('.dwo')) return overwrites.dwo
+  return path.endsWith('.dia') || isModuleInterface(path) || isClangInterface(path) ? 'never' : 'always'
+}
+
+type WrittenBy = Pick<CompileInvocation, 'family' | 'mode' | 'output' | 'dependency'>

@@ -11,12 +11,13 @@ import type { CachingPlan, Produced } from '../../../scheduler/execution/action.
 import { writeFiles } from '../../../scheduler/planning/delivery.ts'
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { CompilerCall } from '../calls/invocation.ts'
 import type { CcComponents, LinkComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import { actionKey } from '../keys/action-key.ts'
 import type { LinkInvocation } from '../links/link-invocation.ts'
 import { type LinkKeys, QUOTED_SOURCES_MAX } from '../links/link-results.ts'
 import { quotedSources } from '../links/quoted-sources.ts'
-import { hasSerialLto } from '../links/serial-lto.ts'
 import { isDeliverable, type LinkAction, linkAction, linkOf, mayWrite, withMessages } from './link-action.ts'
 import { linkReader } from './link-diagnostics.ts'
 import { ReportedLink } from './reported-link.ts'
@@ -202,4 +203,10 @@ class LinkCaching implements CachingPlan {
     const link = toolchain && (await linkOf(this.#components, call, toolchain))
     return toolchain && link && linkAction(this.#components, this.#links.inputs, call, toolchain, link)
   }
+}
+
+/** Whether a link asks for full LTO, which runs on one core, from a compiler that also has ThinLTO. */
+export function hasSerialLto(family: CompilerCall['family'], args: readonly string[]): boolean {
+  const option = args.findLast((arg) => /^-f(?:no-)?lto(?:=|$)/.test(arg)) ?? '-fno-lto'
+  return FAMILIES[family].driver.ltoInterface === 'distributor' && option !== '-fno-lto' && option !== '-flto=thin'
 }

@@ -1,19 +1,20 @@
 import { delimiter } from 'node:path'
 import { asked, PLAIN_FORMAT } from '../../../action/diagnostic-format.ts'
 import type { RunRequest, RunResult } from '../../../action/runner.ts'
+import { asBuffer } from '../../../base/bytes.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
 import { refusalFor, refused } from '../../../scheduler/worker/worker-tool.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
-import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
+import type { AnyToolchain, CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { isShippedVariable } from '../calls/environment.ts'
-import { mentionsPipe, pipedStages } from '../calls/piped-stages.ts'
 import { isDiagnosticsFormat, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { FAMILIES } from '../families/families.ts'
 import { requestLookup } from '../keys/identity.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
+import { writesListing } from '../option-allowlist/assembler.ts'
 import { sdkIn } from '../preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
 import { areBackendArgs, isBackendCall, REMOTE_OUTPUT } from '../thin-lto/backend-args.ts'
@@ -122,3 +123,20 @@ async function compile(
   if (!(await ended(result.exitCode, result.stderr))) throw refused('toolchain-missing')
   return result
 }
+
+/**
+ * Adds `-pipe`, so that gcc's assembler runs concurrently with the compiler, which saves a fifth of a small compile's
+ * time. Objects, debug info and recorded switches are unaffected, but listings would differ.
+ */
+function pipedStages(family: CompilerFamily, args: readonly string[]): readonly string[] {
+  const assembles = FAMILIES[family].driver.runsAssembler && !args.includes('-S')
+  return assembles && !args.includes('-pipe') && !writesListing(args) ? ['-pipe', ...args] : args
+}
+
+/** Whether an assembler diagnostic names the pipe, where it would have named a file without `-pipe`. */
+function mentionsPipe(stderr: Uint8Array): boolean {
+  return asBuffer(stderr).includes(PIPE_NAME)
+}
+
+/** The assembler's name for a pipe (messages.c in binutils). */
+const PIPE_NAME = '{standard input}'

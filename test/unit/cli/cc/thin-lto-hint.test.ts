@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
 import { thinLtoLines } from '../../../../src/cli/cc/thin-lto-hint.ts'
-import { hasSerialLto } from '../../../../src/tools/cc/links/serial-lto.ts'
+import { hasSerialLto } from '../../../../src/tools/cc/plans/link-plan.ts'
 
 test('only clang’s full LTO is serial, and the last option decides', () => {
   for (const args of ['-flto', '-flto=thin -flto=full', '-flto=auto -flto-jobs=4'])
