@@ -131,6 +131,9 @@ for (const tool of TOOLS.filter((each) => existsSync(`/usr/bin/${each.tool}`))) 
     })
   }
   test(`nor do mapped directories, nested or apart: ${tool.tool}`, async (t) => {
+    const mapped = ['src', 'include', 'build'].map((part) => `-ffile-prefix-map=@/${part}=/m/${part}`)
+    const plain = { files: WITH_WARNINGS, args: ['-g', '-x', tool.language, ...mapped, ...APART], nestedIn: 'old' }
+    assert.ok(await isMovedApart(tool, plain, 'a', 'longer'))
     let hits = 0
     for (const seed of seeds('1')) {
       const random = new SimRandom(seed).fork(`mapped ${tool.tool}`)
@@ -148,7 +151,6 @@ for (const tool of TOOLS.filter((each) => existsSync(`/usr/bin/${each.tool}`))) 
       }
     }
     t.diagnostic(`${hits} results moved`)
-    assert.ok(hits > 0)
   })
   if (tool.language !== 'c') continue
 

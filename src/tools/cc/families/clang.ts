@@ -60,6 +60,7 @@ export const CLANG: Family = {
     honoursEpochSince: undefined,
     mapsAllFileNames: false,
     mapsSince: { fileNames: 14, functionNames: 19, literalOptions: 14 },
+    variesDwoId: false,
     namesOpenMpAfterInodes: true,
     stampsWithoutSeed: false,
     profileFormat: 'profdata',

@@ -132,6 +132,8 @@ interface OutputTraits {
    * win; to map the paths in functions' names; and to hide no path in split DWARF, sanitizers' data and precompiled headers.
    */
   readonly mapsSince: Readonly<Record<'fileNames' | 'functionNames' | 'literalOptions', number>>
+  /** Whether the ID of optimized code's `.dwo` may differ from run to run, so that no two compiles can prove it equal. */
+  readonly variesDwoId: boolean
   /** Whether `-fopenmp` puts the inode of a source into the names of functions. */
   readonly namesOpenMpAfterInodes: boolean
   /** Whether `-flto` and coverage write a random number or the time into the object, unless `-frandom-seed` is given. */

@@ -61,6 +61,7 @@ export const GCC: Family = {
     honoursEpochSince: 7,
     mapsAllFileNames: true,
     mapsSince: { fileNames: 0, functionNames: 0, literalOptions: 12 },
+    variesDwoId: true,
     namesOpenMpAfterInodes: false,
     stampsWithoutSeed: true,
     profileFormat: 'gcda',

@@ -8,6 +8,7 @@ import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { ClassifiedOption } from '../calls/invocation.ts'
 import { isAssembly, isPreprocessed } from '../calls/source-language.ts'
+import { FAMILIES } from '../families/families.ts'
 import { includeLists } from './include-lists.ts'
 import type { DirectoriesQuestion } from './movable.ts'
 import {
@@ -143,6 +144,13 @@ function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): G
       : option.paths === undefined && prefixMap(option.args[0] ?? '')?.to.includes('=') !== false,
   )
   for (const option of unproved) yield { cause: 'option', detail: option.args.join(' ') }
+  const optimizes = (args.findLast((arg) => arg.startsWith('-O')) ?? '-O0') !== '-O0'
+  if (
+    optimizes &&
+    FAMILIES[invocation.family].outputs.variesDwoId &&
+    extraOutputs.some((path) => path.endsWith('.dwo'))
+  )
+    yield { cause: 'option', detail: '-gsplit-dwarf' }
   const extra =
     extraOutputs.find((path) => !path.endsWith('.dwo')) ?? extraInputs.find((path) => !precompiled.includes(path))
   if (extra !== undefined && unproved.length === 0) yield { cause: 'option', detail: extra }

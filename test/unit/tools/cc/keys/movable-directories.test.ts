@@ -41,6 +41,12 @@ for (const [name, given, expected] of CASES) {
   test(name, () => assert.equal(movableDirectories(questionOf(given)).join(' '), expected))
 }
 
+test('gcc’s split DWARF moves only without optimization', () => {
+  const of = (level: string) =>
+    sharingObstacles({ ...questionOf({ option: `${level} -g -gsplit-dwarf -ffile-prefix-map=/w=.` }), major: 12 })
+  assert.deepEqual([of('-O0'), of('-O2')], [[], [{ cause: 'option', detail: '-gsplit-dwarf' }]])
+})
+
 test('all obstacles are named, each with its directory', () => {
   const of = (option: string) => sharingObstacles(questionOf({ option }))
   assert.deepEqual(of('-g -ffile-prefix-map=/w=.'), [])
