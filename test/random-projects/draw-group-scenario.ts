@@ -34,8 +34,7 @@ export function drawGroupScenario(seed: number): Scenario {
   const edits = ['early', 'late'].map((name) => `${name}: ; ${random.pick(EDITS)}`)
   goals.splice(random.integer(4, 12), 0, 'late')
   goals.splice(2, 0, 'early')
-  // clang 14 has no groups, and preprocessed mode changes its `__FILE__` here: see docs/compiler-support.md.
-  const compiler = `clang-${random.pick([19, 22])}`
+  const compiler = `clang-${random.pick([14, 19, 22])}`
   const flags = [
     '-Wundef',
     random.pick(['-Iinc', '-Ilink']),

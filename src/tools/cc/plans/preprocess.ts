@@ -12,6 +12,7 @@ import { isExact, preprocessCommand, textObjection } from '../preprocessed/prepr
 import { sdkFolder, sdkIn } from '../preprocessed/sdk.ts'
 import { type ShippableText, shippableText } from '../preprocessed/shippable-text.ts'
 import { remoteArguments } from '../preprocessed/text-arguments.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { canRunCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { PreprocessorRun } from './preprocessor-run.ts'
 import type { TreeJob } from './tree-packer.ts'
@@ -89,7 +90,9 @@ async function preprocessed(
   // Without an input tree, this is the first time that the included files are known.
   const checked = (bytes: Uint8Array): ShippableText => {
     const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(bytes)])
-    return reason === undefined ? shippableText(invocation, bytes, { version, read }) : { kind: 'local', reason }
+    return reason === undefined
+      ? shippableText(invocation, bytes, { version, llvmMajor: llvmMajorOf(toolchain), read })
+      : { kind: 'local', reason }
   }
   if (preprocessCommand(invocation) === undefined) {
     const bytes = read(invocation.source)

@@ -8,6 +8,7 @@ import { type ReadIncluded, withKeptPragmas } from './kept-pragmas.ts'
 import { hidesMisleadingIndentation } from './misleading-indentation.ts'
 import { hidesNullabilityWarnings } from './nullability.ts'
 import { GCC_MINDS_RAW_STRINGS, standsForSource } from './preprocess.ts'
+import { LLVM_KEEPS_FIRST_NAMES, mayRenameHeader } from './renamed-headers.ts'
 
 /** Preprocessed source that is ready to send, or the reason to compile locally. */
 export type ShippableText =
@@ -18,6 +19,7 @@ export type ShippableText =
 export interface TextOrigin {
   /** The compiler's version, such as `gcc 12.2.0`. */
   readonly version: string
+  readonly llvmMajor?: number | undefined
   /** Reads an included file by the name in its line marker. */
   readonly read: ReadIncluded
 }
@@ -29,7 +31,7 @@ export interface TextOrigin {
 export function shippableText(
   invocation: CompileInvocation,
   output: Uint8Array,
-  { version, read }: TextOrigin,
+  { version, llvmMajor = majorVersion({ version }), read }: TextOrigin,
 ): ShippableText {
   const bytes = asWritten(asBuffer(output))
   const holds = (needle: string) => bytes.includes(needle)
@@ -43,8 +45,10 @@ export function shippableText(
   const { method, unfitNames } = FAMILIES[invocation.family].preprocessed
   if (unfitNames.some((needle) => holds(needle) || defined(needle))) return local('text-unfit')
   if (method === 'rewrite-includes') {
-    const losesWarnings = hidesNullabilityWarnings(invocation, bytes.toString('latin1'))
-    return losesWarnings ? local('text-unfit') : { kind: 'text', bytes: output }
+    const text = bytes.toString('latin1')
+    const mayDiffer =
+      hidesNullabilityWarnings(invocation, text) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(text))
+    return mayDiffer ? local('text-unfit') : { kind: 'text', bytes: output }
   }
   if (majorVersion({ version }) < GCC_MINDS_RAW_STRINGS && isMisread(bytes.toString('latin1')))
     return local('text-unfit')
