@@ -110,8 +110,10 @@ export const PATH_MAX_BYTES = 4096
 
 // --- worker
 
-/** Niceness of compiles for peers: the machine's user gets 90% of a contended core, and the compile still finishes. */
-export const PEER_COMPILE_NICE = 10
+/** Niceness of compiles for peers: the machine's user keeps 90% of a core even against two, and they still finish. */
+export const PEER_COMPILE_NICE = 13
+/** The same share as a weight of systemd, whose default is 100. */
+export const PEER_COMPILE_WEIGHT = 5
 /** Longest compile a worker runs for a peer; far above the slowest file of the projects we build (CPython, curl, redis: < 60 s). */
 export const COMPILE_WALL_MAX_MS = 600_000
 /** CPU seconds of one compile. */

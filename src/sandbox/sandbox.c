@@ -151,7 +151,7 @@ static void exec_compiler(const struct sandbox_init *init, uint64_t shared_count
 void sandbox_main(const struct sandbox_init *init) {
   shared_with_supervisor = init->shared;
   umask(022);
-  setsid();
+  setpgid(0, 0); /* A new session would be a new autogroup, with normal priority. The supervisor's has no terminal. */
   TRY(STEP_MAKE_SANDBOX, keep_own_files(init));
   TRY(STEP_MAKE_SANDBOX, init->confined ? enter_sandbox_root(init) : chdir(init->folder));
   TRY(STEP_DROP_PRIVILEGES, runs_as_nobody && become_nobody());

@@ -97,7 +97,7 @@ async function runChild(
     detached: !windows, // Its own process group, so that descendants can be killed too.
     stdio: ['ignore', 'pipe', 'pipe', ...(reportsUsage ? (['pipe'] as const) : [])],
   })
-  lowerPriority(child.pid)
+  lowerPriority(child)
   let why: unknown
   const kill = (reason: unknown) => {
     why ??= reason

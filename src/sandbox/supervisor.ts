@@ -1,8 +1,10 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Readable, Writable } from 'node:stream'
+import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/log.ts'
 import { lowerPriority } from '../base/lower-priority.ts'
+import { moveToBackgroundScope } from './background-scope.ts'
 import type { RunLimits } from './run-limits.ts'
 import {
   type Capabilities,
@@ -33,7 +35,7 @@ export interface Supervisor extends Capabilities {
 
 /** Starts the supervisor in the mode that `args` select. Resolves with the reason if that fails. */
 export async function startSupervisor(
-  { log }: { readonly log: Logger },
+  { clock, log }: { readonly clock: Clock; readonly log: Logger },
   { program, args }: { readonly program: string; readonly args: readonly string[] },
 ): Promise<Supervisor | { readonly why: string }> {
   // It runs in its own session and exits when its stdin closes, however the node ends.
@@ -44,10 +46,12 @@ export async function startSupervisor(
     detached: true,
     windowsHide: true,
   })
-  lowerPriority(child.pid)
+  lowerPriority(child)
   const supervisor = new SupervisorProcess(child, log)
   const why = await supervisor.ready
-  return why === undefined ? supervisor : { why }
+  if (why !== undefined) return { why }
+  if (child.pid !== undefined) await moveToBackgroundScope({ clock, log }, child.pid)
+  return supervisor
 }
 
 class SupervisorProcess implements Supervisor {

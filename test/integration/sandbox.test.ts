@@ -4,6 +4,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -14,7 +15,9 @@ import { getPriority, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { RunnerError } from '../../src/action/runner.ts'
+import { ifThere } from '../../src/base/if-there.ts'
 import { PEER_COMPILE_NICE } from '../../src/base/limits.ts'
+import { eventually } from '../lab/eventually.ts'
 import { ORACLE_PROJECT } from './oracle/project.ts'
 import { type SandboxBench, sandboxBench } from './sandbox-rig.ts'
 
@@ -259,6 +262,21 @@ test('compiles for peers run at a lower priority', async () => {
   if (process.platform !== 'linux') return
   const disks = await bench.shell('ionice')
   assert.match(Buffer.from(disks.stdout).toString(), /^idle/)
+})
+
+test('so does their autogroup, by which Linux divides the processor', {
+  skip: !existsSync('/proc/self/autogroup') && 'no autogroups',
+}, async () => {
+  const ending = new AbortController()
+  const running = bench.shell(`exec sleep 100.${process.pid}`, {}, ending.signal).catch(() => undefined)
+  const read = (pid: string, name: string) => ifThere(() => readFileSync(`/proc/${pid}/${name}`, 'utf8'))
+  const isLowered = (pid: string) =>
+    read(pid, 'cmdline') === `sleep\u{0}100.${process.pid}\0` &&
+    Number(read(pid, 'autogroup')?.split(' ').at(-1)) >= PEER_COMPILE_NICE
+  await eventually('a lowered autogroup', 5_000, () => readdirSync('/proc').some(isLowered)).finally(() =>
+    ending.abort(),
+  )
+  await running
 })
 
 test('concurrent runs do not see each other', async (context) => {

@@ -1,3 +1,4 @@
+import { PEER_COMPILE_WEIGHT } from '../../base/limits.ts'
 import { SERVICE_ABOUT, type ServiceProgram } from './service-program.ts'
 
 /**
@@ -19,7 +20,7 @@ export function systemdUnit(
         `ExecStart=${command.map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}`,
         ...Object.entries(variables).map(([name, value]) => `Environment=${quoted(`${name}=${value}`)}`),
         ...(environmentFile === undefined ? [] : [`EnvironmentFile=${literalPath(environmentFile)}`]),
-        ...(isSystem ? DYNAMIC_USER : []),
+        ...(isSystem ? [...DYNAMIC_USER, ...LOW_PRIORITY] : []),
         'Restart=on-failure',
         'RestartSec=10',
         '# Exit code 2 means an invalid setting, which a restart does not fix.',
@@ -35,6 +36,14 @@ const DYNAMIC_USER = [
   'CacheDirectory=hybridgrid',
   '# Since systemd 257 these are mounted noexec. The sandbox is built in the cache directory, and runs from there.',
   'ExecPaths=-/var/cache/private/hybridgrid -/var/lib/private/hybridgrid',
+]
+
+/** The system service only works for others, and may not ask systemd for a scope for its compiles. */
+const LOW_PRIORITY = [
+  '# Weights count only among siblings, so the service runs beside user.slice.',
+  'Slice=-.slice',
+  `CPUWeight=${PEER_COMPILE_WEIGHT}`,
+  `IOWeight=${PEER_COMPILE_WEIGHT}`,
 ]
 
 function section(name: string, lines: readonly string[]): string {

@@ -1,8 +1,8 @@
 import { freemem, totalmem } from 'node:os'
 import type { Clock } from '../../base/clock.ts'
+import { type MemoryLimit, memoryLimits } from '../../base/memory-limit.ts'
 import type { Memory } from './load.ts'
 import { macFreeBytes } from './mac-memory.ts'
-import { type MemoryLimit, memoryLimits } from './memory-limit.ts'
 
 /** The total memory available to this process: the machine's, or its cgroup limit if that is lower. */
 export function memoryBytes(limits: readonly MemoryLimit[] = memoryLimits()): number {

@@ -67,7 +67,7 @@ function run(
     stdio: ['ignore', 'ignore', 'pipe'],
     windowsHide: true,
   })
-  lowerPriority(child.pid)
+  lowerPriority(child)
   const kill = () => killGroup(child)
   const chunks: Buffer[] = []
   let bytes = 0

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { totalmem } from 'node:os'
 import { test } from 'node:test'
+import { memoryLimits } from '../../../../src/base/memory-limit.ts'
 import { machineMemory, memoryBytes } from '../../../../src/node/machine/machine-memory.ts'
-import { memoryLimits } from '../../../../src/node/machine/memory-limit.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { system, VERSION_1, VERSION_2 } from './control-group-files.ts'
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
 import { controlGroup, type ReadSystemFile, readSystemFile } from './control-groups.ts'
+import { ifThere } from './if-there.ts'
 
 /** A cgroup's memory limit, as set for containers and services. */
 export interface MemoryLimit {
