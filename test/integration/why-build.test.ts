@@ -173,18 +173,13 @@ suite('`hg why` for a build', () => {
     assert.ok((await build(t, 'other', 'make -B -j')).build.remote > 0)
   })
 
-  test('finds a colleague’s other directory, and its options bring the hits', { skip: SLOW }, async (t) => {
-    for (const project of ['theirs', 'ours']) await write(project, sources('shared', 4))
-    await build(t, 'theirs', 'make -j4 CXXFLAGS=-g', pc)
-    const [, options = ''] =
-      /another directory.*`(-ffile-prefix-map[^`]*)`/.exec(advice(await build(t, 'ours', 'make -j4 CXXFLAGS=-g'))) ??
-      assert.fail('no options')
-    await build(
-      t,
-      'theirs',
-      `make -B -j4 CXXFLAGS="-g ${options.replaceAll(`${folder}/ours`, `${folder}/theirs`)}"`,
-      pc,
-    )
-    assert.equal((await build(t, 'ours', `make -B -j4 CXXFLAGS="-g ${options}"`)).build.cached, 4)
+  test('finds a colleague’s other directory, which a prefix map cures', { skip: SLOW }, async (t) => {
+    for (const project of ['theirs', 'ours']) await write(project, sources('shared', 12))
+    const afterColleague = async (flags: string) => {
+      await build(t, 'theirs', `make -B -j4 CXXFLAGS="${flags}"`, pc)
+      return build(t, 'ours', `make -B -j4 CXXFLAGS="${flags}"`)
+    }
+    assert.match(advice(await afterColleague('-g')), /^12 compiles .*another directory.*`hg cache share`/)
+    assert.equal((await afterColleague('-g -ffile-prefix-map=$PWD=/mapped/app')).build.cached, 12)
   })
 })

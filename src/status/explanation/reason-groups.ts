@@ -19,14 +19,27 @@ export function localGroups({ compiled }: Timeline): readonly TimedGroup[] {
   )
 }
 
+/**
+ * Only about one first miss in 64 is compared with colleagues' compiles (cache/previous-actions.ts). If half of those
+ * were found, they stand for the others that are bound to their directories.
+ */
+const INFERRED_PER_SAMPLE_MAX = 128
+
 /** Why compiles missed the cache. Those that failed are left out, because nothing would make them hits. */
 export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
+  const isBound = ({ miss, sharing }: RecordedCall) => miss === 'first-time' && sharing !== undefined
+  const bound = compiled.filter(({ call }) => isBound(call)).length
+  const found = compiled.filter(({ call }) => call.miss === 'other-directory').length
+  const isInferred = bound > 0 && found > 1 && bound <= found * INFERRED_PER_SAMPLE_MAX
+  const missOf = (call: RecordedCall) => (isInferred && isBound(call) ? 'other-directory' : call.miss)
   return grouped(
     compiled,
-    (call) => (hasFailed(call) ? null : call.miss),
-    ({ miss, sharing, subject }) => {
-      const missed = describeMiss(miss ?? '', parseSubject(subject).tool)
-      return missed && sharing ? { why: missed.why, remedy: sharing.remedy } : missed
+    (call) => (hasFailed(call) ? null : missOf(call)),
+    (call) => {
+      const missed = describeMiss(missOf(call) ?? '', parseSubject(call.subject).tool)
+      if (missed === undefined || missOf(call) !== 'other-directory') return missed
+      const why = isInferred ? `judging by ${found} of them, ${missed.why}` : missed.why
+      return call.sharing ? { why: `${why}; ${call.sharing.why}`, remedy: call.sharing.remedy } : { ...missed, why }
     },
   )
 }

@@ -322,7 +322,7 @@ export class History {
         Number(record.place.at === 'cache' && record.place.onSave === true),
         called.askedAt ?? null,
         called.ranAt ?? null,
-        record.miss?.code === 'other-directory' && record.miss.cure ? JSON.stringify(record.miss.cure) : null,
+        record.miss && 'cure' in record.miss && record.miss.cure ? JSON.stringify(record.miss.cure) : null,
       )
     const words = command.join('\0')
     const hasSources = compile || (!record.link && sourcesIn(command).length > 0)

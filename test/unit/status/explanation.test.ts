@@ -104,6 +104,16 @@ test('machines that others keep busy are not called short of work', () => {
   )
 })
 
+test('a sample of a colleague’s compiles stands for the rest, but a single match does not', () => {
+  const build = play({ facts: { ...MOVED, miss: 'first-time' } })
+  const missesWith = (found: number) => {
+    const calls = build.calls.map((each, index) => (index < found ? { ...each, ...MOVED } : each))
+    return explainBuild({ ...build, calls }).misses.map(({ code, count }) => `${code} ${count}`)
+  }
+  assert.deepEqual(missesWith(4), ['other-directory 48'])
+  assert.deepEqual(missesWith(1), ['first-time 47', 'other-directory 1'])
+})
+
 test('a guess keeps its peer busy, but the build waits only for its call', () => {
   const guess = call('a.c', 0, 0, { peer: 'pc', askedAt: 900, phases: { totalMs: 800, remoteMs: 800, callMs: 10 } })
   const { time, machines } = explainBuild({ ...play({ peerSlots: 1 }), endedAt: 1000, calls: [guess] })
