@@ -1,5 +1,5 @@
 import { isJobPage, type JobPage } from '../status/activity.ts'
-import { REMOTE_EXPLANATION } from '../status/reasons.ts'
+import { REMOTE_EXPLANATION, reasonsOfJob } from '../status/reasons.ts'
 import { useFetched } from './fetched.ts'
 import { dayAndTime, describePlace, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
