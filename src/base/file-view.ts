@@ -1,4 +1,5 @@
 import { readlinkSync, statSync } from 'node:fs'
+import { ifThere } from './if-there.ts'
 
 /**
  * Identifies the file system view of a process (by default this one). Two processes have the same value if they share a
@@ -11,9 +12,6 @@ export function fileView(pid?: number): string {
 }
 
 function mountNamespace(process: number | 'self'): string {
-  try {
-    return readlinkSync(`/proc/${process}/ns/mnt`)
-  } catch {
-    return '' // A chroot without /proc, which its root directory still identifies.
-  }
+  // A chroot may have no /proc, but its root directory still identifies it.
+  return ifThere(() => readlinkSync(`/proc/${process}/ns/mnt`)) ?? ''
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { sha256 } from './digest.ts'
+import { ifThere } from './if-there.ts'
 
 /** See machine-id(5). Systems without these files, including most containers, have no ID. */
 const FILES = ['/etc/machine-id', '/var/lib/dbus/machine-id']
@@ -7,16 +8,8 @@ const FILES = ['/etc/machine-id', '/var/lib/dbus/machine-id']
 /** Distinguishes machines that share a disk. It is a hash, because the machine ID itself must stay private. */
 export function machineId(files: readonly string[] = FILES): string | undefined {
   for (const file of files) {
-    const id = read(file)
+    const id = ifThere(() => readFileSync(file, 'latin1')) ?? ''
     if (/^[0-9a-f]{32}\n?$/.test(id)) return sha256(`hybridgrid ${id.trim()}`).slice(0, 16)
   }
   return undefined
-}
-
-function read(file: string): string {
-  try {
-    return readFileSync(file, 'latin1')
-  } catch {
-    return ''
-  }
 }

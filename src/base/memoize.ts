@@ -1,6 +1,19 @@
 import { AgingMap } from './aging-map.ts'
 import type { Clock } from './clock.ts'
 
+/** The value of `key` in a map of any kind. A missing value is made and stored. */
+export function getOrInsert<K, V>(
+  map: { get(key: K): V | undefined; set(key: K, value: NoInfer<V>): unknown },
+  key: K,
+  make: (key: K) => NoInfer<V>,
+): V {
+  const known = map.get(key)
+  if (known !== undefined) return known
+  const value = make(key)
+  map.set(key, value)
+  return value
+}
+
 /** Caches the result of `make` for `ms`, for values that are costly, often needed and rarely changed. */
 export function memoizeFor<T>(clock: Pick<Clock, 'now'>, ms: number, make: () => T): () => T {
   let cached: { readonly value: T; readonly until: number } | undefined
@@ -13,13 +26,7 @@ export function memoizeFor<T>(clock: Pick<Clock, 'now'>, ms: number, make: () =>
 /** Caches the results of a pure function for at least the last `count` arguments. */
 export function memoize<K, V extends NonNullable<unknown>>(derive: (key: K) => V, count: number): (key: K) => V {
   const known = new AgingMap<K, V>(count)
-  return (key) => {
-    const cached = known.get(key)
-    if (cached !== undefined) return cached
-    const value = derive(key)
-    known.set(key, value)
-    return value
-  }
+  return (key) => getOrInsert(known, key, derive)
 }
 
 /** Calls `make` at most once, when its value is first needed. */

@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { fileView } from './file-view.ts'
+import { ifThere } from './if-there.ts'
 import { userId } from './user-id.ts'
 
 /**
@@ -38,10 +39,6 @@ function makeOwned(folder: string): boolean {
 }
 
 function isOwned(folder: string): boolean {
-  try {
-    const stat = lstatSync(folder, { throwIfNoEntry: false })
-    return stat?.isDirectory() === true && stat.uid === userId() && (stat.mode & 0o077) === 0
-  } catch {
-    return false // A parent directory is not searchable.
-  }
+  const stat = ifThere(() => lstatSync(folder, { throwIfNoEntry: false })) // A parent may not be searchable.
+  return stat?.isDirectory() === true && stat.uid === userId() && (stat.mode & 0o077) === 0
 }

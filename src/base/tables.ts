@@ -1,4 +1,5 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
+import { getOrInsert } from './memoize.ts'
 
 export type Row = Readonly<Record<string, SQLOutputValue>>
 
@@ -37,11 +38,7 @@ export class Tables {
 
   /** A prepared statement, for use inside `read` or `together`. */
   get(text: string): StatementSync {
-    const cached = this.#prepared.get(text)
-    if (cached !== undefined) return cached
-    const statement = this.#database.prepare(text)
-    this.#prepared.set(text, statement)
-    return statement
+    return getOrInsert(this.#prepared, text, () => this.#database.prepare(text))
   }
 
   /** Queries and decodes rows; undefined if that fails. SQLite has no checksums, so a row that cannot be decoded counts as damage. */

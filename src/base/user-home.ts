@@ -1,13 +1,10 @@
 import { userInfo } from 'node:os'
 import { isAbsolute } from 'node:path'
+import { ifThere } from './if-there.ts'
 
 /** The home directory from the user database. Undefined for a user without an entry, as is common in containers. */
 export function databaseHome(): string | undefined {
-  try {
-    return userInfo().homedir
-  } catch {
-    return undefined
-  }
+  return ifThere(() => userInfo().homedir)
 }
 
 /** The user's home directory according to both the environment and the user database. */

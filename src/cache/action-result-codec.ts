@@ -31,7 +31,7 @@ export function decodeActionResult(bytes: Uint8Array): ActionResult | undefined 
   if (!(fields instanceof Map)) return undefined
   const [stdout, stderr, producer] = [fields.get('stdout'), fields.get('stderr'), fields.get('producer')]
   const [costMs, createdAt, signature] = [fields.get('costMs'), fields.get('createdAt'), fields.get('signature')]
-  const outputs = decodeOutputs(fields.get('outputs'))
+  const outputs = listOf(fields.get('outputs'), OUTPUTS_MAX, decodeOutput)
   if (outputs === undefined || !isPrinted(stdout) || !isPrinted(stderr)) return undefined
   if (stdout.length + stderr.length > ACTION_PRINTED_MAX_BYTES) return undefined
   if (typeof producer !== 'string' || producer.length > PEER_ID_MAX_LENGTH) return undefined
@@ -58,10 +58,6 @@ function decodeOrigin(value: unknown): Origin | undefined {
   const [epoch, replaces, signature] = [value.get('epoch'), value.get('replaces'), value.get('signature')]
   if (!count(epoch) || !flag(replaces)) return undefined
   return { ...producer, epoch, replaces, ...(isSignature(signature) && { signature }) }
-}
-
-function decodeOutputs(value: unknown): readonly ActionOutput[] | undefined {
-  return listOf(value, OUTPUTS_MAX, decodeOutput)
 }
 
 function decodeOutput(value: unknown): ActionOutput | undefined {

@@ -1,7 +1,7 @@
 import type { ActionResults } from './action-result.ts'
 import { DiskResults } from './action-results.ts'
 import { type BlobStore, DiskBlobs } from './store/blob-store.ts'
-import { CacheFiles, type CacheFilesComponents } from './store/cache-files.ts'
+import { CacheFiles, type CacheFilesComponents, type CacheFilesInit } from './store/cache-files.ts'
 import {
   type CacheMaintenanceComponents,
   CacheMaintenanceTasks,
@@ -10,13 +10,6 @@ import {
 } from './store/cache-maintenance.ts'
 
 export type CacheComponents = CacheFilesComponents & Pick<CacheMaintenanceComponents, 'beforeClear'>
-
-export interface CacheInit {
-  /** The absolute path of `cache` in the state directory, created on first use. */
-  readonly folder: string
-  /** The limit on disk usage. */
-  readonly maxBytes: number
-}
 
 /** Cache statistics. Counters start at zero when the node starts. */
 export interface CacheStats {
@@ -60,7 +53,7 @@ export interface Cache extends CacheMaintenance {
 }
 
 /** Creates the cache for a directory, which only one node may use at a time. */
-export function createCache(components: CacheComponents, init: CacheInit): Cache {
+export function createCache(components: CacheComponents, init: CacheFilesInit): Cache {
   const files = new CacheFiles(components, init)
   const blobs = new DiskBlobs({ files }, init)
   const results = new DiskResults({ files, blobs })

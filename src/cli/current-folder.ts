@@ -1,8 +1,5 @@
+import { ifThere } from '../base/if-there.ts'
 /** The working directory, or the root if it has been deleted: the build may not need it. */
 export function currentFolder(): string {
-  try {
-    return process.cwd()
-  } catch {
-    return '/'
-  }
+  return ifThere(() => process.cwd()) ?? '/'
 }

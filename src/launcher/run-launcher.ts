@@ -5,6 +5,7 @@ import { constants as system } from 'node:os'
 import { agentFolders, connectToAgent } from '../base/agent-connection.ts'
 import { systemClock } from '../base/clock.ts'
 import { errnoOf } from '../base/errors.ts'
+import { ifThere } from '../base/if-there.ts'
 import { EXIT_NO_FALLBACK, EXIT_NOT_FOUND, EXIT_NOT_RUNNABLE, GUARD_VARIABLE } from '../base/launcher-constants.ts'
 import { printable } from '../base/printable.ts'
 import { stateFolder } from '../base/state-folder.ts'
@@ -80,11 +81,7 @@ const machine: CompilerFinder = {
     }
   },
   readLink: (path) => {
-    try {
-      return readlinkSync(path)
-    } catch {
-      return undefined // Missing or not a symlink.
-    }
+    return ifThere(() => readlinkSync(path)) // Missing or not a symlink.
   },
 }
 

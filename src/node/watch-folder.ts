@@ -1,5 +1,6 @@
 import { statSync, watch } from 'node:fs'
 import { basename } from 'node:path'
+import { ifThere } from '../base/if-there.ts'
 import type { WatchFolder } from '../scheduler/ahead/watches.ts'
 
 /**
@@ -20,10 +21,6 @@ export const watchFolder: WatchFolder = (folder, changed, lost) => {
 
 /** Includes the creation time, because a new directory often reuses the inode of a deleted one. */
 function identityOf(folder: string): string | undefined {
-  try {
-    const { dev, ino, birthtimeNs } = statSync(folder, { bigint: true })
-    return `${dev} ${ino} ${birthtimeNs}`
-  } catch {
-    return undefined // It is gone, or this user may no longer reach it.
-  }
+  const stat = ifThere(() => statSync(folder, { bigint: true })) // It may be gone, or out of this user's reach.
+  return stat && `${stat.dev} ${stat.ino} ${stat.birthtimeNs}`
 }

@@ -61,11 +61,7 @@ export class TreeEntryBudget {
 }
 
 /** An input tree as decoded by the worker. */
-export interface ReceivedTree {
-  readonly files: readonly TreeFile[]
-  readonly links: readonly TreeLink[]
-  readonly folders: readonly string[]
-  readonly absent: readonly string[]
+export interface ReceivedTree extends InputTree {
   /** The dictionary number of each of `files`. */
   readonly numbers: readonly number[]
   /** The content of the first of `files`, not yet verified. */

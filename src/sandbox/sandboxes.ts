@@ -1,4 +1,4 @@
-import type { RunUsage, SandboxLevel } from '../action/runner.ts'
+import type { RunResult, SandboxLevel } from '../action/runner.ts'
 
 /** The command to run in a sandbox. */
 export interface SandboxCommand {
@@ -11,13 +11,7 @@ export interface SandboxCommand {
 }
 
 /** The result of a run. A run that hits its time limit rejects instead. */
-export interface SandboxEnd {
-  readonly exitCode: number | undefined
-  readonly signal: number | undefined
-  readonly stdout: Uint8Array
-  readonly stderr: Uint8Array
-  readonly usage: RunUsage
-}
+export type SandboxEnd = Omit<RunResult, 'outputs'>
 
 /** A single-use environment for one compile. */
 export interface Sandbox {

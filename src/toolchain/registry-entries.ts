@@ -3,6 +3,7 @@ import type { ToolchainDependencies } from './toolchain-kind.ts'
 
 /** The parts of a call that determine which programs a compiler runs. */
 export interface CompilerStart {
+  /** The path by which the compiler was invoked. */
   readonly compiler: string
   readonly args: readonly string[]
   readonly cwd: string

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { AgingMap } from '../base/aging-map.ts'
 import { ifThere } from '../base/if-there.ts'
+import { getOrInsert } from '../base/memoize.ts'
 import { type FileStamp, isSameStamp } from './toolchain-files.ts'
 
 /** Checks whether two programs are identical, and caches the result. */
@@ -14,11 +15,7 @@ export class SamePrograms {
     if (isSameStamp(one, other)) return true
     if (one.size !== other.size) return false
     const key = JSON.stringify([one, other])
-    const cached = this.#cache.get(key)
-    if (cached !== undefined) return cached
-    const same = haveSameBytes(one.path, other.path)
-    this.#cache.set(key, same)
-    return same
+    return getOrInsert(this.#cache, key, () => haveSameBytes(one.path, other.path))
   }
 }
 

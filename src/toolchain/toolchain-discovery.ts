@@ -1,7 +1,7 @@
-import { readdirSync } from 'node:fs'
 import { basename, join, posix, win32 } from 'node:path'
 import { parseCompilerName } from '../base/compiler-name.ts'
 import { TOOLCHAIN_CANDIDATES_MAX } from '../base/limits.ts'
+import { namesIn } from '../base/names-in.ts'
 import { isOtherTool } from '../base/tool-names.ts'
 import { findBehindWrappers } from './toolchain-driver.ts'
 
@@ -52,13 +52,7 @@ function prefixOf(name: string): string | undefined {
 }
 
 function compilersIn(folder: string): readonly string[] {
-  try {
-    const names = readdirSync(folder).filter((name) => prefixOf(name) !== undefined || isOtherTool(name))
-    const { plain = [], cross = [] } = Object.groupBy(names.sort(), (name) =>
-      prefixOf(name) === '' ? 'plain' : 'cross',
-    )
-    return [...plain, ...cross].map((name) => join(folder, name))
-  } catch {
-    return [] // PATH may list directories that do not exist.
-  }
+  const names = namesIn(folder).filter((name) => prefixOf(name) !== undefined || isOtherTool(name))
+  const { plain = [], cross = [] } = Object.groupBy(names.sort(), (name) => (prefixOf(name) === '' ? 'plain' : 'cross'))
+  return [...plain, ...cross].map((name) => join(folder, name))
 }

@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
 import { isSha256, type Sha256Hex } from '../base/digest.ts'
 import { ifThere } from '../base/if-there.ts'
+import { getOrInsert } from '../base/memoize.ts'
 import { isSettled } from '../base/settled.ts'
 
 /** The metadata that changes when a file is replaced or modified. Decimal strings, since times are in nanoseconds. */
@@ -84,9 +85,7 @@ export class AsyncStatCache {
   }
 
   #at(path: string): Promise<BigIntStats | undefined> {
-    const seen = this.#seen.get(path) ?? stat(path, { bigint: true }).catch(() => undefined)
-    this.#seen.set(path, seen)
-    return seen
+    return getOrInsert(this.#seen, path, () => stat(path, { bigint: true }).catch(() => undefined))
   }
 }
 

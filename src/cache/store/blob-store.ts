@@ -4,7 +4,7 @@ import { checksums } from '../../base/checksums.ts'
 import type { StoredContent } from '../../base/content.ts'
 import { type BlobDigest, blobDigest } from '../digest.ts'
 import { type CacheFile, pathOf } from './cache-file.ts'
-import type { CacheFiles } from './cache-files.ts'
+import type { CacheFiles, CacheFilesInit } from './cache-files.ts'
 import { RecentBlobs } from './recent-blobs.ts'
 
 /** A content-addressed store on disk. Contents are verified before use, and corrupt blobs are reported as missing. */
@@ -55,11 +55,6 @@ export interface BlobStoreComponents {
   readonly files: CacheFiles
 }
 
-export interface BlobStoreInit {
-  readonly folder: string
-  readonly maxBytes: number
-}
-
 /** A larger share of the cache might be evicted before its job has ended. */
 const UNHELD_SHARE_MAX = 1 / 32
 
@@ -71,7 +66,7 @@ export class DiskBlobs implements BlobStore {
   readonly #maxBytes: number
   readonly folder: string
 
-  constructor({ files }: BlobStoreComponents, { folder, maxBytes }: BlobStoreInit) {
+  constructor({ files }: BlobStoreComponents, { folder, maxBytes }: CacheFilesInit) {
     this.#maxBytes = maxBytes
     this.#files = files
     this.folder = folder

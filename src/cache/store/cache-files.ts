@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts'
 import type { Sha256Hex } from '../../base/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import type { Random } from '../../base/random.ts'
 import { bytesOnDisk, type CacheFile, cacheFile, folderOf, isChanged, pathOf, type StoreArea } from './cache-file.ts'
 import { CacheIndex } from './cache-index.ts'
@@ -20,6 +21,7 @@ export interface CacheFilesComponents {
 export interface CacheFilesInit {
   /** An absolute path, created on first use. */
   readonly folder: string
+  /** The limit on disk usage. */
   readonly maxBytes: number
 }
 
@@ -132,11 +134,9 @@ export class CacheFiles {
       this.use(existing)
       return Promise.resolve(true)
     }
-    const running = this.#writes.get(name)
-    if (running !== undefined) return running
-    const writing = this.#write(area, name, bytes).finally(() => this.#writes.delete(name))
-    this.#writes.set(name, writing)
-    return writing
+    return getOrInsert(this.#writes, name, () =>
+      this.#write(area, name, bytes).finally(() => this.#writes.delete(name)),
+    )
   }
 
   /** Removes a file that was found corrupt or missing. */

@@ -22,6 +22,7 @@ import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { CACHE_RESERVE_SHARE_MAX, CACHE_WRITE_NOW_MAX_BYTES, DISK_RESERVE_BYTES } from '../../base/cache-limits.ts'
 import { errnoOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { type Disk, DiskError } from './disk.ts'
 
@@ -43,12 +44,8 @@ const FULL_ERRNOS: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT'])
 /** The real file system. */
 export const systemDisk: Disk = {
   stat: (path) => {
-    try {
-      const stat = statSync(path, { throwIfNoEntry: false })
-      return stat?.isFile() ? { bytes: stat.size, mtimeMs: stat.mtimeMs, ino: stat.ino } : undefined
-    } catch {
-      return undefined
-    }
+    const stat = ifThere(() => statSync(path, { throwIfNoEntry: false }))
+    return stat?.isFile() ? { bytes: stat.size, mtimeMs: stat.mtimeMs, ino: stat.ino } : undefined
   },
   spareBytes: (folder) => {
     try {
@@ -137,11 +134,7 @@ function writeNewNow(path: string, bytes: Uint8Array): void {
 }
 
 function closeQuietly(file: number): void {
-  try {
-    closeSync(file)
-  } catch {
-    // The caller reports the original error.
-  }
+  ifThere(() => closeSync(file)) // The caller reports the original error.
 }
 
 /** Synchronous, because a trip to the thread pool costs more than the rename. */

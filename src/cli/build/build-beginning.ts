@@ -4,7 +4,7 @@ import { type NamedDestinations, namedDestinations } from '../../scheduler/priva
 import { namedFolders } from '../../scheduler/privacy/named-paths.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
-interface BuildCommand {
+export interface BuildCommand {
   readonly words: readonly string[]
   readonly cwd: string
   readonly env: Readonly<Record<string, string | undefined>>

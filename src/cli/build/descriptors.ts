@@ -22,11 +22,7 @@ export function openDescriptors(): readonly Descriptor[] {
 export function closeInherited(): void {
   for (const { number, inherited } of openDescriptors()) {
     if (!inherited) continue
-    try {
-      closeSync(number)
-    } catch {
-      // Already closed.
-    }
+    ifThere(() => closeSync(number)) // It may be closed already.
   }
 }
 

@@ -4,12 +4,7 @@ import { resolve } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { programName } from '../../base/program-name.ts'
 import { allowsRemote, isOff } from '../../base/switches.ts'
-
-export interface TypedCommand {
-  readonly words: readonly string[]
-  readonly env: Readonly<Record<string, string | undefined>>
-  readonly cwd: string
-}
+import type { BuildCommand } from './build-beginning.ts'
 
 /** More slots than any mesh has. */
 const JOBS_MAX = 1024
@@ -19,7 +14,7 @@ const JOBS_MAX = 1024
  * than ninja would use. ninja is parallel by default, so its builds cannot rely on an order, as makefiles can.
  */
 export async function withNinjaJobs(
-  command: TypedCommand,
+  command: BuildCommand,
   meshSlots: () => Promise<number | undefined>,
   cores = availableParallelism(),
 ): Promise<readonly string[]> {
@@ -36,7 +31,7 @@ function ninjaDefault(cores: number): number {
 }
 
 /** The index at which a `-j` may be inserted, if any. */
-function indexForJobs({ words, env, cwd }: TypedCommand): number | undefined {
+function indexForJobs({ words, env, cwd }: BuildCommand): number | undefined {
   if (isOff(env.HG_LEND_JOBS) || !allowsRemote(Object.entries(env)) || /--jobserver-/.test(env.MAKEFLAGS ?? ''))
     return undefined
   const [program = '', ...args] = words

@@ -1,4 +1,5 @@
 import { open, stat } from 'node:fs/promises'
+import { parseJson } from '../../base/json.ts'
 import { printable, printableLines } from '../../base/printable.ts'
 import { pause } from '../../base/repeat.ts'
 import { fields, number, text } from '../../base/shape.ts'
@@ -60,12 +61,7 @@ export async function lastLogLines(stateDirectory: string, count: number): Promi
 
 /** Formats a log line as time, level, message and fields. Lines that are not log entries are shown unchanged. */
 export function shownLine(line: string, paint: Paint = PLAIN): string {
-  let entry: unknown
-  try {
-    entry = JSON.parse(line)
-  } catch {
-    return printableLines(line)
-  }
+  const entry = parseJson(line)
   if (!isLogLine(entry)) return printableLines(line)
   const { time, level, msg, ...rest } = entry
   const at = `${dayOf(time)} ${timeOfDay(time)}.${String(time % 1000).padStart(3, '0')}`

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CompilerRunner } from '../../action/runner.ts'
 import { systemClock } from '../../base/clock.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { silentLog } from '../../base/log.ts'
 import { systemRandom } from '../../base/random.ts'
 import { temporaryFolder } from '../../base/temporary-folder.ts'
@@ -82,9 +83,5 @@ function isRoot(): boolean {
 }
 
 function read(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8').trim()
-  } catch {
-    return undefined
-  }
+  return ifThere(() => readFileSync(path, 'utf8').trim())
 }

@@ -44,12 +44,8 @@ export function commandOf(pid: number): readonly string[] | undefined {
 
 /** The initial environment of one of this user's processes; empty if the system does not expose it. */
 export function environmentOf(pid: number): ReadonlyMap<string, string> {
-  try {
-    const lines = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
-    return new Map(lines.map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)]))
-  } catch {
-    return new Map()
-  }
+  const lines = ifThere(() => readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')) ?? []
+  return new Map(lines.map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)]))
 }
 
 /** Whether Ctrl-C reaches our children too: a terminal signals every process of its foreground group. */

@@ -1,6 +1,7 @@
-import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createSecretKey } from 'node:crypto'
 import type { ICryptoInterface } from '@chainsafe/libp2p-noise'
 import { defaultCrypto } from '@chainsafe/libp2p-noise/crypto'
+import { oncePerObject } from '../../base/once-per-object.ts'
 
 const ALGORITHM = 'chacha20-poly1305'
 const TAG_BYTES = 16
@@ -15,14 +16,7 @@ type Decrypt = ICryptoInterface['chaCha20Poly1305Decrypt']
  * every message, throwing and catching an error each time: 12 µs instead of 4.
  */
 export function keyedCrypto(): ICryptoInterface {
-  const keys = new WeakMap<Uint8Array, KeyObject>()
-  const keyOf = (bytes: Uint8Array) => {
-    const known = keys.get(bytes)
-    if (known !== undefined) return known
-    const key = createSecretKey(bytes)
-    keys.set(bytes, key)
-    return key
-  }
+  const keyOf = oncePerObject((bytes: Uint8Array) => createSecretKey(bytes))
   const encrypt: Encrypt = (plaintext, nonce, ad, key) => {
     if (plaintext.byteLength < NATIVE_MIN_BYTES) return defaultCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, key)
     const cipher = createCipheriv(ALGORITHM, keyOf(key), nonce, { authTagLength: TAG_BYTES })

@@ -7,6 +7,7 @@ import { runToEnd } from '../../base/child-processes.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { errnoOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { type Attachment, attachmentsOf, type Interfaces, isLinkLocal, type RouteTables } from './attachments.ts'
 import * as parse from './route-tables.ts'
 
@@ -74,11 +75,7 @@ const READERS: Partial<Record<NodeJS.Platform, TableReader>> = {
 }
 
 function interfaces(): Interfaces {
-  try {
-    return networkInterfaces()
-  } catch {
-    return {} // Some sandboxes forbid the call. No network is trusted then.
-  }
+  return ifThere(() => networkInterfaces()) ?? {} // Some sandboxes forbid the call. No network is trusted then.
 }
 
 async function attachments(): Promise<readonly Attachment[]> {

@@ -1,6 +1,7 @@
-import { existsSync, lstatSync, readdirSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, parse } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
+import { namesIn } from '../../base/names-in.ts'
 import { nearest } from '../../base/nearest.ts'
 import { SettingsError } from './settings-error.ts'
 
@@ -13,7 +14,7 @@ const ADDED_EXTENSIONS = /(?:\.(?:txt|rtf))+$/
  */
 export function misnamedFile(path: string): string | undefined {
   const wanted = basename(path).toLowerCase()
-  const names = namesIn(dirname(path))
+  const names = namesIn(dirname(path)).toSorted()
   const found = names.find((name) => {
     const lower = name.toLowerCase()
     if (lower === wanted) return name !== basename(path) && !isPresent(path)
@@ -50,8 +51,4 @@ export function brokenLink(path: string): string | undefined {
 
 function lettersOf(name: string): string {
   return name.replace(/[^a-z]/g, '')
-}
-
-function namesIn(folder: string): readonly string[] {
-  return ifThere(() => readdirSync(folder).sort()) ?? []
 }

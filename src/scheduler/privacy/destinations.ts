@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import { chooseStorage, type OwnersStorage } from '../../cache/remote/storage-choice.ts'
 import { readStorageFiles } from '../../cache/remote/storage-files.ts'
 import type { BuildStorage, Storages } from '../../cache/remote/storages.ts'
@@ -80,9 +81,7 @@ export class BuildDestinations {
 
   /** `other-mesh` if the call is meant for another mesh than the node's. */
   ofCall(call: Call): Destinations | 'other-mesh' {
-    const destinations = this.#ofCalls.get(call.env) ?? this.#decide(call)
-    this.#ofCalls.set(call.env, destinations)
-    return destinations
+    return getOrInsert(this.#ofCalls, call.env, () => this.#decide(call))
   }
 
   /** Whether the node runs with the key that is named, or else with the owner's. */

@@ -1,6 +1,7 @@
 import { lstatSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { errnoOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { nearest } from '../../base/nearest.ts'
 
 /** Marks a directory and everything below it as local-only. Only its name counts, so no content can be misread. */
@@ -31,18 +32,10 @@ export const systemMarkerFiles: MarkerFiles = {
     }
   },
   realPath(path) {
-    try {
-      return realpathSync.native(path)
-    } catch {
-      return path
-    }
+    return ifThere(() => realpathSync.native(path)) ?? path
   },
   namesIn(folder) {
-    try {
-      return readdirSync(folder)
-    } catch {
-      return [] // `mayExist` decides about such a directory.
-    }
+    return ifThere(() => readdirSync(folder)) ?? [] // `mayExist` decides about such a directory.
   },
 }
 

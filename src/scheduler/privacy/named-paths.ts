@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 
 /** Options whose value is a directory, joined or as the next argument. */
 const FOLDER_OPTION = /^-(?:[ILFBC]|isystem|iquote|idirafter)(.*)$/s
@@ -50,9 +51,7 @@ const parsed = new WeakMap<Uint8Array, MarkedFiles>()
 
 /** The same, each with whether it is a system header. */
 export function markedFiles(text: Uint8Array): MarkedFiles {
-  const files = parsed.get(text) ?? parseMarkers(asBuffer(text).toString('latin1'))
-  parsed.set(text, files)
-  return files
+  return getOrInsert(parsed, text, () => parseMarkers(asBuffer(text).toString('latin1')))
 }
 
 function parseMarkers(lines: string): MarkedFiles {

@@ -2,6 +2,7 @@ import type { OnEarlyOutput } from '../../action/runner.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { COMPILE_WALL_MAX_MS } from '../../base/limits.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import { COMPILE_PROTOCOL } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
@@ -34,9 +35,7 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
   /** The tree entries that each session has already defined. */
   const encoders = new WeakMap<WeakKey, TreeEncoder>()
   const encoderFor = (identity: WeakKey) => {
-    const known = encoders.get(identity) ?? new TreeEncoder()
-    encoders.set(identity, known)
-    return known
+    return getOrInsert(encoders, identity, () => new TreeEncoder())
   }
   return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined, reserve = undefined) => {
     const reply = await withDeadline(clock, REMOTE_MAX_MS, signal, (deadline) =>

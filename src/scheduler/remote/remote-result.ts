@@ -1,14 +1,11 @@
-import type { RunUsage } from '../../action/runner.ts'
 import { type Content, loaded } from '../../base/content.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { COMPILE_HEADER_MAX_BYTES, OUTPUT_MAX_BYTES } from '../../base/limits.ts'
 import type { CompileEnd, CompileReply, WorkerRefusal } from '../../protocols/compile.ts'
 import { decodeCompileReply } from '../../protocols/compile-codec.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
-import type { Producer } from '../../protocols/producer.ts'
 import { receiveCompressed } from '../../protocols/transfer.ts'
-import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
-import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
+import { defectiveOutput, type ExpectedOutput } from '../../toolchain/formats/outputs.ts'
 
 export type RemoteFailure =
   | { readonly code: 'REMOTE_REFUSED'; readonly refusal: WorkerRefusal }
@@ -19,22 +16,9 @@ export type RemoteFailure =
 /** A peer did not run a command. Another peer may, unless an input has changed. */
 export class RemoteError extends HybridgridError<RemoteFailure> {}
 
-export interface RemoteResult {
-  readonly exitCode: number | undefined
-  readonly signal: number | undefined
-  readonly stdout: Uint8Array
-  readonly stderr: Uint8Array
+export interface RemoteResult extends Omit<Extract<CompileEnd, { status: 'done' }>, 'status' | 'outputs'> {
   /** By the names in the request; those that the compiler did not write are absent. */
   readonly outputs: ReadonlyMap<string, Content>
-  readonly usage: RunUsage
-  readonly queuedMs: number
-  readonly sandboxMs?: number | undefined
-  /** Whether it came from the worker's cache. */
-  readonly cached: boolean
-  /** Who compiled a cached result, if the worker knows. */
-  readonly producer?: Producer | undefined
-  /** Whether the worker, as a replica of the key, has stored it. */
-  readonly kept: boolean
 }
 
 /** Waits until a result of this size may be read into memory. */

@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises'
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import { Slots } from '../../base/slots.ts'
 import { compress } from '../../protocols/compression.ts'
 import type { Mesh, MeshSession } from '../../protocols/mesh.ts'
@@ -76,9 +77,7 @@ export class ToolchainServer {
 
   #chunk(file: ToolchainFile, offset: number): Promise<Uint8Array> {
     const key = `${file.digest} ${offset}`
-    const chunk = this.#chunks.get(key) ?? readChunk(file, offset).then(compress)
-    this.#chunks.set(key, chunk)
-    return chunk
+    return getOrInsert(this.#chunks, key, () => readChunk(file, offset).then(compress))
   }
 
   #inTime<T>(session: MeshSession, work: (signal: AbortSignal) => Promise<T>): Promise<T> {

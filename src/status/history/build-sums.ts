@@ -1,5 +1,6 @@
 import { AgingMap } from '../../base/aging-map.ts'
 import { PEERS_MAX } from '../../base/limits.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import type { Tables } from '../../base/tables.ts'
 import type { JobRecord } from '../../scheduler/calls/job-log.ts'
 
@@ -27,11 +28,7 @@ export class BuildSumsCache {
 
   /** Returns a build's totals; `read` computes them if they are not cached. */
   of(build: string, read: () => BuildSums): BuildSums {
-    const known = this.#sums.get(build)
-    if (known !== undefined) return known
-    const sums = read()
-    this.#sums.set(build, sums)
-    return sums
+    return getOrInsert(this.#sums, build, read)
   }
 
   add({ build, compile, place }: Pick<JobRecord, 'build' | 'compile' | 'place'>, costMs: number): void {

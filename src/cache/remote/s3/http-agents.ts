@@ -3,6 +3,7 @@ import { Agent as HttpAgent } from 'node:http'
 import { Agent as HttpsAgent } from 'node:https'
 import { homedir } from 'node:os'
 import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls'
+import { ifThere } from '../../../base/if-there.ts'
 import { STORAGE_DOWNLOADS_MAX, STORAGE_UPLOADS_MAX } from '../../../base/storage-limits.ts'
 import { StorageError } from '../bucket.ts'
 import { proxySettings } from './proxy-settings.ts'
@@ -40,10 +41,6 @@ export function httpAgents(env: NodeJS.ProcessEnv, stores: CertificateStores): A
 
 /** The text of a PEM file; nothing if it is missing or has another format. */
 function certificatesIn(file: string | undefined): readonly string[] {
-  try {
-    const text = file ? readFileSync(file.replace(/^~(?=\/)/, homedir), 'utf8') : ''
-    return text.includes('CERTIFICATE-----') ? [text] : []
-  } catch {
-    return []
-  }
+  const text = file && ifThere(() => readFileSync(file.replace(/^~(?=\/)/, homedir), 'utf8'))
+  return text?.includes('CERTIFICATE-----') ? [text] : []
 }

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { parseJson } from '../../../base/json.ts'
 import { added, fields, list, text } from '../../../base/shape.ts'
 import type { BuildFileReader, ListedCompile, Steps } from './build-file.ts'
 import { compileIn, shellCommands } from './shell-commands.ts'
@@ -26,10 +27,6 @@ export function* databaseCompiles(reader: BuildFileReader, folder: string): Step
 }
 
 function parsed(json: string): readonly unknown[] {
-  try {
-    const value: unknown = JSON.parse(json)
-    return Array.isArray(value) ? value : []
-  } catch {
-    return [] // It is only a hint, and the build may be writing it.
-  }
+  const value = parseJson(json)
+  return Array.isArray(value) ? value : [] // It is only a hint, and the build may be writing it.
 }

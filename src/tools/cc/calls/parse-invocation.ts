@@ -24,6 +24,14 @@ import { treeNeed } from './tree-needs.ts'
 
 export type { FileReader } from './local-files.ts'
 
+interface ParsedCall {
+  readonly call: CompilerCall
+  readonly files: FileReader
+  /** With response files expanded. */
+  readonly args: readonly string[]
+  readonly line: CommandLine
+}
+
 /**
  * Classifies a compiler call as a distributable compile or as a local call with a reason. File access is minimal: it
  * reads the call's `@file`s and checks a few paths, such as the output and precompiled forms of forced includes.
@@ -32,17 +40,18 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
   const args = expandResponseFiles(call.args, call.cwd, files)
   if (typeof args === 'string') return local(args, 'heavy')
   const line = parseCommandLine(call.family, args, compilesCxx(call))
+  const parsed = { call, files, args, line }
   return (
-    dependencyList(call, files, args, line) ??
-    dependencyLists(call, files, args, line) ??
-    moduleScan(call, files, args, line) ??
-    preprocessorTest(call, files, args, line) ??
+    dependencyList(parsed) ??
+    dependencyLists(parsed) ??
+    moduleScan(parsed) ??
+    preprocessorTest(parsed) ??
     notACompile(call, line) ??
-    configureTest(call, files, args, line) ??
-    precompiledHeader(call, files, args, line) ??
-    severalCompiles(call, files, args, line) ??
+    configureTest(parsed) ??
+    precompiledHeader(parsed) ??
+    severalCompiles(parsed) ??
     refusedCall(call, files, line) ??
-    compile(call, files, args, line)
+    compile(parsed)
   )
 }
 
@@ -77,27 +86,18 @@ function notACompile({ cwd }: Pick<CompilerCall, 'cwd'>, line: CommandLine): Loc
 }
 
 /** Recognizes `-MM x.c -o x.d` and `-MM x.c > x.d`, which list dependencies without compiling. */
-function dependencyList(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function dependencyList(parsed: ParsedCall): LocalInvocation | undefined {
+  const { call, files, args, line } = parsed
   if (!listsDependencies(call, args, line)) return undefined
   const written = { ...line, mode: 'assembly', dependencies: noDependencyOptions() } as const
-  const invocation = refusedCall(call, files, line) ?? readCompile(call, files, args, written)
+  const invocation = refusedCall(call, files, line) ?? readCompile({ ...parsed, line: written })
   if (invocation.kind === 'local') return undefined
   const output = line.output ?? STDOUT_NAME
   return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
 }
 
 /** Recognizes `-MM *.c > x.d`. Compilers process the sources in order and continue after one that fails. */
-function dependencyLists(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function dependencyLists({ call, files, args, line }: ParsedCall): LocalInvocation | undefined {
   const { sources, output, explicitLanguage } = line
   const names = sources.map(({ name }) => name)
   if (names.length < 2 || output !== undefined || !listsDependencies(call, args, line)) return undefined
@@ -105,9 +105,10 @@ function dependencyLists(
   const stops =
     FAMILIES[call.family].driver.checksSourcesFirst && !names.every((name) => files.exists(inFolder(call.cwd, name)))
   const lines = !stops && explicitLanguage === undefined ? linesOfSources(args, names) : undefined
-  const lists = lines?.map((line) =>
-    dependencyList({ ...call, args: line }, files, line, parseCommandLine(call.family, line, compilesCxx(call))),
-  )
+  const lists = lines?.map((args) => {
+    const line = parseCommandLine(call.family, args, compilesCxx(call))
+    return dependencyList({ call: { ...call, args }, files, args, line })
+  })
   const localOnlyCalls = lists?.flatMap((list) => list?.localOnly ?? []) ?? []
   return localOnlyCalls.length === names.length
     ? { ...local('preprocess-only', 'light'), lists: localOnlyCalls }
@@ -115,19 +116,15 @@ function dependencyLists(
 }
 
 /** Recognizes gcc's `-E -fdeps-file=`, which CMake runs for every C++20 source before it compiles any. */
-function moduleScan(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function moduleScan(parsed: ParsedCall): LocalInvocation | undefined {
+  const { call, args, line } = parsed
   const { modules, output, asks, readsStdin, namedOutputs } = line
   if (modules?.kind !== 'scan' || output === undefined || asks || readsStdin || namedOutputs.length > 1)
     return undefined
   if (args.some((arg) => arg !== '-E' && PREPROCESSING.has(arg)) || call.env.has('CXX_MODULE_MAPPER')) return undefined
   // Files beside the output, such as `.dwo`, come from later stages.
   const written = { ...line, mode: 'object', suffixes: [] } as const
-  const invocation = refusedCall(call, files, written) ?? readCompile(call, files, args, written)
+  const invocation = acceptedCompile({ ...parsed, line: written })
   if (invocation.kind === 'local') return undefined
   return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies' } }
 }
@@ -145,12 +142,8 @@ const LISTS: ReadonlySet<string> = new Set(['-M', '-MM'])
 const PREPROCESSING: ReadonlySet<string> = new Set([...LISTS, '-E', '-MG'])
 
 /** Recognizes a configure test that only preprocesses: `-E conftest.c`, or Meson's `-E -P`. */
-function preprocessorTest(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function preprocessorTest(parsed: ParsedCall): LocalInvocation | undefined {
+  const { call, args, line } = parsed
   const { mode, sources, asks, readsStdin } = line
   if (mode !== 'preprocess' || args !== call.args || !sources.some(({ name }) => isConfigureTest(name, call.cwd)))
     return undefined
@@ -162,21 +155,17 @@ function preprocessorTest(
     compilesCxx(call),
   )
   const written = { ...line, mode: 'assembly', refusal } as const
-  const invocation = refusedCall(call, files, written) ?? readCompile(call, files, args, written)
+  const invocation = acceptedCompile({ ...parsed, line: written })
   if (invocation.kind === 'local' || invocation.dependency !== undefined || invocation.modules) return undefined
   const output = line.output ?? STDOUT_NAME
   return { ...local('configure-test', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
 }
 
-function configureTest(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function configureTest(parsed: ParsedCall): LocalInvocation | undefined {
+  const { call, line } = parsed
   if (!line.sources.some(({ name }) => isConfigureTest(name, call.cwd))) return undefined
   const test = local('configure-test', 'light')
-  const localOnly = localOnlyCall(call, files, args, line)
+  const localOnly = localOnlyCall(parsed)
   return localOnly === undefined ? test : { ...test, localOnly }
 }
 
@@ -184,41 +173,28 @@ function configureTest(
  * Recognizes a call that builds a precompiled header. It runs locally, where its users wait for it, but the result is
  * cached. It must have `-o`, because compilers disagree on the default name.
  */
-function precompiledHeader(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function precompiledHeader(parsed: ParsedCall): LocalInvocation | undefined {
+  const { call, line } = parsed
   const { precompiles, mode, output, forcedIncludes } = line
   if (!precompiles || output === undefined || !(mode === 'object' || mode === 'link')) return undefined
   if (FAMILIES[call.family].precompiled.chainsForcedIncludes && forcedIncludes.length > 0) return undefined
   const made = { ...line, precompiles: false, mode: 'object' } as const
-  const invocation = refusedCall(call, files, made) ?? readCompile(call, files, args, made)
+  const invocation = acceptedCompile({ ...parsed, line: made })
   if (invocation.kind === 'local') return undefined
   return { ...local('precompiled-header', 'heavy'), localOnly: { ...invocation, mode: 'precompile' } }
 }
 
 /** The call as a single action, including its link step; undefined if it has other effects. */
-function localOnlyCall(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): CompileInvocation | undefined {
-  const invocation = refusedCall(call, files, line) ?? readCompile(call, files, args, line)
+function localOnlyCall(parsed: ParsedCall): CompileInvocation | undefined {
+  const { call, files, args, line } = parsed
+  const invocation = acceptedCompile(parsed)
   if (invocation.kind === 'local' || args !== call.args) return undefined
   if (invocation.mode !== 'link') return invocation
   const more = line.dependencies.headers !== undefined || invocation.extraOutputs.length > 0 || writesDsym(call, line)
   return more || !files.mayBeReplaced(inFolder(call.cwd, invocation.output)) ? undefined : invocation
 }
 
-function severalCompiles(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): LocalInvocation | undefined {
+function severalCompiles({ call, files, args, line }: ParsedCall): LocalInvocation | undefined {
   const isSeveral = line.sources.length > 1
   // Other calls that link one source are compiles of the mode `link`.
   const isLink = line.mode === 'link' && (isSeveral || line.options.some(({ trait }) => trait === 'one-call'))
@@ -272,25 +248,20 @@ function writesDsym(call: CompilerCall, line: CommandLine): boolean {
   return level !== undefined && level !== '-g0' && isAppleTarget(callTarget(call, line))
 }
 
-function compile(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): CompileInvocation | LocalInvocation {
-  const invocation = readCompile(call, files, args, line)
+function compile(parsed: ParsedCall): CompileInvocation | LocalInvocation {
+  const { call, args, line } = parsed
+  const invocation = readCompile(parsed)
   if (invocation.kind === 'local' || invocation.mode !== 'link') return invocation
   if (writesDsym(call, line)) return local('extra-output', 'heavy')
   const reason = linkObjection(call, args, invocation.source, line)
   return reason === undefined ? invocation : local(reason, 'heavy')
 }
 
-function readCompile(
-  call: CompilerCall,
-  files: FileReader,
-  args: readonly string[],
-  line: CommandLine,
-): CompileInvocation | LocalInvocation {
+function acceptedCompile(parsed: ParsedCall): CompileInvocation | LocalInvocation {
+  return refusedCall(parsed.call, parsed.files, parsed.line) ?? readCompile(parsed)
+}
+
+function readCompile({ call, files, args, line }: ParsedCall): CompileInvocation | LocalInvocation {
   const { family, cwd } = call
   const { mode, sources, options, suffixes, namedOutputs, modules } = line
   const source = sources[0]

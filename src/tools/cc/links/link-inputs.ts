@@ -6,13 +6,14 @@ import type { SyncFiles } from '../../../base/sync-files.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import { type InputPath, type InputPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
+import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { KnownFiles } from '../includes/known-files.ts'
 import { isApplesObject } from './hidden-inputs.ts'
 import { LINK_LIMITS, LinkClosures, type LinkerKind } from './link-closure.ts'
 import { isBitcode, type LinkPart } from './link-part.ts'
 import type { LinkQuery } from './linker-question.ts'
-import { type MachOLink, MachOLinkers, type MachOQuery } from './mach-o/mach-o-linkers.ts'
+import { type MachOLink, MachOLinkers } from './mach-o/mach-o-linkers.ts'
 import { oncePerContent } from './once-per-content.ts'
 
 export interface LinkInputsComponents {
@@ -95,7 +96,7 @@ export class LinkInputs {
   }
 
   /** What is known of a Mach-O link before it runs. Undefined if it cannot be cached. */
-  async ofMachOLink(query: MachOQuery): Promise<LinkSnapshot | undefined> {
+  async ofMachOLink(query: CompilerStart): Promise<LinkSnapshot | undefined> {
     const link = await this.machO.find(query)
     if (typeof link === 'string') return undefined
     const { command, setup, colours } = link

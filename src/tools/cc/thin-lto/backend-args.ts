@@ -8,6 +8,7 @@ export interface BackendOptions {
   readonly passed: readonly string[]
 }
 
+/** The files of one backend job. */
 export interface BackendFiles {
   readonly module: string
   readonly index: string

@@ -1,17 +1,10 @@
 import { parseJson } from '../../../base/json.ts'
 import { fields, list, text } from '../../../base/shape.ts'
-import { type BackendOptions, TRIPLE } from './backend-args.ts'
-
-/** One backend job, with its paths as lld names them. */
-export interface DistributorJob {
-  readonly module: string
-  readonly index: string
-  readonly output: string
-}
+import { type BackendFiles, type BackendOptions, TRIPLE } from './backend-args.ts'
 
 export interface DistributorJobs {
   readonly options: Omit<BackendOptions, 'passed'>
-  readonly jobs: readonly DistributorJob[]
+  readonly jobs: readonly BackendFiles[]
 }
 
 /** Chromium has about 50,000 modules. */
@@ -32,7 +25,7 @@ export function parseDistributorJobs(json: string): DistributorJobs | undefined 
   if (!isDescription(description) || description.common.inputs.length > 0) return undefined
   const [, triple = '', level, pic] = COMMON_ARGS.exec(description.common.args.slice(1).join('\0')) ?? []
   if (!TRIPLE.test(triple) || (level !== '2' && level !== '3')) return undefined
-  const jobs: DistributorJob[] = []
+  const jobs: BackendFiles[] = []
   for (const { args, outputs } of description.jobs) {
     const [module = '', index = '', dashO, output = ''] = args
     const isUsual = args.length === 4 && index.startsWith(INDEX_OPTION) && dashO === '-o'

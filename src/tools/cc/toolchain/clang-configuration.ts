@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { ifThere } from '../../../base/if-there.ts'
 import { CONFIGURATION_FILES_MAX } from '../../../base/limits.ts'
 
 /** The configuration files that clang has read, from its output for `-v`. */
@@ -54,9 +55,5 @@ function unquoted(part: string): string {
 }
 
 function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return '' // clang fails on an unreadable file, so nothing gets compiled.
-  }
+  return ifThere(() => readFileSync(file, 'utf8')) ?? '' // clang fails on an unreadable file, so nothing gets compiled.
 }

@@ -1,18 +1,14 @@
 import { extname } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
+import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { splitCommand } from '../links/linker-call.ts'
 import { QueryCache } from './query-cache.ts'
 
 /** A call that compiles and links, and the compiles that are to replace its first half. */
-export interface LinkingCall {
+export interface LinkingCall extends CompilerStart {
   readonly toolchain: Pick<Toolchain, 'id'>
-  /** The path by which the compiler was invoked. */
-  readonly compiler: string
-  readonly args: readonly string[]
-  readonly cwd: string
-  readonly env: ReadonlyMap<string, string>
   readonly compiles: readonly { readonly source: string; readonly args: readonly string[] }[]
 }
 

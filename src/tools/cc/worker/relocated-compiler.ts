@@ -1,22 +1,16 @@
 import { posix } from 'node:path'
-import type { InputTree, PlacedPart } from '../../../action/input-tree.ts'
-import type { CompilerRunner } from '../../../action/runner.ts'
+import type { InputTree } from '../../../action/input-tree.ts'
 import { followLinks } from '../../../action/tree-links.ts'
 import { parseCompilerName } from '../../../base/compiler-name.ts'
 import { foldersBeforeParents, isBelow } from '../../../base/is-below.ts'
 import type { TreeInput } from '../../../protocols/compile.ts'
-import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
+import type { RunnableToolchain } from '../../../scheduler/worker/worker-rules.ts'
 import { hasFamily } from '../../../toolchain/toolchain.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { FAMILIES } from '../families/families.ts'
 
 /** The part of a `RunnableToolchain` that depends on where the compiler is. */
-export interface PlacedToolchain {
-  readonly toolchain: AnyToolchain
-  readonly runner: Pick<CompilerRunner, 'run' | 'view'>
-  answersTo(compiler: string): boolean
-  partToPlace(tree: InputTree, compiler: string): PlacedPart | undefined
-}
+export type PlacedToolchain = Pick<RunnableToolchain, 'toolchain' | 'runner' | 'answersTo' | 'partToPlace'>
 
 /** What a request says about its compiler. */
 export interface ClientCompiler extends Pick<TreeInput, 'compiler' | 'driver'> {

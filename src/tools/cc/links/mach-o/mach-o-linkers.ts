@@ -5,18 +5,12 @@ import { asBuffer } from '../../../../base/bytes.ts'
 import { INCLUDE_FILE_MAX_BYTES, LINKER_ANSWERS_MAX } from '../../../../base/limits.ts'
 import type { SyncFiles } from '../../../../base/sync-files.ts'
 import { loadedLibraries } from '../../../../toolchain/loaded-libraries.ts'
+import type { CompilerStart } from '../../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
 import { xcodeChoice } from '../../toolchain/xcode-choice.ts'
 import { LLD_SIGNATURE } from '../link-closure.ts'
 import { DEPENDENCY_INFO_OPTION } from './dependency-info.ts'
 import { type LinkerCommand, parseLinkerCommand } from './linker-command.ts'
-
-export interface MachOQuery {
-  readonly compiler: string
-  readonly args: readonly string[]
-  readonly cwd: string
-  readonly env: ReadonlyMap<string, string>
-}
 
 /** A linker, and how a driver is made to use it. A probe's verdict holds for one of these. */
 export interface LinkerSetup {
@@ -69,7 +63,7 @@ export class MachOLinkers {
   }
 
   /** Returns a reason if the link cannot be cached. The driver is asked every time, because its answer is in the key. */
-  async find({ compiler, args, cwd, env }: MachOQuery): Promise<MachOLink | string> {
+  async find({ compiler, args, cwd, env }: CompilerStart): Promise<MachOLink | string> {
     const refused = [...env.keys()].find((name) => REFUSED.test(name) && !KEYED.test(name))
     if (refused !== undefined) return `the variable ${refused} is set`
     const variables = Object.fromEntries([...env].filter(([name]) => KEYED.test(name)).sort())
