@@ -1,12 +1,13 @@
 import { AgingMap } from '../base/aging-map.ts'
 import { RESULT_RECENT_MAX_BYTES, RESULTS_RECENT_MAX } from '../base/cache-limits.ts'
+import { sha256 } from '../base/digest.ts'
 import type { ActionResult, ActionResults } from './action-result.ts'
+import { decodeActionResult, encodeActionResult } from './action-result-codec.ts'
 import type { ActionKey } from './digest.ts'
 import { supersedes } from './entry.ts'
 import type { BlobStore } from './store/blob-store.ts'
 import type { CacheFile } from './store/cache-file.ts'
 import type { CacheFiles } from './store/cache-files.ts'
-import { resultFile, resultIn } from './store/result-file.ts'
 
 export interface DiskResultsComponents {
   readonly files: CacheFiles
@@ -100,4 +101,26 @@ export class DiskResults implements ActionResults {
 /** Files in the results area are named by their action key. */
 function keyOf({ name }: CacheFile): ActionKey {
   return name as ActionKey
+}
+
+/**
+ * Encodes a result for disk, preceded by a checksum. Unlike a blob's name, the key does not verify the content, so the
+ * checksum covers both and detects damaged as well as misplaced files. Undefined if the result is too large.
+ */
+export function resultFile(key: ActionKey, result: ActionResult): Uint8Array | undefined {
+  const encoded = encodeActionResult(result)
+  return encoded && Buffer.concat([checksum(key, encoded), encoded])
+}
+
+/** Decodes a result file, or returns undefined if it is damaged. */
+export function resultIn(key: ActionKey, file: Uint8Array): ActionResult | undefined {
+  const encoded = file.subarray(CHECKSUM_BYTES)
+  if (Buffer.compare(file.subarray(0, CHECKSUM_BYTES), checksum(key, encoded)) !== 0) return undefined
+  return decodeActionResult(encoded)
+}
+
+const CHECKSUM_BYTES = 32
+
+function checksum(key: ActionKey, encoded: Uint8Array): Uint8Array {
+  return Buffer.from(sha256(Buffer.concat([Buffer.from(key, 'hex'), encoded])), 'hex')
 }

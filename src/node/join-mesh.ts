@@ -1,6 +1,8 @@
-import { rmSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { PEERS_KEPT_MAX } from '../base/discovery-limits.ts'
 import { messageOf } from '../base/errors.ts'
+import type { Logger } from '../base/log.ts'
 import { machineId } from '../base/machine-id.ts'
 import { wouldShadowListener } from '../base/ports.ts'
 import { createLibp2pMesh, type Libp2pMesh } from './libp2p/libp2p-mesh.ts'
@@ -11,7 +13,8 @@ import type { Inviter } from './make-inviter.ts'
 import { localTrust } from './networks/local-trust.ts'
 import type { NetworkTrust, Starter } from './networks/network-trust.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { keepMeshPrivate } from './settings/private-mesh.ts'
+import { MeshKeyError } from './settings/mesh-key.ts'
+import { isPresent } from './settings/misnamed-file.ts'
 import { identityFile } from './settings/state-owner.ts'
 
 /** Starts watching the networks that an open mesh is restricted to. Undefined with a mesh key, which holds anywhere. */
@@ -76,4 +79,37 @@ export function portOf(mesh: Libp2pMesh): number {
     if (port !== undefined) return Number(port)
   }
   return 0
+}
+
+/** Only its name counts. */
+const NAME = 'private-mesh'
+
+interface PrivateMeshInit {
+  readonly stateDirectory: string
+  /** The directory of the settings. Under `sudo -E`, that is the state directory of the user's own node. */
+  readonly settingsDirectory: string
+  readonly hasKey: boolean
+  readonly starter: Starter
+}
+
+/**
+ * Records that a node runs with a mesh key, and throws `MeshKeyError` if a program would start it without one later.
+ * The key file may have been deleted, or a flag or variable that named it may be missing. Only the user, who reads the
+ * node's banner, can open the mesh again.
+ */
+function keepMeshPrivate(log: Logger, { stateDirectory, settingsDirectory, hasKey, starter }: PrivateMeshInit): void {
+  const file = join(stateDirectory, NAME)
+  if (!hasKey && starter === 'program' && [file, join(settingsDirectory, NAME)].some(isPresent)) {
+    throw new MeshKeyError(
+      { code: 'MESH_KEY_MISSING', file },
+      `the node last ran with a mesh key, and has none now\n  hint: restore the key as ${join(settingsDirectory, 'mesh.key')}, or run \`hg node start\` once to go on without one`,
+    )
+  }
+  if (hasKey === isPresent(file)) return
+  try {
+    if (hasKey) writeFileSync(file, '')
+    else rmSync(file)
+  } catch (error) {
+    log.warn('cannot record whether this node has a mesh key', { why: messageOf(error) })
+  }
 }

@@ -1,9 +1,11 @@
 import { chmodSync, copyFileSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { CACHE_RELAY_MAX_BYTES, CACHE_RELAY_MEMORY_SHARE } from '../base/cache-limits.ts'
+import { withDeadline } from '../base/deadline.ts'
 import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base/limits.ts'
 import { makeFolder } from '../base/make-folder.ts'
 import { type StateFileName, stateFile } from '../base/state-files.ts'
+import { STORAGE_FLUSH_STOP_MS } from '../base/storage-limits.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
@@ -15,6 +17,10 @@ import { MeshCache } from '../cache/mesh/mesh-cache.ts'
 import { MeshEntries } from '../cache/mesh/mesh-entries.ts'
 import { serveCache } from '../cache/mesh/replica.ts'
 import { SentOutputs } from '../cache/mesh/sent-outputs.ts'
+import { parseBucketUrl } from '../cache/remote/bucket.ts'
+import { RemoteCache } from '../cache/remote/remote-cache.ts'
+import { openS3Bucket } from '../cache/remote/s3-bucket.ts'
+import { Storages, type StoragesComponents } from '../cache/remote/storages.ts'
 import { ResultMemory } from '../cache/result-memory.ts'
 import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
 import { QuietTimes } from '../cache/store/quiet-times.ts'
@@ -24,11 +30,14 @@ import type { SessionPool } from '../protocols/session-pool.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
+import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
+import { ResultFolders } from '../scheduler/privacy/result-folders.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import { signatureChecks } from './libp2p/peer-signatures.ts'
 import { bufferCollector } from './machine/buffer-garbage.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
 import { ownBuffers } from './machine/spare-memory.ts'
-import { openStorages } from './make-storage.ts'
+import { digestOfKey, makeDestinations } from './make-destinations.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 /** The local store, which holds only what its rules allow. */
@@ -164,4 +173,47 @@ function outboundStore({ results, blobs }: LocalStore, isPrivate: (key: ActionKe
       store: (key, result) => results.store(key, result),
     },
   }
+}
+
+import assert from 'node:assert'
+
+interface StorageParts {
+  readonly localStore: LocalStore
+  readonly rules: ResultRules
+  readonly self: string
+  readonly meshKey: Uint8Array | undefined
+}
+
+/** Creates the remote storages of builds, and the parts that decide what goes to which. */
+function openStorages(basics: NodeBasics, parts: StorageParts) {
+  const { clock, log, stateDirectory, stops } = basics
+  const { meshKey } = parts
+  const isMarked = (key: string) => resultFolders.isMarked(key)
+  const connect: StoragesComponents['connect'] = ({ url, mode, ...access }, onSettled) => {
+    const place = parseBucketUrl(url)
+    assert(place !== undefined, 'only a valid URL is chosen')
+    const isWritable = mode === 'read-write'
+    const open = () => openS3Bucket({ ...place, ...access, allowsAnonymous: !isWritable })
+    // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
+    return new RemoteCache(
+      { ...parts, clock, log, open, isMarked, onSettled, signatures: signatureChecks() },
+      { isWritable },
+    )
+  }
+  const resultFolders = new ResultFolders({ clock, log, files: systemMarkerFiles }, { stateDirectory })
+  stops.add(() => resultFolders.stop())
+  const file = stateFile(log, stateDirectory, 'unsent-uploads.cbor')
+  const storages = new Storages(
+    { clock, log, file, connect, isMarked },
+    { meshKeyDigest: meshKey && digestOfKey(meshKey) },
+  )
+  stops.add(async () => {
+    const remotes = storages.connections().map(({ remote }) => remote)
+    const flush = () => Promise.all(remotes.map((remote) => remote.flush()))
+    await withDeadline(clock, STORAGE_FLUSH_STOP_MS, undefined, flush).catch(() => undefined) // Logged below.
+    const pending = remotes.reduce((sum, remote) => sum + remote.status().pending, 0)
+    if (pending > 0) log.warn('the node stops before all uploads are done', { pending })
+    await storages.stop()
+  })
+  return { storages, resultFolders, ...makeDestinations(basics, storages, meshKey) }
 }

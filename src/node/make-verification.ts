@@ -10,10 +10,9 @@ import {
   type VerificationComponents,
 } from '../scheduler/verification/verification.ts'
 import { distrustList } from '../status/distrust-listing.ts'
-import { faultyPeers } from '../status/faulty-peers.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX } from '../status/job-listing.ts'
-import type { BuildChecks } from '../status/verification.ts'
+import { type BuildChecks, faultyPeers } from '../status/verification.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { batteryWatch } from './machine/battery.ts'

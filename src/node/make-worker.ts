@@ -1,11 +1,12 @@
+import { delimiter } from 'node:path'
 import type { CompilerRunner } from '../action/runner.ts'
 import type { ByteBudget } from '../base/byte-budget.ts'
 import { TOOLCHAINS_MAX } from '../base/limits.ts'
 import type { SyncFiles } from '../base/sync-files.ts'
-import type { ToolName } from '../base/tool-names.ts'
-import { DEFAULT_TOOL, TOOL_NAMES, toolOf } from '../base/tool-names.ts'
+import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/tool-names.ts'
 import type { Cache } from '../cache/cache.ts'
-import type { NodeDescription } from '../protocols/announcement.ts'
+import type { NodeDescription, ToolOffers } from '../protocols/announcement.ts'
+import type { PeerId } from '../protocols/mesh.ts'
 import { sandboxProof } from '../sandbox/sandbox-proof.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { RecentClients } from '../scheduler/peers/recent-clients.ts'
@@ -15,13 +16,14 @@ import { Worker } from '../scheduler/worker/worker.ts'
 import { WorkerCache } from '../scheduler/worker/worker-cache.ts'
 import { WorkerHealth } from '../scheduler/worker/worker-health.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
-import { forEachTool, kindOf } from '../tools/registry.ts'
+import { searchFolders } from '../toolchain/toolchain-discovery.ts'
+import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
+import { forEachTool, kindOf, TOOLS } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
 import { makeShipping } from './make-shipping.ts'
 import type { NodeBasics } from './node-basics.ts'
-import { identifyOnDemand } from './tools-on-demand.ts'
 
 export interface WorkerParts {
   readonly mesh: Libp2pMesh
@@ -110,4 +112,31 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   }
   const start = () => Promise.all([...Object.values(tools).map((tool) => tool.start?.()), shipping.shipped?.start()])
   return { worker, fitness, shipping, offered, start }
+}
+
+interface ToolsOnDemandComponents {
+  readonly peers: Pick<PeerTable, 'subscribe' | 'get'>
+  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
+  /** Whether the machine takes work from others at present. */
+  readonly isAvailable: () => boolean
+  /** Called when there may be a new toolchain to announce. */
+  readonly changed: () => void
+}
+
+/** Identifies this machine's toolchains of a costly tool once a peer has one. Returns a function that waits for that. */
+function identifyOnDemand({ peers, toolchains, isAvailable, changed }: ToolsOnDemandComponents): () => Promise<void> {
+  const unused = new Set(TOOL_NAMES.filter((tool) => TOOLS[tool].toolchains.findOnDemand))
+  let identifying = Promise.resolve()
+  const look = (offers: ToolOffers | undefined) => {
+    for (const tool of unused) {
+      if (!offers?.[tool]?.length || !isAvailable()) continue
+      unused.delete(tool)
+      const folders = searchFolders((process.env['PATH'] ?? '').split(delimiter))
+      for (const driver of TOOLS[tool].toolchains.findOnDemand?.(folders) ?? [])
+        identifying = identifying.then(() => toolchains.ofProgram(driver)).then(changed)
+    }
+  }
+  const heard = (peer: PeerId) => look(peers.get(peer)?.announcement.tools)
+  peers.subscribe({ joined: heard, changed: heard })
+  return () => identifying
 }

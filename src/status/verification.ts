@@ -1,6 +1,7 @@
 import { PEERS_MAX } from '../base/limits.ts'
 import { fields, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
 import { DIFFERENCES_LISTED_MAX } from '../scheduler/verification/verified-builds.ts'
+import type { DistrustStatus } from './distrust-listing.ts'
 import { JOBS_LISTED_MAX } from './job-listing.ts'
 
 /** A peer that has given a wrong result, and how much of the history came from it. */
@@ -47,3 +48,23 @@ const isProducedObject = fields({
 export type ProducedObject = Shaped<typeof isProducedObject>
 
 export const isProducedObjectList = list(isProducedObject, JOBS_LISTED_MAX)
+
+interface FaultyPeersSources {
+  readonly distrusted: readonly DistrustStatus[]
+  /** The ids of the peers that gave a wrong result without being quarantined. */
+  readonly suspects: readonly string[]
+  readonly nameOf: (id: string) => string
+  readonly producedBy: (id: string) => readonly Pick<ProducedObject, 'build'>[]
+}
+
+/** The peers whose wrong results the user should know of. One that the user has blocked needs no warning. */
+export function faultyPeers({ distrusted, suspects, nameOf, producedBy }: FaultyPeersSources): readonly FaultyPeer[] {
+  const suspected = suspects.map((id) => ({ id, name: nameOf(id), state: 'suspected', by: null }) as const)
+  const byId = new Map([...suspected, ...distrusted].map((peer) => [peer.id, peer]))
+  return [...byId.values()].slice(0, PEERS_MAX).flatMap(({ id, name, state, by }) => {
+    if (state === 'blocked') return []
+    const objects = producedBy(id)
+    if (state === 'reported' && objects.length === 0) return []
+    return { id, name, state, by, objects: objects.length, builds: new Set(objects.map(({ build }) => build)).size }
+  })
+}

@@ -7,8 +7,8 @@ import { suite, type TestContext, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import type { AskAgent } from '../../src/cli/agent-client.ts'
+import { serviceStorage } from '../../src/cli/commands/service.ts'
 import { runHg } from '../../src/cli/run-hg.ts'
-import { serviceStorage } from '../../src/cli/service/service-storage.ts'
 
 /** `hg` on a simulated platform, whose service manager is a shell script and where no node runs. */
 function machine(t: TestContext, platform: NodeJS.Platform, manager: string, script: string) {

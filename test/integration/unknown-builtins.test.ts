@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { suite, test } from 'node:test'
-import { callsUnknownBuiltin } from '../../src/tools/cc/compatible/worker-output.ts'
+import { callsUnknownBuiltin } from '../../src/tools/cc/plans/compatible-plan.ts'
 import { programsMissing } from '../lab/support.ts'
 
 /** Debug information names these builtins, and so does a string, but no symbol does. Apple's `memcpy` is the first. */

@@ -9,7 +9,7 @@ import { scratchCompiler } from '../../src/scheduler/verification/scratch-compil
 import { isWorkerList } from '../../src/status/snapshot.ts'
 import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
-import { isReproducible, mayBeRedirected, redirected } from '../../src/tools/cc/calls/reproducibility.ts'
+import { isReproducible, mayBeRedirected, redirected } from '../../src/tools/cc/plans/comparison.ts'
 import { runCommand } from '../lab/command.ts'
 import { machineEnvironment, startOracleMesh } from './oracle/oracle-mesh.ts'
 

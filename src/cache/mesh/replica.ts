@@ -2,6 +2,8 @@ import {
   CACHE_FRAME_MAX_BYTES,
   CACHE_REPLICAS_TOLERATED,
   CACHE_STORE_MS,
+  CACHE_STORES_PER_PEER_BYTES,
+  CACHE_STORES_WINDOW_MS,
   CACHE_TRANSFER_MAX_MS,
   CACHE_WAIT_MS,
 } from '../../base/cache-limits.ts'
@@ -31,7 +33,6 @@ import type { MeshCache } from './mesh-cache.ts'
 import { type Member, replicas } from './rendezvous.ts'
 import type { SentOutputs } from './sent-outputs.ts'
 import { isSigned, type Signatures } from './signatures.ts'
-import { StoreQuota } from './store-quota.ts'
 
 export interface CacheReplicaComponents {
   readonly clock: Clock
@@ -202,4 +203,36 @@ const NO_CLAIM = { kind: 'none' } as const
 
 function sendReply(session: MeshSession, reply: CacheReply, signal: AbortSignal): Promise<void> {
   return session.write(encodeCacheReply(reply), signal)
+}
+
+interface Account {
+  /** Bytes stored in the window that began at `since`. */
+  takenBytes: number
+  since: number
+}
+
+/** Limits how much each peer may store per minute, so that no peer can monopolize the disk. */
+class StoreQuota {
+  readonly #clock: Pick<Clock, 'now'>
+  /** One account per connected peer. */
+  readonly #accounts = new Map<PeerId, Account>()
+
+  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
+    this.#clock = clock
+  }
+
+  /** Charges `bytes` to a peer. Returns false if that would exceed its quota. */
+  take(peer: PeerId, bytes: number): boolean {
+    const now = this.#clock.now()
+    const account = this.#accounts.get(peer) ?? { takenBytes: 0, since: now }
+    this.#accounts.set(peer, account)
+    if (now - account.since >= CACHE_STORES_WINDOW_MS) Object.assign(account, { takenBytes: 0, since: now })
+    if (account.takenBytes + bytes > CACHE_STORES_PER_PEER_BYTES) return false
+    account.takenBytes += bytes
+    return true
+  }
+
+  drop(peer: PeerId): void {
+    this.#accounts.delete(peer)
+  }
 }

@@ -1,13 +1,21 @@
 import type { Clock } from '../../base/clock.ts'
-import type { Sha256Hex } from '../../base/digest.ts'
+import { isSha256, type Sha256Hex } from '../../base/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import type { Random } from '../../base/random.ts'
-import { bytesOnDisk, type CacheFile, cacheFile, folderOf, isChanged, pathOf, type StoreArea } from './cache-file.ts'
+import {
+  bytesOnDisk,
+  type CacheFile,
+  cacheFile,
+  folderOf,
+  isChanged,
+  pathOf,
+  STORE_AREAS,
+  type StoreArea,
+} from './cache-file.ts'
 import { CacheIndex } from './cache-index.ts'
 import type { Disk } from './disk.ts'
-import { findFiles } from './find-files.ts'
 import { ImportMarks } from './import-marks.ts'
 import { SavedUses } from './saved-uses.ts'
 
@@ -293,3 +301,22 @@ export class CacheFiles {
 
 /** On the same file system as the store areas, so that renames are atomic. */
 const TEMPORARY_FOLDER = 'tmp'
+
+/**
+ * Scans the cache directory, ignoring foreign names. Yields about a hundred files at a time so that other work can run.
+ */
+async function* findFiles(disk: Disk, folder: string): AsyncGenerator<readonly CacheFile[]> {
+  for (const area of STORE_AREAS) {
+    for (const prefix of await disk.list(`${folder}/${area}`)) {
+      if (prefix.length !== 2) continue
+      const found: CacheFile[] = []
+      for (const rest of await disk.list(`${folder}/${area}/${prefix}`)) {
+        const name = prefix + rest
+        if (!isSha256(name)) continue
+        const stat = disk.stat(`${folder}/${pathOf(area, name)}`)
+        if (stat !== undefined) found.push(cacheFile(area, name, stat))
+      }
+      yield found
+    }
+  }
+}

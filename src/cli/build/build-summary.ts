@@ -5,14 +5,15 @@ import { NODE_STOPPED } from '../../base/launcher-constants.ts'
 import { countedReason } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary, isNodeStatus } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
+import { type BuildChecks, isBuildChecks } from '../../status/verification.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { compatibleLines } from '../cc/compatible-lines.ts'
 import { thinLtoLines } from '../cc/thin-lto-hint.ts'
+import { faultyNotice } from '../faulty-notice.ts'
 import { lostDuringBuild } from '../lost-notices.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
-import { checkResults } from './check-results.ts'
 
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8
@@ -121,4 +122,25 @@ export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary)
   if (first?.reason === 'not-there') return first.problem
   if (first?.reason === 'refused') return `${first.problem}; ${first.hint}`
   return first && `${first.name ?? first.address} cannot join the mesh: \`hg peers\` shows why`
+}
+
+/** The lines of a build's summary about `--verify` and about peers that were newly found wrong. */
+export async function checkResults(ask: AskAgent, build: string): Promise<readonly string[]> {
+  const checks = await ask('build-checks', isBuildChecks, { build }).catch(() => undefined) // Older nodes lack this query.
+  const notices = (checks?.faulty ?? []).map(faultyNotice)
+  return [
+    ...(checks?.verified ? verifiedLines(checks.verified) : []),
+    ...notices.flatMap(({ problem, hint }) => [`warning: ${problem}`, `hint: ${hint}`]),
+  ]
+}
+
+function verifiedLines({ same, different, incomparable, differences }: NonNullable<BuildChecks['verified']>) {
+  const counts = [`${same} equal to a local compile`, `${different} different`]
+  if (incomparable > 0) counts.push(`${incomparable} not reproducible or not comparable`)
+  const unlisted = different - differences.length
+  return [
+    `verified ${counted(same + different + incomparable, 'result')}: ${counts.join(', ')}`,
+    ...differences.map(({ output, from }) => `  ${output} from ${from} differed; the build got the local one`),
+    ...(unlisted > 0 ? [`  and ${unlisted} more`] : []),
+  ]
 }

@@ -4,11 +4,10 @@ import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { askNetworks } from '../network-notices.ts'
 import { startDetached } from '../nodes/detach.ts'
-import { leaveStarter } from '../nodes/leave-starter.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'
 import { nodeSettings, SETTING_FLAGS, settingsWarnings } from '../nodes/node-settings.ts'
 import { refuseSecond, runNode } from '../nodes/start-node.ts'
-import { ownOrigin, starterOf } from '../nodes/starter.ts'
+import { leaveStarter, ownOrigin, starterOf } from '../nodes/starter.ts'
 
 export const nodeStart: Command = {
   words: ['node', 'start'],

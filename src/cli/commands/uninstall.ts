@@ -1,5 +1,7 @@
-import { rmSync } from 'node:fs'
+import { existsSync, realpathSync, rmSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { userHome } from '../../base/state-folder.ts'
 import { databaseHome } from '../../base/user-home.ts'
 import { belongings } from '../belongings.ts'
@@ -7,7 +9,6 @@ import type { Command, Context } from '../command.ts'
 import { CommandError } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { installedFolder } from '../package-folder.ts'
-import { removalHint } from '../removal-hint.ts'
 import { localServicePlan, removeService, serviceState } from '../service/service.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { nodeStop } from './node-stop.ts'
@@ -72,4 +73,26 @@ function remove(path: string): readonly string[] {
   } catch (error) {
     return [messageOf(error)]
   }
+}
+
+/** Where the `.deb` puts the package. */
+const DEBIAN_FOLDER = '/usr/lib/hybridgrid'
+
+/** How to remove the package in `folder`, an absolute path that may be npm's link to a checkout. */
+export function removalHint(folder: string): string {
+  const real = (path: string) => ifThere(() => realpathSync.native(path)) ?? path
+  if (real(folder) === DEBIAN_FOLDER) return 'run `sudo apt remove hybridgrid`'
+  const modules = dirname(basename(folder) === '..' ? real(folder) : folder)
+  if (basename(modules) !== 'node_modules' && basename(real(modules)) !== 'node_modules')
+    return `delete the directory ${quoted(real(folder))}`
+  const owner = basename(modules) === 'node_modules' ? real(dirname(modules)) : dirname(real(modules))
+  if (existsSync(join(owner, 'package.json'))) return `run \`npm uninstall --prefix ${quoted(owner)} hybridgrid\``
+  // Global packages are below `lib`, except on Windows.
+  const prefix = basename(owner) === 'lib' ? dirname(owner) : owner
+  return `run \`npm uninstall -g --prefix ${quoted(prefix)} hybridgrid\``
+}
+
+function quoted(path: string): string {
+  if (process.platform === 'win32') return `"${path}"`
+  return /^[\w/.@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`
 }

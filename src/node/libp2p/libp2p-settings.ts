@@ -24,11 +24,10 @@ import {
   STREAMS_PER_CONNECTION_MAX,
 } from '../../base/limits.ts'
 import type { ServeJoiner } from '../invite/exchange.ts'
-import { withCoalescedWrites } from './coalesced-writes.ts'
 import { announcedAddresses } from './discovery-addresses.ts'
 import { inviteEncrypter } from './invite-encrypter.ts'
 import { keyedCrypto } from './noise-crypto.ts'
-import { withQuietDecoder } from './quiet-decoder.ts'
+import { withCoalescedWrites, withQuietDecoder } from './wrapped-encrypter.ts'
 
 export interface Libp2pSettings {
   readonly privateKey: PrivateKey

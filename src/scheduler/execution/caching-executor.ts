@@ -1,15 +1,17 @@
 import { formatName } from '../../action/diagnostic-format.ts'
+import { sha256 } from '../../base/digest.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import { manifestResult } from '../../cache/manifests.ts'
-import { NOT_SHARED } from '../../cache/sharing.ts'
+import { findManifest, manifestResult } from '../../cache/manifests.ts'
+import type { MissReason } from '../../cache/miss-reason.ts'
+import { withoutPaths } from '../../cache/previous-actions.ts'
+import { NOT_SHARED, WITH_REPLICAS } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { Lease } from '../placing/dispatcher.ts'
 import type { ActionIdentity, Alternative, Executor, Job, Outcome, Produced } from './action.ts'
 import { type Hit, lookUp, type Miss } from './cache-lookup.ts'
-import { comparedWithColleagues } from './colleague-misses.ts'
 import type { ExecutorComponents } from './components.ts'
 import { deliverOrFallBack } from './fallback-executor.ts'
 import { placementOf } from './retrying-executor.ts'
@@ -242,4 +244,31 @@ function withReplica(job: Job, { isKnownToWorkers }: ActionIdentity, lease: Leas
   if (job.policy.cache?.lookup !== 'exclusive' || !isKnownToWorkers) return job
   const command = { ...job.action.command, cache: lease === undefined ? 'keep' : 'find' } as const
   return { ...job, action: { ...job.action, command }, lease: lease ?? job.lease }
+}
+
+const NAME = 'directories'
+
+/**
+ * Blames a miss on the directories if a colleague has compiled the same files. Results that are bound to their directories
+ * have unrelated keys, so a sample of such compiles leaves a manifest with a digest of its paths. It only ever serves as advice.
+ */
+async function comparedWithColleagues(
+  { cache, previousActions, privacy }: ExecutorComponents,
+  job: Job,
+  { step, description }: ActionIdentity,
+  miss: MissReason,
+): Promise<MissReason> {
+  const { build } = job.call.options
+  const { isPrivate, sharing: allowed } = job.policy.cache ?? {}
+  if (miss.code !== 'first-time' || build === undefined || isPrivate || !allowed?.replicas) return miss
+  const cure = previousActions.isSampled(build, description) ? step?.cure?.('files') : undefined
+  if (cure === undefined || privacy.ofJob(job) !== undefined) return miss
+  const key = sha256(`${NAME}\0${withoutPaths(description)}`) as string as ActionKey
+  const bytes = Buffer.from(sha256([description.cwd, ...description.tree.files.map(({ path }) => path)].join('\0')))
+  privacy.noteResults([key], job)
+  // The job's own signal ends with its launcher.
+  const found = await findManifest(cache, { key, name: NAME }, WITH_REPLICAS, new AbortController().signal)
+  if (found !== undefined) return bytes.equals(found) ? miss : { code: 'other-directory', cure }
+  await cache.storeLater(key, manifestResult({ name: NAME, bytes }, { isPrivate: false }), 0, WITH_REPLICAS)
+  return miss
 }

@@ -1,7 +1,9 @@
 import { loaded } from '../../base/content.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import { nativePath } from '../privacy/call-inputs.ts'
 import type { Destinations } from '../privacy/destinations.ts'
+import { isSourceName, type SourceRecords } from '../privacy/source-records.ts'
 import type { CachePolicy, Executor, Job, RemotePlan } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 import { onlyLocal } from './fallback-executor.ts'
@@ -58,4 +60,24 @@ function withoutPeers(given: Job): Job {
 
 function privateCache(cache: CachePolicy): CachePolicy {
   return { ...cache, lookup: 'local', isPrivate: true, sharing: NOT_SHARED }
+}
+
+type Components = Pick<ExecutorComponents, 'nameOf'> & { readonly sources: SourceRecords }
+
+/** Declines a guess that would send a private source, and records the sources that other guesses send. */
+export function guessPrivacyExecutor({ sources, nameOf }: Components, inner: Executor): Executor {
+  return {
+    async execute(job, signal) {
+      if (job.policy.priority !== 'speculative') return inner.execute(job, signal)
+      const inputs = job.action.identity?.description.tree.files ?? []
+      // The guessed source comes first, and may include others.
+      const paths = inputs.flatMap(({ path }, at) => (at === 0 || isSourceName(path) ? nativePath(path) : []))
+      if (paths.some((path) => sources.isPrivate(path))) return { kind: 'declined', reason: 'remote-off' }
+      const onAttempt: Job['onAttempt'] = (attempt) => {
+        job.onAttempt?.(attempt)
+        for (const path of paths) sources.noteGuess(path, nameOf(attempt.lease.peer))
+      }
+      return inner.execute({ ...job, onAttempt }, signal)
+    },
+  }
 }

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import type { InputTree, TreeFile } from '../../action/input-tree.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { oncePerObject } from '../../base/once-per-object.ts'
+import { oncePerObject } from '../../base/memoize.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { wordsIn } from './file-parts.ts'
 import { Lineage, sharedPath } from './lineage.ts'

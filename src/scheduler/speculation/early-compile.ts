@@ -1,13 +1,15 @@
 import assert from 'node:assert'
+import type { TreeFile } from '../../action/input-tree.ts'
+import { sha256 } from '../../base/digest.ts'
 import { messageOf } from '../../base/errors.ts'
-import type { Moment } from '../../cache/cacheable.ts'
-import { momentOf } from '../../cache/cacheable.ts'
-import type { Call, EarlyText, GuessedCall } from '../calls/call.ts'
-import { callOf } from '../calls/call.ts'
+import { type Moment, momentOf } from '../../cache/cacheable.ts'
+import { type Call, callOf, type EarlyText, type GuessedCall } from '../calls/call.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { CachingPlan, Executor, Job, Outcome, Policy, Produced } from '../execution/action.ts'
 import type { Planned, PlanningComponents } from '../planning/tool.ts'
-import { doubtsAbout } from './early-text.ts'
+import { markedFiles } from '../privacy/named-paths.ts'
+import { type FileNames, fileFinder } from '../privacy/scanned-files.ts'
+import type { TreeShipment } from '../remote/shipment.ts'
 
 /** A call that no launcher has made yet, with its plan. */
 export type GuessedJob = Planned & { readonly call: Call }
@@ -115,3 +117,35 @@ function rejection(group: { isRejected: boolean }, withdraw: (() => void) | unde
     withdraw?.()
   }
 }
+
+/** Whether a file tests for headers. A file's object is replaced when it changes. */
+const testsForHeaders = new WeakMap<TreeFile, boolean>()
+
+/**
+ * A guess is preprocessed while other recipes run. A header that they create and remove meanwhile is in neither the
+ * scan before nor the scan after. Its name then shows in the text, unless it was only tested for with `__has_include`.
+ * System headers test for other system headers, which no build creates.
+ *
+ * Returns a check for the moment when the build asks, or undefined if the text surely came from the tree's files.
+ */
+export function doubtsAbout(
+  { text, again }: EarlyText,
+  { tree, contents }: TreeShipment,
+  names: FileNames,
+): (() => Promise<boolean>) | undefined {
+  const find = fileFinder(tree, names)
+  const isCertain = ([name, { isSystem }]: readonly [string, { readonly isSystem: boolean }]) => {
+    if (/^<.*>$|\/$/.test(name)) return true // `<built-in>`, or the working directory.
+    const index = find(name) ?? -1
+    const file = tree.files[index]
+    if (file === undefined || isSystem) return file !== undefined
+    const tests = testsForHeaders.get(file) ?? Buffer.from(contents(index) ?? HAS_INCLUDE).includes(HAS_INCLUDE)
+    testsForHeaders.set(file, tests)
+    return !tests
+  }
+  if ([...markedFiles(text)].every(isCertain)) return undefined
+  const digest = sha256(text)
+  return async () => sha256((await again()) ?? '') === digest
+}
+
+const HAS_INCLUDE = Buffer.from('__has_include')

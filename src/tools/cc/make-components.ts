@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { oncePerObject } from '../../base/once-per-object.ts'
+import { oncePerObject } from '../../base/memoize.ts'
 import { systemStateFile } from '../../base/saved-state.ts'
 import { stateFile } from '../../base/state-files.ts'
 import type { PeerId } from '../../protocols/mesh.ts'

@@ -5,7 +5,7 @@ import { ACTION_PRINTED_MAX_BYTES, SIGNATURE_MAX_BYTES } from '../../../src/base
 import { OUTPUTS_MAX } from '../../../src/base/limits.ts'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
 import { decodeActionResult, encodeActionResult } from '../../../src/cache/action-result-codec.ts'
-import { resultFile, resultIn } from '../../../src/cache/store/result-file.ts'
+import { resultFile, resultIn } from '../../../src/cache/action-results.ts'
 import { seededBytes } from '../launcher/seeded-bytes.ts'
 import { keyOf, resultOf } from './actions.ts'
 import { blobOf, CacheBench, FOLDER, wordOf } from './cache-rig.ts'

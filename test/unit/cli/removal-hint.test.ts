@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { test } from 'node:test'
-import { removalHint } from '../../../src/cli/removal-hint.ts'
+import { removalHint } from '../../../src/cli/commands/uninstall.ts'
 
 test('each kind of installation is removed in its own way', {
   skip: process.platform === 'win32' && 'links need a privilege',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AskAgent } from '../../../src/cli/agent-client.ts'
-import { progressText } from '../../../src/cli/build/progress-text.ts'
+import { progressText } from '../../../src/cli/build/watched-build.ts'
 import { peersTable } from '../../../src/cli/commands/peers.ts'
 import { checkShipping } from '../../../src/cli/doctor/shipping-check.ts'
 import { shippingLines, toolchainGapsOf } from '../../../src/cli/shipping-hints.ts'

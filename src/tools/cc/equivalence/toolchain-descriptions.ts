@@ -1,19 +1,16 @@
+import { encode } from 'cborg'
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { withDeadline } from '../../../base/deadline.ts'
-import { messageOf } from '../../../base/errors.ts'
+import { isSha256 } from '../../../base/digest.ts'
+import { HybridgridError, messageOf } from '../../../base/errors.ts'
 import { TOOLCHAIN_DESCRIPTION_MAX_BYTES, TOOLCHAIN_DESCRIPTION_MS, TOOLCHAINS_MAX } from '../../../base/limits.ts'
 import type { Logger } from '../../../base/log.ts'
+import { added, type Shape, text } from '../../../base/shape.ts'
+import { type CodecFailure, frameReader } from '../../../protocols/cbor-fields.ts'
 import type { Mesh, MeshSession, PeerId } from '../../../protocols/mesh.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
 import { type BehaviourComponents, behaviourOf } from './behaviour.ts'
-import {
-  COMPILER_PROTOCOL,
-  decodeDescription,
-  decodeDescriptionRequest,
-  encodeDescription,
-  encodeDescriptionRequest,
-} from './description-protocol.ts'
 import type { ToolchainDescription } from './equivalence.ts'
 
 export interface ToolchainDescriptionsComponents extends BehaviourComponents {
@@ -83,3 +80,38 @@ export class ToolchainDescriptions {
     return { identity, behaviour: await behaviourOf(this.#components, { ...toolchain, args: [] }) }
   }
 }
+
+/** Spec: docs/protocols/compiler.md. One request and one reply per session. */
+const COMPILER_PROTOCOL = '/hybridgrid/compiler/1.0.0'
+
+const CODES = {
+  tooLong: 'DESCRIPTION_MALFORMED',
+  notCbor: 'DESCRIPTION_MALFORMED',
+  badField: 'DESCRIPTION_MALFORMED',
+} as const
+
+/** A malformed frame of the compiler protocol. */
+class DescriptionError extends HybridgridError<CodecFailure<typeof CODES>> {}
+
+function encodeDescriptionRequest(id: ToolchainId): Uint8Array {
+  return encode({ id })
+}
+
+function decodeDescriptionRequest(frame: Uint8Array): ToolchainId {
+  return field(parse(frame, 'request'), 'id', isId)
+}
+
+/** Encodes a reply. Pass undefined if this node does not have the toolchain. */
+function encodeDescription(description: ToolchainDescription | undefined): Uint8Array {
+  return encode(description === undefined ? {} : { identity: description.identity, behaviour: description.behaviour })
+}
+
+function decodeDescription(frame: Uint8Array): ToolchainDescription | undefined {
+  const fields = parse(frame, 'account')
+  const identity = field(fields, 'identity', added(text))
+  const behaviour = field(fields, 'behaviour', added(text))
+  return identity === undefined || behaviour === undefined ? undefined : { identity, behaviour }
+}
+
+const { parse, field } = frameReader(DescriptionError, CODES, TOOLCHAIN_DESCRIPTION_MAX_BYTES)
+const isId: Shape<ToolchainId> = (value): value is ToolchainId => isSha256(value)

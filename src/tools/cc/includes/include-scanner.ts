@@ -6,15 +6,20 @@ import {
   INCLUDE_PATHS_MAX,
   SEARCH_ANSWERS_MAX,
 } from '../../../base/limits.ts'
-import { mayHideInclusion } from './assembly-texts.ts'
 import { ClockMacros } from './clock-macros.ts'
 import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
+import { mayComposeInclusion } from './composed-directives.ts'
 import { ComputedIncludes } from './computed-includes.ts'
 import { SourceFacts } from './file-facts.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
+import { inertRanges } from './inert-text.ts'
 import type { KnownFiles } from './known-files.ts'
+import { scanAssembly } from './scan-assembly.ts'
+import { ScanFindings } from './scan-findings.ts'
 import { type SearchPath, withoutLeading } from './search-path.ts'
+import { readingsOf } from './source-text.ts'
+import { TextScanner } from './text-scanner.ts'
 
 /** CMake and automake put a target's own source and build directories first. Each one more may cost a vain traversal. */
 const SKIPPED_FOLDERS_MAX = 3
@@ -111,4 +116,31 @@ function isProbe({ request }: PendingInclude): boolean {
 
 function calledFirst(a: PendingInclude, b: PendingInclude): number {
   return Number(b.request.form === 'more') - Number(a.request.form === 'more')
+}
+
+/** Whether assembly may read a file that it does not name. Few scanned files reach an assembler, so scans leave this out. */
+function mayHideInclusion(bytes: Uint8Array): boolean {
+  return readingsOf(bytes)
+    .map((text) => withoutLeadingComments(text, bytes))
+    .some((text) => mayComposeInclusion(text) || hasComputedName(text))
+}
+
+/** Removes the comments that every assembler skips: those that begin a line, and that no line splice may have extended. */
+function withoutLeadingComments(text: string, written: Uint8Array): string {
+  const opening = text.length === written.length ? '/' : '/*'
+  const scanner = new TextScanner(text, new ScanFindings())
+  let [kept, keptUntil] = ['', 0]
+  for (const [from, to] of inertRanges(text) ?? []) {
+    if (!text.startsWith(opening, from) || scanner.lineBefore(from)?.trim() !== '') continue
+    kept += text.slice(keptUntil, from)
+    keptUntil = to
+  }
+  return kept + text.slice(keptUntil)
+}
+
+/** A file's own scan does not tell, because it skips all comments of C. */
+function hasComputedName(text: string): boolean {
+  const scanner = new TextScanner(text, new ScanFindings())
+  for (const { index } of text.matchAll(/\.inc/gi)) scanAssembly(scanner, index)
+  return scanner.findings.opaque !== undefined
 }

@@ -3,20 +3,18 @@ import { bytesOf } from '../../../base/content.ts'
 import { sha256 } from '../../../base/digest.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import type { Call } from '../../../scheduler/calls/call.ts'
-import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
 import type { Accepted, Action, Alternative, RemotePlan } from '../../../scheduler/execution/action.ts'
 import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import type { DispatchJob } from '../../../scheduler/placing/dispatcher.ts'
 import type { Planned } from '../../../scheduler/planning/tool.ts'
 import type { RemoteResult } from '../../../scheduler/remote/remote-result.ts'
-import { hashesSourcePath } from '../../../toolchain/formats/object-formats.ts'
+import { hashesSourcePath, symbolNames } from '../../../toolchain/formats/object-formats.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { workerCommand } from '../compatible/commands.ts'
 import type { DriverDefaults } from '../compatible/driver-defaults.ts'
 import { compileNeeds, targetArgs } from '../compatible/options.ts'
-import { callsUnknownBuiltin, diagnosticsVerdict } from '../compatible/worker-output.ts'
 import type { CcComponents } from '../components.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { identityOf } from '../keys/identity.ts'
@@ -199,3 +197,31 @@ function compatibleRemote(
 }
 
 const SILENT = { stderr: new Uint8Array(), cpuMs: 0 } as const
+
+/**
+ * What a compatible compiler's diagnostics mean for its object. Most `warnings` only arise because macros were expanded or the
+ * vendor differs, and leave the object right. It is `doubtful` if the compiler may have ignored part of the source.
+ */
+export function diagnosticsVerdict(stderr: Uint8Array): 'silent' | 'warnings' | 'doubtful' {
+  if (stderr.length === 0) return 'silent'
+  const lines = Buffer.from(stderr).toString('latin1').split(/\r?\n/)
+  return lines.every(isHarmless) ? 'warnings' : 'doubtful'
+}
+
+function isHarmless(line: string): boolean {
+  if (line === '' || line.startsWith('In file included from ') || line.includes(' note: ')) return true
+  const group = line.includes('warning: ') ? /\[-W([\w+#=-]+)\]$/.exec(line)?.[1] : undefined
+  return group !== undefined && !DOUBTFUL.test(group)
+}
+
+/** Warnings that something was not understood, and those of the back end, which a syntax check does not repeat. */
+const DOUBTFUL =
+  /unknown|unsupported|ignored-(?!qualifiers)|-ignored|pragma|attribute|implicit-(?:function|int$)|backend|frame-larger|pass-failed|asm|atomic-alignment/
+
+/**
+ * Whether an object calls a builtin that its compiler does not know, such as one that only Apple has. In a system header,
+ * clang silently takes that for an ordinary function, and the link would fail.
+ */
+export function callsUnknownBuiltin(object: Uint8Array): boolean {
+  return symbolNames(object).some((names) => names.includes('__builtin_'))
+}

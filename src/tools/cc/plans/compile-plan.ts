@@ -1,7 +1,6 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import type { Call } from '../../../scheduler/calls/call.ts'
-import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
 import type { Action, Policy, RemotePlan } from '../../../scheduler/execution/action.ts'
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import { printed } from '../../../scheduler/remote/remote-result.ts'
@@ -13,16 +12,16 @@ import type { CcComponents } from '../components.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
 import { FAMILIES } from '../families/families.ts'
 import { exchangesInterfaces, importsModules } from '../includes/module-inputs.ts'
+import type { Decision } from '../toolchain/driver-decisions.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
 import { comparisonOf } from './comparison.ts'
 import { withCompatible } from './compatible-plan.ts'
-import { withDecision } from './decision-plan.ts'
 import { linkObject, writeOutputs } from './delivery.ts'
 import { readerOf } from './diagnostics.ts'
 import { mayGroup } from './grouped-preprocessor.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
 import { type Preprocessed, preprocess } from './preprocess.ts'
-import type { PackedTree } from './tree-packer.ts'
+import type { PackedTree, TreeJob } from './tree-packer.ts'
 
 /** Plans the compile of one translation unit. If the call also links, that happens locally on delivery. */
 export async function planCompile(
@@ -175,6 +174,49 @@ function remotePlan(
       const complete = outputsWith?.(object)
       const delivered = complete ?? new Map([...outputs, ...unwritten])
       return { result: { outputs: delivered, stdout, stderr }, readFrom: complete && 'files' }
+    },
+  }
+}
+
+/**
+ * Sends the driver's decision with a compile, for the worker to confirm. Workers before 0.6 cannot, so they get no
+ * compile that depends on a gcc installation. Nor can they start a compiler by a relative path.
+ */
+function withDecision(
+  { driverDecisions, peers }: Pick<CcComponents, 'driverDecisions' | 'peers'>,
+  { hello, invocation, toolchain, env }: Pick<TreeJob, 'hello' | 'invocation' | 'toolchain' | 'env'>,
+  tree: Pick<PackedTree, 'decision'> | undefined,
+  remote: RemotePlan,
+): RemotePlan {
+  const { inspectsMachine } = FAMILIES[toolchain.family].driver
+  const isRelative = hello.calledAs !== undefined
+  if (!inspectsMachine && !isRelative) return remote
+  const target = tree?.decision
+  let decision: Decision | undefined
+  const unablePeers = (): readonly PeerId[] =>
+    (isRelative || target?.gcc || decision?.dependsOnGcc ? peers() : []).flatMap(({ id, announcement }) =>
+      !announcement.confirmsDecisions && announcement.toolchains.some((each) => each.id === toolchain.id) ? id : [],
+    )
+
+  return {
+    ...remote,
+
+    placement(job, tried) {
+      const placed = remote.placement?.(job, tried) ?? job
+      const unable = unablePeers()
+      return unable.length === 0 ? placed : { ...placed, refusedBy: new Set(unable) }
+    },
+
+    async prepare(peer) {
+      if (inspectsMachine) decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target })
+      if (inspectsMachine && decision === undefined) return 'host-specific'
+      return peer !== undefined && unablePeers().includes(peer) ? 'peers-unable' : remote.prepare?.(peer)
+    },
+
+    actionFor(action, peer) {
+      if (unablePeers().includes(peer)) return undefined
+      const sent = remote.actionFor(action, peer)
+      return sent && { ...sent, command: { ...sent.command, ...(decision && { decision: decision.digest }) } }
     },
   }
 }

@@ -1,3 +1,4 @@
+import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { whyNothingToStore } from '../../../cache/cacheable.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
@@ -5,9 +6,8 @@ import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { plainForm } from '../../../cache/lookup.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
-import type { Call } from '../../../scheduler/calls/call.ts'
-import { hasOtherView } from '../../../scheduler/calls/call.ts'
-import type { CachingPlan, Produced } from '../../../scheduler/execution/action.ts'
+import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
+import type { CachingPlan, DiagnosticsReader, Produced } from '../../../scheduler/execution/action.ts'
 import { writeFiles } from '../../../scheduler/planning/delivery.ts'
 import type { Planned, Untouched } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -15,11 +15,12 @@ import type { CompilerCall } from '../calls/invocation.ts'
 import type { CcComponents, LinkComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { actionKey } from '../keys/action-key.ts'
+import type { LinkerKind } from '../links/link-closure.ts'
 import type { LinkInvocation } from '../links/link-invocation.ts'
 import { type LinkKeys, QUOTED_SOURCES_MAX } from '../links/link-results.ts'
 import { quotedSources } from '../links/quoted-sources.ts'
+import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
 import { isDeliverable, type LinkAction, linkAction, linkOf, mayWrite, withMessages } from './link-action.ts'
-import { linkReader } from './link-diagnostics.ts'
 import { ReportedLink } from './reported-link.ts'
 import { planTestLink } from './test-link-plan.ts'
 
@@ -209,4 +210,45 @@ class LinkCaching implements CachingPlan {
 export function hasSerialLto(family: CompilerCall['family'], args: readonly string[]): boolean {
   const option = args.findLast((arg) => /^-f(?:no-)?lto(?:=|$)/.test(arg)) ?? '-fno-lto'
   return FAMILIES[family].driver.ltoInterface === 'distributor' && option !== '-fno-lto' && option !== '-flto=thin'
+}
+
+interface LinkReader extends DiagnosticsReader {
+  /** Whether the link had to run again, because only the compiler itself could print its messages. */
+  wasRepeated(): boolean
+}
+
+/** Determines the format of a link's messages, which come from the driver, the linker and LTO. */
+function linkReader(
+  components: CcComponents,
+  call: Call,
+  toolchain: Toolchain,
+  args: readonly string[],
+  linker: Pick<LinkerKind, 'colours'>,
+): LinkReader {
+  // LTO writes debug information, which records options, if the objects have some.
+  const ofCompiler = readerOf(components, call, toolchain, [...args, '-g'])
+  const reader = linker.colours && call.hello.stderrIsTerminal ? withLinkerColours(ofCompiler, call) : ofCompiler
+  let wasRepeated = false
+  return {
+    ...reader,
+    wasRepeated: () => wasRepeated,
+    async showOwn(stderr) {
+      // The formats differ only in the hyperlinks of coloured messages, which a linker's own errors lack.
+      if (ofCompiler.ownFormat !== ofCompiler.format && !stderr.includes(ESCAPE)) return stderr
+      const shown = await reader.showOwn(stderr)
+      wasRepeated = shown === undefined
+      return shown
+    },
+  }
+}
+
+const ESCAPE = 0x1b
+/** Terminals on which every version of lld and mold uses colours. */
+const COLOUR_TERMINAL = /^(?:xterm|screen|linux$)|-256color$/
+
+function withLinkerColours(reader: DiagnosticsReader, call: Call): DiagnosticsReader {
+  if (!COLOUR_TERMINAL.test(call.env.get('TERM') ?? '')) return readerWithUnknownFormat(call)
+  const coloured = (format: DiagnosticsFormat | undefined) =>
+    format && { ...format, args: [...format.args, '-Wl,--color-diagnostics=always'] }
+  return { ...reader, format: coloured(reader.format), ownFormat: coloured(reader.ownFormat) }
 }

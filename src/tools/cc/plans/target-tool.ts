@@ -1,25 +1,23 @@
 import { resolve } from 'node:path'
 import { messageOf } from '../../../base/errors.ts'
-import { inFolder } from '../../../base/file-name.ts'
+import { baseName, inFolder } from '../../../base/file-name.ts'
 import { printableLines } from '../../../base/printable.ts'
 import { amongDrives, belowOneRoot, isOnDrive } from '../../../base/windows-path.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import type { Call } from '../../../scheduler/calls/call.ts'
-import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
 import { printAll } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Action, Declined, DiagnosticsReader } from '../../../scheduler/execution/action.ts'
 import { isSchedulable, type KnownPeer } from '../../../scheduler/peers/peer-table.ts'
 import type { Planned, Tool } from '../../../scheduler/planning/tool.ts'
 import type { ProjectShipment } from '../../../scheduler/remote/shipment.ts'
 import type { ExpectedOutput } from '../../../toolchain/formats/outputs.ts'
-import { readTarget, TARGET_VARIABLE, type Target } from '../../../toolchain/targets.ts'
+import { isForWindows, readTarget, TARGET_VARIABLE, type Target } from '../../../toolchain/targets.ts'
 import { LOCAL_REASONS } from '../../reasons.ts'
 import { shippedEnvironment } from '../calls/environment.ts'
 import { outputsCollide } from '../calls/named-files.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { familyOf, type ProgramCall, readProgramCall } from '../programs/program-call.ts'
-import { withProgramSuffix } from '../programs/program-suffix.ts'
 import { withoutDrives, withRelativePaths } from '../programs/relative-paths.ts'
 import { type AnnouncedPeer, chooseMakers } from './target-peers.ts'
 
@@ -224,3 +222,30 @@ const REFUSALS: ReadonlyMap<string, string> = new Map([
   ['too-large', 'had too much to read or to write'],
   ['busy', 'was busy'],
 ])
+
+interface LinkCall {
+  readonly tool: string
+  readonly args: readonly string[]
+  /** The executable comes first. */
+  readonly outputs: readonly string[]
+}
+
+/**
+ * Adapts a link to the compiler's target triple. Every compiler that targets Windows, on any host, writes `hello.exe`
+ * when asked for `hello`.
+ */
+export function withProgramSuffix<T extends LinkCall>(call: T, target: string): T {
+  const [program = ''] = call.outputs
+  const args = isForWindows(target) ? suffixed(call.args, program) : call.args
+  const read = args === call.args ? undefined : readProgramCall(call.tool, familyOf(call.tool), args)
+  return read === undefined || 'refused' in read ? call : { ...call, args, outputs: read.outputs }
+}
+
+function suffixed(args: readonly string[], program: string): readonly string[] {
+  const at = args.findIndex((arg, index) => arg === `-o${program}` || (arg === '-o' && args[index + 1] === program))
+  if (at < 0) return ['-o', 'a.exe', ...args]
+  const optionLength = args[at] === '-o' ? 2 : 1
+  return baseName(program).includes('.')
+    ? args
+    : [...args.slice(0, at), '-o', `${program}.exe`, ...args.slice(at + optionLength)]
+}

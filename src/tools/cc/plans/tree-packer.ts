@@ -10,20 +10,18 @@ import type { BuildStep } from '../../../cache/previous-actions.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { majorVersion } from '../../../toolchain/toolchain.ts'
+import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import type { RandomNames } from '../calls/random-names.ts'
+import { FAMILIES } from '../families/families.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
-import type { DirectoriesQuestion } from '../keys/movable.ts'
-import { movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
+import { type DirectoriesQuestion, movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
 import type { PrecompiledHeaders } from '../keys/precompiled-headers.ts'
 import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
 import { sharingCure } from '../sharing/cure.ts'
-import { epochToSend, honoursEpoch, isStamped } from '../source-date-epoch.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { Frontend } from '../trees/frontend.ts'
 import { localOnlyArguments, type TreeArguments, treeArguments } from '../trees/tree-arguments.ts'
@@ -243,4 +241,29 @@ export function actionOf(
   const date = clocks.usesDate ? localDate(wallTime) : undefined
   const command = { toolchain, compiler, cwd, args, env, outputs }
   return { ...command, tree, date, root, randomNames, revision, ...(facts.length > 0 && { facts }) }
+}
+
+const DAY_SECONDS = 86_400
+
+/** Whether a compiler takes `__DATE__` and `__TIME__` from SOURCE_DATE_EPOCH. */
+function honoursEpoch(toolchain: Pick<Toolchain, 'family' | 'version'>): boolean {
+  const since = FAMILIES[toolchain.family].outputs.honoursEpochSince
+  return since !== undefined && majorVersion(toolchain) >= since
+}
+
+/**
+ * Whether SOURCE_DATE_EPOCH can matter even if no time macro is used: linkers and assemblers for Windows write
+ * timestamps, and clang rejects a value that is not a number.
+ */
+function isStamped({ target }: Pick<Toolchain, 'target'>, epoch: string): boolean {
+  return !/^\d{1,10}$/.test(epoch) || /mingw|cygwin|windows|msys|uefi/.test(target)
+}
+
+/**
+ * The SOURCE_DATE_EPOCH that gives a worker the date and time of a local compile at `wallTime`. Compilers read it as
+ * UTC, so the local time zone offset is applied. If only the date is used, the value stays the same all day.
+ */
+function epochToSend(wallTime: number, usesTime: boolean): number {
+  const seconds = Math.floor(wallTime / 1000) - 60 * new Date(wallTime).getTimezoneOffset()
+  return usesTime ? seconds : seconds - (seconds % DAY_SECONDS)
 }

@@ -1,5 +1,5 @@
 import { asBuffer } from '../../../base/bytes.ts'
-import { oncePerObject } from '../../../base/once-per-object.ts'
+import { oncePerObject } from '../../../base/memoize.ts'
 
 /** Each occurrence of `pragma` in preprocessed source, with the rest of its line. Several checks share this one search. */
 export const pragmaLines = oncePerObject((output: Uint8Array): readonly string[] => {

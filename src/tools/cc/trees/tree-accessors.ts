@@ -1,12 +1,18 @@
 import { sha256 } from '../../../base/digest.ts'
-import type { PathState } from '../../../base/path-states.ts'
+import {
+  type PathState,
+  seenFile,
+  seenFolder,
+  seenNothing,
+  seenSomeFolder,
+  unclear,
+} from '../../../base/path-states.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
 import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
-import type { FoundTree } from './closure-tree.ts'
-import { foundPathStates } from './found-path-states.ts'
+import type { ExaminedPaths, FoundTree } from './closure-tree.ts'
 
 /** What can be asked about a built tree. */
 export interface TreeAccessors {
@@ -57,4 +63,29 @@ export function usesOf(closure: IncludeClosure) {
 
 function isEqual(a: readonly FileEntry[], b: readonly FileEntry[]): boolean {
   return a.length === b.length && a.every((entry, index) => entry === b[index])
+}
+
+/** The last observed state of every path that a tree was derived from. While these are unchanged, so is the tree. */
+function foundPathStates({ files, probed, folders }: ExaminedPaths): readonly PathState[] {
+  const entries = files.concat(probed)
+  const all = new Set([...folders, ...entries.map(({ folder }) => folder)])
+  // A file that is missing from its directory's listing is covered by the state of that directory.
+  return [...[...all].map(folderState), ...entries.filter((entry) => !isListed(entry)).map(fileState)]
+}
+
+/** Whether the file is known to be absent from its directory's listing, or because the directory is missing. */
+function isListed({ state, folder, name, listedAt }: FileEntry): boolean {
+  if (state !== 'absent') return false
+  return listedAt === folder.changes || folder.state === 'absent' || folder.names?.lacks(name) === true
+}
+
+function folderState({ path, state }: Readonly<Folder>): PathState {
+  if (state === 'absent') return seenNothing(path)
+  return state === 'blocked' ? unclear(path) : seenFolder(path, state)
+}
+
+function fileState({ path, state, stat }: FileEntry): PathState {
+  if (state === 'file') return stat === undefined ? unclear(path) : seenFile(path, stat)
+  if (state === 'folder') return seenSomeFolder(path)
+  return state === 'absent' ? seenNothing(path) : unclear(path)
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { RecentBlobs } from '../../../../src/cache/store/recent-blobs.ts'
+import { RecentBlobs } from '../../../../src/cache/store/blob-store.ts'
 import { blobOf } from '../cache-rig.ts'
 
 const [a, b, c] = [blobOf('a', 10), blobOf('b', 10), blobOf('c', 10)]

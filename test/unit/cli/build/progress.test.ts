@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ProgressLine } from '../../../../src/cli/build/progress-line.ts'
-import { progressText } from '../../../../src/cli/build/progress-text.ts'
+import { progressText } from '../../../../src/cli/build/watched-build.ts'
 
 test('the progress line shows progress, machines and time left', () => {
   assert.equal(

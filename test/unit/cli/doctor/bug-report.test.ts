@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
-import { bugReport, bugReportText } from '../../../../src/cli/doctor/bug-report.ts'
-import { redactor } from '../../../../src/cli/doctor/redact.ts'
+import { bugReport, bugReportText, redactor } from '../../../../src/cli/doctor/bug-report.ts'
 
 const KEY = '5ec12e75'.repeat(8)
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { binaryPlatform, fitsPlatform } from '../../../../src/cli/selftest/binary-format.ts'
+import { binaryPlatform, fitsPlatform } from '../../../../src/cli/selftest/compile-checks.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { elfHeader } from './fake-mesh.ts'
 

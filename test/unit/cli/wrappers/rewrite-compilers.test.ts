@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { rewriteArguments, rewriteEnvironment } from '../../../../src/cli/wrappers/rewrite-compilers.ts'
+import { rewriteArguments, rewriteEnvironment } from '../../../../src/cli/wrappers/build-environment.ts'
 
 const KNOWN = new Map([
   ['/usr/bin/gcc', '/ours/gcc'],

@@ -3,7 +3,7 @@ import { Socket } from 'node:net'
 import { test } from 'node:test'
 import type { ConnectionEncrypter, MessageStream, SecuredConnection } from '@libp2p/interface'
 import { Uint8ArrayList } from 'uint8arraylist'
-import { withCoalescedWrites } from '../../../../src/node/libp2p/coalesced-writes.ts'
+import { withCoalescedWrites } from '../../../../src/node/libp2p/wrapped-encrypter.ts'
 
 /** A connection that writes down how many pieces each message came in, secured both ways. */
 async function pieces(messages: readonly (Uint8Array | Uint8ArrayList)[]): Promise<readonly string[]> {

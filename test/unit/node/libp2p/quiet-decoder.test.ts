@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
 import { LengthPrefixedDecoder } from '@libp2p/utils'
-import { withQuietDecoder } from '../../../../src/node/libp2p/quiet-decoder.ts'
+import { withQuietDecoder } from '../../../../src/node/libp2p/wrapped-encrypter.ts'
 
 /** As the library's: it throws where there is no length. */
 function throwing(bytes: { readonly length: number; readonly byteLength: number; subarray(): Uint8Array }): number {

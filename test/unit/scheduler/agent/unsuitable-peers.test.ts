@@ -7,7 +7,7 @@ import { PeerRefusals, REFUSAL_REMEMBERED_MS } from '../../../../src/scheduler/e
 import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
-import { mayBeRedirected } from '../../../../src/tools/cc/calls/reproducibility.ts'
+import { mayBeRedirected } from '../../../../src/tools/cc/plans/comparison.ts'
 import { CompatibleLedger } from '../../../../src/tools/cc/plans/compatible-ledger.ts'
 import { compileOf } from '../../tools/cc/calls/compile-of.ts'
 import { announcementOf } from '../peers/announcements.ts'

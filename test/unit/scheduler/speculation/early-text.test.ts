@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { doubtsAbout } from '../../../../src/scheduler/speculation/early-text.ts'
+import { doubtsAbout } from '../../../../src/scheduler/speculation/early-compile.ts'
 import { POSIX } from './project-files.ts'
 
 const FILES = { '/p/a.c': '', '/p/tests.h': '#if __has_include("x.h")', '/sdk/stdio.h': '#if __has_include(<y.h>)' }

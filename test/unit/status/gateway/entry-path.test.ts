@@ -3,7 +3,7 @@ import { suite, test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { ENTRY_NAME_MAX_LENGTH } from '../../../../src/base/limits.ts'
 import { entryKey } from '../../../../src/cache/entry.ts'
-import { entryPath } from '../../../../src/status/gateway/entry-path.ts'
+import { entryPath } from '../../../../src/status/gateway/gateway.ts'
 
 const HASH = sha256('some action')
 

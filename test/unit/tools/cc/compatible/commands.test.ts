@@ -8,7 +8,7 @@ import { preprocessArgs, workerCommand } from '../../../../../src/tools/cc/compa
 import { compatibleText } from '../../../../../src/tools/cc/compatible/compatible-text.ts'
 import { driverDefaults } from '../../../../../src/tools/cc/compatible/driver-defaults.ts'
 import { compileNeeds } from '../../../../../src/tools/cc/compatible/options.ts'
-import { diagnosticsVerdict } from '../../../../../src/tools/cc/compatible/worker-output.ts'
+import { diagnosticsVerdict } from '../../../../../src/tools/cc/plans/compatible-plan.ts'
 import { checkRemoteArguments } from '../../../../../src/tools/cc/preprocessed/text-arguments.ts'
 
 const CWD = '/Users/ada/project'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { withProgramSuffix } from '../../../../../src/tools/cc/plans/target-tool.ts'
 import { readProgramCall } from '../../../../../src/tools/cc/programs/program-call.ts'
-import { withProgramSuffix } from '../../../../../src/tools/cc/programs/program-suffix.ts'
 
 /** What a call becomes, and writes. */
 function madeBy(target: string, line: string): readonly [args: string, outputs: readonly string[]] {
