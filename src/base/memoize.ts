@@ -39,7 +39,7 @@ export function lazy<T>(make: () => T): () => T {
 }
 
 /** Memoizes a function of an immutable object for as long as that object lives. */
-export function oncePerObject<K extends object, V extends NonNullable<unknown>>(derive: (key: K) => V): (key: K) => V {
+export function oncePerObject<K extends WeakKey, V extends NonNullable<unknown>>(derive: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, V>()
   return (key) => getOrInsert(known, key, derive)
 }

@@ -1,8 +1,7 @@
 import { AgingMap } from '../base/aging-map.ts'
 import { ACTIONS_KNOWN_MAX } from '../base/cache-limits.ts'
 import { baseName } from '../base/file-name.ts'
-import type { ActionFacts, SharingCure } from './miss-reason.ts'
-import { type MissReason, missReason } from './miss-reason.ts'
+import { type ActionFacts, type MissReason, missReason, type SharingCure } from './miss-reason.ts'
 
 /** Identifies a build step across rebuilds. */
 export interface BuildStep {

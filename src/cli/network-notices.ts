@@ -2,8 +2,8 @@ import { nullable } from '../base/shape.ts'
 import { isNetworkList, type NetworkStatus, untrustedAdvice, untrustedNetworks } from '../status/networks.ts'
 import type { AskAgent } from './agent-client.ts'
 
-/** What to tell the user about a network, and what to do about it. */
-export interface NetworkNotice {
+/** A problem to tell the user of, and what to do about it. */
+export interface Notice {
   readonly problem: string
   readonly hint: string
 }
@@ -15,7 +15,7 @@ export function openMeshLine(networks: readonly NetworkStatus[]): string {
 }
 
 /** The notice for a machine on an untrusted network. Bridges and tunnels are mentioned only once a node there is refused. */
-export function untrustedNotice(networks: readonly NetworkStatus[]): NetworkNotice | undefined {
+export function untrustedNotice(networks: readonly NetworkStatus[]): Notice | undefined {
   const untrusted = untrustedNetworks(networks)
   if (untrusted.length === 0) return undefined
   const names = namesOf(untrusted)
@@ -31,7 +31,7 @@ export function networkLine(networks: readonly NetworkStatus[]): string {
   return notice === undefined ? openMeshLine(networks) : noticeLine(notice)
 }
 
-export function noticeLine({ problem, hint }: NetworkNotice): string {
+export function noticeLine({ problem, hint }: Notice): string {
   return `${problem}; ${hint}`
 }
 

@@ -1,18 +1,14 @@
 import type { StorageProblem } from '../cache/remote/watched-bucket.ts'
 import type { StorageStatus } from '../status/storage-listing.ts'
+import type { Notice } from './network-notices.ts'
 import { causeOf, type Wording } from './storage-causes.ts'
 import { counted } from './terminal/wording.ts'
-
-export interface StorageNotice {
-  readonly problem: string
-  readonly hint: string
-}
 
 /** What is wrong with the storage now, or was within the last `withinMs`. */
 export function storageNotices(
   { url, problems }: Pick<StorageStatus, 'url' | 'problems'>,
   withinMs: number,
-): readonly StorageNotice[] {
+): readonly Notice[] {
   return problems
     .filter(({ agoMs }) => agoMs <= withinMs)
     .map(({ code, detail, isUpload }) => {

@@ -8,7 +8,7 @@ import { allowsRemote } from '../base/switches.ts'
 import { openTables } from '../base/tables-file.ts'
 import { inProcessSessions } from '../protocols/in-process-sessions.ts'
 import { Ahead, type AheadComponents } from '../scheduler/ahead/ahead.ts'
-import { BuildMemory, openRecipeTables } from '../scheduler/ahead/build-memory.ts'
+import { BuildMemory, RECIPE_TABLES } from '../scheduler/ahead/build-memory.ts'
 import { BuildsUnderWay } from '../scheduler/ahead/builds-under-way.ts'
 import { createCompileAhead, peersFor } from '../scheduler/ahead/compile-ahead.ts'
 import { IdleSlots, type IdleSlotsComponents, type OwnSlots } from '../scheduler/ahead/idle-slots.ts'
@@ -86,7 +86,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     clock,
     log,
     quiet,
-    database: openRecipeTables(recipesFile, log),
+    database: openTables(recipesFile, RECIPE_TABLES, log),
     built: () => watchFolders(),
   })
   const slots = new IdleSlots({ peers, dispatcher: client.dispatcher, own: runsLocally ? own : undefined })

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { ACTIVITY_JOBS_MAX } from '../base/limits.ts'
+import { openTables } from '../base/tables-file.ts'
 import { ACTIVITY_PROTOCOL } from '../protocols/activity.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
@@ -10,7 +11,7 @@ import { isLoopback } from '../status/gateway/admission.ts'
 import { BuildRecorder, type BuildRecorderComponents } from '../status/history/build-recorder.ts'
 import { firstDayOf } from '../status/history/day-counts.ts'
 import { History } from '../status/history/history.ts'
-import { openHistoryFile } from '../status/history/history-file.ts'
+import { HISTORY_TABLES } from '../status/history/history-file.ts'
 import { activityHandler, MeshActivity, type OwnActivity } from '../status/mesh-activity.ts'
 import { type ActivitySource, withoutPrivate } from '../status/shared-activity.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
@@ -27,7 +28,7 @@ export function startHistory(
     clock,
     log,
     cores,
-    database: openHistoryFile(join(stateDirectory, 'history.sqlite'), log),
+    database: openTables(join(stateDirectory, 'history.sqlite'), HISTORY_TABLES, log),
   })
   const recorder = new BuildRecorder({ clock, random, history, jobs, ...watched, self: { name: settings.name, cores } })
   jobs.subscribe((record, called) => recorder.add(record, called))

@@ -12,17 +12,16 @@ import {
 import { added, count, countUpTo, flag, list, type Shape } from '../base/shape.ts'
 import { TOOL_NAMES } from '../base/tool-names.ts'
 import { isProgramList, isToolchainId, isToolchainPath, type UsedToolchain } from '../toolchain/shipping/manifest.ts'
-import type { ToolOffers } from './announcement.ts'
 import {
   type AnnouncedToolchain,
   type Announcement,
   SHIPPED_DRIVER_MAX_BYTES,
   SHIPPED_TOOLCHAINS_MAX,
+  type ToolOffers,
   WITHDRAWN_TOOLCHAINS_MAX,
   type WithdrawnToolchain,
 } from './announcement.ts'
-import type { Fields } from './cbor-fields.ts'
-import { type CodecFailure, frameReader } from './cbor-fields.ts'
+import { type CodecFailure, type Fields, frameReader } from './cbor-fields.ts'
 import type { PeerId } from './mesh.ts'
 import { fromAnalyzers, toAnalyzers } from './older-peers.ts'
 

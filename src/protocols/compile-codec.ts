@@ -202,9 +202,9 @@ function sizes(fields: Fields, maxBytes: number): { readonly bytes: number; read
 
 const { parse, asFields, field, bad, bounded } = frameReader(CompileCodecError, CODES, COMPILE_HEADER_MAX_BYTES)
 
-const isPath: Shape<string> = (value): value is string =>
+export const isPath: Shape<string> = (value): value is string =>
   cleanText(value) && value !== '' && Buffer.byteLength(value) <= PATH_MAX_BYTES
-const isAbsolutePath: Shape<string> = (value): value is string => isPath(value) && value.startsWith('/')
+export const isAbsolutePath: Shape<string> = (value): value is string => isPath(value) && value.startsWith('/')
 /** The client may run Windows even if this node does not. */
 const isFolder: Shape<string> = (value): value is string => isAbsolutePath(value) || (isPath(value) && isOnDrive(value))
 const isArguments = list(cleanText, ARGUMENTS_MAX)

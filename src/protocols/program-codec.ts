@@ -7,11 +7,11 @@ import {
   ENVIRONMENT_MAX,
   INPUT_MAX_BYTES,
   OUTPUTS_MAX,
-  PATH_MAX_BYTES,
   PROGRAM_FILES_MAX,
 } from '../base/limits.ts'
 import { added, cleanText, countUpTo, list, type Shape } from '../base/shape.ts'
 import { type CodecFailure, frameReader } from './cbor-fields.ts'
+import { isAbsolutePath, isPath } from './compile-codec.ts'
 import { packedMaxBytes } from './compression.ts'
 import type { ProgramRequest } from './program.ts'
 
@@ -58,9 +58,6 @@ export function decodeProgramRequest(frame: Uint8Array): ProgramRequest {
 
 const { parse, asFields, field, bad, bounded } = frameReader(ProgramCodecError, CODES, COMPILE_HEADER_MAX_BYTES)
 
-const isPath: Shape<string> = (value): value is string =>
-  cleanText(value) && value !== '' && Buffer.byteLength(value) <= PATH_MAX_BYTES
-const isAbsolutePath: Shape<string> = (value): value is string => isPath(value) && value.startsWith('/')
 /** A plain name, which cannot be a path or an option. */
 const isName: Shape<string> = (value): value is string => cleanText(value) && /^[A-Za-z0-9][\w.+-]{0,127}$/.test(value)
 const isFileList = list((value: unknown): value is unknown => value !== undefined, PROGRAM_FILES_MAX)

@@ -1,6 +1,5 @@
 import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
-import type { MissReason } from '../cache/miss-reason.ts'
-import { isCure } from '../cache/miss-reason.ts'
+import { isCure, type MissReason } from '../cache/miss-reason.ts'
 import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
 import type { JobRecord, JobTotals } from '../scheduler/calls/job-log.ts'
 import type { GuessTotals } from '../scheduler/speculation/guess.ts'

@@ -1,5 +1,4 @@
-import type { ToolName } from '../base/tool-names.ts'
-import { DEFAULT_TOOL, TOOL_NAMES, toolOf } from '../base/tool-names.ts'
+import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/tool-names.ts'
 import type { Call } from '../scheduler/calls/call.ts'
 import type { Described } from '../scheduler/planning/tool.ts'
 import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'

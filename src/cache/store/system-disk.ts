@@ -127,14 +127,10 @@ function writeNewNow(path: string, bytes: Uint8Array): void {
     fchmodSync(file, FILE_MODE)
     for (let length = 0; length < bytes.length; ) length += writeSync(file, bytes, length, bytes.length - length)
   } catch (error) {
-    closeQuietly(file)
+    ifThere(() => closeSync(file)) // The original error is the one to report.
     throw error
   }
   closeSync(file)
-}
-
-function closeQuietly(file: number): void {
-  ifThere(() => closeSync(file)) // The caller reports the original error.
 }
 
 /** Synchronous, because a trip to the thread pool costs more than the rename. */

@@ -6,8 +6,7 @@ import type { Command } from '../command.ts'
 import { CommandError, noNode } from '../command-error.ts'
 import { EXIT } from '../exit-codes.ts'
 import { paintFor } from '../terminal/paint.ts'
-import type { TopView } from '../terminal/top-screen.ts'
-import { lastBuild, topScreen } from '../terminal/top-screen.ts'
+import { lastBuild, type TopView, topScreen } from '../terminal/top-screen.ts'
 
 const EVERY_MS = 1_000
 /** Switches to the alternate screen and hides the cursor. */

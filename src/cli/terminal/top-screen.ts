@@ -1,7 +1,6 @@
 import { printable } from '../../base/printable.ts'
 import type { NodeActivity } from '../../status/activity.ts'
-import type { BuildStatus } from '../../status/history/builds.ts'
-import { buildProgress } from '../../status/history/builds.ts'
+import { type BuildStatus, buildProgress } from '../../status/history/builds.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../../status/machine-jobs.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { type Paint, PLAIN } from './paint.ts'

@@ -19,7 +19,7 @@ import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import { oncePerObject } from '../../base/memoize.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
-import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
+import type { TablesKind } from '../../base/tables-file.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { EndedCompile } from '../agent/build-observer.ts'
@@ -329,7 +329,7 @@ function numbersIn(bytes: SQLOutputValue | undefined): Uint32Array {
   return bytes instanceof Uint8Array ? new Uint32Array(bytes.slice().buffer, 0, bytes.length >> 2) : new Uint32Array()
 }
 
-const RECIPES: TablesKind = {
+export const RECIPE_TABLES: TablesKind = {
   name: 'memory of compiles',
   format: FORMAT_VERSIONS['recipes.sqlite'],
   migrations: [
@@ -342,14 +342,4 @@ const RECIPES: TablesKind = {
     built_at REAL NOT NULL, vain INTEGER NOT NULL) STRICT;
   CREATE INDEX recipes_by_time ON recipes (built_at);`,
   ],
-}
-
-/** Opens or creates the database of recipes. */
-export function openRecipeTables(file: string, log: Logger): Tables {
-  return openTables(file, RECIPES, log)
-}
-
-/** The same tables in memory. */
-export function recipeTablesInMemory(): Tables {
-  return tablesInMemory(RECIPES)
 }

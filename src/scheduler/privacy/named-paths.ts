@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
-import { getOrInsert } from '../../base/memoize.ts'
+import { oncePerObject } from '../../base/memoize.ts'
 
 /** Options whose value is a directory, joined or as the next argument. */
 const FOLDER_OPTION = /^-(?:[ILFBC]|isystem|iquote|idirafter)(.*)$/s
@@ -46,13 +46,11 @@ export function preprocessedFiles(text: Uint8Array): readonly string[] {
 
 type MarkedFiles = ReadonlyMap<string, { readonly isSystem: boolean }>
 
-/** A guess's text is checked twice: for private files, and for files that no scan saw. */
-const parsed = new WeakMap<Uint8Array, MarkedFiles>()
-
-/** The same, each with whether it is a system header. */
-export function markedFiles(text: Uint8Array): MarkedFiles {
-  return getOrInsert(parsed, text, () => parseMarkers(asBuffer(text).toString('latin1')))
-}
+/**
+ * The same, each with whether it is a system header.
+ * A guess's text is checked twice: for private files, and for files that no scan saw.
+ */
+export const markedFiles = oncePerObject((text: Uint8Array) => parseMarkers(asBuffer(text).toString('latin1')))
 
 function parseMarkers(lines: string): MarkedFiles {
   const files = new Map<string, boolean>()

@@ -2,7 +2,7 @@ import type { OnEarlyOutput } from '../../action/runner.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
 import { COMPILE_WALL_MAX_MS } from '../../base/limits.ts'
-import { getOrInsert } from '../../base/memoize.ts'
+import { oncePerObject } from '../../base/memoize.ts'
 import { COMPILE_PROTOCOL } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
@@ -33,10 +33,7 @@ const REMOTE_MAX_MS = 2 * COMPILE_WALL_MAX_MS
 
 export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents): RemoteCompile {
   /** The tree entries that each session has already defined. */
-  const encoders = new WeakMap<WeakKey, TreeEncoder>()
-  const encoderFor = (identity: WeakKey) => {
-    return getOrInsert(encoders, identity, () => new TreeEncoder())
-  }
+  const encoderFor = oncePerObject(() => new TreeEncoder())
   return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined, reserve = undefined) => {
     const reply = await withDeadline(clock, REMOTE_MAX_MS, signal, (deadline) =>
       sessions.use(

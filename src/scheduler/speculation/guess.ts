@@ -12,8 +12,7 @@ import { GUESSED_LOCALLY } from '../execution/fallback-executor.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { PlanningComponents } from '../planning/tool.ts'
 import type { Arrive } from './batch.ts'
-import type { GuessedJob } from './early-compile.ts'
-import { EarlyCompile } from './early-compile.ts'
+import { EarlyCompile, type GuessedJob } from './early-compile.ts'
 import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
 
 /** What became of the guesses that were sent to peers. Times are those that the peers spent. */

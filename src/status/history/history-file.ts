@@ -1,9 +1,7 @@
 import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
-import type { Logger } from '../../base/log.ts'
-import type { Tables } from '../../base/tables.ts'
-import { openTables, type TablesKind, tablesInMemory } from '../../base/tables-file.ts'
+import type { TablesKind } from '../../base/tables-file.ts'
 
-const HISTORY: TablesKind = {
+export const HISTORY_TABLES: TablesKind = {
   name: 'history of builds',
   format: FORMAT_VERSIONS['history.sqlite'],
   migrations: [
@@ -37,14 +35,4 @@ const HISTORY: TablesKind = {
   ALTER TABLE jobs ADD COLUMN cure TEXT;
   ALTER TABLE builds ADD COLUMN peers TEXT;`,
   ],
-}
-
-/** Opens or creates the history database. */
-export function openHistoryFile(file: string, log: Logger): Tables {
-  return openTables(file, HISTORY, log)
-}
-
-/** An in-memory history database. */
-export function inMemoryHistory(): Tables {
-  return tablesInMemory(HISTORY)
 }

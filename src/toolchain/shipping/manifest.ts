@@ -5,8 +5,7 @@ import { followLinks } from '../../action/tree-links.ts'
 import { isSha256, type Sha256Hex } from '../../base/digest.ts'
 import { PATH_MAX_BYTES } from '../../base/limits.ts'
 import { added, cleanText, countUpTo, fields, list, type Shape, word } from '../../base/shape.ts'
-import type { AnyToolchain, ToolchainId } from '../toolchain.ts'
-import { FAMILY_NAMES } from '../toolchain.ts'
+import { type AnyToolchain, FAMILY_NAMES, type ToolchainId } from '../toolchain.ts'
 
 /** Files, links and directories of one toolchain, each. Real ones have 15 to 60. Each file is a mount in every sandbox. */
 export const MANIFEST_ENTRIES_MAX = 200

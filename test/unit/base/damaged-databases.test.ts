@@ -5,10 +5,11 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { type TestContext, test } from 'node:test'
 import { silentLog } from '../../../src/base/log.ts'
+import { openTables } from '../../../src/base/tables-file.ts'
 import { QuietTimes } from '../../../src/cache/store/quiet-times.ts'
-import { BuildMemory, openRecipeTables } from '../../../src/scheduler/ahead/build-memory.ts'
+import { BuildMemory, RECIPE_TABLES } from '../../../src/scheduler/ahead/build-memory.ts'
 import { History } from '../../../src/status/history/history.ts'
-import { openHistoryFile } from '../../../src/status/history/history-file.ts'
+import { HISTORY_TABLES } from '../../../src/status/history/history-file.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { endedCompile, PROJECT } from '../scheduler/ahead/ahead-rig.ts'
@@ -20,7 +21,12 @@ type Open = (file: string) => { use(name: string): boolean; stop(): Promise<void
 
 const openHistory: Open = (file) => {
   const clock = new SimClock()
-  const history = new History({ clock, cores: 2, log: silentLog, database: openHistoryFile(file, silentLog) })
+  const history = new History({
+    clock,
+    cores: 2,
+    log: silentLog,
+    database: openTables(file, HISTORY_TABLES, silentLog),
+  })
   const use = (name: string) => {
     history.beginBuild({ id: name, command: 'make', cwd: PROJECT })
     const place = { at: 'local', reason: 'no-peers' } as const
@@ -41,7 +47,7 @@ const openHistory: Open = (file) => {
 
 const openRecipes: Open = (file) => {
   const clock = new SimClock()
-  const database = openRecipeTables(file, silentLog)
+  const database = openTables(file, RECIPE_TABLES, silentLog)
   const memory = new BuildMemory({ clock, log: silentLog, quiet: new QuietTimes({ clock }), database, built: () => {} })
   memory.start()
   const use = (name: string) => {

@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemRandom } from '../../../src/base/random.ts'
+import { tablesInMemory } from '../../../src/base/tables-file.ts'
 import { type Cache, createCache } from '../../../src/cache/cache.ts'
 import { blobDigest } from '../../../src/cache/digest.ts'
 import { systemDisk } from '../../../src/cache/store/system-disk.ts'
@@ -15,7 +16,7 @@ import { answers } from '../../../src/node/answers.ts'
 import { STARTS_NO_BUILDS } from '../../../src/scheduler/agent/build-launcher.ts'
 import { JobLog } from '../../../src/scheduler/calls/job-log.ts'
 import { History } from '../../../src/status/history/history.ts'
-import { inMemoryHistory } from '../../../src/status/history/history-file.ts'
+import { HISTORY_TABLES } from '../../../src/status/history/history-file.ts'
 import { CacheBench } from '../cache/cache-rig.ts'
 
 const unused = (): never => assert.fail('not asked for')
@@ -29,7 +30,7 @@ function asked(cache: Cache | undefined): AskAgent {
     clock: systemClock,
     log: silentLog,
     cores: 1,
-    database: inMemoryHistory(),
+    database: tablesInMemory(HISTORY_TABLES),
   })
   const activity = { since: unused }
   const questions = answers({

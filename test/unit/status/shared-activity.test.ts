@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { silentLog } from '../../../src/base/log.ts'
+import { tablesInMemory } from '../../../src/base/tables-file.ts'
 import type { RunningJob } from '../../../src/scheduler/calls/job-log.ts'
 import { History } from '../../../src/status/history/history.ts'
-import { inMemoryHistory } from '../../../src/status/history/history-file.ts'
+import { HISTORY_TABLES } from '../../../src/status/history/history-file.ts'
 import { withoutPrivate } from '../../../src/status/shared-activity.ts'
 import { SimClock } from '../../sim/clock.ts'
 
 test('peers see a build only while all its known calls are shared, and never a private call', () => {
   const clock = new SimClock()
-  const history = new History({ clock, cores: 2, log: silentLog, database: inMemoryHistory() })
+  const history = new History({ clock, cores: 2, log: silentLog, database: tablesInMemory(HISTORY_TABLES) })
   const running: RunningJob[] = []
   const privacy = { marksFolders: (folders: readonly string[]) => folders.includes('/marked') }
   const shared = withoutPrivate({ history, running: () => running, privacy })

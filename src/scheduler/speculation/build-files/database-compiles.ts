@@ -13,7 +13,8 @@ const isEntry = fields({
 
 /** The compiles in the `compile_commands.json` of a directory. None if it is missing or damaged. */
 export function* databaseCompiles(reader: BuildFileReader, folder: string): Steps<readonly ListedCompile[]> {
-  const entries = parsed(reader.text(resolve(folder, 'compile_commands.json')) ?? '[]')
+  const entries = parseJson(reader.text(resolve(folder, 'compile_commands.json')) ?? '[]')
+  if (!Array.isArray(entries)) return [] // It is only a hint, and the build may be writing it.
   const compiles: ListedCompile[] = []
   for (const entry of entries) {
     yield
@@ -24,9 +25,4 @@ export function* databaseCompiles(reader: BuildFileReader, folder: string): Step
       compiles.push({ ...compile, origin: entries })
   }
   return compiles
-}
-
-function parsed(json: string): readonly unknown[] {
-  const value = parseJson(json)
-  return Array.isArray(value) ? value : [] // It is only a hint, and the build may be writing it.
 }

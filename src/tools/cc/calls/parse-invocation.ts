@@ -22,8 +22,6 @@ import { separateCalls } from './separate-compiles.ts'
 import { isPreprocessed } from './source-language.ts'
 import { treeNeed } from './tree-needs.ts'
 
-export type { FileReader } from './local-files.ts'
-
 interface ParsedCall {
   readonly call: CompilerCall
   readonly files: FileReader

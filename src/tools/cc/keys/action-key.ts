@@ -1,9 +1,7 @@
 import { sha256 } from '../../../base/digest.ts'
-import type { ActionKey } from '../../../cache/digest.ts'
-import { encodeList } from '../../../cache/digest.ts'
+import { type ActionKey, encodeList } from '../../../cache/digest.ts'
 import type { ActionFacts } from '../../../cache/miss-reason.ts'
-import type { PathMap } from '../../shared/path-map.ts'
-import { movedPath, movedText } from '../../shared/path-map.ts'
+import { movedPath, movedText, type PathMap } from '../../shared/path-map.ts'
 import { treeFilesDigest } from '../../shared/tree-files-digest.ts'
 import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 

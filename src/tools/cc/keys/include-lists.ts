@@ -2,8 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { asBuffer } from '../../../base/bytes.ts'
-import type { PathMap } from '../../shared/path-map.ts'
-import { movedPath } from '../../shared/path-map.ts'
+import { movedPath, type PathMap } from '../../shared/path-map.ts'
 import type { DirectoriesQuestion } from './movable.ts'
 
 /** A generated file that only includes others by their absolute paths, as for CMake's unity builds and precompiled headers. */

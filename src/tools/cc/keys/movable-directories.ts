@@ -10,8 +10,8 @@ import type { ClassifiedOption } from '../calls/invocation.ts'
 import { isAssembly, isPreprocessed } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { includeLists } from './include-lists.ts'
-import type { DirectoriesQuestion } from './movable.ts'
 import {
+  type DirectoriesQuestion,
   hasDebugInfo,
   isMovableLanguage,
   mappedFolders,

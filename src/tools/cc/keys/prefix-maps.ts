@@ -1,7 +1,6 @@
 import { isBelow } from '../../../base/is-below.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { DirectoriesQuestion } from './movable.ts'
-import { prefixMap } from './movable.ts'
+import { type DirectoriesQuestion, prefixMap } from './movable.ts'
 
 /** Whether a compiler is recent enough for one of its family's `mapsSince`. An unknown version is not. */
 export function isProved(

@@ -1,13 +1,10 @@
 import { posix } from 'node:path'
 import { inFolder } from '../../../base/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
-import type { StoredForm } from '../../../cache/lookup.ts'
-import { plainForm, ROOT_SEPARATOR } from '../../../cache/lookup.ts'
+import { plainForm, ROOT_SEPARATOR, type StoredForm } from '../../../cache/lookup.ts'
 import { belowRoot, movedOutputs, movedPath } from '../../shared/path-map.ts'
-import type { ActionDescription } from './action-key.ts'
-import { freeName } from './action-key.ts'
-import type { Move } from './moved-compile.ts'
-import { movedCompile, withMovedDiagnostics } from './moved-compile.ts'
+import { type ActionDescription, freeName } from './action-key.ts'
+import { type Move, movedCompile, withMovedDiagnostics } from './moved-compile.ts'
 
 /** A project root and the working directory of a compile in it. */
 export interface Site {

@@ -87,11 +87,8 @@ export function optionTable(...tables: readonly (readonly OptionRow[])[]): Optio
       if (value === 'glued' || value === 'either') glued.set(name, entry)
     }
   }
-  const beginnings = new Map<string, Entry[]>()
-  for (const entry of [...glued.values()].sort((a, b) => b.name.length - a.name.length)) {
-    const key = entry.name.slice(0, 2)
-    beginnings.set(key, [...(beginnings.get(key) ?? []), entry])
-  }
+  const longestFirst = [...glued.values()].sort((a, b) => b.name.length - a.name.length)
+  const beginnings = Map.groupBy(longestFirst, ({ name }) => name.slice(0, 2))
   return { whole, beginnings }
 }
 

@@ -1,7 +1,6 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits.ts'
-import type { Call } from '../../../scheduler/calls/call.ts'
-import { hasOtherView } from '../../../scheduler/calls/call.ts'
+import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
 import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../scheduler/planning/tool.ts'

@@ -29,7 +29,8 @@ export function readConfiguration(given: readonly string[]): Configuration {
     if (includers.includes(file) || reads > given.length + CONFIGURATION_FILES_MAX) return [`@${file}`]
     files.add(file)
     const folder = dirname(file)
-    return configArguments(textOf(file))
+    // clang fails on an unreadable file, so nothing gets compiled.
+    return configArguments(ifThere(() => readFileSync(file, 'utf8')) ?? '')
       .map((arg) => arg.replaceAll('<CFGDIR>', () => folder))
       .flatMap((arg) => (arg.startsWith('@') ? read(resolve(folder, arg.slice(1)), [...includers, file]) : arg))
   }
@@ -52,8 +53,4 @@ const QUOTED = /\\.|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/g
 
 function unquoted(part: string): string {
   return part.slice(1, -1).replace(/\\(.)/g, '$1')
-}
-
-function textOf(file: string): string {
-  return ifThere(() => readFileSync(file, 'utf8')) ?? '' // clang fails on an unreadable file, so nothing gets compiled.
 }

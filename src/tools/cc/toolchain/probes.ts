@@ -1,8 +1,7 @@
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { objectDigest } from '../../../toolchain/formats/object-formats.ts'
 import type { ToolchainKind } from '../../../toolchain/toolchain-kind.ts'
-import type { ProbeComponents, ToolchainProbe } from '../../../toolchain/toolchain-probe.ts'
-import { runProbe } from '../../../toolchain/toolchain-probe.ts'
+import { type ProbeComponents, runProbe, type ToolchainProbe } from '../../../toolchain/toolchain-probe.ts'
 
 /**
  * A small source whose object distinguishes compilers that report the same version. It covers loops, floating point,

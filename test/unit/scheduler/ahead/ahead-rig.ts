@@ -1,11 +1,12 @@
 import { sha256 } from '../../../../src/base/digest.ts'
 import { silentLog } from '../../../../src/base/log.ts'
+import { tablesInMemory } from '../../../../src/base/tables-file.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { EndedCompile } from '../../../../src/scheduler/agent/build-observer.ts'
 import { Ahead } from '../../../../src/scheduler/ahead/ahead.ts'
-import { BuildMemory, recipeTablesInMemory } from '../../../../src/scheduler/ahead/build-memory.ts'
+import { BuildMemory, RECIPE_TABLES } from '../../../../src/scheduler/ahead/build-memory.ts'
 import { BuildsUnderWay } from '../../../../src/scheduler/ahead/builds-under-way.ts'
 import type { AheadEnd } from '../../../../src/scheduler/ahead/compile-ahead.ts'
 import { IdleSlots } from '../../../../src/scheduler/ahead/idle-slots.ts'
@@ -72,7 +73,7 @@ export function aheadBench({
     clock,
     log: silentLog,
     quiet,
-    database: recipeTablesInMemory(),
+    database: tablesInMemory(RECIPE_TABLES),
     built: () => undefined,
   })
   const listeners = new Set<PeerTableListener>()

@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { AHEAD_SKIPPED_BUILDS, RECIPES_KEPT_MS, WATCHED_FOR_MS } from '../../../../src/base/ahead-limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
+import { openTables } from '../../../../src/base/tables-file.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
-import { BuildMemory, openRecipeTables } from '../../../../src/scheduler/ahead/build-memory.ts'
+import { BuildMemory, RECIPE_TABLES } from '../../../../src/scheduler/ahead/build-memory.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { endedCompile, PROJECT } from './ahead-rig.ts'
 
@@ -17,7 +18,7 @@ function memoryIn(context: TestContext) {
   const quiet = new QuietTimes({ clock })
   const changes: number[] = []
   const open = () => {
-    const database = openRecipeTables(join(folder, 'recipes.sqlite'), silentLog)
+    const database = openTables(join(folder, 'recipes.sqlite'), RECIPE_TABLES, silentLog)
     const built = () => changes.push(clock.now())
     const memory = new BuildMemory({ clock, log: silentLog, quiet, database, built })
     memory.start()

@@ -1,20 +1,21 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
 import { silentLog } from '../../../../src/base/log.ts'
+import { tablesInMemory } from '../../../../src/base/tables-file.ts'
 import { buildText } from '../../../../src/cli/commands/why-build.ts'
 import type { Announcement } from '../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { type CalledWith, JobLog, type JobRecord } from '../../../../src/scheduler/calls/job-log.ts'
 import { BuildRecorder, IDE_PAUSE_MS } from '../../../../src/status/history/build-recorder.ts'
 import { History } from '../../../../src/status/history/history.ts'
-import { inMemoryHistory } from '../../../../src/status/history/history-file.ts'
+import { HISTORY_TABLES } from '../../../../src/status/history/history-file.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { announcementOf } from '../../scheduler/peers/announcements.ts'
 
 function node(t: TestContext, others: readonly Partial<Announcement>[] = []) {
   const clock = new SimClock()
-  const history = new History({ clock, log: silentLog, cores: 1, database: inMemoryHistory() })
+  const history = new History({ clock, log: silentLog, cores: 1, database: tablesInMemory(HISTORY_TABLES) })
   const peers = () => others.map((each) => ({ id: each.name as PeerId, announcement: announcementOf(each) }))
   const recorder = new BuildRecorder({
     clock,

@@ -6,11 +6,12 @@ import { DatabaseSync } from 'node:sqlite'
 import { type TestContext, test } from 'node:test'
 import { HISTORY_JOBS_MAX_MS } from '../../../../src/base/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
+import { openTables } from '../../../../src/base/tables-file.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { JobRecord } from '../../../../src/scheduler/calls/job-log.ts'
 import { buildProgress, expectedOf } from '../../../../src/status/history/builds.ts'
 import { History } from '../../../../src/status/history/history.ts'
-import { openHistoryFile } from '../../../../src/status/history/history-file.ts'
+import { HISTORY_TABLES } from '../../../../src/status/history/history-file.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 const PEER = { at: 'peer', peer: 'z' as PeerId, name: 'pi', way: 'tree' } as const
@@ -25,7 +26,8 @@ function historyIn(context: TestContext, clock = new SimClock()) {
   const folder = mkdtempSync(join(tmpdir(), 'history-'))
   context.after(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'history.sqlite')
-  const open = () => new History({ clock, cores: 2, log: silentLog, database: openHistoryFile(file, silentLog) })
+  const open = () =>
+    new History({ clock, cores: 2, log: silentLog, database: openTables(file, HISTORY_TABLES, silentLog) })
   return { open, file, clock }
 }
 
