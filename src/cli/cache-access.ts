@@ -8,7 +8,7 @@ import { systemDisk } from '../cache/store/system-disk.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../node/settings/stored-formats.ts'
 import { type CacheStatus, idleCacheStatus, isCacheStatus, isMaintenanceProgress } from '../status/cache-listing.ts'
 import type { Context } from './command.ts'
-import { noNode } from './command-error.ts'
+import { noNode } from './exit-codes.ts'
 import { asDirectoryOwner } from './nodes/directory-owner.ts'
 import { nodeSettings } from './nodes/node-settings.ts'
 

@@ -1,6 +1,5 @@
 import type { SettingKind } from '../node/settings/setting-kinds.ts'
-import { CommandError } from './command-error.ts'
-import { EXIT } from './exit-codes.ts'
+import { CommandError, EXIT } from './exit-codes.ts'
 
 /** Parses the value of `--name`; undefined if the flag is absent. Throws `CommandError` for an invalid value. */
 export function numberFlag(name: string, value: unknown, kind: SettingKind<number>): number | undefined {

@@ -3,8 +3,7 @@ import { messageOf } from '../base/errors.ts'
 import { nearest } from '../base/nearest.ts'
 import { EQUIVALENTS, equivalentOptions } from './cc/equivalents.ts'
 import { type Command, type CommandCall, type Flag, HELP_FLAG } from './command.ts'
-import { CommandError } from './command-error.ts'
-import { EXIT } from './exit-codes.ts'
+import { CommandError, EXIT } from './exit-codes.ts'
 
 /** Finds the command or group that `argv` starts with. Throws `CommandError` for an unknown command. */
 export function findCommand(

@@ -1,7 +1,6 @@
 import { printable } from '../base/printable.ts'
 import type { Delivery, KnownMember } from '../status/rotation.ts'
-import { CommandError } from './command-error.ts'
-import { EXIT } from './exit-codes.ts'
+import { CommandError, EXIT } from './exit-codes.ts'
 import { textTable } from './terminal/text-table.ts'
 import { counted, duration } from './terminal/wording.ts'
 

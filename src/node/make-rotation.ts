@@ -10,8 +10,7 @@ import { hostOf } from './libp2p/discovery-addresses.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { FirstMeetings } from './rotation/first-meetings.ts'
-import { keyStore } from './rotation/key-file.ts'
-import { receiveKey, rotateKey } from './rotation/key-rotation.ts'
+import { keyStore, receiveKey, rotateKey } from './rotation/key-rotation.ts'
 import type { RunningNode } from './running-node.ts'
 
 export interface RotationParts {

@@ -13,9 +13,11 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
-import { posix } from 'node:path'
+import { basename, dirname, posix } from 'node:path'
 import { promisify } from 'node:util'
 import { RunnerError, type RunRequest } from '../action/runner.ts'
+import type { Clock } from '../base/clock.ts'
+import { pause } from '../base/repeat.ts'
 import type { JobPaths } from './job-paths.ts'
 import type { RunLimits } from './run-limits.ts'
 import { TREE_LIST } from './tree-list.ts'
@@ -125,4 +127,30 @@ async function readWhole(file: number, size: number): Promise<Uint8Array> {
     filled += part
   }
   return bytes.subarray(0, filled)
+}
+
+const POLL_MS = 20
+
+/**
+ * Runs a compile, and passes the output at `path` on as soon as it exists. Its directory is opened first, because a hostile
+ * compile could replace that with a symlink that leads out of the sandbox.
+ */
+export async function withEarlyOutput<T>(
+  { clock, limits }: { readonly clock: Clock; readonly limits: RunLimits },
+  { path, send }: NonNullable<RunRequest['early']>,
+  run: () => Promise<T>,
+): Promise<T> {
+  const folder = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY)
+  const ended = new AbortController()
+  const watch = async () => {
+    for (; !ended.signal.aborted; await pause(clock, POLL_MS, ended.signal)) {
+      const [bytes] = await collectFiles(`/proc/self/fd/${folder}`, [`/${basename(path)}`], limits)
+      if (bytes !== undefined) return send(bytes)
+    }
+  }
+  const [running, watching] = [run().finally(() => ended.abort()), watch()]
+  await Promise.allSettled([running, watching])
+  closeSync(folder)
+  await watching
+  return running
 }

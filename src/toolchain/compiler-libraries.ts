@@ -3,8 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { namesIn } from '../base/names-in.ts'
 import { type LoaderComponents, loadedLibraries } from './loaded-libraries.ts'
 import type { CompilerStart } from './registry-entries.ts'
-import type { SamePrograms } from './same-programs.ts'
-import { type FileStamp, hasText, isAbsent, stampFile } from './toolchain-files.ts'
+import { type FileStamp, hasText, isAbsent, type SamePrograms, stampFile } from './toolchain-files.ts'
 import { askToIdentify, broken } from './toolchain-question.ts'
 
 const SHARED_LIBRARY = /\.(?:so|dylib|dll)\b/

@@ -19,14 +19,21 @@ import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
 import { originFolders } from './loaded-libraries.ts'
 import { pathFolders, programFolders } from './program-folders.ts'
 import type { CompilerStart, Identifying, Unidentified } from './registry-entries.ts'
-import { SamePrograms } from './same-programs.ts'
 import { removeScratchFolders, scratchParent } from './scratch-folder.ts'
 import { StoreAssemblers } from './store-assemblers.ts'
 import { type AnyToolchain, hasFamily, type Toolchain, type ToolchainId } from './toolchain.ts'
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
 import { findBehindWrappers, findDriver, findInPath, isNameOf } from './toolchain-driver.ts'
-import { AsyncStatCache, areUnchanged, FileDigests, type FileStamp, isAbsent, stampFile } from './toolchain-files.ts'
+import {
+  AsyncStatCache,
+  areUnchanged,
+  FileDigests,
+  type FileStamp,
+  isAbsent,
+  SamePrograms,
+  stampFile,
+} from './toolchain-files.ts'
 import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
 import { toolchainPathStates } from './toolchain-path-states.ts'
 import { type ToolchainProcesses, toolchainProcesses } from './toolchain-process.ts'

@@ -14,8 +14,7 @@ import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
-import { CommandError, noNode } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 

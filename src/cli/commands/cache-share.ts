@@ -3,8 +3,7 @@ import { ifThere } from '../../base/if-there.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import type { SharingRecipe } from '../../tools/definition.ts'
 import type { Command } from '../command.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 
 export const cacheShare: Command = {
   words: ['cache', 'share'],

@@ -1,7 +1,6 @@
 import type { Command } from '../command.ts'
-import { CommandError } from '../command-error.ts'
 import { hgPrograms } from '../command-name.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { completionScript, isShell, SHELLS } from '../shell-completion.ts'
 
 /** Creates the `hg completion` command. `all` is a function because the list includes this command. */

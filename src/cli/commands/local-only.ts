@@ -5,8 +5,7 @@ import { printable } from '../../base/printable.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { systemMarkerFiles as files, MARKER_NAME, markersOver, projectRoot } from '../../scheduler/privacy/marker.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 
 const MARKER_TEXT = `# hybridgrid keeps everything in and below this directory on the machine that builds it.
 # Only the name of this file counts, not its content. \`hg local-only off\` removes it.

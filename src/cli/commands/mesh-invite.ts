@@ -1,8 +1,7 @@
 import { networkInterfaces } from 'node:os'
 import { fields, number, text } from '../../base/shape.ts'
 import type { Command } from '../command.ts'
-import { noNode } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { EXIT, noNode } from '../exit-codes.ts'
 import { closableNode } from '../nodes/close-mesh.ts'
 import { counted } from '../terminal/wording.ts'
 

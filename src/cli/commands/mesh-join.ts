@@ -5,8 +5,7 @@ import { INVITATION_VALID_MS } from '../../node/invite/invitations.ts'
 import { peerAddresses } from '../../node/settings/setting-kinds.ts'
 import { SETTINGS } from '../../node/settings/settings-table.ts'
 import type { Command, Context } from '../command.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { closableNode } from '../nodes/close-mesh.ts'
 
 export const meshJoin: Command = {

@@ -9,8 +9,7 @@ import {
   USE_MESH_KEY,
 } from '../../status/networks.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { networkName, openMeshLine } from '../network-notices.ts'
 import { asDirectoryOwner } from '../nodes/directory-owner.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'

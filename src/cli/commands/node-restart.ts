@@ -1,7 +1,6 @@
 import { isNodeStatus } from '../../status/snapshot.ts'
 import type { Command } from '../command.ts'
-import { CommandError, noNode } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { processAlive } from '../nodes/processes.ts'
 import { isRestartAnswer } from '../nodes/restart.ts'
 

@@ -1,7 +1,6 @@
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
 import type { Command } from '../command.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { askNetworks } from '../network-notices.ts'
 import { startDetached } from '../nodes/detach.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'

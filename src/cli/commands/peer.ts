@@ -2,8 +2,7 @@ import { printable } from '../../base/printable.ts'
 import { fields, text } from '../../base/shape.ts'
 import { isPeerMatches } from '../../status/distrust-listing.ts'
 import type { Command, CommandCall, Context } from '../command.ts'
-import { CommandError, noNode } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 
 export const peerBlock: Command = {
   words: ['peer', 'block'],

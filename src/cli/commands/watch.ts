@@ -5,9 +5,8 @@ import { nullable } from '../../base/shape.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { type AheadMessageStatus, isAheadNews } from '../../status/ahead-status.ts'
 import type { Command } from '../command.ts'
-import { CommandError, noNode } from '../command-error.ts'
 import { compilerMessages, relativizePaths } from '../compiler-messages.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { counted } from '../terminal/wording.ts'
 
 export const watch: Command = {

@@ -9,8 +9,7 @@ import {
   TIME_PARTS,
 } from '../../status/explanation/explanation.ts'
 import type { CommandCall, Context } from '../command.ts'
-import { CommandError, noNode } from '../command-error.ts'
-import { EXIT, type ExitCode } from '../exit-codes.ts'
+import { CommandError, EXIT, type ExitCode, noNode } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { counted, cut, dayAndTime, elapsed, wrap } from '../terminal/wording.ts'

@@ -2,8 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { userId } from '../../base/user-id.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 
 interface Owner {
   readonly uid: number

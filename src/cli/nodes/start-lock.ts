@@ -5,8 +5,7 @@ import { errnoOf } from '../../base/errors.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
 import { pause } from '../../base/repeat.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { commandOf, processAlive } from './processes.ts'
 
 export interface StartLockComponents {

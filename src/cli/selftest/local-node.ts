@@ -16,8 +16,7 @@ import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
 import type { ProbeStatus } from '../../tools/cc/compatible/probe-listing.ts'
 import { AgentError, type AskAgent } from '../agent-client.ts'
 import { probesOf } from '../cc/compatible-hints.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 
 /** What the self-test asks the node on this machine. */
 export interface LocalNode {

@@ -3,8 +3,7 @@ import { cp } from 'node:fs/promises'
 import { isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { isBelow } from '../../base/is-below.ts'
 import { markersOver, systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 
 /** Results of earlier compiles: without them, any build tool compiles everything again. */
 const COMPILED = /\.(?:o|lo|gch|pch)$|\.(?:c|cc|cpp|cxx)\.obj$/

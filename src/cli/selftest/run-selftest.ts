@@ -1,6 +1,5 @@
 import type { WorkerStatus } from '../../status/snapshot.ts'
-import { CommandError } from '../command-error.ts'
-import { EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { compilerName, findLocalCompiler, type LocalCompiler } from './local-compiler.ts'
 import { latecomerColumn, noPeers, unreachedColumns } from './mesh-checks.ts'
 import { countCells, type PeerReport, type Problem, platformName, type Report } from './report.ts'

@@ -1,3 +1,4 @@
+import { lstat } from 'node:fs/promises'
 import { encode } from 'cborg'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
@@ -10,12 +11,12 @@ import {
   ROTATE_ANSWER_MS,
   ROTATE_FRAME_MAX_BYTES,
   ROTATE_PROTOCOL,
+  type RotateOutcome,
 } from '../../protocols/key-rotation.ts'
 import { type Mesh, MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
 import { decodeAs } from '../../protocols/notices.ts'
 import type { Delivery, RotationReport } from '../../status/rotation.ts'
-import { MESH_KEY_BYTES } from '../settings/mesh-key.ts'
-import type { StoreKey } from './key-file.ts'
+import { MESH_KEY_BYTES, readMeshKey, replaceMeshKey } from '../settings/mesh-key.ts'
 
 export interface RotationComponents {
   readonly clock: Clock
@@ -83,4 +84,44 @@ export async function receiveKey(
     await read(signal) // Until the sender closes the session: a restart would drop an unread answer.
   }).catch(() => undefined) // A stored key takes effect even if the sender is gone.
   return outcome === 'accepted' ? request.port : undefined
+}
+
+interface KeyFileInit {
+  readonly file: string
+  /** The key that the node runs with. */
+  readonly meshKey: Uint8Array
+}
+
+/** Stores a rotated key. At every moment the file holds either the old key or the new one. Never rejects. */
+type StoreKey = (key: Uint8Array) => Promise<Exclude<RotateOutcome, 'blocked'>>
+
+const OWNER_WRITES = 0o200
+
+/** Accepts one key in the life of a node, so that no holder of the old key can overwrite it before the restart. */
+export function keyStore(
+  { random, log }: { readonly random: Random; readonly log: Logger },
+  { file, meshKey }: KeyFileInit,
+): StoreKey {
+  let isTaken = false
+  const store: StoreKey = async (key) => {
+    const stat = await lstat(file)
+    // Something else manages a link, a pipe or another user's file, and would restore the old key or lose access.
+    const isOwn = stat.isFile() && stat.uid === (process.geteuid?.() ?? stat.uid) && (stat.mode & OWNER_WRITES) !== 0
+    if (!isOwn) return 'read-only'
+    const stored = Buffer.from(await readMeshKey(file))
+    // The user may have replaced the key to shut the sender out. A node that shares the file may have the new one.
+    if (!stored.equals(meshKey) && !stored.equals(key)) return 'changed'
+    await replaceMeshKey({ random }, file, Buffer.from(key).toString('hex'))
+    return 'accepted'
+  }
+  return async (key) => {
+    if (isTaken) return 'changed'
+    isTaken = true
+    const outcome = await store(key).catch((error: unknown) => {
+      log.warn('the mesh key cannot be replaced', { why: messageOf(error) })
+      return 'read-only' as const
+    })
+    isTaken = outcome === 'accepted'
+    return outcome
+  }
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CommandError, printError } from '../../../src/cli/command-error.ts'
-import { EXIT } from '../../../src/cli/exit-codes.ts'
+import { CommandError, EXIT, printError } from '../../../src/cli/exit-codes.ts'
 
 function told(error: unknown) {
   const lines: string[] = []

@@ -2,8 +2,12 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { encode } from 'cborg'
 import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../src/base/limits.ts'
-import type { ProgramRequest } from '../../../src/protocols/program.ts'
-import { decodeProgramRequest, encodeProgramRequest, ProgramCodecError } from '../../../src/protocols/program-codec.ts'
+import {
+  decodeProgramRequest,
+  encodeProgramRequest,
+  ProgramCodecError,
+  type ProgramRequest,
+} from '../../../src/protocols/program.ts'
 import { seededBuffer } from '../launcher/seeded-bytes.ts'
 
 const REQUEST: ProgramRequest = {

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import { compilerLibraries, selectsOtherLibraries } from '../../../src/toolchain/compiler-libraries.ts'
-import { SamePrograms } from '../../../src/toolchain/same-programs.ts'
-import { stampFile } from '../../../src/toolchain/toolchain-files.ts'
+import { SamePrograms, stampFile } from '../../../src/toolchain/toolchain-files.ts'
 import { LLVM_LIBRARIES } from '../../../src/tools/cc/toolchain/toolchain-parts.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg libraries-')))

@@ -6,10 +6,9 @@ import { joinPaths } from '../../../cache/inputs/input-paths.ts'
 import type { DiagnosticsReader } from '../../../scheduler/execution/action.ts'
 import type { CcComponents, LinkComponents } from '../components.ts'
 import { actionKey } from '../keys/action-key.ts'
-import { withObjectTimes } from '../links/mach-o/debug-map.ts'
+import { objectTimes, withObjectTimes } from '../links/mach-o/debug-map.ts'
 import { DEPENDENCY_INFO_OPTION, dependencyInfoArgs, parseDependencyInfo } from '../links/mach-o/dependency-info.ts'
 import type { MachOLink } from '../links/mach-o/mach-o-linkers.ts'
-import { objectTimes } from '../links/mach-o/object-times.ts'
 import type { LinkAction } from './link-action.ts'
 
 /** lld repeats a library's path for each library that it re-exports. */

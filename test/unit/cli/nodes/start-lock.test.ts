@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { systemRandom } from '../../../../src/base/random.ts'
-import { CommandError } from '../../../../src/cli/command-error.ts'
+import { CommandError } from '../../../../src/cli/exit-codes.ts'
 import { isNodeStart, nodeStarting, startsNode, withStartLock } from '../../../../src/cli/nodes/start-lock.ts'
 
 const OTHER = 4_000_000

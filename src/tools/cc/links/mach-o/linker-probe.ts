@@ -4,10 +4,9 @@ import { messageOf } from '../../../../base/errors.ts'
 import type { SyncFiles } from '../../../../base/sync-files.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
 import type { LinkInputs } from '../link-inputs.ts'
-import { withObjectTimes, withoutUuid } from './debug-map.ts'
+import { objectTimes, withObjectTimes, withoutUuid } from './debug-map.ts'
 import { type DependencyInfo, dependencyInfoArgs, parseDependencyInfo } from './dependency-info.ts'
 import { type MachOLink, queryEnv } from './mach-o-linkers.ts'
-import { objectTimes } from './object-times.ts'
 
 export interface LinkerProbeComponents {
   readonly files: SyncFiles

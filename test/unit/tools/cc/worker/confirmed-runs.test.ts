@@ -5,8 +5,7 @@ import { sha256 } from '../../../../../src/base/digest.ts'
 import type { RunnableToolchain } from '../../../../../src/scheduler/worker/worker-rules.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { decisionIn } from '../../../../../src/tools/cc/toolchain/driver-decision.ts'
-import { ccRules } from '../../../../../src/tools/cc/worker/compile-rules.ts'
-import { CONFIRMED_MS } from '../../../../../src/tools/cc/worker/confirmed-runs.ts'
+import { CONFIRMED_MS, ccRules } from '../../../../../src/tools/cc/worker/compile-rules.ts'
 
 const ON_CLIENT =
   ' "/opt/clang" "-cc1" "-isysroot" "pi" "-internal-isystem" "pi/include" "-target-feature" "+outline-atomics"'
