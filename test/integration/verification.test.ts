@@ -66,6 +66,15 @@ for (const family of ['gcc', 'clang'] as const) {
   })
 }
 
+test("gcc's optimized split DWARF is not compared, because two plain compiles of it differ", () => {
+  const isCompared = (level: string) => {
+    const args = [level, '-g', '-gsplit-dwarf', '-c', 'b.cpp']
+    const invocation = parseInvocation({ family: 'gcc', tool: 'g++', args, cwd: folder, env: new Map() }, localFiles)
+    return invocation.kind === 'compile' && isReproducible(invocation)
+  }
+  assert.deepEqual(['-O0', '-O2'].map(isCompared), [true, false])
+})
+
 const MAKEFILE = `all: a.o b.o lto.o program
 a.o: a.c ; gcc -g -Wall -MMD -c a.c -o $@
 b.o: b.cpp ; g++ -g -gsplit-dwarf -c b.cpp -o $@
