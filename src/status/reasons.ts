@@ -122,6 +122,9 @@ export function missOfJob(
   if (missed === undefined) return undefined
   const { why, remedy } = missed
   if (hasFailed(job) && !job.isCached) return { why, remedy: 'It failed, so the next build will run it again.' }
+  // A larger cache does not help a result that is never stored.
+  if (job.miss === 'expired' && job.isCached === false)
+    return { why: 'its last result was not in the cache', remedy: MAY_MISS }
   if (remedy !== NO_ACTION || job.isCached === undefined) return missed
   return { why, remedy: job.isCached ? WILL_HIT : MAY_MISS }
 }

@@ -105,3 +105,9 @@ test('a cache hit is promised only if the cache holds the result', () => {
   assert.match(text({ isCached: false }), /may run it again/)
   assert.doesNotMatch(text({}), /cache hit|again/)
 })
+
+test('a larger cache is advised only for a result that gets stored', () => {
+  const advises = (isCached: boolean) =>
+    /--cache-size/.test(missOfJob({ ...JOB, miss: 'expired', exitCode: 0, isCached })?.remedy ?? '')
+  assert.deepEqual([advises(true), advises(false)], [true, false])
+})
