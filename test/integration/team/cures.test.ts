@@ -4,7 +4,6 @@ import { missingPrograms } from '../../setup/install-packages.ts'
 import { type Checkout, startColleagues } from './colleagues.ts'
 
 const ASSERT = '#include <assert.h>\nvoid f(int x) { assert(x); }'
-const LAMBDA = 'template <class T> const char *f(T) { return __PRETTY_FUNCTION__; }\nconst char *name = f([] {});'
 
 /** What `hg why` must name, a command in the build directory, and the source. `$S` is the checkout, and `$M` the advised maps. */
 const OBSTACLES: readonly (readonly [RegExp, string, string?])[] = [
@@ -18,7 +17,7 @@ const OBSTACLES: readonly (readonly [RegExp, string, string?])[] = [
   [/CPATH/, 'CPATH=$S g++ $M -g'],
   [/symbolic link/, 'ln -sfn $HOME/deps $S/link; g++ $M -I$S/link', '#include <dep.h>'],
   [/sanitizer/, 'g++ $M -g -fsanitize=address,undefined', 'int sum(int a) { return a + 1; }'],
-  [/names of functions/, 'clang++-14 $M', LAMBDA],
+  [/names of functions/, 'clang-14 $M -x c', 'const char *f(void) { return __PRETTY_FUNCTION__; }'],
   [/debug information/, 'g++ $M -g -x c++-header $S/pch.h -o $S/pch.h.gch; g++ $M -g -include $S/pch.h'],
   [/gch is bound/, 'g++ $M -g -include $S/plain.h'],
 ]

@@ -129,7 +129,7 @@ interface OutputTraits {
   readonly mapsAllFileNames: boolean
   /**
    * The first major version, for clang that of LLVM, that is known to map `__FILE__` and let a later map of an inner directory
-   * win; to map the paths in functions' names; and to hide no path in split DWARF, sanitizers' data and precompiled headers.
+   * win; to map the paths in C functions' names; and to hide no path in split DWARF, sanitizers' data and precompiled headers.
    */
   readonly mapsSince: Readonly<Record<'fileNames' | 'functionNames' | 'literalOptions', number>>
   /** Whether the ID of optimized code's `.dwo` may differ from run to run, so that no two compiles can prove it equal. */

@@ -63,7 +63,7 @@ export class ClosureWalk {
   #listsFolder = false
   readonly #uses = { usesDate: false, usesTime: false, usesTimestamp: false, usesModules: false }
   readonly #naming = { namesFiles: false, namesFunctions: false, marksSystem: false, includesByPath: false }
-  readonly #linePaths: string[] = []
+  readonly #lines = { linePaths: [] as string[], computesLinePath: false }
 
   constructor({ files, graph, skipped }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
     this.#files = files
@@ -187,7 +187,7 @@ export class ClosureWalk {
       listsFolder: this.#listsFolder,
       ...this.#uses,
       ...this.#naming,
-      linePaths: this.#linePaths,
+      ...this.#lines,
       foundAs: this.#graph.foundAs,
     }
   }
@@ -279,10 +279,12 @@ export class ClosureWalk {
     }
   }
 
-  #noteNaming({ namesFunctions, requests }: DirectiveScan): void {
+  #noteNaming({ namesFunctions, computesLinePath, requests }: DirectiveScan): void {
     this.#naming.namesFiles = true
     this.#naming.namesFunctions ||= namesFunctions
-    for (const { start, name } of requests) if (start === 'marker' && name.startsWith('/')) this.#linePaths.push(name)
+    this.#lines.computesLinePath ||= computesLinePath
+    for (const { start, name } of requests)
+      if (start === 'marker' && name.startsWith('/')) this.#lines.linePaths.push(name)
   }
 
   /** An `#include` that finds its file needs no note, since a compile that succeeded without the file has skipped it. */

@@ -3,7 +3,7 @@
  * every change to the rules in `scan-*.ts`, `directive-lines.ts`, `header-name.ts` or `text-scanner.ts`. Scans are
  * saved across restarts (`saved-memory.ts`), and those of another version are discarded.
  */
-export const SCAN_RULES_VERSION = 12
+export const SCAN_RULES_VERSION = 13
 
 /** Where the search for a name begins. */
 export type SearchStart =
@@ -96,6 +96,8 @@ export interface DirectiveScan {
   readonly namesFiles: boolean
   /** Whether one of those ways is a function's full name, which may hold the path of a lambda or an unnamed type. */
   readonly namesFunctions: boolean
+  /** Whether a `#line` may take its path from a macro. */
+  readonly computesLinePath: boolean
   /** `#pragma GCC system_header`. */
   readonly marksSystem: boolean
 }

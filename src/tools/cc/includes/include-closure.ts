@@ -88,6 +88,7 @@ export interface IncludeClosure {
   /** Whether `__FILE__` or similar occurs outside the standard library (see `isStandardHeader`). */
   readonly namesFiles: boolean
   readonly namesFunctions: boolean
+  readonly computesLinePath: boolean
   /** Whether a file includes another by its absolute path. */
   readonly includesByPath: boolean
   /** The absolute paths in `#line` directives. */

@@ -41,6 +41,7 @@ const FLAGS = {
   usesModules: 'm',
   namesFiles: 'f',
   namesFunctions: 'p',
+  computesLinePath: 'l',
   marksSystem: 'y',
 } as const
 type FlagName = keyof typeof FLAGS
@@ -96,6 +97,7 @@ export function scanFromRow(row: unknown): DirectiveScan | undefined {
     usesModules: is('usesModules'),
     namesFiles: is('namesFiles'),
     namesFunctions: is('namesFunctions'),
+    computesLinePath: is('computesLinePath'),
     marksSystem: is('marksSystem'),
   }
 }

@@ -67,8 +67,17 @@ function scanDirective(scanner: TextScanner, at: number): void {
   const kind = DIRECTIVES.get(word)
   if (kind !== undefined) scanArgument(scanner, scanner.skipGap(at + word.length), kind)
   else if (word === 'pragma') scanPragma(scanner, scanner.skipGap(at + word.length))
-  else if (word === 'line') scanMarker(scanner, scanner.skipGap(at + word.length))
+  else if (word === 'line') scanLine(scanner, scanner.skipGap(at + word.length))
   else if (isDigit(word.charCodeAt(0))) scanMarker(scanner, at)
+}
+
+function scanLine(scanner: TextScanner, at: number): void {
+  const number = scanner.wordAt(at)
+  const next = scanner.wordAt(scanner.skipGap(at + number.length))
+  scanMarker(scanner, at)
+  if ((next === '' && /^(?:\d*|__LINE__)$/.test(number)) || scanner.isInert(at)) return
+  scanner.findings.namesFiles = true
+  scanner.findings.computesLinePath = true
 }
 
 /** Scans `#line 7 "parser.y"` or the line marker `# 7 "parser.y" 1`. Later diagnostics quote the named file. */

@@ -22,6 +22,7 @@ export class ScanFindings {
   usesModules = false
   namesFiles = false
   namesFunctions = false
+  computesLinePath = false
   marksSystem = false
 
   /** Records a request. `latin1` is the name as written in the source, one character per byte. */
@@ -67,7 +68,8 @@ export class ScanFindings {
     const requests = [...this.#requests.values()]
     const uses = { usesDate, usesTime, usesTimestamp, usesModules, namesFiles, namesFunctions, marksSystem }
     const clockMacros = [...this.#clockMacros.values()].filter(({ tells }) => !this[tells])
-    return { requests, computed: [...this.#computed.values()], opaque, clockMacros, ...uses }
+    const { computesLinePath } = this
+    return { requests, computed: [...this.#computed.values()], opaque, clockMacros, computesLinePath, ...uses }
   }
 }
 

@@ -17,9 +17,10 @@ import {
   mappedFolders,
   mayResolveRelativePaths,
   namesFiles,
+  namingUses,
   prefixMap,
 } from './movable.ts'
-import { isProved, mappedNames } from './prefix-maps.ts'
+import { hasUnmappedFunctionNames, isProved, mappedNames, namesFunctions } from './prefix-maps.ts'
 import { definedMacro } from './unused-macros.ts'
 
 /** Why a result may be of no use where a directory has another path. */
@@ -136,7 +137,7 @@ function candidates(
 }
 
 function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): Generator<SharingObstacle> {
-  const { invocation, cwd, env, target = '', layoutOf } = question
+  const { invocation, cwd, env, target = '', naming, layoutOf } = question
   const { options, mode, args, extraOutputs, extraInputs, precompiled } = invocation
   const unproved = options.filter((option) =>
     isLiteral(option)
@@ -159,12 +160,15 @@ function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): G
   // CodeView records the command line, and hashes its records.
   if (!isMovableLanguage(question) || (paths.inDebugInfo.length > 0 && mayTargetMsvc(target, args)))
     yield { cause: 'language' }
-  if (posix.resolve(cwd) !== cwd) yield { cause: 'path' }
+  if (posix.resolve(cwd) !== cwd || naming.computesLinePath) yield { cause: 'path' }
   for (const variable of env)
     if (variable.includes('PATH=')) yield { cause: 'variable', detail: variable.split('=')[0] }
-  for (const file of paths.precompiled())
-    if (file.madeBy === undefined || !layoutOf?.(file) || !isProved(question, 'literalOptions'))
+  for (const file of paths.precompiled()) {
+    // gcc does not compare it with the header beside it, so it may define macros that the scan has not seen.
+    const isScanned = layoutOf?.(file)?.naming.every((use) => namingUses(naming).includes(use))
+    if (file.madeBy === undefined || !isScanned || !isProved(question, 'literalOptions'))
       yield { cause: 'precompiled-header', detail: file.path }
+  }
 }
 
 /** The most common come first, because one is enough to keep a directory in place. */
@@ -182,8 +186,8 @@ function* obstaclesOf(
     yield { cause: 'debug-info' }
   if (namesFiles(options, naming) && (!holds(cwd) || named.some(holds)) && paths.inMacros.some(holds)) {
     if (paths.inMacros.some((path) => holds(path) && paths.macroNames(path).length === 0)) yield { cause: 'file-macro' }
-    const namesFunctions = naming.namesFunctions !== false || namesFiles(options, { ...naming, namesFiles: false })
-    if (!isProved(question, namesFunctions ? 'functionNames' : 'fileNames')) yield { cause: 'function-name' }
+    const isMapped = isProved(question, namesFunctions(question) ? 'functionNames' : 'fileNames')
+    if (!isMapped || hasUnmappedFunctionNames(question)) yield { cause: 'function-name' }
   }
   for (const variable of env)
     if (variable.includes(directory)) yield { cause: 'variable', detail: variable.split('=')[0] }

@@ -20,8 +20,15 @@ export interface FileNaming {
   readonly includesByPath?: boolean
   /** The absolute paths in `#line` directives. They do not move, but prefix maps apply to them. */
   readonly linePaths?: readonly string[]
+  /** Whether a `#line` may take its path from a macro. */
+  readonly computesLinePath?: boolean
   /** Whether a project header declares itself a system header. */
   readonly marksSystem: boolean
+}
+
+/** The ways of naming files that a precompiled header passes on to its users. */
+export function namingUses(naming: FileNaming): readonly string[] {
+  return (['namesFiles', 'namesFunctions'] as const).filter((use) => naming[use])
 }
 
 /** The facts about a compile that decide whether it is movable. */
@@ -75,7 +82,7 @@ export function movableRoot(question: MovableQuestion): string | undefined {
 function isMovable(question: MovableQuestion, root: string): boolean {
   const { invocation, cwd, compiler, env, outputs, naming, sharesDebugInfo } = question
   const { source, options, family } = invocation
-  if (!isMovableKind(question)) return false
+  if (!isMovableKind(question) || naming.computesLinePath) return false
   if (belowRoot(compiler, root) !== undefined || env.some((variable) => variable.includes(root))) return false
   if (!outputs.every((name) => staysInside(name, { cwd, root }))) return false
   const paths = [source, ...options.flatMap(({ path }) => path ?? [])]

@@ -34,7 +34,8 @@ export interface PrecompiledOrigin {
   readonly layout?: Shaped<typeof isLayout> | undefined
 }
 
-const isLayout = fields({ digest: text, cwd: text, directories: list(text, MANIFEST_MAX_BYTES) })
+const texts = list(text, MANIFEST_MAX_BYTES)
+const isLayout = fields({ digest: text, cwd: text, directories: texts, naming: texts })
 
 /**
  * Tracks precompiled headers built on this machine, which are too large to replicate. gcc writes different bytes each

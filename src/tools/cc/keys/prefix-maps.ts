@@ -1,4 +1,5 @@
 import { isBelow } from '../../../base/is-below.ts'
+import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type DirectoriesQuestion, prefixMap } from './movable.ts'
 
@@ -8,6 +9,20 @@ export function isProved(
   what: keyof (typeof FAMILIES)['gcc']['outputs']['mapsSince'],
 ): boolean {
   return major >= FAMILIES[invocation.family].outputs.mapsSince[what]
+}
+
+/**
+ * Whether no version of this compiler maps all paths in the function names that a compile may use. Even clang 22 leaves
+ * that of a lambda in a template argument such as `&Class<Lambda>::member`.
+ */
+export function hasUnmappedFunctionNames(question: DirectoriesQuestion): boolean {
+  const { family, language } = question.invocation
+  return !FAMILIES[family].outputs.mapsAllFileNames && LANGUAGES[language].cxx === true && namesFunctions(question)
+}
+
+/** Whether the source or a macro on the command line may expand a function's full name. */
+export function namesFunctions({ invocation, naming }: DirectoriesQuestion): boolean {
+  return naming.namesFunctions !== false || invocation.args.some((arg) => NAMES_FUNCTIONS.test(arg))
 }
 
 /**
@@ -39,4 +54,5 @@ export function mappedNames(
   return (path) => once(path).flatMap((name) => [name, ...once(name)])
 }
 
+const NAMES_FUNCTIONS = /source_location|__PRETTY_FUNCTION__|_FUNCSIG/
 const NONE: readonly string[] = []

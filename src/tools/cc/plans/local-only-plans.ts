@@ -14,6 +14,7 @@ import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { compileIdentity, withFailures } from '../keys/identity.ts'
 import { layoutOf } from '../keys/layout.ts'
+import { namingUses } from '../keys/movable.ts'
 import type { PrecompiledOrigin } from '../keys/precompiled-headers.ts'
 import { programsFor } from '../toolchain/needed-programs.ts'
 import type { Look } from '../trees/tree-builder.ts'
@@ -110,7 +111,8 @@ export async function planPrecompiledHeader(
   const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
   const making = (): PrecompiledOrigin => {
     const own = tree?.question && layoutOf(identity.description, tree.question)
-    const layout = own && { digest: own.digest, directories: own.directories, cwd: call.hello.cwd }
+    const naming = tree?.question ? namingUses(tree.question.naming) : []
+    const layout = own && { digest: own.digest, directories: own.directories, cwd: call.hello.cwd, naming }
     return { key: identity.key, timed: holdsTimes ? description.tree.files : [], source, ...(layout && { layout }) }
   }
   return {

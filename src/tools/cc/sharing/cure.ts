@@ -6,7 +6,7 @@ import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type DirectoriesQuestion, hasDebugInfo, mappedFolders, namesFiles } from '../keys/movable.ts'
 import { type SharingObstacle, sharingObstacles } from '../keys/movable-directories.ts'
-import { isProved, mappedNames } from '../keys/prefix-maps.ts'
+import { hasUnmappedFunctionNames, isProved, mappedNames } from '../keys/prefix-maps.ts'
 import { definedMacro } from '../keys/unused-macros.ts'
 
 /** All that keeps other checkouts from sharing a compile's result, and what to do. `root` is the directory that its key omits. */
@@ -79,10 +79,8 @@ function unmappedArguments(question: DirectoriesQuestion): readonly string[] {
   return paths.filter((path) => path.startsWith('/') && !isInstalled(`${path}/`) && mapped(path).length === 0)
 }
 
-function adviceFor(
-  { cause, directory, detail }: SharingObstacle,
-  { cwd, invocation: { family } }: DirectoriesQuestion,
-): Advice | undefined {
+function adviceFor({ cause, directory, detail }: SharingObstacle, question: DirectoriesQuestion): Advice | undefined {
+  const { family } = question.invocation
   const bound = (why: string) => ({ why, remedy: SAME_PATHS })
   switch (cause) {
     case 'debug-info':
@@ -91,7 +89,9 @@ function adviceFor(
     case 'function-name':
       return {
         why: 'this compiler may put paths into the names of functions, in spite of a prefix map',
-        remedy: `Use ${family} ${FAMILIES[family].outputs.mapsSince.functionNames} or later.`,
+        remedy: hasUnmappedFunctionNames(question)
+          ? SAME_PATHS
+          : `Use ${family} ${FAMILIES[family].outputs.mapsSince.functionNames} or later.`,
       }
     case 'argument':
       return {
@@ -108,7 +108,7 @@ function adviceFor(
     case 'precompiled-header':
       return { why: `${detail} is bound to its directory`, remedy: 'Build without the precompiled header.' }
     case 'path':
-      return bound(`the result may depend on the spelling or length of ${detail ?? directory ?? cwd}`)
+      return bound(`the result may depend on the spelling or length of ${detail ?? directory ?? question.cwd}`)
     case 'language':
       return bound('this language or target records paths that no prefix map covers')
   }

@@ -56,8 +56,8 @@ export function treeAccessors(disk: SyncFiles, init: TreeAccessorsInit): TreeAcc
 /** What a tree keeps of its closure's findings. */
 export function usesOf(closure: IncludeClosure) {
   const { usesDate, usesTime, usesTimestamp, absoluteLookups } = closure
-  const { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths } = closure
-  const naming = { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths }
+  const { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths, computesLinePath } = closure
+  const naming = { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths, computesLinePath }
   return { usesDate, usesTime, usesTimestamp, absoluteLookups, ...naming }
 }
 
