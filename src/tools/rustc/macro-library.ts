@@ -10,6 +10,8 @@ export interface MacroLibrary {
   readonly sizeQueries: readonly Pick<ElfSymbol, 'start' | 'end'>[]
   /** Whether it may ask rustc for the real path of a source, despite `--remap-path-prefix`. */
   readonly seesRealPaths: boolean
+  /** Whether it may read rustc's command line, which takes no call that could be observed. */
+  readonly readsArguments: boolean
 }
 
 /**
@@ -34,6 +36,7 @@ const SIZE_QUERIES = [
 /** GNU ld adds the alias. */
 const ENVIRONMENT = /^(?:__)?environ$/
 const REAL_PATH_QUERY = /10proc_macro.*(?:local_file|source_file)/
+const ARGUMENTS_QUERY = /3std3env(?:4args|7args_os)/
 
 /** Throws if it is no ELF library. */
 export function readMacroLibrary(library: Uint8Array): MacroLibrary {
@@ -48,6 +51,7 @@ export function readMacroLibrary(library: Uint8Array): MacroLibrary {
     untrappable: imports.find(({ name, isData }) => isData && !ENVIRONMENT.test(name))?.name,
     sizeQueries: all.filter(({ name }) => SIZE_QUERIES.some((pattern) => pattern.test(name))),
     seesRealPaths: !hasOwnSymbols || all.some(({ name }) => REAL_PATH_QUERY.test(name)),
+    readsArguments: all.some(({ name }) => ARGUMENTS_QUERY.test(name)),
   }
 }
 

@@ -56,7 +56,8 @@ export function observedInputs(
   const timed = timedAccesses(crate, log).filter(isInput)
   // rustc itself looks only for modules. A macro may look for a file by a path that is the same for every user.
   const hasProbed = [...ofMacros].some(({ found, path }) => found === 'nothing' && !path.endsWith('.rs'))
-  const places = hasProbed || hasSeenRealPaths(crate, log) ? folders.remapped : []
+  const seen = hasProbed || hasSeenRealPaths(crate, log) ? folders.remapped : []
+  const places = [...macros.values()].some(({ readsArguments }) => readsArguments) ? folders.all : seen
   return [
     ...inputs,
     ...macroVariables(crate, log),

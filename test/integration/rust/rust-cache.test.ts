@@ -206,6 +206,26 @@ suite('the cache for Rust', { skip }, () => {
     await project.write('page', 'two').expect({ mac: 'cache', top: 'loads-macro' })
   })
 
+  test('a macro may ask the C library for a file’s times', async () => {
+    const project = withMacro(`unsafe { extern "C" { fn stat64(path: *const u8, result: *mut i64) -> i32; }
+      let mut fields = [0; 32]; stat64(b"page\\0".as_ptr(), fields.as_mut_ptr()); fields[11].to_string() }`)
+    await project.write('page', '').expect({ mac: 'links', top: 'loads-macro' })
+    utimesSync(join(project.cwd, 'page'), 1, 1)
+    await project.expectAlike(['loads-macro', 'cache'].map((top) => ({ mac: 'cache', top })))
+  })
+
+  test('a macro that reads the command line binds a crate to the directories in it', async () => {
+    const project = withMacro('std::env::args().skip(1).collect::<String>().len().to_string()')
+    await project.expect({ mac: 'links', top: 'loads-macro' }, 'CARGO_TARGET_DIR=other hgbuild cargo build -q')
+    await project.expectAlike(['loads-macro', 'cache'].map((top) => ({ mac: 'cache', top })))
+  })
+
+  test('a macro learns that a program could not be started', async () => {
+    const project = withMacro('format!("{:?}", std::process::Command::new("script").env("PATH", ".").status())')
+    await project.write('script', '#!/no/such/shell\n').run('chmod +x script')
+    await project.expectAlike([{ mac: 'links', top: 'side-effect' }])
+  })
+
   test('an older build of a dependency’s macro is no input', async () => {
     const project = withMacro('input').crate('lib', 'pub use mac::text;', 'mac')
     project.crate('top', 'pub static TEXT: &str = lib::text!();', 'lib')

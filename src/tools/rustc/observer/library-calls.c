@@ -5,6 +5,7 @@
  */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <link.h>
 #include <stdbool.h>
@@ -16,6 +17,7 @@
 #include <unistd.h>
 
 #include "import-traps.h"
+#include "system-calls.h"
 
 #define EXPORTED __attribute__((visibility("default")))
 #define CALLER ((uintptr_t)__builtin_return_address(0))
@@ -144,10 +146,32 @@ EXPORTED int statx(int folder, const char *path, int flags, unsigned mask, void 
   if (folder >= 0 && may_be_macro(place.name) && _Unwind_Backtrace != NULL) _Unwind_Backtrace(add_caller, &callers);
   report("metadata", place.name, callers.offsets);
   int status = (int)syscall(SYS_statx, folder, path, flags, mask, result);
-  /* The standard library may use `stat` from now on, whose callers are not reported. */
+  /* The standard library may use `stat` from now on, whose callers are reported only with glibc. */
   if (status < 0 && callers.count > 0) report("metadata", place.name, "");
   return status;
 }
+
+/* On the processors that can be observed, glibc's `struct stat64` is the kernel's. */
+#if defined(__GLIBC__) && CAN_OBSERVE
+static int query(uintptr_t caller, int folder, const char *path, void *result, int flags) {
+  report("metadata", place_of(caller).name, "");
+  return (int)(path == NULL ? syscall(SYS_fstat, folder, result) : syscall(SYS_newfstatat, folder, path, result, flags));
+}
+
+EXPORTED int stat64(const char *path, void *result) { return query(CALLER, AT_FDCWD, path, result, 0); }
+EXPORTED int lstat64(const char *path, void *result) { return query(CALLER, AT_FDCWD, path, result, AT_SYMLINK_NOFOLLOW); }
+EXPORTED int fstat64(int file, void *result) { return query(CALLER, file, NULL, result, 0); }
+EXPORTED int fstatat64(int folder, const char *path, void *result, int flags) { return query(CALLER, folder, path, result, flags); }
+
+/* Their names before glibc 2.33. */
+#define VERSION int version __attribute__((unused))
+EXPORTED int __xstat64(VERSION, const char *path, void *result) { return query(CALLER, AT_FDCWD, path, result, 0); }
+EXPORTED int __lxstat64(VERSION, const char *path, void *result) { return query(CALLER, AT_FDCWD, path, result, AT_SYMLINK_NOFOLLOW); }
+EXPORTED int __fxstat64(VERSION, int file, void *result) { return query(CALLER, file, NULL, result, 0); }
+EXPORTED int __fxstatat64(VERSION, int folder, const char *path, void *result, int flags) {
+  return query(CALLER, folder, path, result, flags);
+}
+#endif
 
 /* Newer C libraries answer this without a system call. */
 EXPORTED ssize_t getrandom(void *bytes, size_t count, unsigned flags) { return syscall(SYS_getrandom, bytes, count, flags); }

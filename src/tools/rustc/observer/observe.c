@@ -43,7 +43,9 @@ static void follow(pid_t program, FILE *log) {
     if (thread < 0 || !WIFSTOPPED(status)) continue;
     int event = status >> 16, signal = WSTOPSIG(status);
     bool is_call = event == PTRACE_EVENT_SECCOMP || signal == (SIGTRAP | 0x80);
-    bool is_released = is_call && record_call(log, program, thread) && !is_filtered;
+    /* If `exec` fails, the macro's code goes on and needs the tracer for its traps. So it is released late if possible. */
+    bool starts_program = is_call ? record_call(log, program, thread) : event == PTRACE_EVENT_EXEC;
+    bool is_released = starts_program && !is_filtered && is_of_macro(program, thread);
     bool is_suspended = event == PTRACE_EVENT_STOP && signal != SIGTRAP;
     if (is_call || event != 0 || (signal == SIGSEGV && record_import(log, thread))) signal = 0;
     if (is_released) ptrace(PTRACE_DETACH, thread, NULL, NULL);
@@ -53,8 +55,8 @@ static void follow(pid_t program, FILE *log) {
 }
 
 static void trace(pid_t program, int channel, const char *path) {
-  const long options =
-      PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
+  const long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
+                       PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
   char byte;
   setsid(); /* Signals for the build must not stop or end it. */
   signal(SIGXFSZ, SIG_IGN);

@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "import-traps.h"
@@ -90,8 +91,16 @@ struct call {
 static bool is_incomplete;
 /* rustc writes its dependency file once all macros have been expanded. */
 static bool is_expanded;
-/* Whether the current call starts a program that exists. */
-static bool starts_program;
+/* Whether the current call starts a program that would not get its privileges while it is traced. */
+static bool needs_privileges;
+
+bool is_of_macro(pid_t program, pid_t process) { return !is_expanded && process != program; }
+
+static bool is_privileged(const char *path) {
+  struct stat file;
+  if (stat(path, &file) < 0 || !S_ISREG(file.st_mode) || access(path, X_OK) < 0) return false;
+  return (file.st_mode & (S_ISUID | S_ISGID)) != 0 || getxattr(path, "security.capability", NULL, 0) > 0;
+}
 
 static void record(FILE *log, char kind, char found, const char *text) { fprintf(log, "%c%c%s%c", kind, found, text, '\0'); }
 
@@ -120,7 +129,7 @@ static bool record_path(FILE *log, pid_t thread, char kind, int folder, uint64_t
   if (kind == 'w') fflush(log); /* Once there is an output, the node may ask what went into it. */
   const char *extension = strrchr(path, '.');
   if (kind == 'w' && extension != NULL && strcmp(extension, ".d") == 0) is_expanded = true;
-  starts_program = kind == 'x' && access(path, X_OK) == 0;
+  needs_privileges = kind == 'x' && is_privileged(path);
   return true;
 }
 
@@ -154,8 +163,8 @@ bool record_call(FILE *log, pid_t program, pid_t thread) {
   if (call.arch != ARCH) is_incomplete = true;
   if (call.arch != ARCH || call.operation == SYSCALL_INFO_EXIT || is_harmless(&call)) return false;
   if (call.number == SYS_chdir || call.number == SYS_fchdir || call.number == OPENAT2) is_incomplete = true;
-  starts_program = false;
-  if (record_paths(log, thread, &call)) return starts_program && !is_expanded && thread != program;
+  needs_privileges = false;
+  if (record_paths(log, thread, &call)) return needs_privileges;
   if (call.number == SYS_exit_group && syscall(SYS_tgkill, program, thread, 0) == 0) {
     if (!is_incomplete && !ferror(log)) record(log, 'e', '-', "");
     fflush(log);
@@ -193,6 +202,7 @@ bool record_import(FILE *log, pid_t thread) {
 }
 #else
 bool filter_calls(void) { return false; }
+bool is_of_macro(pid_t program, pid_t process) { return (void)program, (void)process, false; }
 bool record_call(FILE *log, pid_t program, pid_t thread) { return (void)log, (void)program, (void)thread, false; }
 bool record_import(FILE *log, pid_t thread) { return (void)log, (void)thread, false; }
 #endif

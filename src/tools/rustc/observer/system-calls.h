@@ -15,8 +15,11 @@
 /* Stops this process and its descendants for the tracer at every call that is not known to be harmless. */
 bool filter_calls(void);
 
-/* Logs the call at which `thread` has stopped, unless it is harmless. Returns whether a macro starts a program with it. */
+/* Logs the call at which `thread` has stopped, unless it is harmless. Returns whether it starts a privileged program. */
 bool record_call(FILE *log, pid_t program, pid_t thread);
+
+/* Whether a macro has started this process, as opposed to rustc. */
+bool is_of_macro(pid_t program, pid_t process);
 
 /* If `thread` has faulted at the trap for an import (import-traps.h), logs that, repairs the thread and returns true. */
 bool record_import(FILE *log, pid_t thread);
