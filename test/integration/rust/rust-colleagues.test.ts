@@ -39,7 +39,8 @@ function remappedOf(user: string, kind: Kind = 'bare'): Workspace {
 
 suite('colleagues with Rust in their own homes, and no mesh key', { skip }, () => {
   before(async () => {
-    for (const kind of KINDS) toolchainOf('carol', kind)
+    // A later hard link would change the times of the worker's toolchain, which it then has to identify again.
+    for (const user of ['ann', 'bobby', 'carol']) for (const kind of KINDS) toolchainOf(user, kind)
     mesh = await startMeshWithWorkerIn(join(root, 'carol'))
     for (const kind of KINDS) await workspaceOf('ann', kind).untilPeerCompiles()
   })
