@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -61,7 +61,9 @@ for (const removed of ['state/home', 'state/home/agent.sock']) {
     const status = () => agentOf(join(project.path, 'state/home'), systemClock)('status', isNodeStatus)
     const start = () => project.run(join(BIN, 'hg'), 'node', 'start', '--detach').then(status)
     const first = await start()
-    rmSync(join(project.path, removed), { recursive: true, maxRetries: 5 })
+    // `rmSync` stops silently at a file that the node has just removed itself.
+    const path = join(project.path, removed)
+    while (existsSync(path)) rmSync(path, { recursive: true, maxRetries: 5 })
     const second = await start()
     const hasEnded = () =>
       fetch(`http://127.0.0.1:${first?.httpPort}/healthz`).then(
