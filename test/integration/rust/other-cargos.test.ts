@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { runCommand } from '../../lab/command.ts'
+import { SLOW } from '../../lab/slow-tests.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 import { skip as withoutRust } from './workspace.ts'
 
-const skip = withoutRust || (!process.env['HG_SLOW_TESTS'] && 'set HG_SLOW_TESTS=1')
+const skip = withoutRust || SLOW
 const FILES = ['rust-cache', 'rust-peers', 'traced-inputs'].map((name) => join(import.meta.dirname, `${name}.test.ts`))
 
 for (const HG_CARGO of ['newest', 'next']) {
