@@ -1,11 +1,11 @@
-import { Explained } from './explanation.tsx'
-import type { ReasonGroup } from '../status/explanation/explanation.ts'
 import { useState } from 'preact/hooks'
 import { type BuildPage, isBuildPage } from '../status/activity.ts'
+import type { ReasonGroup } from '../status/explanation/explanation.ts'
 import type { JobStatus } from '../status/job-listing.ts'
 import { linkOf } from './bars.ts'
 import { type Advice, criticalPath, localReasons, reasonsMissed, slowest } from './build-insight.ts'
 import { Shares } from './builds.tsx'
+import { Explained } from './explanation.tsx'
 import { useFetched } from './fetched.ts'
 import { capital, counted, dayAndTime, describePlace, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
@@ -60,12 +60,23 @@ function Build({ page: { id, name, build, jobs, explanation } }: { readonly page
         </p>
       </section>
       {explanation && <Explained explanation={explanation} />}
-      <AdviceList title={`Why compiles ran locally on ${name}`} node={id} advice={localReasons(compiles)} groups={explanation?.local} />
-      <AdviceList title="Why compiles missed the cache" node={id} advice={reasonsMissed(compiles)} groups={explanation?.misses} />
+      <AdviceList
+        title={`Why compiles ran locally on ${name}`}
+        node={id}
+        advice={localReasons(compiles)}
+        groups={explanation?.local}
+      />
+      <AdviceList
+        title="Why compiles missed the cache"
+        node={id}
+        advice={reasonsMissed(compiles)}
+        groups={explanation?.misses}
+      />
       <section class="card">
         <h2>Critical path</h2>
         <p class="muted">
-          The compiler calls that the build waited for, estimated from their start and end times. Other commands are not listed.
+          The compiler calls that the build waited for, estimated from their start and end times. Other commands are not
+          listed.
         </p>
         <Jobs node={id} name={name} jobs={slowestInOrder(criticalPath(jobs))} />
       </section>
@@ -105,7 +116,11 @@ interface AdviceInit {
 
 function AdviceList({ title, node, advice, groups }: AdviceInit) {
   if (advice.length === 0) return null
-  const merged = advice.map((each) => ({ ...each, count: each.jobs.length, ...groups?.find(({ code }) => code === each.code) }))
+  const merged = advice.map((each) => ({
+    ...each,
+    count: each.jobs.length,
+    ...groups?.find(({ code }) => code === each.code),
+  }))
   return (
     <section class="card">
       <h2>{title}</h2>

@@ -47,7 +47,9 @@ export function Builds({ mesh }: { readonly mesh: MeshView }) {
             {ended.map(({ node, build }) => (
               <tr key={build.id}>
                 <th scope="row">
-                  <a class="command" title={build.command} href={`#/builds/${build.id}`}>{build.command}</a>
+                  <a class="command" title={build.command} href={`#/builds/${build.id}`}>
+                    {build.command}
+                  </a>
                   {build.exitCode !== 0 && (
                     <span class="bad"> {build.exitCode === null ? 'interrupted' : 'failed'}</span>
                   )}
@@ -78,7 +80,9 @@ function Running({ node, build, now }: { readonly node: string; readonly build: 
   const progress = buildProgress(build, now)
   return (
     <div class="under-way">
-      <a class="command" title={build.command} href={`#/builds/${build.id}`}>{build.command}</a>{' '}
+      <a class="command" title={build.command} href={`#/builds/${build.id}`}>
+        {build.command}
+      </a>{' '}
       <span class="muted">
         {node}: {shortFolder(build.cwd)}
       </span>

@@ -1,7 +1,7 @@
-import { ShortTable } from './short-table.tsx'
 import { type Explanation, NO_CHANGE, percent, TIME_PARTS } from '../status/explanation/explanation.ts'
 import { span } from './labels.ts'
 import { Prose } from './prose.tsx'
+import { ShortTable } from './short-table.tsx'
 
 /** What `hg why` says about a build's time and its machines. */
 export function Explained({ explanation: { time, machines, bestChange } }: { readonly explanation: Explanation }) {
@@ -36,8 +36,12 @@ export function Explained({ explanation: { time, machines, bestChange } }: { rea
           head={
             <tr>
               <th scope="col">Machine</th>
-              <th scope="col" class="side">Slots</th>
-              <th scope="col" class="side">Compiles</th>
+              <th scope="col" class="side">
+                Slots
+              </th>
+              <th scope="col" class="side">
+                Compiles
+              </th>
               <th scope="col">Busy</th>
               <th scope="col">Why idle</th>
             </tr>

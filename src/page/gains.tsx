@@ -40,7 +40,10 @@ export function Gains({ mesh }: { readonly mesh: MeshView }) {
             <td class="files">
               {time(givenMs)}
               <small>
-                {clients.slice(0, CLIENTS_SHOWN).map(([client, ms]) => `${span(ms)} for ${client}`).join(', ')}
+                {clients
+                  .slice(0, CLIENTS_SHOWN)
+                  .map(([client, ms]) => `${span(ms)} for ${client}`)
+                  .join(', ')}
                 {clients.length > CLIENTS_SHOWN && ` and ${clients.length - CLIENTS_SHOWN} more`}
               </small>
             </td>

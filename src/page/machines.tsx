@@ -1,9 +1,9 @@
-import { ShortTable } from './short-table.tsx'
 import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../status/machine-jobs.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
 import { counted, dayAndTime, span } from './labels.ts'
+import { ShortTable } from './short-table.tsx'
 import type { MeshView } from './store.ts'
 
 /** The number of file names shown per machine. */
@@ -16,7 +16,8 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
   return (
     <section class="card" aria-labelledby="details-title">
       <h2 id="details-title">Machines</h2>
-      <ShortTable head={
+      <ShortTable
+        head={
           <tr>
             <th scope="col">Machine</th>
             <th scope="col">Slots</th>
@@ -31,14 +32,17 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
               Up
             </th>
           </tr>
-} rows={[...lost.map(({ id, name, lostAt }) => (
+        }
+        rows={[
+          ...lost.map(({ id, name, lostAt }) => (
             <tr key={id}>
               <th scope="row">{name}</th>
               <td colSpan={5} class="bad">
                 lost contact at {dayAndTime(lostAt)}
               </td>
             </tr>
-          )), ...sorted.map((node) => (
+          )),
+          ...sorted.map((node) => (
             <tr key={node.id}>
               <th scope="row">
                 {node.name}
@@ -61,7 +65,9 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
               </td>
               <td class="side">{span(node.upMs)}</td>
             </tr>
-          ))]} />
+          )),
+        ]}
+      />
     </section>
   )
 }

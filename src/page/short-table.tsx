@@ -4,7 +4,13 @@ import { useState } from 'preact/hooks'
 const ROWS_SHOWN = 8
 
 /** A table that shows only its first rows until it is expanded, so that a large mesh does not bury what follows. */
-export function ShortTable({ head, rows }: { readonly head: ComponentChild; readonly rows: readonly ComponentChild[] }) {
+export function ShortTable({
+  head,
+  rows,
+}: {
+  readonly head: ComponentChild
+  readonly rows: readonly ComponentChild[]
+}) {
   const [isExpanded, setExpanded] = useState(false)
   return (
     <>

@@ -58,7 +58,8 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
   const colours = useMemo(() => new Map<string, string>(), [])
   const clients = [...new Set(bars.filter(({ outcome }) => outcome === 'peer').map(({ client }) => client))]
   const isOwn = (client: string) => Number(client === mesh.nodes[0]?.name)
-  for (const client of clients.sort((a, b) => isOwn(b) - isOwn(a))) if (!colours.has(client)) colours.set(client, CLIENT_COLOURS[colours.size] ?? OTHER_CLIENTS)
+  for (const client of clients.sort((a, b) => isOwn(b) - isOwn(a)))
+    if (!colours.has(client)) colours.set(client, CLIENT_COLOURS[colours.size] ?? OTHER_CLIENTS)
   const height = HEAD + FOOT + lanes.length * row
 
   /** Shows another time range, and switches to live mode if it reaches the present. */
@@ -97,7 +98,9 @@ export function Timeline({ mesh }: { readonly mesh: MeshView }) {
     if (made === undefined) return
     if (made.getHeight() !== height) made.resize({ height })
     const width = Math.max(200, made.getWidth())
-    made.setOption(optionsOf(joinNarrow(bars, rangeMs / width), lanes, { from, to, now: mesh.now, row, clientColours: colours }))
+    made.setOption(
+      optionsOf(joinNarrow(bars, rangeMs / width), lanes, { from, to, now: mesh.now, row, clientColours: colours }),
+    )
   })
 
   const move = (share: number) => show(from + share * rangeMs, to + share * rangeMs)
@@ -211,7 +214,11 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
     const wide = Math.max(2, end - x - 1)
     const label = wide > 40 && row >= 14 ? (bar.label.split('/').at(-1) ?? '') : ''
     const shape = { x, y: y - row / 2 + 1, width: wide, height: row - (row > 8 ? 2 : 1), r: 2 }
-    const rect = { type: 'rect', shape, style: { fill: (bar.outcome === 'peer' && ofClients.get(bar.client)) || colours[bar.outcome] } } as const
+    const rect = {
+      type: 'rect',
+      shape,
+      style: { fill: (bar.outcome === 'peer' && ofClients.get(bar.client)) || colours[bar.outcome] },
+    } as const
     if (label === '') return { ...rect, textContent: false } // Clears any previous label.
     return {
       ...rect,
