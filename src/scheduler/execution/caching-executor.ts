@@ -269,6 +269,6 @@ async function comparedWithColleagues(
   // The job's own signal ends with its launcher.
   const found = await findManifest(cache, { key, name: NAME }, WITH_REPLICAS, new AbortController().signal)
   if (found !== undefined) return bytes.equals(found) ? miss : { code: 'other-directory', cure }
-  await cache.storeLater(key, manifestResult({ name: NAME, bytes }, { isPrivate: false }), 0, WITH_REPLICAS)
+  await cache.store(key, manifestResult({ name: NAME, bytes }, { isPrivate: false }), 0, undefined, WITH_REPLICAS)
   return miss
 }
