@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline'
 import { type CommandOptions, type Running, startCommand } from '../../test/lab/command.ts'
 import { DAEMON_MAX_MS } from '../contenders/daemons.ts'
 import { DATA } from './programs.ts'
+import type { Plan } from './replay.ts'
 
 export interface Hardware {
   readonly cores: number
@@ -41,11 +42,15 @@ export class Machine {
   daemon: Running | undefined
   readonly #running: { readonly marker: string; readonly span: Span }[] = []
   readonly #files: Readonly<Record<'state' | 'stat' | 'meminfo', number>>
+  readonly #memberFiles: readonly string[]
   #namespacePid: number | undefined
   #isPaused = false
   #last = { atMs: nowMs(), cpuMs: 0, busyMs: 0, share: 1, running: 0 }
 
-  constructor(root: string, name: string, hardware: Hardware) {
+  constructor({ root, cpuGroup }: Pick<Plan, 'root' | 'cpuGroup'>, name: string, hardware: Hardware) {
+    // Priorities must count only within a machine, or the clients' processes would starve the workers' compilers.
+    this.#memberFiles = cpuGroup.map((folder) => join(folder, name, 'cgroup.procs'))
+    for (const folder of cpuGroup) mkdirSync(join(folder, name))
     this.name = name
     this.hardware = hardware
     this.folder = join(root, name)
@@ -79,7 +84,8 @@ export class Machine {
       TMPDIR: '/dev/shm',
       REPLAY_CORES: String(this.hardware.cores),
     }
-    const enter = ['nsenter', '--mount', `--target=${this.#namespacePid}`, 'env', '-C', cwd]
+    const joinGroups = this.#memberFiles.flatMap((file) => ['sh', '-c', 'echo 0 >"$0" && exec "$@"', file])
+    const enter = [...joinGroups, 'nsenter', '--mount', `--target=${this.#namespacePid}`, 'env', '-C', cwd]
     return startCommand([...enter, ...argv], { timeoutMs: DAEMON_MAX_MS, ...options, env: { ...own, ...env } })
   }
 

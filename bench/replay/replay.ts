@@ -3,7 +3,8 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { cpuGroups } from '../../test/lab/cpu-group.ts'
 import { namespacesMissing } from '../../test/lab/support.ts'
 import type { Hardware } from './machine.ts'
 import type { Measured } from './measured.ts'
@@ -55,6 +56,8 @@ export interface Plan extends ReplayOptions {
   readonly relinked: string
   readonly root: string
   readonly logs: string
+  /** The directories of the control group that holds one for each machine; none if the system has no such groups. */
+  readonly cpuGroup: readonly string[]
 }
 
 const BUILD_MAX_MS = 180_000
@@ -80,6 +83,8 @@ export function replayObstacle(): string | false {
 /** Runs a session in its own network, mount and process namespaces, up to the first build that fails. */
 export async function replay(session: Session, options: ReplayOptions = {}): Promise<readonly Measured[]> {
   const folder = await mkdtemp(join(tmpdir(), 'hg-replay-'))
+  const groups = cpuGroups()
+  const group = groups?.create(basename(folder), undefined)
   try {
     const { checkout = join(import.meta.dirname, '../..'), buildMaxMs = BUILD_MAX_MS, keep: logs = folder } = options
     const root = join(folder, 'machines')
@@ -87,7 +92,9 @@ export async function replay(session: Session, options: ReplayOptions = {}): Pro
     for (const each of [root, sources, logs]) await mkdir(each, { recursive: true })
     const compiles = await compilesOf(session.workload, sources)
     const programs = { checkout, standIns: await standIns(), relinked: await relinkedPrograms(checkout) }
-    const plan: Plan = { ...options, ...programs, session, compiles, buildMaxMs, root, logs }
+    const cpuGroup = group?.folders.slice(0, 1) ?? []
+    if (groups?.version === 2 && groups.quotas) await writeFile(join(...cpuGroup, 'cgroup.subtree_control'), '+cpu')
+    const plan: Plan = { ...options, ...programs, session, compiles, buildMaxMs, root, logs, cpuGroup }
     const planFile = join(folder, 'plan.json')
     const resultFile = join(logs, 'results.json')
     await writeFile(planFile, JSON.stringify(plan))
@@ -99,6 +106,7 @@ export async function replay(session: Session, options: ReplayOptions = {}): Pro
     if (exitCode !== 0) throw new Error(`the replay with ${session.tool} broke off`)
     return JSON.parse(await readFile(resultFile, 'utf8'))
   } finally {
+    group?.remove()
     await rm(folder, { recursive: true, force: true })
   }
 }

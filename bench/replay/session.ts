@@ -29,8 +29,8 @@ hideOtherCompilers()
 if (!session.isReal) mountStandIns(plan)
 writeRecords(compiles)
 
-const clients = session.clients.map((hardware, index) => new Machine(root, `client${index}`, hardware))
-const workers = session.workers.map((hardware, index) => new Machine(root, `worker${index}`, hardware))
+const clients = session.clients.map((hardware, index) => new Machine(plan, `client${index}`, hardware))
+const workers = session.workers.map((hardware, index) => new Machine(plan, `worker${index}`, hardware))
 const markers = (...stages: string[]) => stages.flatMap((stage) => compiles.map((_, id) => `${stage}-${id}`))
 await Promise.all([
   ...clients.map((client) => client.start(plan.standIns, markers('compile', 'preprocess'))),
