@@ -60,8 +60,8 @@ suite('a build that was started before', {
     'env | grep -c .',
   ]) {
     test(`ends as the first time: ${script}`, async () => {
-      const first = await build(`: ${script.length}; ${script}`)
-      const again = await build(`: ${script.length}; ${script}`)
+      const first = await build(script, { SCRIPT: script })
+      const again = await build(script, { SCRIPT: script })
       assert.deepEqual(ending(again), ending(first))
     })
   }
@@ -72,6 +72,15 @@ suite('a build that was started before', {
     writeFileSync(join(tools, 'gcc'), '#!/bin/sh\nexec /usr/bin/gcc "$@"\n', { mode: 0o755 })
     assert.equal(await isKnown(), false)
     await becomesKnown()
+  })
+
+  test('runs with its own arguments, unless they name another compiler', async () => {
+    const script = `printf '[%s]' "$@"; ${WHO}`
+    const run = async (...args: string[]) =>
+      (await runCommand([join(BIN, 'hgbuild'), 'sh', '-c', script, 'sh', ...args], { env, cwd: folder })).stdout
+    assert.match(await run('-j7', '', 'a b', '--quiet'), /^\[-j7\]\[\]\[a b\]\[--quiet\].*\/launcher\n$/)
+    assert.doesNotMatch(await run('CC=/usr/bin/gcc'), /\/launcher\n$/)
+    assert.match(await run('install', 'CC=/usr/bin/gcc'), /\/launcher\n$/)
   })
 
   test('is known in another folder, and runs there', async () => {

@@ -4,13 +4,15 @@ import { sha256 } from '../../base/digest.ts'
 import { statStamp } from '../../base/file-stamp.ts'
 import { fileView } from '../../base/file-view.ts'
 import { ifThere } from '../../base/if-there.ts'
-import { cleanText, fields, flag, list, number, type Shaped, text } from '../../base/shape.ts'
+import { cleanText, fields, list, number, type Shaped, text } from '../../base/shape.ts'
 import { configFile, meshKeyFile } from '../nodes/settings-files.ts'
 import { packageFolder } from '../package-folder.ts'
 import type { Environment, RoutedBuild } from '../wrappers/build-environment.ts'
+import { namedCompilers } from '../wrappers/build-environment.ts'
 import { buildTools } from '../wrappers/build-tools.ts'
-import { isWrappedName } from '../wrappers/compiler-commands.ts'
+import { isOneCompile, isWrappedName } from '../wrappers/compiler-commands.ts'
 import { compilersInPath, findProgram } from '../wrappers/programs-in-path.ts'
+import { parseHgbuild } from './hgbuild-options.ts'
 
 const ITEMS_MAX = 10_000
 
@@ -18,7 +20,8 @@ const ITEMS_MAX = 10_000
 const isBuildCall = fields({
   /** The path of the `hgbuild` script. */
   program: text,
-  args: list(text, ITEMS_MAX),
+  /** The `routingArguments` of its command line. */
+  routing: text,
   cwd: text,
   /** A digest of the environment, which may contain secrets. */
   env: text,
@@ -28,15 +31,12 @@ const isBuildCall = fields({
 /** A record of how a build was started and what that depended on, so that the node can start it again. */
 export const isKnownBuild = fields({
   call: isBuildCall,
-  words: list(cleanText, ITEMS_MAX),
   /** Changes to the caller's environment: `NAME=value` sets a variable, `NAME` unsets it. */
   changes: list(cleanText, ITEMS_MAX),
   /** The files and directories that the record depends on; `stamp` is a digest of their metadata. */
   files: list(cleanText, ITEMS_MAX),
   stamp: text,
   at: number,
-  isQuiet: flag,
-  showsProgress: flag,
 })
 export type KnownBuild = Shaped<typeof isKnownBuild>
 
@@ -53,6 +53,23 @@ export function environmentDigest(env: readonly string[]): string {
   )
 }
 
+/** The command that follows `hgbuild`'s own options; empty if they are invalid. */
+export function commandOf(argv: readonly string[], cwd: string): readonly string[] {
+  const call = ifThere(() => parseHgbuild(argv, cwd))
+  return call?.kind === 'run' ? call.command : []
+}
+
+/** What a build's start depends on in its command line. It is the same for `make -j4` and `make install`. */
+export function routingArguments(argv: readonly string[], words: readonly string[]): string {
+  const optionsAndProgram = argv.slice(0, argv.length - words.length + 1)
+  const compilers = [namedCompilers({ words, env: {} }), compilerPaths(words)]
+  return sha256(JSON.stringify([optionsAndProgram, compilers, isOneCompile(words)]))
+}
+
+function compilerPaths(texts: readonly (string | undefined)[]): readonly string[] {
+  return texts.flatMap((each) => each?.split(/[\s=]+/) ?? []).filter((word) => isAbsolute(word) && isWrappedName(word))
+}
+
 export interface StartedBuild {
   readonly argv: readonly string[]
   readonly cwd: string
@@ -60,26 +77,23 @@ export interface StartedBuild {
   readonly env: Environment
   readonly routed: RoutedBuild
   readonly stateDirectory: string
-  readonly isQuiet: boolean
-  readonly showsProgress: boolean
   /** In milliseconds since 1970. */
   readonly startedAt: number
 }
 
 /** Records how a build was started. Undefined if the record could go stale without any of its files changing. */
 export function describeBuild(started: StartedBuild): KnownBuild | undefined {
-  const { argv, cwd, env, routed, startedAt, stateDirectory, ...shown } = started
+  const { argv, cwd, env, routed, startedAt, stateDirectory } = started
   const path = env['PATH'] ?? ''
   const folders = path.split(':')
   if (!routed.catchesPaths || !folders.every(isAbsolute)) return undefined
+  if (commandOf(argv, cwd).join('\0') !== routed.words.join('\0')) return undefined
   const [program = ''] = routed.words
   const found = program.includes('/') ? resolve(cwd, program) : findProgram(program, path)
   if (found === undefined || !existsSync(found)) return undefined
   const compilers = [...compilersInPath(path).values()].flat()
   const loaded = routed.env['LD_PRELOAD']?.split(':').at(-1)
-  const named = [...routed.words, ...Object.values(env)]
-    .flatMap((value) => value?.split(/[\s=]+/) ?? [])
-    .filter((word) => isAbsolute(word) && isWrappedName(word))
+  const named = compilerPaths([...routed.words, ...Object.values(env)])
   // These were just created for this build and are never modified, so they are exempt from the age check.
   const ours = [...(loaded === undefined ? [] : [loaded]), routed.hgbuild]
   const others = [
@@ -95,13 +109,17 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   const files = [...new Set([...ours, ...others, ...settings])]
   const before = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
   return {
-    call: { program: programFile, args: argv, cwd, env: environmentDigest(before), fileView: fileView() },
-    words: routed.words,
+    call: {
+      program: programFile,
+      routing: routingArguments(argv, routed.words),
+      cwd,
+      env: environmentDigest(before),
+      fileView: fileView(),
+    },
     changes: changesOf(env, routed.env),
     files,
     stamp: stampFiles(files).stamp,
     at: startedAt,
-    ...shown,
   }
 }
 

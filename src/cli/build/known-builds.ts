@@ -10,12 +10,21 @@ import { isNodeFit } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { commandName, naming } from '../command-name.ts'
+import { askNetworks, openMeshLine } from '../network-notices.ts'
 import { buildBeginning } from './build-beginning.ts'
 import { finishStorage } from './build-storage.ts'
 import { BUILD_ID_BYTES, printSummary } from './build-summary.ts'
-import { environmentDigest, isKnownBuild, type KnownBuild, stampFiles } from './known-build.ts'
+import {
+  commandOf,
+  environmentDigest,
+  isKnownBuild,
+  type KnownBuild,
+  routingArguments,
+  stampFiles,
+} from './known-build.ts'
 import { missedCompiles } from './missed-compiles.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
+import { showsProgress } from './progress-line.ts'
 import { withProgress } from './watched-build.ts'
 
 export interface KnownBuildsComponents {
@@ -36,7 +45,7 @@ const KNOWN_FOR_MS = 3_600_000
  * build, forwards signals, sends `exited`, prints what the agent sends until `exit`, and ends as the build did.
  * If the node is lost, the build goes on.
  *
- * Otherwise the agent closes the socket and the launcher becomes Node.js. That happens if the command, environment, PATH
+ * Otherwise the agent closes the socket and the launcher becomes Node.js. That happens if the program, environment, PATH
  * directories, compilers or tools have changed; in another directory if the program or `HG_HOME` is relative; after
  * `KNOWN_FOR_MS`; and with options that need Node.js, such as `-v`, `--trace`, `--compile-commands` and `--target`.
  */
@@ -55,7 +64,8 @@ export class KnownBuilds implements BuildStarter {
   }
 
   async serve(launcher: BuildLauncher, answer: (name: string, args: unknown) => Promise<unknown>): Promise<void> {
-    const known = this.#find(launcher.hello)
+    const words = commandOf(launcher.hello.args, launcher.hello.cwd)
+    const known = this.#find(launcher.hello, words)
     if (known === undefined || launcher.closed.aborted) return
     const { clock, random } = this.#components
     const ask: AskAgent = async (question, shape, args) => {
@@ -63,27 +73,31 @@ export class KnownBuilds implements BuildStarter {
       return shape(given) ? given : undefined
     }
     const build = random.hex(BUILD_ID_BYTES)
-    const { words, changes, isQuiet, showsProgress } = known
+    const { changes } = known
     const begun = clock.now()
     const begunAt = clock.wallTime()
     const { cwd, env: given } = launcher.hello
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
     const beginning = buildBeginning(build, { words, cwd, env })
     if ((await ask('fit', isNodeFit, beginning.destinations))?.hasKey === false) return // The key file has changed.
+    const status = await ask('status', isNodeStatus)
+    if (status?.unsafe) return // `hgbuild` says why.
+    const isQuiet = env['HG_QUIET'] !== undefined
     await ask('build-begins', isAnything, beginning)
     const report = naming(
       () => commandName(env),
       (text) => (isQuiet ? undefined : launcher.print('stderr', `hybridgrid: ${text}\n`)),
     )
-    const slots = async () => (await ask('status', isNodeStatus))?.meshSlots
+    const networks = status?.meshOpen && !isQuiet ? await askNetworks(ask, 'network-news') : undefined
+    if (networks !== undefined) report(openMeshLine(networks))
     let exitCode: number | null = null
     try {
-      const argv = await withNinjaJobs({ words, env, cwd }, slots)
+      const argv = await withNinjaJobs({ words, env, cwd }, async () => status?.meshSlots)
       const marked = Object.entries(markedBuildVariables(cwd)).map((pair) => pair.join('='))
       const request = { argv, env: [...changes, ...marked, `HG_BUILD=${build}`], maxBytes: 0 }
       const work = () => launcher.run({ ...request, stdout: 'inherit', stderr: 'inherit' })
       const line = { show: (text: string) => launcher.show(text), end: () => undefined }
-      const isShown = launcher.hasScreen && showsProgress
+      const isShown = launcher.hasScreen && showsProgress(words, env)
       const child = await (isShown ? withProgress({ ask, clock, line }, build, work) : work())
       if (child === undefined) return
       exitCode = child.exitCode ?? null
@@ -102,11 +116,17 @@ export class KnownBuilds implements BuildStarter {
   }
 
   /** Finds a record that matches this invocation and is still valid. */
-  #find(hello: LauncherHello): KnownBuild | undefined {
+  #find(hello: LauncherHello, words: readonly string[]): KnownBuild | undefined {
     const { compiler, args, cwd, env, fileView: view } = hello
-    const call = { program: compiler, args, cwd, env: environmentDigest(env), fileView: view }
+    const call = {
+      program: compiler,
+      routing: routingArguments(args, words),
+      cwd,
+      env: environmentDigest(env),
+      fileView: view,
+    }
     const known = this.#builds.find(
-      (each) => isSame(each.call, call) && (each.call.cwd === cwd || !dependsOnFolder(each, hello)),
+      (each) => isSame(each.call, call) && (each.call.cwd === cwd || !dependsOnFolder(words, hello)),
     )
     if (known === undefined || view !== fileView()) return undefined
     const ageMs = this.#components.clock.wallTime() - known.at
@@ -116,7 +136,7 @@ export class KnownBuilds implements BuildStarter {
 }
 
 /** Whether the record involves a relative path such as `./configure`. Builds with one in PATH are never recorded. */
-function dependsOnFolder({ words: [program = ''] }: KnownBuild, hello: LauncherHello): boolean {
+function dependsOnFolder([program = '']: readonly string[], hello: LauncherHello): boolean {
   const stateDirectory = environmentOf({ hello }).get('HG_HOME') ?? ''
   return (program.includes('/') && !isAbsolute(program)) || (stateDirectory !== '' && !isAbsolute(stateDirectory))
 }
@@ -124,5 +144,5 @@ function dependsOnFolder({ words: [program = ''] }: KnownBuild, hello: LauncherH
 /** Compares two invocations, ignoring the working directory. */
 function isSame(one: KnownBuild['call'], other: KnownBuild['call']): boolean {
   const same = one.program === other.program && one.env === other.env
-  return same && one.fileView === other.fileView && one.args.join('\0') === other.args.join('\0')
+  return same && one.fileView === other.fileView && one.routing === other.routing
 }

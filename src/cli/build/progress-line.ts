@@ -1,3 +1,5 @@
+import { programName } from '../../base/program-name.ts'
+import { isOff } from '../../base/switches.ts'
 import { cut } from '../terminal/wording.ts'
 
 /** The terminal on which the progress line is drawn. */
@@ -46,3 +48,11 @@ export class ProgressLine {
 
 /** Smaller terminals cannot spare a row. */
 const ROWS_MIN = 5
+
+/** Whether to show a progress line. Not for commands that draw on the terminal, such as `make menuconfig`. */
+export function showsProgress(command: readonly string[], env: Readonly<Record<string, string | undefined>>): boolean {
+  const isBuilder = /^(?:[gb]?make|mingw32-make|ninja|samu|cmake|meson|scons)$/.test(programName(command[0] ?? ''))
+  return (
+    isBuilder && !isOff(env.HG_PROGRESS) && env.HG_QUIET === undefined && !command.some((word) => /config/.test(word))
+  )
+}

@@ -1,6 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
-import { programName } from '../../base/program-name.ts'
 import type { Random } from '../../base/random.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/switches.ts'
 import { whyInvalid } from '../../cache/remote/storage-choice.ts'
@@ -32,7 +31,7 @@ import { missedCompiles } from './missed-compiles.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { type BuildNode, nodeForBuild } from './node-for-build.ts'
 import { type PeerCompile, requirePeerForTarget } from './peer-compile.ts'
-import { ProgressLine, type Screen } from './progress-line.ts'
+import { ProgressLine, type Screen, showsProgress } from './progress-line.ts'
 import type { CommandRun, Ending } from './run-command.ts'
 import { forTarget, type TargetedCommand, type TargetInit } from './target-option.ts'
 import { unsafeNode } from './unsafe-node.ts'
@@ -291,20 +290,11 @@ function remember(ask: AskAgent, init: PlacedInit, routed: RoutedBuild, startedA
   const { argv, cwd, env, calledWith, stateDirectory } = init
   const reportingOption = env.HG_VERBOSE ?? env.HG_TRACE ?? env.HG_COMPILE_COMMANDS
   if (calledWith === undefined || reportingOption !== undefined) return
-  const told = { isQuiet: env.HG_QUIET !== undefined, showsProgress: showsProgress(routed.words, env) }
   const build = attempt(
-    () => describeBuild({ argv, cwd, env: calledWith, routed, startedAt, stateDirectory, ...told }),
+    () => describeBuild({ argv, cwd, env: calledWith, routed, startedAt, stateDirectory }),
     () => undefined,
   )
   if (build !== undefined) ask('remember-build', isAnything, build).catch(() => undefined) // Older nodes lack this query.
-}
-
-/** Whether to show a progress line. Not for commands that draw on the terminal, such as `make menuconfig`. */
-function showsProgress(command: readonly string[], env: Readonly<Record<string, string | undefined>>): boolean {
-  const isBuilder = /^(?:[gb]?make|mingw32-make|ninja|samu|cmake|meson|scons)$/.test(programName(command[0] ?? ''))
-  return (
-    isBuilder && !isOff(env.HG_PROGRESS) && env.HG_QUIET === undefined && !command.some((word) => /config/.test(word))
-  )
 }
 
 function attempt<T>(work: () => T, onError: (why: string) => void): T | undefined {

@@ -115,7 +115,7 @@ function withoutMirrors(wrappedPath: string): readonly string[] {
 const CALL_COMPILERS = ['sh', 'cmake', 'make', 'gmake', 'ninja', 'nice']
 
 /** The compilers named in the command's arguments and environment, which may be outside PATH. */
-function namedCompilers({ words, env }: BuildCommand): readonly string[] {
+export function namedCompilers({ words, env }: BuildCommand): readonly string[] {
   const named: string[] = []
   const note = (word: string) => {
     named.push(BEHIND_SCCACHE.exec(word)?.[1] ?? word)
