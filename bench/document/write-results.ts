@@ -3,7 +3,6 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path'
 import { isSuiteResult, type SuiteResult } from '../results.ts'
 import { benchDocument, explanationsIn, type SuiteDescription } from './bench-document.ts'
-import { withDeskTable } from './desk-table.ts'
 import { withHeadline } from './headline.ts'
 import { scalingPlot } from './line-plot.ts'
 
@@ -43,8 +42,7 @@ export async function writeDocument(place: DocumentLocation, suites: readonly Su
   const path = join(folder, file)
   const explanations = existsSync(path) ? explanationsIn(await readFile(path, 'utf8')) : ''
   await writeFile(path, benchDocument(suites, results, { data, plotted }) + explanations)
-  if (readme !== undefined)
-    await writeFile(readme, withDeskTable(withHeadline(await readFile(readme, 'utf8'), results), results))
+  if (readme !== undefined) await writeFile(readme, withHeadline(await readFile(readme, 'utf8'), results))
   return path
 }
 

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { benchDocument, explanationsIn } from '../../../bench/document/bench-document.ts'
-import { withDeskTable } from '../../../bench/document/desk-table.ts'
 import { figure, ratio } from '../../../bench/document/figures.ts'
 import { withHeadline } from '../../../bench/document/headline.ts'
 import { scalingPlot } from '../../../bench/document/line-plot.ts'
@@ -95,7 +94,7 @@ describe('the document', () => {
     )
     assert.equal(
       read('../README.md'),
-      withDeskTable(withHeadline(read('../README.md'), results), results),
+      withHeadline(read('../README.md'), results),
       'run: npm run bench -- --write-only',
     )
   })
@@ -146,31 +145,13 @@ describe('the document', () => {
   })
 })
 
-test("the README's table shows the faster rival, and only work that was measured", () => {
-  const header = '|Work|hybridgrid|Compared with|Relative time (range)|Rounds|Measured|\n|---|--:|---|--:|--:|---|\n'
-  const rows = [row('distcc', [50, 50]), row('icecc', [40]), row('hybridgrid', [30, 30])]
+test("the README's table has two digits, and only work that was measured", () => {
+  const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
+  const rows = [row('distcc', [495, 495]), row('icecc', [40]), row('hybridgrid', [297, 297])]
   const redis = { ...RESULT, suite: 'redis', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
   assert.equal(
     withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [redis]),
-    `Before\n\n${header}|redis 8 from scratch|30.0 s|icecream, 40.0 s|0.75 (0.75–0.75)|2|2026-01-02|\n\nAfter\n`,
-  )
-})
-
-test("the README's desk table adds up three runs, and has a dash for what was not measured", () => {
-  const header = '|Simulated desk|`hgbuild --compatible`|distcc with `-j16`|\n|---|--:|--:|\n'
-  const tables = [
-    {
-      ...TABLE,
-      title: 'from scratch',
-      rows: [row('plain', [100, 200]), row('hybridgrid', [100, 100]), row('distcc', [80])],
-    },
-    { ...TABLE, title: 'after `make clean`', rows: [row('plain', [70]), row('hybridgrid', [10])] },
-  ]
-  assert.deepEqual(
-    withDeskTable(header, [{ ...RESULT, suite: 'desk-redis', tables }])
-      .split('\n')
-      .slice(2),
-    ['|redis 8, three runs with `make clean` between them|0.50|-|', '|redis 8, first run|0.75 (0.50–1.00)|0.80|', ''],
+    `Before\n\n${header}|redis 8 from scratch|300 s|distcc, 500 s|0.60|2|\n\nAfter\n`,
   )
 })
 
