@@ -441,3 +441,5 @@ export const SAVED_MEMORY_MAX_BYTES = 16 * MIB
 export const SAVE_MEMORY_INTERVAL_MS = 60_000
 /** Retry delay for a compiler that did not answer a query: it may have been short of memory. */
 export const QUERY_RETRY_MS = 60_000
+/** Verdicts on compatible compilers: up to six for each pair of compilers and target. */
+export const COMPATIBLE_VERDICTS_MAX = 512

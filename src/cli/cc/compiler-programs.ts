@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import { isTargetTriple } from '../../base/compiler-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { compilerFamily } from '../../toolchain/compiler-names.ts'
-import { FAMILIES } from '../../tools/cc/families/families.ts'
+import { MODULE_SCANNERS } from '../../tools/cc/families/module-scanners.ts'
 import { hasDriverMarkerSync } from '../../tools/cc/toolchain/driver-marker.ts'
 import { targetPrefix } from '../wrappers/compiler-commands.ts'
 import { isProgram } from '../wrappers/programs-in-path.ts'
@@ -12,7 +12,7 @@ import { isProgram } from '../wrappers/programs-in-path.ts'
 export function moduleScanners(compilers: readonly string[]): readonly string[] {
   const candidates = compilers.flatMap((compiler) => {
     const family = compilerFamily(compiler)
-    const scanner = family && FAMILIES[family].driver.moduleScanner
+    const scanner = family && MODULE_SCANNERS[family]
     if (scanner === undefined) return []
     return [compiler, ifThere(() => realpathSync(compiler)) ?? compiler].flatMap((file) => {
       const [version = ''] = /-[\d.]+$/.exec(basename(file)) ?? []

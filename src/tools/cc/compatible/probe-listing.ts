@@ -1,6 +1,6 @@
+import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits.ts'
 import { added, fields, list, nullable, number, type Shaped, text } from '../../../base/shape.ts'
 import type { ProbeState } from './qualifications.ts'
-import { VERDICTS_MAX } from './verdicts.ts'
 
 /** One probe of a peer's compiler for `--compatible`. */
 const isProbeStatus = fields({
@@ -22,7 +22,7 @@ export type OwnClang = Shaped<typeof isOwnClang>
 
 export const isProbeListing = fields({
   /** Null for a build that has not asked for compatible compilers. Some probes have no verdict yet. */
-  probes: nullable(list(isProbeStatus, 2 * VERDICTS_MAX)),
+  probes: nullable(list(isProbeStatus, 2 * COMPATIBLE_VERDICTS_MAX)),
   /** The clang that the build used, or that was used last. */
   clang: added(isOwnClang),
 })

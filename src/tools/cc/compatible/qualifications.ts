@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
+import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits.ts'
 import { pause } from '../../../base/repeat.ts'
 import { RunningTasks } from '../../../base/running-tasks.ts'
 import type { SavedStateComponents } from '../../../base/saved-state.ts'
@@ -14,7 +15,7 @@ import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompileNeeds } from './options.ts'
 import type { CompatibleClient, CompilerUse, QualifiedCompilers } from './qualified-compilers.ts'
 import type { Probe, ProbeFailure, RunProbe } from './run-probe.ts'
-import { type Subject, subjectKey, VERDICTS_MAX, type Verdict, Verdicts } from './verdicts.ts'
+import { type Subject, subjectKey, type Verdict, Verdicts } from './verdicts.ts'
 
 export interface QualificationsComponents extends SavedStateComponents {
   /** The peers that may get compiles. */
@@ -75,7 +76,7 @@ export class Qualifications implements QualifiedCompilers {
   readonly #verdicts: Verdicts
   readonly #running = new Map<string, RunningProbe>()
   /** The node's environment may be to blame for these, so they get no verdict until a compile asks. */
-  readonly #failedEarly = new AgingMap<string, true>(VERDICTS_MAX)
+  readonly #failedEarly = new AgingMap<string, true>(COMPATIBLE_VERDICTS_MAX)
   readonly #uses = new AgingMap<string, CompilerUse & { readonly at: number }>(USES_MAX)
   /** By subject and peer, because another peer with the same compiler may answer. */
   readonly #unanswered = new AgingMap<string, Unanswered>(REMEMBERED_MAX)

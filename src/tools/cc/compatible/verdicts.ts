@@ -1,5 +1,6 @@
 import { encode } from 'cborg'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
+import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits.ts'
 import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
 import { count, fields, list, nullable, number, type Shaped, text, word } from '../../../base/shape.ts'
 import { decodeAs } from '../../../protocols/notices.ts'
@@ -7,8 +8,6 @@ import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 
 /** Raise it when the file or the probes change: every compiler is then probed again. */
 const FORMAT = FORMAT_VERSIONS['compatible.cbor']
-/** Up to six for each pair of compilers and target. */
-export const VERDICTS_MAX = 512
 /** Enough for a linker's message. */
 const WHY_MAX_LENGTH = 240
 
@@ -24,7 +23,7 @@ const isVerdict = fields({
   /** Milliseconds since 1970. */
   at: number,
 })
-const isFile = fields({ format: count, verdicts: list(isVerdict, VERDICTS_MAX) })
+const isFile = fields({ format: count, verdicts: list(isVerdict, COMPATIBLE_VERDICTS_MAX) })
 
 /** How one probe last ended. */
 export type Verdict = Shaped<typeof isVerdict>
@@ -61,7 +60,7 @@ export class Verdicts {
     this.#byKey.delete(key)
     this.#byKey.set(key, { ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
     const [oldest] = this.#byKey.keys()
-    if (this.#byKey.size > VERDICTS_MAX && oldest !== undefined) this.#byKey.delete(oldest)
+    if (this.#byKey.size > COMPATIBLE_VERDICTS_MAX && oldest !== undefined) this.#byKey.delete(oldest)
     this.#saved.changed()
   }
 

@@ -15,7 +15,6 @@ export const CLANG: Family = {
     dependsOnItsName: true,
     isCrossCompiler: true,
     warnsOfUnusedOptions: true,
-    moduleScanner: 'clang-scan-deps',
   },
   identity: {
     versionLine: /^(?:[\w-]+ )*clang version ([\w.+-]+)/m,

@@ -39,8 +39,6 @@ interface DriverTraits {
   readonly isCrossCompiler: boolean
   /** Whether it warns of options that have no effect on its input, and of a `.c` file given to the C++ driver. */
   readonly warnsOfUnusedOptions: boolean
-  /** The program that lists the modules of a source, unless the driver does that itself. */
-  readonly moduleScanner: string | undefined
 }
 
 /** How a toolchain is recognized, and what it consists of. */

@@ -15,7 +15,6 @@ export const GCC: Family = {
     dependsOnItsName: false,
     isCrossCompiler: false,
     warnsOfUnusedOptions: false,
-    moduleScanner: undefined,
   },
   identity: {
     versionLine: /^gcc version ([\w.+-]+)/m,

@@ -10,7 +10,7 @@ import { compilerFamily } from '../../../toolchain/compiler-names.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 import type { CcComponents } from '../components.ts'
-import { FAMILIES } from '../families/families.ts'
+import { MODULE_SCANNERS } from '../families/module-scanners.ts'
 import { compilerTool } from './compiler-tool.ts'
 import { readerWithUnknownFormat } from './diagnostics.ts'
 import { planLocalOnly } from './local-only-plans.ts'
@@ -35,7 +35,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   if (scanner === undefined || driver === undefined) return undefined
   if (dirname(scanner) !== dirname(driver) || compilerFamily(driver) === undefined) return undefined
   const toolchain = await components.toolchains.byDriver(compiler, { cwd, env })
-  if (toolchain === undefined || FAMILIES[toolchain.family].driver.moduleScanner === undefined) return undefined
+  if (toolchain === undefined || MODULE_SCANNERS[toolchain.family] === undefined) return undefined
   if (components.toolchains.runsOtherPrograms({ compiler, args: given, cwd, env })) return undefined
 
   const compile = { ...call, hello: { ...hello, compiler, tool: compiler, args: given } }

@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { suite, test } from 'node:test'
 import { decode, encode } from 'cborg'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { COMPATIBLE_VERDICTS_MAX } from '../../../../../src/base/limits.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
 import type { AnnouncedToolchain } from '../../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../../src/protocols/mesh.ts'
@@ -16,7 +17,6 @@ import {
 } from '../../../../../src/tools/cc/compatible/qualifications.ts'
 import type { CompatibleClient, CompilerUse } from '../../../../../src/tools/cc/compatible/qualified-compilers.ts'
 import type { Probe, ProbeFailure } from '../../../../../src/tools/cc/compatible/run-probe.ts'
-import { VERDICTS_MAX } from '../../../../../src/tools/cc/compatible/verdicts.ts'
 import { llvmMajorOf } from '../../../../../src/tools/cc/toolchain/llvm-version.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 import { announcementOf } from '../../../scheduler/peers/announcements.ts'
@@ -237,13 +237,13 @@ suite('the qualification of compatible compilers', () => {
   })
 
   test('running probes and stored verdicts are bounded', async () => {
-    const names = Array.from({ length: VERDICTS_MAX + 8 }, (_, index) => `clang 19.1.${index}`)
+    const names = Array.from({ length: COMPATIBLE_VERDICTS_MAX + 8 }, (_, index) => `clang 19.1.${index}`)
     const { probes, ask, settle, restart, states } = mesh(Object.fromEntries(names.map((name) => [name, [name]])))
     ask()
     assert.equal(probes.length, PROBES_AT_ONCE)
     while (probes.length <= names.length) await settle()
     await restart()
-    assert.equal(states()?.length, VERDICTS_MAX)
+    assert.equal(states()?.length, COMPATIBLE_VERDICTS_MAX)
   })
 })
 
