@@ -18,12 +18,9 @@ export const CACHE_REMOVALS_AT_ONCE_MAX = 64
 export const BLOB_READ_NOW_MAX_BYTES = 1 * MIB
 /** Files up to this size are written synchronously, which costs less CPU than three trips to the thread pool. */
 export const CACHE_WRITE_NOW_MAX_BYTES = 64 * KIB
-/**
- * Memory for recently used outputs and headers. One blob may take a quarter of it, because a blob that is not in memory
- * is read and hashed on every hit.
- */
-export const BLOBS_RECENT_MAX_BYTES = 32 * MIB
-export const BLOB_RECENT_MAX_BYTES = 8 * MIB
+/** Memory for recently used outputs and headers. Launchers copy large outputs from their files instead. */
+export const BLOBS_RECENT_MAX_BYTES = 16 * MIB
+export const BLOB_RECENT_MAX_BYTES = 128 * KIB
 /** Small blobs take more memory than their size, and are quick to read again. */
 export const BLOBS_RECENT_MAX = 2_000
 /** The stdout and stderr that a result's own record may hold. Longer diagnostics are stored as a blob. */

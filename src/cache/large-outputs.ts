@@ -35,7 +35,7 @@ export async function openResult(
   }
   const { blobs } = localStore
   const reading = found.outputs.map(
-    ({ digest, bytes }) => (bytes > IN_MEMORY_MAX_BYTES && blobs.content(digest)) || blobs.read(digest),
+    ({ digest, bytes }) => (bytes >= LAUNCHER_COPY_MIN_BYTES && blobs.content(digest)) || blobs.read(digest),
   )
   const contents = (await Promise.all(reading)).filter((content) => content !== undefined)
   const opened = contents.length === reading.length ? { result: found, contents } : undefined
@@ -45,9 +45,6 @@ export async function openResult(
   return result
 }
 
-/** A larger output is passed on as a file of the store. */
-const IN_MEMORY_MAX_BYTES = HASH_NOW_MAX_BYTES
-
 /** Moves the large ones among checked outputs from memory to the blob store. Nothing else may refer to their bytes. */
 export async function movedToStore(
   { blobs }: LocalStore,
@@ -55,7 +52,7 @@ export async function movedToStore(
 ): Promise<ReadonlyMap<string, Content>> {
   const moved = new Map(outputs)
   for (const { path, content, digest, crc32 } of await hashed(
-    [...outputs].filter(([, { length }]) => length > IN_MEMORY_MAX_BYTES),
+    [...outputs].filter(([, { length }]) => length >= LAUNCHER_COPY_MIN_BYTES),
   )) {
     const inStore = (await blobs.write(digest, content)) && blobs.checkable(digest, crc32) && blobs.content(digest)
     if (!inStore) continue

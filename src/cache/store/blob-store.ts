@@ -148,9 +148,8 @@ export class DiskBlobs implements BlobStore {
 
   /** Computes and caches the checksum of a blob's verified content. */
   #checksum(file: CacheFile): number | undefined {
-    const digest = file.name as BlobDigest
-    const bytes = this.#recent.get(digest) ?? this.#readNow(file)
-    if (bytes !== undefined) file.crc32 = crc32(bytes)
+    const bytes = this.#recent.get(file.name as BlobDigest) ?? this.#readNow(file)
+    file.crc32 ??= bytes && crc32(bytes)
     return file.crc32
   }
 
@@ -161,7 +160,9 @@ export class DiskBlobs implements BlobStore {
 
   #readNow(file: CacheFile): Uint8Array | undefined {
     const bytes = this.#files.readNow(file)
-    return this.#check(file, bytes && blobDigest(bytes)) ? bytes : undefined
+    if (!this.#check(file, bytes && blobDigest(bytes))) return undefined
+    file.crc32 ??= bytes && crc32(bytes)
+    return bytes
   }
 
   async #read(file: CacheFile): Promise<Uint8Array | undefined> {
