@@ -165,10 +165,10 @@ export class FileCache<Scan = never> {
     return this.#folders.folder(path)
   }
 
-  /** Whether a directory that was revalidated in `epoch` or later had no entry `name` then. False if that is not known. */
-  lacked(path: string, name: string, epoch: number): boolean {
+  /** Whether a directory that was revalidated in `epoch` or later had none of these entries. False if that is not known. */
+  lacked(path: string, names: readonly string[], epoch: number): boolean {
     const folder = this.#folders.folder(path)
-    return folder.epoch >= epoch && this.#folders.lacks(folder, name, epoch)
+    return folder.epoch >= epoch && names.every((name) => this.#folders.lacks(folder, name, epoch))
   }
 
   /** Revalidates a directory for `epoch` with at most one `stat`. */

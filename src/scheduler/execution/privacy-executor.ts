@@ -1,3 +1,4 @@
+import { summaryOf } from '../../action/tree-summary.ts'
 import { loaded } from '../../base/content.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -71,7 +72,8 @@ export function guessPrivacyExecutor({ sources, nameOf }: Components, inner: Exe
       if (job.policy.priority !== 'speculative') return inner.execute(job, signal)
       const inputs = job.action.identity?.description.tree.files ?? []
       // The guessed source comes first, and may include others.
-      const paths = inputs.flatMap(({ path }, at) => (at === 0 || isSourceName(path) ? nativePath(path) : []))
+      const included = summaryOf(inputs).unusual.filter((file) => file !== inputs[0] && isSourceName(file.path))
+      const paths = [...inputs.slice(0, 1), ...included].map(({ path }) => nativePath(path))
       if (paths.some((path) => sources.isPrivate(path))) return { kind: 'declined', reason: 'remote-off' }
       const onAttempt: Job['onAttempt'] = (attempt) => {
         job.onAttempt?.(attempt)

@@ -1,13 +1,14 @@
 import { dirname, resolve } from 'node:path'
 import type { InputTree, TreeFile } from '../../action/input-tree.ts'
+import { HEADER, summaryOf } from '../../action/tree-summary.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { oncePerObject } from '../../base/memoize.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { wordsIn } from './file-parts.ts'
-import { Lineage, sharedPath } from './lineage.ts'
+import { Lineage } from './lineage.ts'
 import type { MarkerFiles } from './marker.ts'
 import { namedFolders, namedInputs } from './named-paths.ts'
-import { HEADER, type OutputRecords, type RecordedLineage } from './output-records.ts'
+import type { OutputRecords, RecordedLineage } from './output-records.ts'
 
 export interface CallInputsComponents {
   readonly files: Pick<MarkerFiles, 'realPath' | 'mayExist'>
@@ -45,13 +46,12 @@ export class CallInputs {
   /** A tree has all inputs of its command, with their symlinks resolved. */
   addCommand(args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
     if (tree !== undefined && this.#isNew(tree.files)) {
-      const { folders, others } = summaryOf(tree.files)
-      this.#lineage.addFolders(folders)
+      const { folders, unusual } = summaryOf(tree.files)
+      this.#lineage.addFolders(folders.map(nativeFolder))
       this.#lineage.addFolders(tree.links.map(({ path }) => dirname(nativePath(path))))
       const { headers } = this.#components.outputs
-      const written =
-        headers.size === 0 ? [] : tree.files.map((file) => factsOf(file).path).filter((path) => headers.has(path))
-      this.#inherit([...others, ...written].filter((path) => this.#isNew(path)))
+      const written = headers.size === 0 ? [] : tree.files.map(resolvedPath).filter((path) => headers.has(path))
+      this.#inherit([...unusual.map(resolvedPath), ...written].filter((path) => this.#isNew(path)))
     }
     if (!this.#isNew(args)) return
     for (const arg of args)
@@ -79,24 +79,12 @@ export class CallInputs {
   }
 }
 
-/** The directories of a tree's files, and the files that are not named like headers. */
-const summaryOf = oncePerObject((files: readonly TreeFile[]) => {
-  const folders = new Set<string>()
-  const others: string[] = []
-  for (const file of files) {
-    const { folder, path, isHeader } = factsOf(file)
-    folders.add(folder)
-    if (!isHeader) others.push(path)
-  }
-  return { folders: [...folders], others }
-})
+const resolvedPath = oncePerObject(({ path }: TreeFile) => resolve(nativePath(path)))
 
-/** The trees of a build share nearly all their files. */
-const factsOf = oncePerObject(({ path }: TreeFile) => ({
-  folder: sharedPath(dirname(nativePath(path))),
-  path: resolve(nativePath(path)),
-  isHeader: HEADER.test(path),
-}))
+/** The root of a drive needs its slash. */
+function nativeFolder(folder: string): string {
+  return folder[2] === ':' ? dirname(nativePath(`${folder}/file`)) : folder
+}
 
 /** Input trees spell a Windows path as `/C:/code/x.c`. */
 export function nativePath(path: string): string {

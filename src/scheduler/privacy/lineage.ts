@@ -1,4 +1,5 @@
 import { dirname } from 'node:path'
+import { FOLDERS_MAX, sharedPath } from '../../action/tree-summary.ts'
 import { memoize } from '../../base/memoize.ts'
 
 /** What a call or its output is made from, directly or through other outputs. It only grows. */
@@ -28,9 +29,4 @@ export class Lineage {
   }
 }
 
-/** More directories than one build reads from. */
-export const FOLDERS_MAX = 16_384
-
-/** One string for each directory. Sets then compare pointers, instead of hashing and comparing long paths. */
-export const sharedPath = memoize((path: string) => path, FOLDERS_MAX)
 const parentOf = memoize((path: string) => sharedPath(dirname(path)), FOLDERS_MAX)

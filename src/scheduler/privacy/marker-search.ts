@@ -1,7 +1,8 @@
 import { sep } from 'node:path'
+import { FOLDERS_MAX } from '../../action/tree-summary.ts'
 import { AgingMap } from '../../base/aging-map.ts'
+import { memoize } from '../../base/memoize.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
-import { FOLDERS_MAX } from './lineage.ts'
 import { MARKER_NAMES, type MarkerFiles, misspeltMarkers } from './marker.ts'
 
 /**
@@ -19,8 +20,7 @@ export class MarkerSearch {
   /** Whether a marker is directly in one of these directories. `lacked` tells what a scan has just checked. */
   findsIn(folders: Iterable<string>, lacked?: TreeShipment['lacked']): boolean {
     for (const folder of folders) {
-      const prefix = folder.endsWith(sep) ? folder : folder + sep
-      if (MARKER_NAMES.some((name) => !lacked?.(folder, name) && this.#files.mayExist(prefix + name))) return true
+      if (!lacked?.(folder, MARKER_NAMES) && markerPaths(folder).some((path) => this.#files.mayExist(path))) return true
       if (this.#findsMisspelt(folder)) return true
     }
     return false
@@ -33,3 +33,8 @@ export class MarkerSearch {
     return isFound
   }
 }
+
+const markerPaths = memoize(
+  (folder: string) => MARKER_NAMES.map((name) => folder + (folder.endsWith(sep) ? '' : sep) + name),
+  FOLDERS_MAX,
+)

@@ -1,4 +1,5 @@
 import { basename, dirname, sep } from 'node:path'
+import { HEADER } from '../../action/tree-summary.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -31,9 +32,6 @@ const ARCHIVES_MAX = 1_024
 const WRITE_AFTER_MS = 1_000
 /** The size of a private output that is still being made, or was moved before it could be examined. */
 const UNKNOWN = -1
-
-/** A compile reads hundreds of headers, and a compiler has written hardly any of them. */
-export const HEADER = /\.(?:h|hh|hpp|hxx|tcc|inc|def)$|\/include\/c\+\+\//
 
 export interface OutputRecordsComponents {
   readonly clock: Clock

@@ -1,5 +1,6 @@
 import type { InputTree } from '../../action/input-tree.ts'
 import type { OnEarlyOutput } from '../../action/runner.ts'
+import { free } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
 import { INPUT_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES, TREE_ROUNDS_MAX } from '../../base/limits.ts'
 import type { CompileEnd, CompileRequest, TreeInput } from '../../protocols/compile.ts'
@@ -32,8 +33,8 @@ export interface TreeShipment {
   readonly tree: InputTree
   /** The contents of `tree.files[index]`. Undefined if they no longer match its digest. */
   contents(index: number): Uint8Array | undefined
-  /** Whether the scan that made `tree` found a directory without that entry. False if that is not known. */
-  readonly lacked?: ((folder: string, name: string) => boolean) | undefined
+  /** Whether the scan that made `tree` found a directory without any of these entries. False if that is not known. */
+  readonly lacked?: ((folder: string, names: readonly string[]) => boolean) | undefined
 }
 
 /** The project files that are sent to a peer of another platform. System files are left out. */
@@ -163,17 +164,27 @@ async function finalReply(
     }
     if (reply.status !== 'lacking') return reply
     if (round === TREE_ROUNDS_MAX) throw malformed('the peer asks for contents without end')
-    let total = 0
-    const parts = reply.files.map((number) => {
-      const bytes = contentOf(number)
-      if (bytes === undefined) throw malformed('the peer asks for a file of another compile')
-      total += bytes.length
-      if (total > INPUT_MAX_BYTES) throw malformed('the peer asks for more than the bound')
-      return bytes
-    })
     // One zstd frame for all: headers are alike, and compress far better together.
-    const packed = await compress(Buffer.concat(parts, total))
-    await session.write(encodeContentsHeader({ bytes: total, sentBytes: packed.length }), signal)
+    const all = joinedContents(reply.files, contentOf)
+    const packed = await compress(all)
+    const header = encodeContentsHeader({ bytes: all.length, sentBytes: packed.length })
+    free(all)
+    await session.write(header, signal)
     await sendBytes(session, packed, signal)
   }
+}
+
+/** The result shares its memory with no other buffer. */
+function joinedContents(numbers: readonly number[], contentOf: (number: number) => Uint8Array | undefined): Uint8Array {
+  let total = 0
+  const parts = numbers.map((number) => {
+    const bytes = contentOf(number)
+    if (bytes === undefined) throw malformed('the peer asks for a file of another compile')
+    total += bytes.length
+    if (total > INPUT_MAX_BYTES) throw malformed('the peer asks for more than the bound')
+    return { bytes, offset: total - bytes.length }
+  })
+  const all = Buffer.allocUnsafeSlow(total)
+  for (const { bytes, offset } of parts) all.set(bytes, offset)
+  return all
 }

@@ -74,6 +74,7 @@ export class BuildSpeculation {
   readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
+  #estimatedAt = Number.NEGATIVE_INFINITY
   /** The cost of the candidates, and the slots of the peers that could take them. */
   #backlog = { ms: 0, slots: 0 }
   /** The guesses that have not started yet, and those that may run locally. */
@@ -229,7 +230,10 @@ export class BuildSpeculation {
       return false
 
     const all = [...this.#candidates.values()]
-    for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
+    if (clock.now() - this.#estimatedAt >= TICK_MS) {
+      this.#estimatedAt = clock.now()
+      for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
+    }
     this.#backlog = { ms: totalCost(all), slots }
     const localJobs = Math.min(mostRunning, cores)
     const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + sumOf(({ remainingMs }) => remainingMs)

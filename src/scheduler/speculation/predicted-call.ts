@@ -21,8 +21,9 @@ export function predictedCall(
   const [tool = '', ...args] = example.call.words
   // The build file may name the compiler in another way than the launcher reports it.
   const program = example.listed.words.find((word) => baseName(word) === baseName(tool)) ?? tool
-  const real = [program, ...args.map(rename)]
-  const [first, ...rest] = merged(example.listed.words.map(rename), real, listed.words) ?? []
+  const [first, ...rest] = isDeepStrictEqual(example.listed.words, [program, ...args])
+    ? listed.words
+    : (merged(example.listed.words.map(rename), [program, ...args.map(rename)], listed.words) ?? [])
   if (first !== program || rest.includes(UNKNOWN)) return undefined
   return { words: [tool, ...rest], source: rename(example.call.source), output: rename(example.call.output) }
 }

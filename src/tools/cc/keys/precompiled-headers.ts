@@ -1,4 +1,5 @@
 import type { InputTree, TreeFile } from '../../../action/input-tree.ts'
+import { summaryOf } from '../../../action/tree-summary.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import { PRECOMPILED_KNOWN_MAX } from '../../../base/cache-limits.ts'
@@ -89,7 +90,7 @@ export class PrecompiledHeaders {
   marked(tree: InputTree): InputTree | Promise<InputTree> {
     const marked = this.#marked.get(tree)
     if (marked !== undefined) return marked
-    if (tree.files.some(isPrecompiled)) return this.#mark(tree)
+    if (summaryOf(tree.files).unusual.some(isPrecompiled)) return this.#mark(tree)
     this.#marked.set(tree, tree)
     return tree
   }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
+import { summaryOf } from '../../../action/tree-summary.ts'
 import { isPrecompiledName } from '../../../base/file-name.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 
@@ -39,11 +40,10 @@ function findRoot(
     const ancestor = common(root, path)
     if (!isSharedFolder(ancestor)) root = ancestor
   }
-  for (const { path } of files) {
-    // A precompiled header contains the paths of its sources and is valid only at that location.
-    if (isPrecompiledName(path)) return undefined
-    gather(path)
-  }
+  const summary = summaryOf(files)
+  // A precompiled header contains the paths of its sources and is valid only at that location.
+  if (summary.unusual.some(({ path }) => isPrecompiledName(path))) return undefined
+  for (const path of summary.folders) gather(path)
   for (const path of folders) gather(path)
   for (const path of named) gather(path)
   return root === '' || belowRoot(root, '/usr') !== undefined || !PLAIN.test(root) ? undefined : root

@@ -167,6 +167,7 @@ export class ParsedCompile {
 
 /** Whether a test's own source contains a random name. What is quoted from it must not change with the next name. */
 function spellsRandomName({ shipment, randomNames = [] }: PackedTree): boolean {
+  if (randomNames.length === 0) return false
   return shipment.tree.files.some(({ path }, at) => {
     if (!hasRandomName(path, randomNames)) return false
     const bytes = shipment.contents(at)

@@ -1,5 +1,6 @@
 import { type DiagnosticsFormat, formatName } from '../../../action/diagnostic-format.ts'
 import { isOfMachine } from '../../../action/shown-paths.ts'
+import { summaryOf } from '../../../action/tree-summary.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../../base/limits.ts'
@@ -102,7 +103,9 @@ export class TreePacker {
   async pack(job: TreeJob): Promise<PackedTree | undefined> {
     const packed = await this.#pack(job, treeArguments(job.invocation), 'apart')
     // Every worker would refuse a file from a system directory.
-    return packed?.shipment.tree.files.some(({ path }) => isOfMachine(path)) ? undefined : packed
+    return packed && summaryOf(packed.shipment.tree.files).unusual.some(({ path }) => isOfMachine(path))
+      ? undefined
+      : packed
   }
 
   /**

@@ -77,8 +77,8 @@ export type BuiltTree =
   | ({
       readonly kind: 'tree'
       readonly tree: InputTree
-      /** Whether this build of the tree found a directory without that entry. It spares a `stat`, and is false if unsure. */
-      lacked?(folder: string, name: string): boolean
+      /** Whether this build of the tree found a directory without these entries. It spares a `stat`, and is false if unsure. */
+      lacked?(folder: string, names: readonly string[]): boolean
       readonly decision?: TargetDecision | undefined
       readonly absoluteLookups?: IncludeClosure['absoluteLookups']
       /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */
@@ -196,7 +196,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const built = after(found, (answer) =>
       after(look?.timeSlice?.(), () => this.#build(invocation, context, answer, epoch)),
     )
-    const lacked = (folder: string, name: string) => this.#view.lacked(folder, name, epoch)
+    const lacked = (folder: string, names: readonly string[]) => this.#view.lacked(folder, names, epoch)
     return after(built, (tree) => (tree.kind === 'tree' ? { ...tree, lacked } : tree))
   }
 

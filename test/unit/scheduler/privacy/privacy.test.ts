@@ -72,7 +72,7 @@ test('a job that has waited is checked again, without relying on its scan', POSI
 
 test('a scan vouches that a directory has no marker only while that is so', async () => {
   const { files, tree } = treeBench({ '/ws/a.c': '#include "sdk/x.h"\n', '/ws/sdk/x.h': '', '/other/y.h': '' })
-  const vouches = async (folder: string) => (await tree('-c', 'a.c')).lacked?.(folder, MARKER_NAME)
+  const vouches = async (folder: string) => (await tree('-c', 'a.c')).lacked?.(folder, [MARKER_NAME])
   const answers = []
   for (let call = 0; call < 20; call += 1) answers.push([await vouches('/ws/sdk'), await vouches('/other')])
   assert.deepEqual(answers.at(-1), [true, false], 'only a directory that the scan checks')
