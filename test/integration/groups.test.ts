@@ -59,6 +59,11 @@ suite('a group', { skip: programsMissing('clang-19') }, () => {
     )
   })
 
+  test('serves sources that use the C++ library', async () => {
+    const text = ['algorithm', 'chrono', 'iostream', 'map', 'memory'].map((name) => `#include <${name}>`).join('\n')
+    assert.equal(await groupedOf({ 'a.cc': text, 'b.cc': text }), 'a.cc b.cc')
+  })
+
   test('is not used with a forced include, or if the driver warns', async () => {
     for (const options of [['-include', 'h.h'], ['-lm']])
       assert.equal(await groupedOf({ 'a.c': '', 'b.c': '' }, ...options), '')

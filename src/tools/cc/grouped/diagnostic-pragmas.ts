@@ -15,6 +15,7 @@ export const LATER_WARNINGS = new RegExp(
     'address-of-packed-member|complex-component-init|extra-semi|gcc-compat|mismatched-tags|format-\\w+=\\d',
     'unsafe-buffer-usage|zero-length-array|gnu-anonymous-struct|nested-anon-types|invalid-offsetof',
     'address|comma|non-virtual-dtor|nonnull|packed|padded|redundant-decls|type-limits|vla|ignored-qualifiers',
+    'assume|ctor-dtor-privacy|invalid-specialization|literal-suffix|pmf-conversions|psabi|unused-private-field|weak-vtables',
   ].join('|')})$`,
 )
 
