@@ -1,5 +1,10 @@
 #include "crc32.h"
 
+#ifdef __x86_64__
+#include <cpuid.h>
+#include <wmmintrin.h>
+#endif
+
 /* The generator polynomial, bit-reversed. */
 #define POLYNOMIAL 0xedb88320u
 
@@ -23,9 +28,8 @@ static void fill_tables(void) {
   }
 }
 
-uint32_t crc32_of(uint32_t crc, const unsigned char *bytes, size_t count) {
+static uint32_t by_tables(uint32_t crc, const unsigned char *bytes, size_t count) {
   if (tables[0][1] == 0) fill_tables();
-  crc = ~crc;
   for (; count >= SLICES; bytes += SLICES, count -= SLICES) {
     crc ^= (uint32_t)bytes[0] | (uint32_t)bytes[1] << 8 | (uint32_t)bytes[2] << 16 | (uint32_t)bytes[3] << 24;
     crc = tables[15][crc & 0xff] ^ tables[14][crc >> 8 & 0xff] ^ tables[13][crc >> 16 & 0xff] ^ tables[12][crc >> 24] ^
@@ -34,5 +38,41 @@ uint32_t crc32_of(uint32_t crc, const unsigned char *bytes, size_t count) {
           tables[1][bytes[14]] ^ tables[0][bytes[15]];
   }
   for (; count > 0; bytes++, count--) crc = crc >> 8 ^ tables[0][(crc ^ *bytes) & 0xff];
-  return ~crc;
+  return crc;
+}
+
+#ifdef __x86_64__
+enum { LANES = 4, BLOCK_BYTES = LANES * sizeof(__m128i) };
+
+static int has_carryless_multiply(void) {
+  static int known = -1; /* In a virtual machine, asking is slow. */
+  unsigned eax, ebx, ecx, edx;
+  if (known < 0) known = __get_cpuid(1, &eax, &ebx, &ecx, &edx) && (ecx & bit_PCLMUL) != 0;
+  return known;
+}
+
+/*
+ * Folds each block into the next, which leaves one block with the same CRC as all of them. See Gopal et al., "Fast CRC
+ * Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009), which also gives the two factors.
+ */
+__attribute__((target("pclmul"))) static uint32_t by_folding(uint32_t crc, const unsigned char *bytes, size_t blocks) {
+  const __m128i factors = _mm_set_epi64x(0x1c6e41596, 0x154442bd4);
+  __m128i carried[LANES] = {_mm_cvtsi32_si128((int)crc)}, folded[LANES] = {0};
+  for (; blocks > 0; blocks--) {
+    for (int lane = 0; lane < LANES; lane++, bytes += sizeof(__m128i)) {
+      __m128i sum = folded[lane] = carried[lane] ^ _mm_loadu_si128((const void *)bytes);
+      carried[lane] = _mm_clmulepi64_si128(sum, factors, 0x00) ^ _mm_clmulepi64_si128(sum, factors, 0x11);
+    }
+  }
+  return by_tables(0, (const unsigned char *)folded, BLOCK_BYTES);
+}
+#endif
+
+uint32_t crc32_of(uint32_t crc, const unsigned char *bytes, size_t count) {
+#ifdef __x86_64__
+  size_t rest = count % BLOCK_BYTES;
+  if (count > rest && has_carryless_multiply())
+    return ~by_tables(by_folding(~crc, bytes, count / BLOCK_BYTES), bytes + count - rest, rest);
+#endif
+  return ~by_tables(~crc, bytes, count);
 }

@@ -1,6 +1,6 @@
 import { free } from '../base/bytes.ts'
 import { HybridgridError } from '../base/errors.ts'
-import { TRANSFER_CHUNK_BYTES } from '../base/limits.ts'
+import { STREAM_WINDOW_BYTES, TRANSFER_CHUNK_BYTES } from '../base/limits.ts'
 import { decompress } from './compression.ts'
 import type { MeshSession } from './mesh.ts'
 
@@ -18,35 +18,50 @@ export async function sendBytes(session: MeshSession, bytes: Uint8Array, signal?
   }
 }
 
-/** Receives exactly `expectedBytes`, which the caller must bound. Memory grows only as data arrives. */
+/** Receives exactly `expectedBytes`, which the caller must bound. Beyond a stream's window, memory grows only as data arrives. */
 export async function receiveBytes(
   session: MeshSession,
   expectedBytes: number,
   signal?: AbortSignal,
 ): Promise<Uint8Array> {
-  const frames: Uint8Array[] = []
-  let missingBytes = expectedBytes
-  while (missingBytes > 0) {
+  // Frames are copied at once: one that waited for the others would outlive minor garbage collections.
+  let all: Uint8Array = new Uint8Array()
+  for (let offset = 0; offset < expectedBytes; ) {
+    const missingBytes = expectedBytes - offset
     const frame = await session.read(Math.min(missingBytes, TRANSFER_CHUNK_BYTES), signal)
     if (frame === undefined) {
       throw new TransferError({ code: 'TRANSFER_CUT_SHORT', missingBytes }, `${missingBytes} bytes never arrived`)
     }
     // Empty frames make no progress, so a peer could use them to keep this loop running forever.
     if (frame.length === 0) throw new TransferError({ code: 'TRANSFER_EMPTY_FRAME' }, 'an empty frame in a transfer')
-    frames.push(frame)
-    missingBytes -= frame.length
+    if (frame.length === expectedBytes) return frame
+    if (offset + frame.length > all.length)
+      all = enlarged(all, Math.min(expectedBytes, Math.max(STREAM_WINDOW_BYTES, 2 * all.length)))
+    all.set(frame, offset)
+    offset += frame.length
   }
-  const [only] = frames
-  return frames.length === 1 && only !== undefined ? only : Buffer.concat(frames, expectedBytes)
+  return all
 }
 
-/** Receives `sentBytes`, which must decompress to `bytes`. The caller must bound both. */
+function enlarged(bytes: Uint8Array, length: number): Uint8Array {
+  const larger = Buffer.allocUnsafeSlow(length)
+  larger.set(bytes)
+  free(bytes)
+  return larger
+}
+
+/** Receives `sentBytes`, which must decompress to `bytes`. The caller must bound both. `reserve` waits for the memory. */
 export async function receiveCompressed(
   session: MeshSession,
   { sentBytes, bytes }: { readonly sentBytes: number; readonly bytes: number },
+  reserve: () => Promise<void> | undefined,
   signal?: AbortSignal,
 ): Promise<Uint8Array> {
+  // Flow control keeps more than a window at the sender. Less arrives anyway.
+  const isHeldBack = sentBytes > STREAM_WINDOW_BYTES
+  if (isHeldBack) await reserve()
   const packed = await receiveBytes(session, sentBytes, signal)
+  if (!isHeldBack) await reserve()
   const plain = await decompress(packed, bytes)
   if (sentBytes > TRANSFER_CHUNK_BYTES) free(packed) // A single frame may share its memory with others.
   return plain

@@ -1,6 +1,7 @@
 import { type Content, loaded } from '../../base/content.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { COMPILE_HEADER_MAX_BYTES, OUTPUT_MAX_BYTES } from '../../base/limits.ts'
+import { lazy } from '../../base/memoize.ts'
 import type { CompileEnd, CompileReply, WorkerRefusal } from '../../protocols/compile.ts'
 import { decodeCompileReply } from '../../protocols/compile-codec.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
@@ -42,10 +43,10 @@ export async function receiveResult(
   const outputs = new Map<string, Uint8Array>()
   const total = reply.outputs.reduce((sum, { bytes }) => sum + bytes, 0)
   if (total > OUTPUT_MAX_BYTES) throw malformed('the peer sent more than the bound')
-  await reserve?.(total, signal) // Until then, flow control keeps the outputs at the worker.
+  const reserveOnce = lazy(() => reserve?.(total, signal))
   for (const { path, bytes, sentBytes, content } of reply.outputs) {
     if (!wanted.includes(path) || outputs.has(path)) throw malformed('the peer sent a file that nobody asked for')
-    outputs.set(path, content ?? (await receiveCompressed(session, { sentBytes, bytes }, signal)))
+    outputs.set(path, content ?? (await receiveCompressed(session, { sentBytes, bytes }, reserveOnce, signal)))
   }
   const { exitCode, signal: endedBy, stdout, stderr, usage, queuedMs, sandboxMs, cached, kept, producer } = reply
   return {
