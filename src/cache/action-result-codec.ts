@@ -10,7 +10,13 @@ import { asBlobDigest, type BlobDigest } from './digest.ts'
 
 /** Encodes a result, or returns undefined if it exceeds the limits of `decodeActionResult`. */
 export function encodeActionResult(result: ActionResult): Uint8Array | undefined {
-  const bytes = encode({
+  const bytes = encodeUnchecked(result)
+  return decodeActionResult(bytes) === undefined ? undefined : bytes
+}
+
+/** The same bytes, for a use in which nobody decodes them. */
+export function encodeUnchecked(result: ActionResult): Uint8Array {
+  return encode({
     outputs: result.outputs.map(({ path, digest, bytes, isExecutable }) =>
       [path, Buffer.from(digest, 'hex'), bytes, isExecutable ?? []].flat(),
     ),
@@ -22,7 +28,6 @@ export function encodeActionResult(result: ActionResult): Uint8Array | undefined
     ...(result.signature === undefined ? {} : { signature: result.signature }),
     ...(result.origin === undefined ? {} : { origin: result.origin }),
   })
-  return decodeActionResult(bytes) === undefined ? undefined : bytes
 }
 
 /** Decodes a result from disk or a peer, ignoring unknown fields. Returns undefined for any malformed input. */

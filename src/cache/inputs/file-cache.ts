@@ -168,7 +168,7 @@ export class FileCache<Scan = never> {
   /** Whether a directory that was revalidated in `epoch` or later had none of these entries. False if that is not known. */
   lacked(path: string, names: readonly string[], epoch: number): boolean {
     const folder = this.#folders.folder(path)
-    return folder.epoch >= epoch && names.every((name) => this.#folders.lacks(folder, name, epoch))
+    return folder.epoch >= epoch && this.#folders.lacksAll(folder, names, epoch)
   }
 
   /** Revalidates a directory for `epoch` with at most one `stat`. */

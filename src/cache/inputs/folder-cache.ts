@@ -32,6 +32,8 @@ export interface Folder {
 interface Listing {
   /** Whether the directory certainly has no such entry. */
   lacks(name: string): boolean
+  /** The last list of which it has no name. */
+  lacking: readonly string[] | undefined
 }
 
 /** A listing costs about 1 µs per name, as does a `stat` of an absent file, so it pays off after this many lookups. */
@@ -111,6 +113,14 @@ export class FolderCache {
     return folder.names?.lacks(name) === true
   }
 
+  /** Like `lacks`, for a list that is asked about again and again. */
+  lacksAll(folder: Folder, names: readonly string[], epoch: number): boolean {
+    if (this.refresh(folder, epoch).names?.lacking === names) return true
+    const lacksAll = names.every((name) => this.lacks(folder, name, epoch))
+    if (lacksAll && folder.names !== undefined) folder.names.lacking = names
+    return lacksAll
+  }
+
   #list(folder: Folder, stat: FileStat): boolean {
     folder.lookups += 1
     if (folder.lookups < LIST_AFTER_LOOKUPS || stat.size > INCLUDE_FOLDER_MAX_BYTES) return false
@@ -133,7 +143,7 @@ export class FolderCache {
 function listingOf(names: readonly string[]): Listing {
   const folded = new Set(names.map((name) => name.toLowerCase()))
   folded.add(UNSURE)
-  return { lacks: (name) => !folded.has(foldedName(name)) }
+  return { lacks: (name) => !folded.has(foldedName(name)), lacking: undefined }
 }
 
 const UNSURE = ''

@@ -1,5 +1,5 @@
 import type { ActionResult } from '../action-result.ts'
-import { encodeActionResult } from '../action-result-codec.ts'
+import { encodeUnchecked } from '../action-result-codec.ts'
 import type { ActionKey } from '../digest.ts'
 
 /** Signs and verifies with the keys that peer IDs are derived from. */
@@ -10,18 +10,15 @@ export interface Signatures {
   verify(node: string, bytes: Uint8Array, signature: Uint8Array): Promise<boolean>
 }
 
-/** Signs a result as this node. A result that is too large to encode stays unsigned. */
+/** Signs a result as this node. */
 export async function signedResult(
   { sign }: Pick<Signatures, 'sign'>,
   key: ActionKey,
   result: ActionResult,
 ): Promise<ActionResult> {
   const { origin, ...plain } = result
-  const statement = statementOf(key, plain)
-  if (statement === undefined) return result
-  const signed = { ...result, signature: await sign(statement) }
-  const whole = origin && statementOf(key, signed)
-  return origin && whole ? { ...signed, origin: { ...origin, signature: await sign(whole) } } : signed
+  const signed = { ...result, signature: await sign(statementOf(key, plain)) }
+  return origin ? { ...signed, origin: { ...origin, signature: await sign(statementOf(key, signed)) } } : signed
 }
 
 /** Whether a result was signed for exactly this key. An origin's signature covers all the rest, so one check is enough. */
@@ -30,19 +27,17 @@ export async function isSigned(
   key: ActionKey,
   result: ActionResult,
 ): Promise<boolean> {
-  const statement = statementOf(key, result)
   const { signature } = result.origin ?? result
-  if (statement === undefined || signature === undefined) return false
-  return verify(result.producer, statement, signature)
+  return signature !== undefined && verify(result.producer, statementOf(key, result), signature)
 }
 
 /** The signed bytes: a domain separation prefix, the key and the canonically encoded result without that signature. */
-function statementOf(key: ActionKey, whole: ActionResult): Uint8Array | undefined {
+function statementOf(key: ActionKey, whole: ActionResult): Uint8Array {
   const result = { ...whole, outputs: whole.outputs.map(({ isExecutable: _, ...output }) => output) }
   const { origin } = result
-  const encoded = encodeActionResult(origin ? { ...result, origin: unsigned(origin) } : unsigned(result))
+  const encoded = encodeUnchecked(origin ? { ...result, origin: unsigned(origin) } : unsigned(result))
   const prefix = origin ? 'hybridgrid origin 1\0' : 'hybridgrid result 1\0'
-  return encoded && Buffer.concat([Buffer.from(prefix), Buffer.from(key, 'hex'), encoded])
+  return Buffer.concat([Buffer.from(prefix), Buffer.from(key, 'hex'), encoded])
 }
 
 function unsigned<T extends { readonly signature?: Uint8Array }>({ signature: _, ...rest }: T): Omit<T, 'signature'> {

@@ -3,6 +3,7 @@ import type { OnEarlyOutput } from '../../action/runner.ts'
 import { free } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
 import { INPUT_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES, TREE_ROUNDS_MAX } from '../../base/limits.ts'
+import { lazy } from '../../base/memoize.ts'
 import type { CompileEnd, CompileRequest, TreeInput } from '../../protocols/compile.ts'
 import { encodeCompileRequest, encodeContentsHeader } from '../../protocols/compile-codec.ts'
 import { compress, decompress } from '../../protocols/compression.ts'
@@ -103,9 +104,9 @@ export async function sendTree(
   } as const
   await session.write(encodeCompileRequest({ ...request, input }), signal)
   // The first numbers are those of the files, in their order.
-  const indexOf = new Map(named.used.slice(0, tree.files.length).map((number, index) => [number, index]))
+  const indexes = lazy(() => new Map(named.used.slice(0, tree.files.length).map((number, index) => [number, index])))
   const contentOf = (number: number) => {
-    const index = indexOf.get(number)
+    const index = indexes().get(number)
     if (index === undefined) return undefined
     const bytes = shipment.contents(index)
     if (bytes !== undefined) return bytes

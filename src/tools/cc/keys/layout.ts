@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
+import { summaryOf } from '../../../action/tree-summary.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { isBelow } from '../../../base/is-below.ts'
 import { lazy, memoize, oncePerObject } from '../../../base/memoize.ts'
@@ -45,15 +46,21 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
   }
   const names = (recorded: readonly string[], mapped: CompilePaths['debugNames']) =>
     recorded.map((path) => mapped(path).join('\0')).join('\0\0')
+  // A build directory often holds no input, and the files then have the digest that the action's own key has computed.
+  const { folders, unusual } = summaryOf(tree.files)
+  const hidesFiles =
+    paths.lists.length > 0 || unusual.some(({ madeBy }) => madeBy) || folders.some((path) => hide(path) !== path)
   const opened = paths.opened.map(hide)
+  // A name such as `build/config.h` leads from one directory into another only as long as both keep their relation.
+  const crossings: string[] = []
+  question.openedNames?.().forEach((name, at) => {
+    const path = opened[at] ?? ''
+    if (name !== '' && !(path.endsWith(name) && path[path.length - name.length - 1] === '/'))
+      crossings.push(`${at} ${name}`, hide(paths.opened[at]?.slice(0, -name.length) ?? ''))
+  })
   const facts = [
     ...(action.facts ?? []),
-    // A name such as `build/config.h` leads from one directory into another only as long as both keep their relation.
-    ...(question.openedNames?.() ?? []).flatMap((name, at) =>
-      name === '' || opened[at]?.endsWith(`/${name}`)
-        ? []
-        : [`${at} ${name}`, hide(paths.opened[at]?.slice(0, -name.length) ?? '')],
-    ),
+    ...crossings,
     // Where `..` leaves a directory, it must lead to the same place.
     ...paths.withParents.flatMap((path) => {
       const [spelt, reached] = [hide(path), hide(posix.normalize(path))]
@@ -71,7 +78,7 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
     args: args.map(hideIn),
     env: [...env, opened.join('\0\0')],
     tree: {
-      files: tree.files.map(hideFile),
+      files: hidesFiles ? tree.files.map(hideFile) : tree.files,
       links: tree.links.map(({ path, target }) => ({ path: hide(path), target })),
       folders: tree.folders.map(hide),
     },

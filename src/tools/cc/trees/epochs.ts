@@ -20,6 +20,6 @@ export class Epochs {
 
   /** The first epoch that began after `time`, or else a new one. The checks of all later epochs count for it too. */
   after(time = Number.POSITIVE_INFINITY): number {
-    return this.#recent.find(({ began }) => began > time)?.epoch ?? this.begin()
+    return this.#recent[this.#recent.findLastIndex(({ began }) => began <= time) + 1]?.epoch ?? this.begin()
   }
 }
