@@ -43,7 +43,7 @@ export interface LauncherConnection {
   /** Waits for this call's turn on the main thread. It precedes long work that many calls may reach at once. */
   readonly timeSlice?: (() => Promise<void>) | undefined
   /** The calls of all launchers that wait for such a slice. */
-  readonly arrivals?: { readonly waiting: number } | undefined
+  readonly arrivals?: { readonly waiting: number; batch(): Promise<void> } | undefined
   /** Aborted just before `closed`, unless the launcher ended on command. */
   readonly abandoned?: AbortSignal | undefined
   /** Undefined for launchers up to 0.3.0, and on Windows. */

@@ -74,6 +74,8 @@ export class BuildSpeculation {
   readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
+  /** When the latest calls began. */
+  readonly #starts: number[] = []
   #estimatedAt = Number.NEGATIVE_INFINITY
   /** The cost of the candidates, and the slots of the peers that could take them. */
   #backlog = { ms: 0, slots: 0 }
@@ -109,6 +111,7 @@ export class BuildSpeculation {
     this.#asked.add(id)
     this.#candidates.delete(id)
     this.#calledAt = this.#components.clock.now()
+    if (this.#starts.push(this.#calledAt) > PACE_CALLS) this.#starts.shift()
     this.#hasFailed = false
     this.#arrivals ??= call.launcher?.arrivals
     this.#counts.running += 1
@@ -158,6 +161,11 @@ export class BuildSpeculation {
     return this.#local.size === 0 ? Number.POSITIVE_INFINITY : cores - localSlots.used - lightSlots.used - 1
   }
 
+  /** The recent time between two calls. */
+  get #paceMs(): number {
+    return ((this.#starts.at(-1) ?? 0) - (this.#starts[0] ?? 0)) / PACE_CALLS
+  }
+
   /** Cancels guesses for as long as that is needed. They are made again later. */
   giveWay(isNeeded: () => boolean): void {
     for (const [id, guess] of this.guesses.running()) if (isNeeded()) this.#redo(id, guess)
@@ -183,6 +191,7 @@ export class BuildSpeculation {
         this.#awake = new AbortController()
         const isBusy = !this.#hasFailed && (await this.#step())
         if (!isBusy) this.#batch?.close()
+        else if (this.#batch?.isOpen) await this.#arrivals?.batch() // A call needs several turns of the event loop.
         await (isBusy ? clock.sleep(0) : pause(clock, TICK_MS, this.#awake.signal)) // Launchers come first.
       }
       this.guesses.dropAll()
@@ -258,6 +267,8 @@ export class BuildSpeculation {
         position: this.#forecast.position,
         idleMs: leavesNone ? Number.POSITIVE_INFINITY : running > 0 ? 0 : clock.now() - this.#calledAt,
         queuedMs,
+        // While the peers are full, they set the pace, and this machine has to do its share.
+        passingMs: (count) => (free > 0 ? Math.min(count, this.guesses.size) * this.#paceMs : 0),
         localJobs,
         hasIdleSlot: free > this.#waiting.size,
         speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
@@ -391,4 +402,6 @@ export class BuildSpeculation {
 
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
+/** Enough calls to even out the bursts of a parallel build. */
+const PACE_CALLS = 16
 const WOKEN = new Error('there is something else to do')

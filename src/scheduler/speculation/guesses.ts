@@ -37,6 +37,10 @@ export class Guesses {
     this.#components = components
   }
 
+  get size(): number {
+    return this.#held.size + this.#stored.size
+  }
+
   has(id: string): boolean {
     return this.#held.has(id) || this.#stored.has(id)
   }
@@ -52,7 +56,7 @@ export class Guesses {
   ): boolean {
     const hasRoom = this.#held.size < slots + GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES
     const earned = compiles - this.#wrong + (basis === 'goals' ? slots : 1)
-    return hasRoom && this.#held.size + this.#stored.size + count <= ALLOWANCE * earned
+    return hasRoom && this.size + count <= ALLOWANCE * earned
   }
 
   add(id: string, guess: Guess): void {

@@ -12,6 +12,8 @@ export interface NextGuessInit<T> {
   readonly idleMs: number
   /** How long a guess would wait behind the others of its batch. */
   readonly queuedMs?: number
+  /** How long the build will take to collect the guesses among this many further compiles. */
+  readonly passingMs?: (compiles: number) => number
   /** How many compiles the build runs on this machine at once. */
   readonly localJobs: number
   /** The speed of the fastest peer, divided by that of this machine. */
@@ -44,11 +46,12 @@ export function criticalGuess<T extends Ordered>(
  * to the build, so that this machine compiles as well instead of waiting for peers.
  */
 export function nextGuess<T extends Ordered>(all: readonly T[], init: NextGuessInit<T>): T | undefined {
-  const { position, idleMs, queuedMs = 0, localJobs, speed, hasIdleSlot, accepts } = init
+  const { position, idleMs, queuedMs = 0, passingMs, localJobs, speed, hasIdleSlot, accepts } = init
   const inOrder = [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
   let askedInMs = idleMs
   for (const candidate of inOrder) {
-    if (askedInMs >= queuedMs + (LEAD * candidate.costMs) / speed && accepts(candidate)) return candidate
+    const leadMs = Math.max(askedInMs, passingMs?.(candidate.order - position) ?? 0)
+    if (leadMs >= queuedMs + (LEAD * candidate.costMs) / speed && accepts(candidate)) return candidate
     askedInMs += candidate.costMs / localJobs
   }
   // The build will wait for the last ones. Of equals, it asks for the last one latest.

@@ -46,3 +46,8 @@ test('peers that are only somewhat slower still get guesses when a dozen compile
   const dozen = EVEN.slice(0, 12)
   assert.deepEqual([chosen(dozen, { speed: 0.65 }), chosen(dozen, { speed: 0.15 })], [4, undefined])
 })
+
+test('a compile is not left to the build if that has enough guesses to collect first', () => {
+  const passingMs = (compiles: number) => 10 * compiles
+  assert.deepEqual([chosen(EVEN, { position: -30, passingMs }), chosen(EVEN, { position: -3, passingMs })], [0, 2])
+})
