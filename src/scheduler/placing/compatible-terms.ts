@@ -12,7 +12,7 @@ export interface CompatibleTerms {
   readonly toolchains: readonly ToolchainId[]
   /** The CPU time that the client spends on such a job, mostly to preprocess it. */
   readonly clientMs: number
-  /** The same for a guess like it, if those are prepared in batches. */
+  /** The same for a guess in a batch, without the preprocessing that a local compile would do too. */
   readonly batchedMs?: number | undefined
   /** How much longer than a local compile it may take. */
   readonly slackMs: number

@@ -29,9 +29,7 @@ export function guessPeers(components: GuessPeersComponents, examples: readonly 
     const job = placements.get(like)
     if (job === undefined) return []
     const terms = job.compatible
-    // A local compile includes a single run of the preprocessor, so a batch that costs less than that always pays.
-    const { clientMs = 0, batchedMs = clientMs } = terms ?? {}
-    const compatible = terms && { ...terms, clientMs: costMs === undefined || batchedMs < clientMs ? 0 : batchedMs }
+    const compatible = terms && { ...terms, clientMs: costMs === undefined ? 0 : (terms.batchedMs ?? terms.clientMs) }
     const guess = { ...job, kind: 'guess', costMs: costMs ?? 0, compatible, tried: NOBODY } as const
     const usable = usablePeers(guess, all, { relativeSpeed: relativeSpeeds.local })
     return 'to' in usable ? [] : usable.filter(({ id }) => job.only?.has(id) !== false)

@@ -42,18 +42,23 @@ export function criticalGuess<T extends Ordered>(
 }
 
 /**
- * The first compile in the build's order that a peer will finish before the build asks for it. Those before it are left
+ * The most urgent compile that a peer can still finish before the build asks for it. Those that are due sooner are left
  * to the build, so that this machine compiles as well instead of waiting for peers.
  */
 export function nextGuess<T extends Ordered>(all: readonly T[], init: NextGuessInit<T>): T | undefined {
   const { position, idleMs, queuedMs = 0, passingMs, localJobs, speed, hasIdleSlot, accepts } = init
   const inOrder = [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
   let askedInMs = idleMs
+  let best: { readonly candidate: T; readonly slackMs: number } | undefined
   for (const candidate of inOrder) {
     const leadMs = Math.max(askedInMs, passingMs?.(candidate.order - position) ?? 0)
-    if (leadMs >= queuedMs + (LEAD * candidate.costMs) / speed && accepts(candidate)) return candidate
+    const slackMs = leadMs - queuedMs - (LEAD * candidate.costMs) / speed
+    if (slackMs >= 0 && (best === undefined || slackMs < best.slackMs) && accepts(candidate))
+      best = { candidate, slackMs }
+    if (best !== undefined && localJobs === 1) break // A single job keeps its core busier if it gets long compiles too.
     askedInMs += candidate.costMs / localJobs
   }
+  if (best !== undefined) return best.candidate
   // The build will wait for the last ones. Of equals, it asks for the last one latest.
   return hasIdleSlot && speed * LEAD > 1 ? costliestFirst(inOrder.reverse()).find(accepts) : undefined
 }

@@ -15,8 +15,6 @@ export interface GroupRequest extends GroupSource {
 }
 
 export interface GroupedText extends SourceText {
-  /** What a source of the previous group cost. Its own process is still running. */
-  readonly cpuMs: number
   /** Whether it should be compared with the result of the single command. */
   readonly isSample: boolean
 }
@@ -49,7 +47,6 @@ export class PreprocessorGroups {
   readonly #components: PreprocessorGroupsComponents
   readonly #commands: QueryCache<KnownCommand>
   #gathered: Member[] = []
-  #cpuMs = 0
 
   constructor(components: PreprocessorGroupsComponents) {
     this.#components = components
@@ -113,11 +110,10 @@ export class PreprocessorGroups {
       if (typeof result === 'string') return settle(member)
       served += 1
       known.texts += 1
-      settle(member, { ...result, cpuMs: this.#cpuMs, isSample: known.texts % SAMPLE_EVERY === 2 })
+      settle(member, { ...result, isSample: known.texts % SAMPLE_EVERY === 2 })
     }
     const cpuMs = await runGroup(runInNode, { command, sources, onResult }, signal)
     for (const member of unfinished.splice(0)) if (member.isAsked) settle(member)
-    if (cpuMs !== undefined && served > 0) this.#cpuMs = cpuMs / served
     log.debug('a group was preprocessed', { sources: sources.length, served, cpuMs })
     return served
   }

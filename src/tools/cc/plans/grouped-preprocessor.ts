@@ -35,10 +35,18 @@ export async function runInGroup(
   const request = { source, dependency, command, toolchain: toolchain.id, asked: guess.asked }
   const grouped = await groups.processes.preprocess(request, guess.cancelled)
   if (grouped === undefined) return alone()
-  const { text, dependencies, cpuMs, isSample } = grouped
+  const { text, dependencies, isSample } = grouped
   if (!isSample) {
     const others = new Map(dependency && dependencies && [[dependency.path, dependencies]])
-    const child = { exitCode: 0, signal: undefined, stdout: text, stderr: new Uint8Array(), overflowed: false, cpuMs }
+    // A local compile would do the same work, so it is no cost of sending.
+    const child = {
+      exitCode: 0,
+      signal: undefined,
+      stdout: text,
+      stderr: new Uint8Array(),
+      overflowed: false,
+      cpuMs: 0,
+    }
     return { child, others, unwritten: others, isGrouped: true }
   }
 

@@ -51,3 +51,7 @@ test('a compile is not left to the build if that has enough guesses to collect f
   const passingMs = (compiles: number) => 10 * compiles
   assert.deepEqual([chosen(EVEN, { position: -30, passingMs }), chosen(EVEN, { position: -3, passingMs })], [0, 2])
 })
+
+test('a long compile goes before nearer ones that can wait', () => {
+  assert.equal(chosen([100, 100, 500, 100], { localJobs: 4, idleMs: 1_000 }), 2)
+})
