@@ -2,13 +2,14 @@ import { free } from '../base/bytes.ts'
 import { checksums, HASH_NOW_MAX_BYTES } from '../base/checksums.ts'
 import { type Content, isInStore } from '../base/content.ts'
 import { LAUNCHER_COPY_MIN_BYTES } from '../base/limits.ts'
-import type { ActionResult } from './action-result.ts'
+import type { ActionOutput, ActionResult } from './action-result.ts'
 import { isDamagedEntry, resultOf } from './compile-entry.ts'
 import type { CompileResult, StoredOutputs } from './compile-result.ts'
 import { asBlobDigest, type BlobDigest } from './digest.ts'
 import { type LocalStore, totalBytes } from './mesh/cache-entry.ts'
 import type { ResultMemory } from './result-memory.ts'
 import type { CheckableFile } from './store/blob-store.ts'
+import { formatOf } from './stored-diagnostics.ts'
 
 export interface LargeOutputsComponents {
   readonly localStore: LocalStore
@@ -34,8 +35,9 @@ export async function openResult(
     releaseFiles()
   }
   const { blobs } = localStore
+  const mayStayOnDisk = (output: ActionOutput) => large.includes(output) && formatOf(output) === undefined
   const reading = found.outputs.map(
-    ({ digest, bytes }) => (bytes >= LAUNCHER_COPY_MIN_BYTES && blobs.content(digest)) || blobs.read(digest),
+    (output) => (mayStayOnDisk(output) && blobs.content(output.digest)) || blobs.read(output.digest),
   )
   const contents = (await Promise.all(reading)).filter((content) => content !== undefined)
   const opened = contents.length === reading.length ? { result: found, contents } : undefined
@@ -65,10 +67,11 @@ export async function movedToStore(
 /** Writes a result's large outputs to the blob store, and returns it with their digests and files. */
 export async function withLargeStored(localStore: LocalStore, result: CompileResult): Promise<CompileResult> {
   const large = await hashed([...result.outputs].filter(([, { length }]) => length >= LAUNCHER_COPY_MIN_BYTES))
-  if (large.length === 0) return result
+  const inStore = [...result.outputs.values()].filter(isInStore).map(({ digest }) => asBlobDigest(digest))
+  if (large.length + inStore.length === 0) return result
   const digests = new Map(large.map(({ path, digest }) => [path, digest]))
-  const release = localStore.blobs.hold(digests.values())
-  await Promise.all(large.map(({ digest, content }) => localStore.blobs.write(digest, content, 'recent')))
+  const release = localStore.blobs.hold([...digests.values(), ...inStore])
+  await Promise.all(large.map(({ digest, content }) => localStore.blobs.write(digest, content)))
   return { ...result, digests, stored: stored(localStore, large, release) }
 }
 

@@ -1,5 +1,6 @@
 import { encode } from 'cborg'
 import { bytesOf } from '../base/content.ts'
+import { ifThere } from '../base/if-there.ts'
 import { SavedState, type SavedStateComponents } from '../base/saved-state.ts'
 import { bytesUpTo, fields, list, text } from '../base/shape.ts'
 import { decodeAs } from '../protocols/notices.ts'
@@ -30,8 +31,9 @@ export async function findManifest(
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
   const hit = await cache.look(key, [name], 'mesh', signal, sharing)
+  const bytes = ifThere(() => bytesOf(hit?.result.outputs.get(name)))
   hit?.result.stored?.release()
-  return bytesOf(hit?.result.outputs.get(name))
+  return bytes
 }
 
 /** The manifests that one job may read. */

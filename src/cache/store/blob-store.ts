@@ -67,11 +67,9 @@ export class DiskBlobs implements BlobStore {
   readonly #files: CacheFiles
   readonly #recent = new RecentBlobs({ maxBytes: BLOBS_RECENT_MAX_BYTES, blobMaxBytes: BLOB_RECENT_MAX_BYTES })
   readonly #handedOut = new WeakSet<CacheFile>()
-  readonly #maxBytes: number
   readonly folder: string
 
-  constructor({ files }: BlobStoreComponents, { folder, maxBytes }: CacheFilesInit) {
-    this.#maxBytes = maxBytes
+  constructor({ files }: BlobStoreComponents, { folder }: CacheFilesInit) {
     this.#files = files
     this.folder = folder
   }
@@ -118,8 +116,9 @@ export class DiskBlobs implements BlobStore {
 
   content(digest: BlobDigest): StoredContent | undefined {
     const known = this.#files.get('blobs', digest)
-    if (known === undefined || !this.#handedOut.has(known) || known.bytes > UNHELD_SHARE_MAX * this.#maxBytes)
-      return undefined
+    if (known === undefined || !this.#handedOut.has(known)) return undefined
+    const neededBytes = known.bytes / UNHELD_SHARE_MAX
+    if (neededBytes > this.#files.limitFor(neededBytes)) return undefined
     const file = this.#files.isUnchanged(known) ? this.checkable(digest) : undefined
     const read = () => {
       const bytes = this.#files.readNow(known)

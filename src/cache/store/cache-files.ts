@@ -182,12 +182,15 @@ export class CacheFiles {
     }
   }
 
+  /** The cache's size limit when a file is added. On a nearly full disk, the new file takes the place of old ones. */
+  limitFor(bytes: number): number {
+    return bytes > this.#disk.spareBytes(this.#folder) ? Math.min(this.#maxBytes, this.index.bytes) : this.#maxBytes
+  }
+
   async #write(area: StoreArea, name: Sha256Hex, bytes: Uint8Array): Promise<boolean> {
     await this.#removals.get(name)
     const size = bytesOnDisk(bytes.length)
-    // On a disk that is nearly full, the cache stops growing: a new file takes the place of old ones.
-    const maxBytes =
-      size > this.#disk.spareBytes(this.#folder) ? Math.min(this.#maxBytes, this.index.bytes) : this.#maxBytes
+    const maxBytes = this.limitFor(size)
     if (size > maxBytes && !this.index.isHeld(name)) return false
     this.#makeRoom(size, maxBytes)
     this.#temporary += 1

@@ -4,6 +4,7 @@ import { CACHE_REPLICAS_TOLERATED, CACHE_WAIT_MS } from '../../base/cache-limits
 import type { Clock } from '../../base/clock.ts'
 import { loaded } from '../../base/content.ts'
 import { withDeadline } from '../../base/deadline.ts'
+import { ifThere } from '../../base/if-there.ts'
 import { whyNothingToStore } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
@@ -89,8 +90,9 @@ export class WorkerCacheJob {
       await withDeadline(clock, CACHE_WAIT_MS, signal, () => claim.ended).catch(() => signal.throwIfAborted())
     }
     const known = await cache.look(key, names, 'here', signal, NOT_SHARED)
+    const outputs = known && ifThere(() => loaded(known.result.outputs))
     known?.result.stored?.release() // The bytes in memory are sent, not the files.
-    const result = known && !known.result.isPrivate ? fromStored(known.result) : undefined
+    const result = known && outputs && !known.result.isPrivate ? fromStored({ ...known.result, outputs }) : undefined
     const stderr = result && diagnosticsIn(result, format)
     return stderr && asRun({ ...result, stderr })
   }

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { bytesOf, isInStore } from '../../../src/base/content.ts'
-import { movedToStore } from '../../../src/cache/large-outputs.ts'
+import { movedToStore, withLargeStored } from '../../../src/cache/large-outputs.ts'
 import { blobOf, CacheBench, KIB, wordOf } from './cache-rig.ts'
 
 const MIB = 1024 * KIB
 
-async function received(cacheBytes: number) {
+async function received(cacheBytes: number, diskBytes = Number.POSITIVE_INFINITY) {
   const bench = await CacheBench.started(cacheBytes)
+  bench.disk.roomBytes = diskBytes
   const { digest, bytes } = blobOf('object', 2 * MIB)
   const given = new Map(Object.entries({ 'a.o': bytes, 'a.d': blobOf('rule').bytes }))
   const [object, rule] = (await movedToStore(bench.cache, given)).values()
@@ -26,6 +27,22 @@ test('it stays in memory if the cache cannot take it, or might evict it soon', a
     const { bytes, object } = await received(cacheBytes)
     assert.ok(object === bytes && wordOf(bytes) === 'object')
   }
+})
+
+test('it stays in memory if the disk is nearly full', async () => {
+  const { bytes, object } = await received(100 * MIB, 3 * MIB)
+  assert.ok(object === bytes && wordOf(bytes) === 'object')
+})
+
+test('its file cannot be removed during delivery', async () => {
+  const { bench, digest, object } = await received(100 * MIB)
+  const result = { outputs: new Map([['a.o', object]]), stdout: Buffer.of(), stderr: Buffer.of() }
+  const { stored } = await withLargeStored(bench.cache, result)
+  bench.cache.blobs.discard(digest)
+  assert.equal(bench.cache.blobs.has(digest), true)
+  stored?.release()
+  bench.cache.blobs.discard(digest)
+  assert.equal(bench.cache.blobs.has(digest), false)
 })
 
 test('its file is never read back damaged, and is then dropped', async () => {
