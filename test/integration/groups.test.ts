@@ -51,6 +51,15 @@ suite('a group', { skip: programsMissing('clang-19') }, () => {
     )
   })
 
+  test('does not let a source pop what another has pushed', async () => {
+    const [push, pop] = ['#pragma GCC diagnostic push', '#pragma GCC diagnostic pop']
+    assert.equal(await groupedOf({ 'a.c': push, 'b.c': pop, 'c.c': `${push}\n${pop}` }), 'a.c c.c')
+  })
+
+  test('does not take a #line for the name by which an earlier source is included', async () => {
+    assert.equal(await groupedOf({ 'a.c': '__FILE__\n#line 3 "./a.c"', 'b.c': '#include "a.c"' }), 'a.c')
+  })
+
   test('leaves sources that spell a header differently to another', async () => {
     const [plain, dotted] = ['#include "h.h"', '#include "./h.h"']
     assert.equal(

@@ -20,7 +20,7 @@ export const LATER_WARNINGS = new RegExp(
 )
 
 /** Unexpanded source may continue a directive on the next line, or have a comment in it. */
-const MAY_BE_DIAGNOSTIC = /^pragma(?:\s*(?:GCC|clang))?\s*(?:diagnostic\b|\\|\/\*)/
+const MAY_BE_DIAGNOSTIC = /^pragma(?:\s*(?:GCC|clang))?\s*(?:diagnostic\b|\w*\\|\/\*)/
 const UNDERSTOOD = /^pragma\s+\w+\s+diagnostic\s+(?:push|pop|\w+\s+"-W([^"]+)")\s*(?:\/\/.*|\/\*[^"]*\*\/\s*)?$/
 
 /**
@@ -33,4 +33,17 @@ export function switchesPreprocessorWarnings(text: Buffer): boolean {
     const [understood, warning] = UNDERSTOOD.exec(line) ?? []
     return understood === undefined || (warning !== undefined && !LATER_WARNINGS.test(warning))
   })
+}
+
+const PUSH_OR_POP = /^pragma\s+\w+\s+diagnostic\s+(push|pop)\b/
+
+/** Whether a text has a `pop` without a `push`. clang warns about that, unless an earlier source has left a `push` open. */
+export function hasUnmatchedPop(text: Buffer): boolean {
+  let depth = 0
+  for (const line of pragmaLines(text)) {
+    const [, action] = PUSH_OR_POP.exec(line) ?? []
+    if (action !== undefined) depth += action === 'push' ? 1 : -1
+    if (depth < 0) return true
+  }
+  return false
 }

@@ -14,6 +14,8 @@ export class FileNames {
   readonly #sysroot: string
   /** By the number that the process has given the file. */
   readonly #labels = new Map<string, string>()
+  /** A source that includes nothing is missing from its own graph, so it has no label. */
+  readonly #sources: string[] = []
 
   constructor(sysroot: string) {
     this.#sysroot = sysroot
@@ -23,6 +25,7 @@ export class FileNames {
   areOwn(source: string, { text, stderr: graph }: SourceOutput, prerequisites: readonly string[]): boolean {
     const marked = markedFiles(text)
     const listed = new Set(prerequisites)
+    const asked = new Set([source])
     const [firstMarker = ''] = FIRST_MARKER.exec(text.toString('latin1', 0, MARKER_MAX_BYTES)) ?? []
     let areOwn = markedFiles(Buffer.from(firstMarker, 'latin1')).has(source)
     for (const [, file = '', label = ''] of Buffer.from(graph, 'latin1').toString().matchAll(NODE)) {
@@ -30,7 +33,9 @@ export class FileNames {
       // A label may have lost the sysroot, so it stands for either of two names.
       const [name, other] = marked.has(label) ? [label, this.#sysroot + label] : [this.#sysroot + label, label]
       areOwn &&= this.#labels.get(file) === label && marked.has(name) && !listed.has(other)
+      asked.add(name)
     }
-    return areOwn
+    this.#sources.push(source)
+    return areOwn && this.#sources.every((name) => asked.has(name) || !marked.has(name))
   }
 }

@@ -1,7 +1,7 @@
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
 import type { RunInNode } from '../../../scheduler/planning/run-in-node.ts'
 import { dependencyFile, escapedNames } from './dependency-file.ts'
-import { switchesPreprocessorWarnings } from './diagnostic-pragmas.ts'
+import { hasUnmatchedPop, switchesPreprocessorWarnings } from './diagnostic-pragmas.ts'
 import { FileNames } from './file-names.ts'
 import type { GroupCommand, GroupSource } from './group-command.ts'
 import { GroupOutput, type SourceOutput } from './group-output.ts'
@@ -45,6 +45,7 @@ export async function runGroup<T extends GroupSource>(
       return 'alone'
     }
     if (!names.areOwn(source, printed, prerequisites)) return 'renamed'
+    if (hasUnmatchedPop(text)) return 'alone'
     const dependencies = dependency && dependencyFile(source, dependency.args, prerequisites)
     return dependency && !dependencies ? 'alone' : { text, dependencies }
   }

@@ -42,6 +42,7 @@ test("a pragma counts as switching the preprocessor's warnings unless it is know
     assert.equal(switches(line), false, line)
   for (const line of ['GCC diagnostic error "-Wundef"', 'GCC \\', 'GCC diagnostic ignored "-Wcomma" "nd"', '/**/ GCC'])
     assert.equal(switches(line), true, line)
+  assert.equal(switches('GCC diag\\\nnostic ignored "-Wundef"'), true)
 })
 
 test('each text arrives when it is complete, and a source that the build asks for does not wait behind others', async () => {
