@@ -25,6 +25,7 @@ import type { ListingsComponents, ObservedCommand } from './listings.ts'
 import { canGuessLocally } from './local-guess.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
+import { Pace } from './pace.ts'
 
 export type BuildSpeculationComponents = GuessComponents &
   ExecutorComponents &
@@ -74,8 +75,7 @@ export class BuildSpeculation {
   readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
-  /** When the latest calls began. */
-  readonly #starts: number[] = []
+  readonly #pace = new Pace()
   #estimatedAt = Number.NEGATIVE_INFINITY
   /** The cost of the candidates, and the slots of the peers that could take them. */
   #backlog = { ms: 0, slots: 0 }
@@ -111,7 +111,7 @@ export class BuildSpeculation {
     this.#asked.add(id)
     this.#candidates.delete(id)
     this.#calledAt = this.#components.clock.now()
-    if (this.#starts.push(this.#calledAt) > PACE_CALLS) this.#starts.shift()
+    this.#pace.noteCall(this.#calledAt)
     this.#hasFailed = false
     this.#arrivals ??= call.launcher?.arrivals
     this.#counts.running += 1
@@ -159,11 +159,6 @@ export class BuildSpeculation {
   get coresForCalls(): number {
     const { cores, localSlots, lightSlots } = this.#components
     return this.#local.size === 0 ? Number.POSITIVE_INFINITY : cores - localSlots.used - lightSlots.used - 1
-  }
-
-  /** The recent time between two calls. */
-  get #paceMs(): number {
-    return ((this.#starts.at(-1) ?? 0) - (this.#starts[0] ?? 0)) / PACE_CALLS
   }
 
   /** Cancels guesses for as long as that is needed. They are made again later. */
@@ -268,7 +263,7 @@ export class BuildSpeculation {
         idleMs: leavesNone ? Number.POSITIVE_INFINITY : running > 0 ? 0 : clock.now() - this.#calledAt,
         queuedMs,
         // While the peers are full, they set the pace, and this machine has to do its share.
-        passingMs: (count) => (free > 0 ? Math.min(count, this.guesses.size) * this.#paceMs : 0),
+        passingMs: (count) => (free > 0 ? Math.min(count, this.guesses.size) * this.#pace.intervalMs : 0),
         localJobs,
         hasIdleSlot: free > this.#waiting.size,
         speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
@@ -402,6 +397,4 @@ export class BuildSpeculation {
 
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
-/** Enough calls to even out the bursts of a parallel build. */
-const PACE_CALLS = 16
 const WOKEN = new Error('there is something else to do')

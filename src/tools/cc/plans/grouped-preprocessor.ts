@@ -51,7 +51,7 @@ export async function runInGroup(
   }
 
   const run = await alone()
-  if (run === undefined) return undefined
+  if (run?.child.exitCode === undefined) return run // A run that was killed proves nothing.
   const { exitCode, stdout, stderr } = run.child
   const single = { text: stdout, dependencies: dependency && run.others?.get(dependency.path) }
   const difference = differenceOf(grouped, exitCode === 0 && stderr.length === 0 ? single : undefined)
