@@ -160,7 +160,8 @@ export class DiskBlobs implements BlobStore {
   #readNow(file: CacheFile): Uint8Array | undefined {
     const bytes = this.#files.readNow(file)
     if (!this.#check(file, bytes && blobDigest(bytes))) return undefined
-    file.crc32 ??= bytes && crc32(bytes)
+    // Saves a second read of a blob that is too large to stay in memory.
+    if (file.bytes > BLOB_RECENT_MAX_BYTES) file.crc32 ??= bytes && crc32(bytes)
     return bytes
   }
 

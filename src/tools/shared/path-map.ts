@@ -10,8 +10,8 @@ export function reversed(map: PathMap): PathMap {
 
 /** The rest of `path` after `root`, either `''` or `/…`; undefined if the path is outside `root`. */
 export function belowRoot(path: string, root: string): string | undefined {
-  if (!path.startsWith(root)) return undefined
-  return path.length === root.length || path.charAt(root.length) === '/' ? path.slice(root.length) : undefined
+  // Most paths already differ in that one character.
+  return (path[root.length] ?? '/') === '/' && path.startsWith(root) ? path.slice(root.length) : undefined
 }
 
 /** A path moves with the innermost directory that holds it. */

@@ -180,8 +180,7 @@ function* obstaclesOf(
 ): Generator<SharingObstacle> {
   const { invocation, cwd, compiler, env, outputs, tree, naming } = question
   const { options, language } = invocation
-  // Most of the hundreds of paths already differ in that one character.
-  const holds = (path: string) => (path[directory.length] ?? '/') === '/' && path.startsWith(directory)
+  const holds = (path: string) => belowRoot(path, directory) !== undefined
   const named = [compiler, ...paths.named]
   if (!SPELT_LITERALLY.test(directory) || MEANINGFUL.test(directory)) yield { cause: 'path' }
   if (paths.inDebugInfo.some((path) => holds(path) && paths.debugNames(path).length === 0))
