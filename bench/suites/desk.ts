@@ -42,7 +42,7 @@ function deskSuite(
     project,
     setting: deskMachines,
     entries: [
-      { ...common, contender: plain, machines: 1 },
+      { ...common, contender: plain, machines: 1, steps: ['cold'] },
       { ...common, contender: { ...hybridgrid, name: OURS_EXACT }, staysLocal: true, runs: 'on request' },
       { ...common, contender: hybridgridCompatible },
       {
