@@ -416,7 +416,7 @@ export const TREE_FILES_KNOWN_MAX = 50_000
 /** Whole input trees cached. One of LLVM takes about 20 KiB, and half of this is sure to be kept. */
 export const TREES_REMEMBERED_MAX_BYTES = 80 * MIB
 /** With this much memory, more than small boards have, a node trades some of it for faster builds. */
-export const BUFFERS_AS_HEAP_MEMORY_MIN_BYTES = 6 * 1024 * MIB
+export const LARGE_MEMORY_MIN_BYTES = 6 * 1024 * MIB
 /** Results held in memory until the node is idle: enough for the longest configure scripts or a source directory. */
 export const DEFERRED_STORES_MAX = 2_000
 /**

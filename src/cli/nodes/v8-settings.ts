@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
-import { BUFFERS_AS_HEAP_MEMORY_MIN_BYTES } from '../../base/limits.ts'
+import { LARGE_MEMORY_MIN_BYTES } from '../../base/limits.ts'
 import { memoryBytes } from '../../node/machine/machine-memory.ts'
 
 /** The V8 of Node 24. Other versions warn about unknown flags on stderr or, like Node 22, ignore them. */
@@ -10,13 +10,14 @@ const SUPPORTED_V8 = /^13\./
  * cached bytecode, a larger young generation and huge pages.
  */
 export function tuneV8(v8Version: string = process.versions.v8, memory: number = memoryBytes()): void {
-  limitHeapGrowth()
+  const isLarge = memory >= LARGE_MEMORY_MIN_BYTES
+  limitHeapGrowth(isLarge ? 60 : 30)
   if (!SUPPORTED_V8.test(v8Version)) return
   // Otherwise the buffers that a minor collection has found dead still count towards the next full one.
   setFlagsFromString('--no-concurrent-array-buffer-sweeping')
   // Ten times the defaults. In a node's first build, the top tier costs more CPU time than its code saves.
   setFlagsFromString('--invocation-count-for-turbofan=30000 --invocation-count-for-osr=5000')
-  if (memory >= BUFFERS_AS_HEAP_MEMORY_MIN_BYTES) countBuffersAsHeap()
+  if (isLarge) countBuffersAsHeap()
 }
 
 /**
@@ -29,8 +30,9 @@ function countBuffersAsHeap(): void {
 
 /**
  * On a large machine, V8 lets the heap grow to four times its live data before it collects garbage. `--efficiency-mode`
- * would defeat this limit, because the heap doubles while the main thread marks it.
+ * would defeat this limit, because the heap doubles while the main thread marks it. At 30 %, full collections take about a
+ * tenth of a busy client's CPU time.
  */
-function limitHeapGrowth(): void {
-  setFlagsFromString('--heap-growing-percent=30')
+function limitHeapGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`)
 }

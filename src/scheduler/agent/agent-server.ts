@@ -38,6 +38,7 @@ export class AgentServer {
   /** The IDs of the builds that `hgbuild` runs in Node.js, by its connection. */
   readonly #builds = new Map<Socket, unknown>()
   readonly #arrivals: Arrivals
+  readonly #tended = new WeakSet<SocketLauncher>()
   readonly #stopping = new AbortController()
   #server: Promise<Server> | undefined
   #keepAlive: Promise<void> | undefined
@@ -163,7 +164,10 @@ export class AgentServer {
   async #tendLaunchers(): Promise<void> {
     const launchers = [...this.#connections.values()].flatMap((launcher) => launcher ?? [])
     for (const launcher of launchers) launcher.keepAlive()
-    const stopped = await stoppedProcesses(launchers.flatMap(({ pid }) => pid ?? []))
+    // Most calls end before their second round, and on macOS the check starts a process.
+    const lasting = launchers.filter((launcher) => this.#tended.has(launcher))
+    for (const launcher of launchers) this.#tended.add(launcher)
+    const stopped = await stoppedProcesses(lasting.flatMap(({ pid }) => pid ?? []))
     for (const { pid, suspension } of launchers) suspension.set(pid !== undefined && stopped.has(pid))
   }
 }

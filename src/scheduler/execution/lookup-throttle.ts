@@ -2,6 +2,8 @@
 const MISSES_MAX = 4
 /** Then one lookup in this many still asks, since others may have begun the same build. */
 const ASKED_OF = 32
+/** Lookups that nobody waits for are skipped for at most this share of the misses so far, which bounds the hits lost. */
+const SKIPPED_SHARE = 1 / 8
 
 /**
  * Decides from recent lookups whether asking the mesh pays. On a busy network one lookup takes 50 ms, a build makes
@@ -10,6 +12,7 @@ const ASKED_OF = 32
 export class LookupThrottle {
   #misses = 0
   #passed = 0
+  #skipped = 0
 
   /** Whether the last few lookups all missed. */
   get expectsMiss(): boolean {
@@ -21,6 +24,12 @@ export class LookupThrottle {
     if (!this.expectsMiss) return true
     this.#passed = (this.#passed + 1) % ASKED_OF
     return this.#passed === 0
+  }
+
+  /** Whether to ask without waiting for the answer. That costs only CPU time, so it becomes rare gradually. */
+  asksInBackground(): boolean {
+    this.#skipped = this.#skipped + 1 < Math.min(ASKED_OF, SKIPPED_SHARE * this.#misses) ? this.#skipped + 1 : 0
+    return this.#skipped === 0
   }
 
   /** Records whether a lookup was a hit. */

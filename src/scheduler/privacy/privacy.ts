@@ -29,6 +29,8 @@ export interface PrivacyComponents {
 
 /** A build whose end is never reported is dropped after this many others. */
 const BUILDS_MAX = 256
+/** Line markers name these, but they are no files. */
+const PSEUDO_FILES: ReadonlySet<string> = new Set(['<built-in>', '<command line>', '<command-line>'])
 
 /** The parts of an action that tell which files it reads. */
 interface ActionSources {
@@ -201,7 +203,9 @@ export class Privacy {
   /** Why a call is private, now that it has turned out to read these files. Those of `checked` are known already. */
   ofFilesRead(call: Call, names: readonly string[], checked?: Files): PrivateReason | undefined {
     const find = checked && fileFinder(checked, { cwd: call.hello.cwd, realPath: this.#files.realPath })
-    this.#inputsOf(call).addFiles(names.filter((name) => find?.(name) === undefined))
+    const unknown = names.filter((name) => !PSEUDO_FILES.has(name) && find?.(name) === undefined)
+    if (checked !== undefined && unknown.length === 0) return undefined // `beforeSending` looks for new markers.
+    this.#inputsOf(call).addFiles(unknown)
     return this.ofJob({ call })
   }
 

@@ -31,3 +31,18 @@ test('one answer is reason to ask again', () => {
   luck.note(true)
   assert.ok(luck.asks())
 })
+
+test('background lookups become rare as misses add up, and resume after a hit', () => {
+  const throttle = new LookupThrottle()
+  const askedOf = (count: number) =>
+    Array.from({ length: count }).filter(() => {
+      throttle.note(false)
+      return throttle.asksInBackground()
+    }).length
+  assert.equal(askedOf(8), 8)
+  assert.equal(askedOf(8), 4)
+  askedOf(300)
+  assert.equal(askedOf(320), 10)
+  throttle.note(true)
+  assert.equal(askedOf(8), 8)
+})
