@@ -49,3 +49,13 @@ export function faultOf(
 function missed(hits: number, expected: number): string {
   return `only ${hits} of at least ${expected} compiles were answered from a cache`
 }
+
+/** This share of the compiles must have been remote or the client's part. Configure tests and the like may stay local. */
+const SHARED_MIN = 0.6
+/** The workers must have done this part of the compiles that their share of the CPU power allows. */
+const REMOTE_MIN = 0.5
+
+/** What a build over the network must have done with its compiles. */
+export function expectedOf({ workersShare }: { readonly workersShare: number }, compiles: number): Expected {
+  return { remote: Math.round(compiles * REMOTE_MIN * workersShare), shared: Math.round(compiles * SHARED_MIN) }
+}

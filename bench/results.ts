@@ -54,8 +54,6 @@ export const isTable = fields({
   unit: text,
   rows: list(isRow, MANY),
   notes: list(text, MANY),
-  /** Where it stands among tables that differ in one number only: how many workers. They are drawn as lines. */
-  at: nullable(number),
 })
 export type Table = Shaped<typeof isTable>
 

@@ -59,8 +59,6 @@ export interface Contender {
   readonly name: string
   /** Programs, and the Debian packages that bring them. */
   readonly packages: Readonly<Record<string, string>>
-  /** The program to put before compilers that a build calls by their full path, if the tool misses such calls otherwise. */
-  readonly launcher?: string
   /** Prints its version. */
   readonly version: readonly string[]
   /** How it is set up and why; recorded with the results. */

@@ -15,7 +15,6 @@ const LOG_SETTING =
 export const distcc: Contender = {
   name: 'distcc',
   packages: { distcc: 'distcc', distccd: 'distcc' },
-  launcher: 'distcc',
   version: ['distcc', '--version'],
   settings: [
     '`distccd --daemon` on each worker (the recommended standalone server), `--jobs` as many as the client sends it and two to spare, its log in a file',

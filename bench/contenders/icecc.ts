@@ -9,7 +9,6 @@ import type { Contender, Deployed, Field } from './contender.ts'
 import { DAEMON_MAX_MS, endAll } from './daemons.ts'
 import { icecreamAskedJobs, icecreamComplaints, icecreamEndedJobs, icecreamJobs } from './icecc-log.ts'
 import { ownFolder, textOf } from './own-folder.ts'
-import { meshAtRest } from './whole-mesh.ts'
 
 const NETWORK = 'bench'
 /** Where its programs look for the daemon of their machine; hosts of a lab share all but their own folders. */
@@ -36,24 +35,6 @@ export const icecc: Contender = {
     for (const worker of field.workers) {
       await field.client.unlimited(() => worker.unlimited(() => sendCompilers(field.client, worker, deployed)))
     }
-    return deployed
-  },
-}
-
-/** The same before any worker has the compiler. */
-export const iceccFirstBuild: Contender = {
-  ...icecc,
-  settings: ['as in the other suites, but started anew for each build, which therefore sends the packed compiler'],
-  quietWhenIdle: false,
-  start: async (field) => {
-    const hosts = [field.client, ...field.workers]
-    const deployed = await startIcecream(field)
-    for (const { name, folder } of hosts) {
-      await eventually(`${name} has joined`, UNPACK_MAX_MS, async () =>
-        (await textOf(join(folder, 'icecc/iceccd.log'))).includes('Connected to scheduler'),
-      )
-    }
-    await meshAtRest(hosts)
     return deployed
   },
 }

@@ -8,10 +8,10 @@ import { DAEMON_MAX_MS } from './daemons.ts'
 import { hybridgrid, startNodes } from './hybridgrid.ts'
 import { warmNodes } from './warm-nodes.ts'
 
-export const LAST_RELEASE = { version: '0.5.0', commit: '8b50b0ea' }
+const LAST_RELEASE = { version: '0.5.0', commit: '8b50b0ea' }
 
 /** The directory of its commands, which are built on first use. */
-export const releasedCommands = lazy(async () => {
+const releasedCommands = lazy(async () => {
   const folder = await buildReleased(LAST_RELEASE.commit)
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
   return join(folder, 'bin')

@@ -9,17 +9,9 @@ export type SuiteDescription = Pick<Suite, 'name' | 'title' | 'question' | 'quic
   readonly rounds: { readonly full: number }
 }
 
-/** The files that the document links to. */
-export interface DataFiles {
-  /** Their folder, relative to the document. */
-  readonly data: string
-  /** The suites that have a plot. */
-  readonly plotted: readonly string[]
-}
-
 const HEAD = `# Benchmarks
 
-\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`curl\`, \`four-cores\`, \`serial-*\` and \`desk-*\`) for several hours, and writes this page up to its last section. [Where the time goes](#where-the-time-goes) explains the results.
+\`npm run bench\`, run as root on Debian 12, installs the other tools, divides the machine into small ones (network namespaces with CPU quotas), runs the main suites (\`redis\`, \`serial-less\` and \`desk-*\`) for several hours, and writes this page up to its last section. [Where the time goes](#where-the-time-goes) explains the results.
 
 |After \`npm run bench --\`|Effect|
 |---|---|
@@ -34,7 +26,7 @@ Tools take turns. Times are medians. **The bold figure is hybridgrid's time divi
 
 A distributed build counts only if the workers did at least half of their share of the compiles, and none fell back to the client (in the main suites, at most 5 %). A serial build under \`hgbuild\` counts wherever it compiled. Each suite's name links to its raw data: every run, CPU times, the numbers of remote and local compiles, and each tool's settings.`
 
-const SETUP = `In the main suites, the slow single-machine builds run side by side, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`, \`scaling\` and \`heavy-headers\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
+const SETUP = `In the main suites, the slow single-machine builds run side by side, which loads the host as a distributed build does. Configured source trees are kept in \`~/.cache/hybridgrid-tests/configured\`; delete it after installing libraries that the projects look for. In the other suites, redis is version 7.0.15 without jemalloc (\`make MALLOC=libc OPTIMIZATION=…\`). Each tool is set up as its manual recommends (\`bench/contenders\`). hybridgrid's nodes have compiled 200 small files beforehand, and its client also compiles. The clients of distcc and icecream (icecc) compile only in the main suites with \`-j\`. Between machines, ccache uses a Redis server and sccache a shared disk. Pump mode needs three repairs to run on Debian 12.`
 
 const DESK = `### The simulated desk
 
@@ -58,16 +50,16 @@ The simulation leaves out Apple's compiler, headers and linker, the Mac's effici
 
 Further builds run if \`--only\` names them: hybridgrid-exact is \`hgbuild\` without an option, hybridgrid-no-pi leaves the Pi out, and hybridgrid-j16 has distcc's \`-j16\`.`
 
-/** Writes the whole document from the suites' results. */
+/** Writes the whole document from the suites' results. `data` is their folder, relative to it. */
 export function benchDocument(
   suites: readonly SuiteDescription[],
   results: readonly SuiteResult[],
-  files: DataFiles,
+  data: string,
 ): string {
   const resultOf = ({ name }: SuiteDescription) => results.find(({ suite }) => suite === name)
   const sections = suites.flatMap((suite) => {
     const result = resultOf(suite)
-    return result === undefined ? [] : [suiteSection(suite, result, files)]
+    return result === undefined ? [] : [suiteSection(suite, result, data)]
   })
   const missing = suites.filter((suite) => resultOf(suite) === undefined).map(({ name }) => `\`${name}\``)
   const scope = missing.length > 0 ? [`Not measured: ${missing.join(', ')}.`] : []
@@ -88,7 +80,7 @@ function roundsOf({ tables }: SuiteResult): number {
   return Math.min(...tables.map(({ rows }) => Math.max(...rows.map(({ runs }) => runs.length))))
 }
 
-function suiteSection(suite: SuiteDescription, result: SuiteResult, { data, plotted }: DataFiles): string {
+function suiteSection(suite: SuiteDescription, result: SuiteResult, data: string): string {
   const { name } = suite
   const { title, question } = (result.quick ? suite.quick : undefined) ?? suite
   return [
@@ -99,7 +91,6 @@ function suiteSection(suite: SuiteDescription, result: SuiteResult, { data, plot
       runLine(result),
       ...caveats(suite, result),
     ].join(' '),
-    ...(plotted.includes(name) ? [`![${title}](${data}/${name}.svg)`] : []),
     suiteTable(result.tables),
   ].join('\n\n')
 }
@@ -118,7 +109,8 @@ function caveats({ rounds: { full } }: SuiteDescription, result: SuiteResult): r
 function setupSection(results: readonly SuiteResult[]): readonly string[] {
   const versions = results
     .flatMap(({ contenders }) => contenders)
-    .map(({ version }) => (/^\d/.test(version) ? `hybridgrid ${version}` : version))
+    .map(({ version }) => version)
+    .filter((version) => !/^\d/.test(version)) // Each suite names its revision of hybridgrid.
   const machines = [...new Set(results.map(({ machine }) => `- ${machine}`))].join('\n')
   return [
     '## Setup',

@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isSuiteResult, type SuiteResult } from '../results.ts'
 import { benchDocument, explanationsIn, type SuiteDescription } from './bench-document.ts'
 import { withHeadline } from './headline.ts'
-import { scalingPlot } from './line-plot.ts'
 
 /** Where the document and what belongs to it are kept. */
 export interface DocumentLocation {
@@ -12,7 +11,7 @@ export interface DocumentLocation {
   readonly folder: string
   /** The document's name in it. */
   readonly file: string
-  /** The folder in it for plots, and for figures as JSON from which the document can be written again. */
+  /** The folder in it for the figures as JSON, from which the document can be written again. */
   readonly data: string
   /** The README, whose tables of results are written along with the document. */
   readonly readme?: string
@@ -26,22 +25,13 @@ export async function keepResult({ folder, data }: DocumentLocation, result: Sui
   await rename(`${path}.new`, path) // An interrupted write must not destroy earlier results.
 }
 
-/** Writes plots and document from all that is kept. */
+/** Writes the document from all that is kept. */
 export async function writeDocument(place: DocumentLocation, suites: readonly SuiteDescription[]): Promise<string> {
   const { folder, file, data, readme } = place
   const results = await keptResults(place, suites)
-  await mkdir(join(folder, data), { recursive: true })
-  for (const old of await readdir(join(folder, data))) if (old.endsWith('.svg')) await rm(join(folder, data, old))
-  const plotted: string[] = []
-  for (const result of results) {
-    const svg = await scalingPlot(result.tables)
-    if (svg === undefined) continue
-    await writeFile(join(folder, data, `${result.suite}.svg`), svg)
-    plotted.push(result.suite)
-  }
   const path = join(folder, file)
   const explanations = existsSync(path) ? explanationsIn(await readFile(path, 'utf8')) : ''
-  await writeFile(path, benchDocument(suites, results, { data, plotted }) + explanations)
+  await writeFile(path, benchDocument(suites, results, data) + explanations)
   if (readme !== undefined) await writeFile(readme, withHeadline(await readFile(readme, 'utf8'), results))
   return path
 }

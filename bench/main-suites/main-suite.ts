@@ -28,8 +28,6 @@ export interface ShippedProject {
   fetch(tree: string): Promise<void>
   /** Runs once, untimed, before all builds. */
   readonly configure?: readonly string[]
-  /** For a build that calls compilers by their full path: reconfigures it to put a launcher before them. */
-  readonly useLauncher?: (launcher: string) => readonly string[]
   /** Roughly how many compiles a build from scratch has. */
   readonly compiles: number
   /** The programs and libraries that are compared with the plain build's, as glob patterns. */
@@ -57,8 +55,6 @@ export interface Entry {
   readonly sendOnly?: true
   /** For a tool that cannot use the workers' compilers, and keeps every compile on the client. */
   readonly staysLocal?: true
-  /** Keeps a build on one machine from running beside others of its kind. */
-  readonly needsHost?: true
   /** Roughly how many compiles it can distribute, if not all. */
   readonly distributable?: number
   /** The timed builds. Without `cold`, an untimed build comes first. */

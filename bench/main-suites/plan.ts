@@ -22,7 +22,7 @@ export function planSessions(
     rounds ?? (quick || entry.runs === 'on request' ? 1 : suite.rounds.full)
   const inTurn = (round: number): readonly Stage[] => {
     const due = chosen.filter((session) => round < runsOf(session))
-    const together = due.filter(({ entry }) => (entry.machines === 1 || entry.staysLocal) && !entry.needsHost)
+    const together = due.filter(({ entry }) => entry.machines === 1 || entry.staysLocal)
     const others = due.filter((session) => !together.includes(session))
     return [...(together.length > 0 ? [together] : []), ...others.map((session) => [session])]
   }

@@ -72,6 +72,6 @@ function withRun(
     const rows = table?.rows ?? []
     const old = rows.find((row) => row.contender === contender)
     const row = { contender, runs: [...(mode === 'add' ? (old?.runs ?? []) : []), run], missing: null }
-    return { title, unit: 's', rows: old ? rows.with(rows.indexOf(old), row) : [...rows, row], notes: [], at: null }
+    return { title, unit: 's', rows: old ? rows.with(rows.indexOf(old), row) : [...rows, row], notes: [] }
   })
 }

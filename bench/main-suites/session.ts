@@ -8,10 +8,9 @@ import type { Host } from '../../test/lab/host.ts'
 import type { Call, Deployed } from '../contenders/contender.ts'
 import { plain } from '../contenders/plain.ts'
 import { meshAtRest } from '../contenders/whole-mesh.ts'
-import { counted, type Expected, faultOf } from '../fault.ts'
+import { counted, type Expected, expectedOf, faultOf } from '../fault.ts'
 import type { OpenField } from '../field.ts'
 import type { BuildSpeculation, Run } from '../results.ts'
-import { expectedOf } from '../suites/build-tables.ts'
 import { tinyProject } from '../workloads/tiny-project.ts'
 import type { SessionPlan, ShippedProject, Step } from './main-suite.ts'
 import { copyPristineTree } from './pristine-tree.ts'
@@ -61,8 +60,6 @@ export class Session {
     const { field } = this.#lab
     const { contender, steps } = this.plan.entry
     await this.#createTree()
-    const reconfigure = contender.launcher && this.#project.useLauncher?.(contender.launcher)
-    if (reconfigure) await field.client.unlimited(() => this.#run({ argv: reconfigure, env: {} }))
     const deployed = await unlimited([field.client, ...field.workers], () => contender.start(field))
     if (typeof deployed === 'string') throw new Error(deployed)
     this.#deployed = deployed

@@ -6,21 +6,13 @@ import { released } from '../contenders/last-release.ts'
 import { plain } from '../contenders/plain.ts'
 import { OURS_PARALLEL } from '../document/suite-table.ts'
 import { equalMachines } from '../main-suites/equal-machines.ts'
-import {
-  type Entry,
-  MACHINE_SHARE,
-  MACHINES,
-  type MainSuite,
-  type ShippedProject,
-  STEPS,
-} from '../main-suites/main-suite.ts'
-import { cpython, curl, grep, less, libpng, nano, redis, tmux, yamlCpp } from '../workloads/shipped-projects.ts'
+import { type Entry, MACHINE_SHARE, MACHINES, type MainSuite, STEPS } from '../main-suites/main-suite.ts'
+import { less, redis } from '../workloads/shipped-projects.ts'
 
 /** What people type. */
 const JOBS = 4
 /** Two for each worker, one for the client's own compile, and one that preprocesses. */
 const RIVAL_JOBS = 6
-const CORES = 4
 
 const PLAIN: Entry = { contender: plain, machines: 1, jobs: JOBS, steps: ['cold'], runs: 'every round' }
 const OURS: Entry = { contender: hybridgrid, machines: MACHINES, jobs: JOBS, steps: ['cold'], runs: 'every round' }
@@ -34,7 +26,7 @@ const DISTCC: Entry = {
 const ICECC: Entry = { ...DISTCC, contender: icecc }
 
 const COMMON = {
-  setting: equalMachines(),
+  setting: equalMachines,
   rounds: { full: 3 },
   quick: { title: 'A tiny project', question: 'Thirteen small files, linked with `-flto=auto`.' },
 }
@@ -57,53 +49,19 @@ export const redisSuite: MainSuite = {
   ],
 }
 
-/** A build in which libtool's shell scripts load the client. */
-export const curlSuite: MainSuite = {
-  ...COMMON,
-  name: 'curl',
-  title: 'curl as it ships',
-  question: `curl 8.14.1 with OpenSSL, already configured: \`make -j${JOBS}\` on three machines of ${MACHINE_SHARE} core.`,
-  project: curl,
-  entries: [PLAIN, OURS, DISTCC, ICECC],
-}
-
-/** Machines on which `-j4` only fills the client. */
-export const fourCoresSuite: MainSuite = {
-  ...COMMON,
-  name: 'four-cores',
-  title: 'Three machines of four cores',
-  question: `tmux 3.5a, already configured: \`make -j${JOBS}\` on three machines of ${MACHINE_SHARE} core, on which no process gets more than a quarter of that.`,
-  project: tmux,
-  setting: equalMachines(CORES),
-  // Such short builds feel every change in the host's speed, so both take turns.
-  entries: [{ ...PLAIN, needsHost: true }, OURS],
-}
-
 /** `make` without `-j`, where only looking ahead can keep more than one machine busy. */
-export const SERIAL_SUITES: readonly MainSuite[] = [
-  serialSuite('serial-less', less, 'less 668'),
-  serialSuite('serial-grep', grep, 'grep 3.11'),
-  serialSuite('serial-libpng', libpng, 'libpng 1.6'),
-  serialSuite('serial-nano', nano, 'nano 8.4'),
-  serialSuite('serial-cpython', cpython, 'CPython 3.13'),
-  serialSuite('serial-tmux', tmux, 'tmux 3.5a'),
-  serialSuite('serial-cmake', yamlCpp, "yaml-cpp 0.7 with CMake's Makefiles"),
-]
-
-function serialSuite(name: string, project: ShippedProject, words: string): MainSuite {
-  return {
-    ...COMMON,
-    name,
-    title: `Serial make: ${words}`,
-    question: `${words}, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. For comparison, the column ${OURS_PARALLEL} runs \`hgbuild make -j${JOBS}\`.`,
-    project,
-    entries: [
-      { ...PLAIN, jobs: 'serial' },
-      { ...OURS, jobs: 'serial' },
-      { ...OURS, contender: released, jobs: 'serial', runs: 'on request' },
-      { ...OURS, contender: { ...hybridgrid, name: OURS_PARALLEL } },
-      // With `localhost` first, distcc would send nothing.
-      { ...DISTCC, contender: distcc, jobs: 'serial', sendOnly: true, runs: 'on request' },
-    ],
-  }
+export const serialSuite: MainSuite = {
+  ...COMMON,
+  name: 'serial-less',
+  title: 'Serial make: less 668',
+  question: `less 668, already configured and new to the nodes: \`make\` without \`-j\` on three machines of ${MACHINE_SHARE} core. For comparison, the column ${OURS_PARALLEL} runs \`hgbuild make -j${JOBS}\`.`,
+  project: less,
+  entries: [
+    { ...PLAIN, jobs: 'serial' },
+    { ...OURS, jobs: 'serial' },
+    { ...OURS, contender: released, jobs: 'serial', runs: 'on request' },
+    { ...OURS, contender: { ...hybridgrid, name: OURS_PARALLEL } },
+    // With `localhost` first, distcc would send nothing.
+    { ...DISTCC, contender: distcc, jobs: 'serial', sendOnly: true, runs: 'on request' },
+  ],
 }

@@ -58,7 +58,7 @@ export const memory: Suite = {
         return { ...cached, rules }
       }
       const rows = await inRounds(rounds, ['peak', 'idle', 'rules'], [{ name: hybridgrid.name, measure }])
-      const common = { unit: 'MB', notes: [], at: null }
+      const common = { unit: 'MB', notes: [] }
       const [compiles, rules] = [COMPILES, RULES].map((count) => (scale * count).toLocaleString('en'))
       yield { ...common, title: `peak in ${compiles} cached compiles`, rows: rows.peak }
       yield { ...common, title: 'idle after those', rows: rows.idle }

@@ -73,12 +73,11 @@ async function* tables(
   }
   const entrants = contenders.map((contender) => ({ name: contender.name, measure: measure(contender) }))
   const rows = await inRounds(options.rounds, BUILD_METRICS, entrants)
-  yield { title, unit: 's', rows: rows.seconds, notes: [], at: null }
+  yield { title, unit: 's', rows: rows.seconds, notes: [] }
   yield {
     title: `${title}: total CPU`,
     unit: 'CPU s',
     rows: rows.clientCpu,
     notes: [],
-    at: null,
   }
 }

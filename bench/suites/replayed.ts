@@ -157,5 +157,5 @@ function tableOf([title, metric, ...origins]: Line, rounds: readonly Round[]): T
     })
     return { contender, runs, missing: null }
   })
-  return { title, unit: metric.unit, rows, notes, at: null }
+  return { title, unit: metric.unit, rows, notes }
 }

@@ -14,13 +14,6 @@ import type { Run, Table } from '../results.ts'
 import type { Suite } from '../suite.ts'
 import { type BuildWork, buildUntimed, timeBuild } from '../timing/timed-build.ts'
 
-interface Program {
-  readonly name: string
-  readonly sourcePackage: string
-  /** The source that is edited. */
-  readonly main: string
-}
-
 export const RUST_STEPS = {
   alone: 'first build, without peers',
   mesh: 'first build, on three machines',
@@ -32,8 +25,9 @@ type Step = keyof typeof RUST_STEPS
 
 const RELEASE = ['cargo', 'build', '--release', '-j6']
 const DEBUG = ['cargo', 'build', '-j6']
+const EDITED = 'crates/core/main.rs'
 const EDITS_PER_ROUND = 5
-/** Both programs have more than twice as many libraries. */
+/** ripgrep has more than twice as many libraries. */
 const CRATES_MIN = 10
 
 /** A contender, and the machine on which it builds. */
@@ -50,13 +44,10 @@ interface Measured {
   readonly run: Run
 }
 
-export const RUST_SUITES: readonly Suite[] = [
-  { name: 'ripgrep', sourcePackage: 'rust-ripgrep', main: 'crates/core/main.rs' },
-  { name: 'fd', sourcePackage: 'rust-fd-find', main: 'src/main.rs' },
-].map((program) => ({
-  name: `rust-${program.name}`,
-  title: `Rust: ${program.name}`,
-  question: `\`${RELEASE.join(' ')}\` of Debian 13's ${program.name}, on machines of ${MACHINE_SHARE} core. The tools' single-machine release builds run at the same time, each on its own machine. Each round has ${EDITS_PER_ROUND} alternating edits.`,
+export const ripgrepSuite: Suite = {
+  name: 'rust-ripgrep',
+  title: 'Rust: ripgrep',
+  question: `\`${RELEASE.join(' ')}\` of Debian 13's ripgrep, on machines of ${MACHINE_SHARE} core. The tools' single-machine release builds run at the same time, each on its own machine. Each round has ${EDITS_PER_ROUND} alternating edits.`,
   rounds: { full: 3, quick: 1 },
   contenders: [plainCargo, sccacheCargo, hybridgridCargo],
   packages: { 'dpkg-source': 'dpkg-dev' },
@@ -65,17 +56,17 @@ export const RUST_SUITES: readonly Suite[] = [
       if (!installRust() || !installStorageTools()) throw new Error('Rust or sccache cannot be installed')
       const measured: Measured[] = []
       for (let round = 0; round < rounds; round++) {
-        for await (const each of measureRound(field, program)) {
+        for await (const each of measureRound(field)) {
           say(`${each.contender}, ${RUST_STEPS[each.step]}: ${each.run.value} s`)
           measured.push(each)
         }
       }
       yield* tablesOf(measured)
     }),
-}))
+}
 
-async function* measureRound(field: Field, { sourcePackage, main }: Program): AsyncIterable<Measured> {
-  const source = debianCrate(sourcePackage)
+async function* measureRound(field: Field): AsyncIterable<Measured> {
+  const source = debianCrate('rust-ripgrep')
   const checkout = (name: string): BuildWork => {
     const tree = join(field.shared, name)
     return { tree, command: RELEASE, reset: () => copyTree(source, tree) }
@@ -96,7 +87,7 @@ async function* measureRound(field: Field, { sourcePackage, main }: Program): As
   ])
   yield* second
   yield* await Promise.all(caches.map((each) => time('clean', each, checkout(each.name), hits)))
-  const edited = { ...debug, command: DEBUG, reset: () => appendFile(join(debug.tree, main), '// An edit\n') }
+  const edited = { ...debug, command: DEBUG, reset: () => appendFile(join(debug.tree, EDITED), '// An edit\n') }
   for (let edit = 0; edit < EDITS_PER_ROUND; edit++)
     for (const each of [{ ...plain, host: ours.host }, ours]) yield await time('edit', each, edited)
   for (const { deployed } of caches) await deployed.stop()
@@ -134,6 +125,6 @@ function tablesOf(measured: readonly Measured[]): readonly Table[] {
       runs: own.map(({ run }) => run),
       missing: null,
     }))
-    return { title, unit: 's', rows, notes: [], at: null }
+    return { title, unit: 's', rows, notes: [] }
   })
 }

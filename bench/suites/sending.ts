@@ -61,7 +61,7 @@ export const sending: Suite = {
       }))
       const { cpu: rows } = await inRounds(rounds, ['cpu'], entrants)
       const notes = [`Of ${sources.length} sources, ${grouped.join(', ')} were preprocessed in groups.`]
-      yield { title: "client's CPU for one source", unit: 'ms', rows, notes, at: null }
+      yield { title: "client's CPU for one source", unit: 'ms', rows, notes }
     }),
 }
 

@@ -49,7 +49,7 @@ export async function sourceTable(
   }
   const entrants = contenders.map((contender) => ({ name: contender.name, measure: measure(contender) }))
   const { ms } = await inRounds(options.rounds, ['ms'], entrants)
-  return { title, unit: 'ms', rows: ms, notes: [], at: null }
+  return { title, unit: 'ms', rows: ms, notes: [] }
 }
 
 /** The contender as a prefix of one compile, without its compiler wrappers in PATH. */

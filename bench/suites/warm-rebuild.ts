@@ -11,12 +11,12 @@ import type { Run, Table } from '../results.ts'
 import { inRounds } from '../rounds.ts'
 import type { Suite, SuiteOptions } from '../suite.ts'
 import { type BuildWork, buildUntimed, projectWork, timeBuild } from '../timing/timed-build.ts'
-import { LUA_COMPILES } from '../workloads/luas.ts'
 import { helloSource } from '../workloads/single-source.ts'
 import { SMALL_REDIS_COMPILES, smallRedis, smallRedisWords } from '../workloads/small-redis.ts'
 import { hitsAtAll } from './source-table.ts'
 
 const HIT_SHARE_MIN = 0.8
+const LUA_COMPILES = 34
 const JOBS = '-j4'
 
 /** Who built before: this machine, or another one of the network. */
@@ -84,9 +84,9 @@ async function* rebuildTables(
   }
   const entrants = CONTENDERS[filler].map((contender) => ({ name: contender.name, measure: measure(contender) }))
   const rows = await inRounds(options.rounds, ['seconds', 'hits'], entrants)
-  yield { title, unit: 's', rows: rows.seconds, notes: [], at: null }
+  yield { title, unit: 's', rows: rows.seconds, notes: [] }
   const own = rows.hits.filter(({ contender }) => contender === hybridgrid.name)
-  if (filler !== 'client') yield { title: 'its share of cache hits', unit: '%', rows: own, notes: [], at: null }
+  if (filler !== 'client') yield { title: 'its share of cache hits', unit: '%', rows: own, notes: [] }
 }
 
 /** Builds once, untimed, so that there is something to remember. */

@@ -59,7 +59,7 @@ export const worktree: Suite = {
       }
       const entrants = CONTENDERS.map((contender) => ({ name: contender.name, measure: measure(contender) }))
       const rows = await inRounds(options.rounds, BUILD_METRICS, entrants)
-      yield { title: 'build in a second worktree', unit: 's', rows: rows.seconds, notes: [], at: null }
+      yield { title: 'build in a second worktree', unit: 's', rows: rows.seconds, notes: [] }
     }),
 }
 

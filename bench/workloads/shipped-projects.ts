@@ -33,20 +33,6 @@ export const curl: ShippedProject = {
   prove: passes('make -j2 -C tests/server CFLAGS=-O0 && cd tests && make configurehelp.pm && ./runtests.pl -n 1 to 10'),
 }
 
-/** A smaller project that still has enough sources for twelve cores. */
-export const tmux: ShippedProject = {
-  ...fromDebian('tmux', '3.5', 'trixie'),
-  packages: {
-    '/usr/include/event2/event.h': 'libevent-dev',
-    '/usr/include/ncurses.h': 'libncurses-dev',
-    bison: 'bison',
-  },
-  configure: ['./configure'],
-  compiles: 145,
-  programs: ['tmux'],
-  prove: passes('./tmux -V | grep "^tmux 3.5"'),
-}
-
 /** Generates headers with an interpreter that it builds first, and gives each extension module options of its own. */
 export const cpython: ShippedProject = {
   ...fromDebian('python3.13', '3.13', 'trixie'),
@@ -64,7 +50,6 @@ export const yamlCpp: ShippedProject = {
   ...fromDebian('yaml-cpp', '0.7'),
   packages: { cmake: 'cmake', 'g++': 'g++' },
   configure: ['cmake', '-G', 'Unix Makefiles', '-DCMAKE_BUILD_TYPE=Release', '-DYAML_CPP_BUILD_TESTS=OFF', '.'],
-  useLauncher: (launcher) => ['cmake', `-DCMAKE_CXX_COMPILER_LAUNCHER=${launcher}`, '.'],
   compiles: 34,
   programs: ['util/parse', 'util/read', 'util/sandbox'],
   prove: async (host, tree) => {
@@ -81,36 +66,6 @@ export const less: ShippedProject = {
   compiles: 38,
   programs: ['less'],
   prove: passes('./less --version'),
-}
-
-/** Recursive automake, with many tiny sources from gnulib. */
-export const grep: ShippedProject = {
-  ...fromDebian('grep', '3.11', 'trixie'),
-  packages: {},
-  configure: ['./configure', 'MAKEINFO=true'],
-  compiles: 100,
-  programs: ['src/grep'],
-  prove: passes('echo needle | src/grep -E "ne+dle"'),
-}
-
-/** A small library that is built with libtool. */
-export const libpng: ShippedProject = {
-  ...fromDebian('libpng1.6', '1.6', 'trixie'),
-  packages: { '/usr/include/zlib.h': 'zlib1g-dev' },
-  configure: ['./configure'],
-  compiles: 40,
-  programs: ['.libs/libpng16.so'],
-  prove: passes('./pngtest'),
-}
-
-/** Recursive automake: gnulib first, and then the editor's larger sources. */
-export const nano: ShippedProject = {
-  ...fromDebian('nano', '8.4', 'trixie'),
-  packages: { '/usr/include/ncurses.h': 'libncurses-dev' },
-  configure: ['./configure', 'MAKEINFO=true'],
-  compiles: 110,
-  programs: ['src/nano'],
-  prove: passes('src/nano --version'),
 }
 
 type Source = Pick<ShippedProject, 'name' | 'version' | 'fetch'>

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { benchOptions } from '../../../bench/bench-options.ts'
-import { faultOf } from '../../../bench/fault.ts'
+import { expectedOf, faultOf } from '../../../bench/fault.ts'
 import { workersShare } from '../../../bench/field.ts'
-import { expectedOf } from '../../../bench/suites/build-tables.ts'
 import { shellWords, timesIn } from '../../../bench/timing/hyperfine.ts'
 
 const SUITES = ['single-file', 'redis']

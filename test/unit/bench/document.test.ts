@@ -5,7 +5,6 @@ import { describe, test } from 'node:test'
 import { benchDocument, explanationsIn } from '../../../bench/document/bench-document.ts'
 import { figure, ratio } from '../../../bench/document/figures.ts'
 import { withHeadline } from '../../../bench/document/headline.ts'
-import { scalingPlot } from '../../../bench/document/line-plot.ts'
 import { suiteTable } from '../../../bench/document/suite-table.ts'
 import { keptResults } from '../../../bench/document/write-results.ts'
 import { isSuiteResult, type Row, type SuiteResult, type Table } from '../../../bench/results.ts'
@@ -16,7 +15,6 @@ const TABLE: Table = {
   unit: 'ms',
   rows: [row('distcc', [40, 60]), row('hybridgrid', [30, 36])],
   notes: [],
-  at: null,
 }
 
 describe('the table of a suite', () => {
@@ -80,13 +78,13 @@ describe('the table of a suite', () => {
 
 describe('the document', () => {
   const suite = { name: 'single-file', title: 'One file', question: 'How long?', rounds: { full: 2 } }
-  const files = { data: 'benchmarks', plotted: [] }
+  const files = 'benchmarks'
 
   test('in the repository is what the recorded results give', async () => {
     const folder = join(import.meta.dirname, '../../../docs')
     const read = (name: string) => readFileSync(join(folder, name), 'utf8')
     const results = await keptResults({ folder, file: 'BENCHMARKS.md', data: 'benchmarks' }, SUITES)
-    const expected = benchDocument(SUITES, results, { ...files, plotted: ['scaling'] })
+    const expected = benchDocument(SUITES, results, files)
     assert.equal(
       read('BENCHMARKS.md'),
       expected + explanationsIn(read('BENCHMARKS.md')),
@@ -99,12 +97,11 @@ describe('the document', () => {
     )
   })
 
-  test('says where, when and at which revision the suites ran, and links data and plots', () => {
-    const text = benchDocument([suite], [RESULT], { ...files, plotted: ['single-file'] })
+  test('says where, when and at which revision the suites ran, and links their data', () => {
+    const text = benchDocument([suite], [RESULT], files)
     assert.match(text, /^## One file\n\n\[`single-file`\]\(benchmarks\/single-file\.json\): How long\? /m)
     assert.match(text, / Measured 2026-01-02 at revision `abc`, in 2 rounds\.$/m)
     assert.match(text, /^- a machine$/m)
-    assert.match(text, /!\[One file\]\(benchmarks\/single-file\.svg\)/)
     assert.doesNotMatch(text, /quick look|Only \d|broke off|Not measured/)
   })
 
@@ -155,7 +152,7 @@ test("the README's table has two digits, and only work that was measured", () =>
   )
 })
 
-describe('figures and plots', () => {
+describe('figures', () => {
   test('a small ratio has three digits too', () => {
     assert.deepEqual([undefined, 0, 0.002192, 0.0767, 0.1, 1.351].map(ratio), [
       '-',
@@ -176,12 +173,6 @@ describe('figures and plots', () => {
       '123',
       '1235',
     ])
-  })
-
-  test('only tables by number of workers are plotted, with a line per tool', async () => {
-    const svg = await scalingPlot([1, 2].map((at) => ({ ...TABLE, unit: 's', at })))
-    for (const name of ['distcc', 'hybridgrid']) assert.ok(svg?.includes(`>${name}</text>`), name)
-    assert.equal(await scalingPlot([TABLE]), undefined)
   })
 })
 

@@ -9,10 +9,10 @@ import type { Step } from '../../../bench/main-suites/main-suite.ts'
 import { planSessions } from '../../../bench/main-suites/plan.ts'
 import { Recorder } from '../../../bench/main-suites/recorder.ts'
 import { DESK_SUITES } from '../../../bench/suites/desk.ts'
-import { curlSuite, fourCoresSuite, redisSuite, SERIAL_SUITES } from '../../../bench/suites/main-suites.ts'
+import { redisSuite, serialSuite } from '../../../bench/suites/main-suites.ts'
 
 describe('the plan of the main suites', () => {
-  const planned = (only: readonly string[], rounds?: number, suites = [redisSuite, curlSuite, fourCoresSuite]) => {
+  const planned = (only: readonly string[], rounds?: number, suites = [redisSuite, serialSuite]) => {
     const plan = planSessions(suites, { only, rounds, quick: false })
     if (typeof plan === 'string') return plan
     return plan.map((stage) => stage.map(({ suite, entry }) => `${suite.name} ${entry.contender.name}`).join(', '))
@@ -20,14 +20,14 @@ describe('the plan of the main suites', () => {
 
   test('runs the slow baselines together, and everything once before anything twice', () => {
     const round = [
-      'redis plain, redis ccache, curl plain',
-      ...['redis hybridgrid', 'redis distcc', 'curl hybridgrid', 'four-cores plain', 'four-cores hybridgrid'],
+      'redis plain, redis ccache, serial-less plain',
+      ...['redis hybridgrid', 'redis distcc', 'serial-less hybridgrid', 'serial-less hybridgrid-j4'],
     ]
     assert.deepEqual(planned([]), [...round, ...round, ...round])
   })
 
   test('runs only the named tools, also where they are optional', () => {
-    assert.deepEqual(planned(['distcc'], 1), ['redis distcc', 'curl distcc'])
+    assert.deepEqual(planned(['distcc'], 1), ['redis distcc', 'serial-less distcc'])
     assert.equal(planned(['sccache']), 'none of the chosen main suites has sccache')
     assert.deepEqual(planned(['hybridgrid-serial']), ['redis hybridgrid-serial'])
   })
@@ -35,11 +35,6 @@ describe('the plan of the main suites', () => {
   test('repeats the plain builds of the desk in every round', () => {
     const round = ['desk-curl plain, desk-cpython plain', 'desk-curl distcc', 'desk-cpython distcc']
     assert.deepEqual(planned(['plain', 'distcc'], 2, DESK_SUITES.slice(1)), [...round, ...round])
-  })
-
-  test('runs the plain serial builds side by side', () => {
-    const expected = ['serial-cpython plain, serial-tmux plain, serial-cmake plain']
-    assert.deepEqual(planned(['plain'], 1, SERIAL_SUITES.slice(-3)), expected)
   })
 })
 
