@@ -250,3 +250,5 @@ export function withCause(message: string, cause: string | undefined): string {
 
 /** The cause of `peers-busy` for a compile that costs this machine less than sending it. Summaries count these apart. */
 export const TOO_SHORT = 'it was too short to send'
+/** The same for a compile while all peers are paused, on battery or set to no slots. */
+export const NO_SLOTS = 'the other machines offer no slots'

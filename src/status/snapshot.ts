@@ -124,6 +124,8 @@ export const isBuildSummary = fields({
   serialLtoMs: added(number),
   /** Those of the compiles with the reason `peers-busy` that were too short to send. */
   tooShort: added(number),
+  /** Those for which no peer offered a slot. */
+  noSlots: added(number),
   /** Whether the build runs programs that may come from the cache. */
   runsResults: added(flag),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
@@ -252,6 +254,7 @@ export interface BuildTotals {
   readonly linksCached?: number
   readonly serialLtoMs?: number
   readonly tooShort?: number
+  readonly noSlots?: number
   readonly runsResults?: boolean
   readonly needsOptIn?: boolean
   readonly needsRecipe?: boolean
@@ -291,6 +294,7 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(totals.runsResults && { runsResults: true }),
     ...(totals.tooShort && { tooShort: totals.tooShort }),
+    ...(totals.noSlots && { noSlots: totals.noSlots }),
     ...(totals.needsRecipe && { needsRecipe: true }),
     ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(compilesByPeer),

@@ -127,6 +127,15 @@ suite('`hg why` for a build', () => {
     )
   })
 
+  test('names a bypassed cache, and options that keep changing', { skip: SLOW }, async (t) => {
+    await write('options', sources('options', 1))
+    const withNumber = (number: number, flag = '') => build(t, 'options', `${flag} make -B CPPFLAGS=-DNUMBER=${number}`)
+    await withNumber(1)
+    assert.doesNotMatch(advice(await withNumber(2)), /options have changed/)
+    assert.match(advice(await withNumber(3)), /options have changed/)
+    assert.equal((await withNumber(3, '--recache')).explanation.misses[0]?.code, 'no-lookup')
+  })
+
   test('finds a slow generator', { skip: SLOW }, async (t) => {
     assert.match(advice(await build(t, 'small', 'make -B GENERATOR="sleep 8"')), /other than compilers.*before a\.cc/)
   })

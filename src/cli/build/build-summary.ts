@@ -37,7 +37,8 @@ function linksPart({ links = 0, linksCached = 0 }: BuildSummary): readonly strin
   return [`${linksCached < links ? `${linksCached} of ` : ''}${counted(links, 'link')} cached`]
 }
 
-function compilesPart({ compiles, cached, ahead = 0, tooShort = 0, byPlace, localReasons }: BuildSummary): string {
+function compilesPart(summary: BuildSummary): string {
+  const { compiles, cached, ahead = 0, tooShort = 0, noSlots = 0, byPlace, localReasons } = summary
   if (compiles === 0) return 'no compiles'
   const remote = Object.values(byPlace).reduce((sum, count) => sum + count, 0)
   const local = Math.max(0, compiles - remote - cached)
@@ -46,8 +47,13 @@ function compilesPart({ compiles, cached, ahead = 0, tooShort = 0, byPlace, loca
     ...sortedByCount(byPlace).map(([name, count]) => `${count} on ${name}`),
   ]
   const reasons = sortedByCount(localReasons).flatMap(([reason, count]) => {
-    if (reason !== 'peers-busy' || tooShort === 0) return countedReason(count, reason)
-    return [`${tooShort} too short to send`, ...(count > tooShort ? [countedReason(count - tooShort, reason)] : [])]
+    if (reason !== 'peers-busy') return countedReason(count, reason)
+    const rest = count - tooShort - noSlots
+    return [
+      ...(noSlots > 0 ? [`${noSlots} while no other machine took work`] : []),
+      ...(tooShort > 0 ? [`${tooShort} too short to send`] : []),
+      ...(rest > 0 ? [countedReason(rest, reason)] : []),
+    ]
   })
   const shown = reasons.slice(0, REASONS_SHOWN)
   if (reasons.length > REASONS_SHOWN) shown.push('…')

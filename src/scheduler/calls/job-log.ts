@@ -1,4 +1,4 @@
-import { type LocalReason, TOO_SHORT } from '../../action/local-reason.ts'
+import { type LocalReason, NO_SLOTS, TOO_SHORT } from '../../action/local-reason.ts'
 import { PEERS_MAX } from '../../base/limits.ts'
 import { printable } from '../../base/printable.ts'
 import type { ActionKey } from '../../cache/digest.ts'
@@ -142,6 +142,8 @@ export interface JobTotals {
   serialLtoMs?: number
   /** The compiles that stayed local because they were too short to send. */
   tooShort?: number
+  /** Those that stayed local because no peer offered a slot. */
+  noSlots?: number
   /** Whether that is true of any call. */
   needsOptIn?: boolean
   needsRecipe?: boolean
@@ -300,6 +302,7 @@ function count(
   } else {
     if (serialLto) totals.serialLtoMs = Math.max(totals.serialLtoMs ?? 0, phases.localMs ?? 0)
     if (compile && place.cause === TOO_SHORT) totals.tooShort = (totals.tooShort ?? 0) + 1
+    if (compile && place.cause === NO_SLOTS) totals.noSlots = (totals.noSlots ?? 0) + 1
     if (needsOptIn) totals.needsOptIn = true
     increment(totals.byReason, place.reason)
     if (compile) increment(totals.compilesByReason, place.reason)

@@ -20,7 +20,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const failures = new Map<PeerId, string>()
       const declined = (
         reason: LocalReason,
-        cause = reason === 'peers-busy' ? (LOCAL_CAUSES.busy as string) : undefined,
+        cause = reason === 'peers-busy' ? (LOCAL_CAUSES.refused as string) : undefined,
       ): Declined => ({ kind: 'declined', reason, failures, ...(cause && { cause }) })
       /** Peers that have answered are not reported as lost. Other jobs than a build's are retried by their owners. */
       const unanswered = (): Declined =>

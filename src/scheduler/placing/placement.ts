@@ -1,4 +1,4 @@
-import { TOO_SHORT } from '../../action/local-reason.ts'
+import { NO_SLOTS, TOO_SHORT } from '../../action/local-reason.ts'
 import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits.ts'
 import { type Random, sample } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -70,7 +70,8 @@ export const LOCAL_CAUSES = {
   brief: TOO_SHORT,
   guesses: 'the other machines were left to the following compiles',
   critical: 'it is one of the longest compiles',
-  slots: 'the other machines offer no slots',
+  slots: NO_SLOTS,
+  refused: 'the other machines had no slot for it',
   memory: 'the other machines have too little memory',
 } as const
 

@@ -1,4 +1,5 @@
 import { programName } from '../../base/program-name.ts'
+import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
 import type { Change } from './explanation.ts'
 import { BUSY_SHARE, type Machine, OBSTACLES } from './machines.ts'
 import type { TimedGroup } from './reason-groups.ts'
@@ -47,11 +48,13 @@ export function bestChange(findings: Findings): Change | null {
 }
 
 /** Misses that follow from ordinary work. */
-const EXPECTED_MISSES = /^(?:first-time|other-words|(?:source|header|input|compiler)-changed)$/
+const EXPECTED_MISSES = /^(?:first-time|other-words|no-lookup|(?:source|header|input|compiler)-changed)$/
+/** These are probably deliberate, unless the previous build had them too. */
+const EXPECTED_ONCE = /^(?:arguments|environment)-changed$/
 
-function avoidableMisses({ misses }: Facts): readonly Change[] {
+function avoidableMisses({ misses, build: { previousMisses = [] } }: Facts): readonly Change[] {
   return misses
-    .filter(({ code }) => !EXPECTED_MISSES.test(code))
+    .filter(({ code }) => (EXPECTED_ONCE.test(code) ? previousMisses.includes(code) : !EXPECTED_MISSES.test(code)))
     .map(({ count, why, remedy, shareMs }) => ({
       code: 'cache-misses',
       gainMs: shareMs,
@@ -62,7 +65,10 @@ function avoidableMisses({ misses }: Facts): readonly Change[] {
 
 function otherCommands({ timeline: { time, calls, wallMs } }: Facts): readonly Change[] {
   const change = { code: 'other-commands', gainMs: time.noCompilerMs }
-  if (calls.length === 0) return []
+  if (calls.length === 0) {
+    const remedy = 'If the build did compile, docs/recipes.md shows how to route its compilers through `hgbuild`.'
+    return [{ ...change, why: 'no compiler call of this build reached hybridgrid', remedy }]
+  }
   const gaps: { readonly ms: number; readonly where: string }[] = []
   let last: TimedCall | undefined
   for (const next of calls.toSorted((a, b) => a.from - b.from)) {
@@ -81,21 +87,19 @@ function otherCommands({ timeline: { time, calls, wallMs } }: Facts): readonly C
   ]
 }
 
-function slowLinks({ timeline: { time, calls } }: Facts): readonly Change[] {
+function slowLinks(facts: Facts): readonly Change[] {
+  const { time, calls } = facts.timeline
+  const { cores } = facts.build.self
   const link = largest(
     calls.filter(({ part }) => part === 'linksMs'),
     ({ shareMs }) => shareMs,
   )
   if (link === undefined) return []
   const why = `the build waited for links, above all ${seconds(link.shareMs)} for ${link.call.subject}`
-  return [
-    {
-      code: 'slow-links',
-      gainMs: time.linksMs,
-      why,
-      remedy: 'Use a faster linker, such as lld or mold, and leave link-time optimization to release builds.',
-    },
-  ]
+  const faster = 'Use a faster linker, such as lld or mold, and leave link-time optimization to release builds.'
+  const mayOverlap = link.shareMs <= time.linksMs / 2 && jobLimit(facts) < cores
+  const remedy = mayOverlap ? `Run several links at once, as with \`-j${cores}\`. ${faster}` : faster
+  return [{ code: 'slow-links', gainMs: time.linksMs, why, remedy }]
 }
 
 /** In a serial build every compile runs alone, so only its time beyond that of a typical one counts. */
@@ -161,7 +165,11 @@ function jobLimit({ build: { command, self }, timeline: { periods, time } }: Fac
   return typed
 }
 
-function keptLocal({ ownSlots, local, slots }: Facts): readonly Change[] {
+function keptLocal(facts: Facts): readonly Change[] {
+  const { ownSlots, local, timeline } = facts
+  // Only looking ahead fills more slots than the build has jobs, and cargo's compiles are not predicted.
+  const { tool } = parseSubject(largest(timeline.compiled, ({ shareMs }) => shareMs)?.call.subject ?? '')
+  const slots = tool === DEFAULT_TOOL ? facts.slots : Math.min(facts.slots, jobLimit(facts))
   return local
     .filter(({ remedy }) => !remedy.startsWith('No action needed'))
     .map(({ count, why, remedy, shareMs, longestMs }) => {
@@ -194,7 +202,8 @@ function moreMachines(facts: Facts): readonly Change[] {
 const LACK_OF_PEERS = /^(?:no-.*peers|no-toolchain|toolchain-in-transit|peers-busy|peers-lost|overdue)$/
 
 /** More slots shorten only the time in which all were busy with compiles that may run elsewhere. */
-function gainOfSlots({ timeline, local, slots, parallelGainMs }: Facts, more: number): number {
+function gainOfSlots({ timeline, local, slots, parallelGainMs }: Facts, added: number): number {
+  const more = Math.max(0, Math.min(added, timeline.compiled.length - slots))
   const isFull = ({ part, awaited, running }: Timeline['periods'][number]) =>
     part === 'compilesMs' && Math.max(awaited, running) >= BUSY_SHARE * slots
   const fullMs = sumOf(timeline.periods.filter(isFull), ({ ms }) => ms)

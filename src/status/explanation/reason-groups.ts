@@ -25,6 +25,11 @@ export function localGroups({ compiled }: Timeline): readonly TimedGroup[] {
  */
 const INFERRED_PER_SAMPLE_MAX = 128
 
+const NO_LOOKUP = {
+  why: 'it was not looked up, because the build bypassed the cache or its result cannot be cached',
+  remedy: 'Build without `--no-cache` and `--recache`. `hg why FILE` explains a single compile.',
+}
+
 /** Why compiles missed the cache. Those that failed are left out, because nothing would make them hits. */
 export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
   const isBound = ({ miss, sharing }: RecordedCall) => miss === 'first-time' && sharing !== undefined
@@ -34,8 +39,9 @@ export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
   const missOf = (call: RecordedCall) => (isInferred && isBound(call) ? 'other-directory' : call.miss)
   return grouped(
     compiled,
-    (call) => (hasFailed(call) ? null : missOf(call)),
+    (call) => (hasFailed(call) ? null : (missOf(call) ?? ('lookupMs' in call.phases ? null : 'no-lookup'))),
     (call) => {
+      if (call.miss === null) return NO_LOOKUP
       const missed = describeMiss(missOf(call) ?? '', parseSubject(call.subject).tool)
       if (missed === undefined || missOf(call) !== 'other-directory') return missed
       const why = isInferred ? `judging by ${found} of them, ${missed.why}` : missed.why

@@ -35,4 +35,6 @@ export interface RecordedBuild {
   /** Undefined if they were not recorded. */
   readonly peers: readonly WatchedPeer[] | undefined
   readonly calls: readonly RecordedCall[]
+  /** Why compiles missed the cache in the previous build of its directory that had any. */
+  readonly previousMisses?: readonly string[]
 }

@@ -170,12 +170,19 @@ export class History {
   }
 
   /** What is needed to explain a build. */
-  recorded(build: string): Pick<RecordedBuild, 'calls' | 'peers'> {
+  recorded(build: string): Pick<RecordedBuild, 'calls' | 'peers' | 'previousMisses'> {
     this.write()
     const [row] = this.#tables.all('SELECT peers FROM builds WHERE id = ?', build)
     const rows = this.#tables.all('SELECT * FROM jobs WHERE build = ?', build)
     const calls = this.#jobs(rows).map((job, index) => toRecordedCall(job, rows[index] ?? {}))
-    return { calls, peers: fromJson(row?.['peers'], isWatchedPeers) }
+    const previous = this.#tables.all(
+      `SELECT DISTINCT miss FROM jobs WHERE miss NOT NULL AND build = (SELECT other.id FROM builds own JOIN builds other USING (cwd)
+      WHERE own.id = ? AND other.started_at < own.started_at AND EXISTS (SELECT 1 FROM jobs WHERE build = other.id AND compile)
+      ORDER BY other.started_at DESC LIMIT 1)`,
+      build,
+    )
+    const previousMisses = previous.map(({ miss }) => String(miss))
+    return { calls, previousMisses, peers: fromJson(row?.['peers'], isWatchedPeers) }
   }
 
   /** The builds that were running at or after `since`, newest first. */

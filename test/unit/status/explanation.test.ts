@@ -91,6 +91,36 @@ test('there is no advice where no single change helps', () => {
     assert.equal(explainBuild(play(project)).bestChange, null, name)
 })
 
+test('changed options are blamed only if they changed in the previous build too', () => {
+  const build = play({ facts: { miss: 'arguments-changed' } })
+  assert.equal(explainBuild({ ...build, previousMisses: ['first-time'] }).bestChange?.code, 'more-machines')
+  assert.equal(explainBuild({ ...build, previousMisses: ['arguments-changed'] }).bestChange?.code, 'cache-misses')
+})
+
+test('one compile needs no more machines, even if it had to start again', () => {
+  const calls = [call('a.c', 0, 9000, { reason: 'peers-busy', phases: { totalMs: 9000, localMs: 4000 } })]
+  const build = { ...play({ obstacle: 'paused' }), self: { name: 'mac', cores: 1 }, endedAt: 9000, calls }
+  assert.equal(explainBuild(build).bestChange, null)
+})
+
+test('cargo with one job needs more jobs before peers can help', () => {
+  const facts = { subject: 'src/lib.rs (rustc)', reason: 'unknown-option' }
+  const build = { ...play({ jobs: 1, command: 'cargo build -j1', facts }), self: { name: 'mac', cores: 2 } }
+  assert.equal(explainBuild(build).bestChange?.code, 'few-jobs')
+})
+
+test('a serial build with several links is told to run them at once', () => {
+  const links = [0, 1000, 2000].map((at) => call('app', at, at + 1000, { compile: false, link: true }))
+  const remedyFor = (calls: RecordedCall[]) =>
+    explainBuild({ ...play({ jobs: 1 }), endedAt: 1000 * calls.length, calls }).bestChange?.remedy
+  assert.match(remedyFor(links) ?? '', /`-j4`/)
+  assert.match(remedyFor(links.slice(0, 1)) ?? '', /^Use a faster linker/)
+})
+
+test('a long build without any compiler call says so', () => {
+  assert.match(explainBuild({ ...play({}), calls: [] }).bestChange?.why ?? '', /^No compiler call/)
+})
+
 test('machines that others keep busy are not called short of work', () => {
   const busy = { slots: 4, running: 0, load: 0, obstacle: null }
   const peers = [

@@ -25,6 +25,10 @@ suite('the summary of a build', () => {
   test('which were too short to send', () => {
     const summary = { compiles: 9, cached: 0, tooShort: 7, byPlace: {}, localReasons: { 'peers-busy': 9 }, ms: 0 }
     assert.match(summaryLine(summary, 0), /9 here \(7 too short to send, 2 because that was quickest\)/)
+    assert.match(
+      summaryLine({ ...summary, noSlots: 2 }, 0),
+      /\(2 while no other machine took work, 7 too short to send\)/,
+    )
   })
 
   test('what was ready when it began', () => {

@@ -130,7 +130,7 @@ for (const {
   test(`the local compiler runs, once, when ${why}`, async () => {
     const launcher = connect()
     const { ended } = await serve(launcher, mesh)
-    const cause = reason === 'peers-busy' ? 'the other machines were busy' : undefined
+    const cause = reason === 'peers-busy' ? 'the other machines had no slot for it' : undefined
     assert.deepEqual(launcher.verbs.slice(-2), [printedLocal(reason) + (cause ? `: ${cause}` : ''), EXECUTED])
     assert.equal(launcher.verbs.filter((verb) => verb.startsWith('write')).length, 0)
     assert.deepEqual(ended.at(-1)?.place, { at: 'local', reason, ...(cause && { cause }) })
