@@ -26,18 +26,21 @@ export interface NextGuessInit<T> {
 
 /** Among similar sources the order does not matter, so a critical one must cost this many times the mean. */
 const CRITICAL_TIMES_MEAN = 1.05
+/** Few sources cost this many times the mean, so little is lost if they all start first. */
+const OUTLIER_TIMES_MEAN = 4
 /** An estimate from a source's size can be this many times too low. */
 export const UNCERTAINTY = 4
 /** A guess has to queue, and may get a slower peer, so it starts this many times earlier than seems necessary. */
 const LEAD = 2
 
-/** The costliest compile, if it could take as long as the rest of the build, which should end in `leftMs`. */
+/** The costliest compile, if it is an outlier or could take as long as the rest of the build, which should end in `leftMs`. */
 export function criticalGuess<T extends Ordered>(
   all: readonly T[],
   leftMs: number,
   accepts: (candidate: T) => boolean,
 ): T | undefined {
-  const leastMs = Math.max((CRITICAL_TIMES_MEAN * totalCost(all)) / all.length, leftMs / UNCERTAINTY)
+  const meanMs = totalCost(all) / all.length
+  const leastMs = Math.max(CRITICAL_TIMES_MEAN * meanMs, Math.min(leftMs / UNCERTAINTY, OUTLIER_TIMES_MEAN * meanMs))
   return costliestFirst(all.filter(({ costMs }) => costMs >= leastMs)).find(accepts)
 }
 

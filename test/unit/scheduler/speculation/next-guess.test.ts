@@ -21,12 +21,12 @@ test('the next compiles are left to the build, and more of them if it runs sever
   assert.deepEqual([chosen(EVEN), chosen(EVEN, { localJobs: 4 }), chosen(EVEN, { position: 10 })], [2, 8, 12])
 })
 
-test('a long compile starts out of order only if it could decide the end', () => {
-  const all = [...EVEN, 1_000].map((costMs, order) => ({ order, costMs }))
-  assert.deepEqual(
-    [2_000, 60_000].map((leftMs) => criticalGuess(all, leftMs, () => true)?.order),
-    [40, undefined],
-  )
+test('a long compile starts out of order only if it could decide the end, or is an outlier', () => {
+  const critical = (longMs: number, leftMs: number) => {
+    const all = [...EVEN, longMs].map((costMs, order) => ({ order, costMs }))
+    return criticalGuess(all, leftMs, () => true)?.order
+  }
+  assert.deepEqual([critical(300, 1_000), critical(300, 60_000), critical(550, 60_000)], [40, undefined, 40])
 })
 
 test('a slow peer works far ahead, and gets neither a long compile nor the last ones', () => {
