@@ -229,7 +229,6 @@ export class BuildSpeculation {
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
     const isHopeful = failures < FAILURES_MAX && wastedScans < WASTED_SCANS.first + WASTED_SCANS.perCompile * compiles
-    if (this.coresForCalls < 0 && this.#components.lightSlots.used > 0) return false
     if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
 
