@@ -186,7 +186,7 @@ export class BuildSpeculation {
         this.#awake = new AbortController()
         const isBusy = !this.#hasFailed && (await this.#step())
         if (!isBusy) this.#batch?.close()
-        else if (this.#batch?.isOpen) await this.#arrivals?.batch() // A call needs several turns of the event loop.
+        else await this.#arrivals?.batch() // A call needs several turns of the event loop.
         await (isBusy ? clock.sleep(0) : pause(clock, TICK_MS, this.#awake.signal)) // Launchers come first.
       }
       this.guesses.dropAll()
