@@ -128,7 +128,7 @@ suite('`hg why` for a build', () => {
   })
 
   test('names a bypassed cache, and options that keep changing', { skip: SLOW }, async (t) => {
-    await write('options', sources('options', 1))
+    await write('options', sources('options', 6))
     const withNumber = (number: number, flag = '') => build(t, 'options', `${flag} make -B CPPFLAGS=-DNUMBER=${number}`)
     await withNumber(1)
     assert.doesNotMatch(advice(await withNumber(2)), /options have changed/)
