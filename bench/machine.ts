@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 import { runCommand } from '../test/lab/command.ts'
-import type { Contender } from './contenders/contender.ts'
+import type { ContenderDescription } from './contenders/contender.ts'
 import type { ContenderNote } from './results.ts'
 
 /** This machine in a line: what the figures of another would differ by. `inMemory`: where what is built lies. */
@@ -26,7 +26,7 @@ export async function revisionOf(folder: string): Promise<string> {
 }
 
 /** What the document says of how a contender is set up. */
-export async function noteOf({ name, version, settings }: Contender, path: string): Promise<ContenderNote> {
+export async function noteOf({ name, version, settings }: ContenderDescription, path: string): Promise<ContenderNote> {
   const { stdout, stderr } = await runCommand(version, { env: { PATH: path } })
   return { name, version: `${stdout}${stderr}`.split('\n')[0]?.trim() ?? '', settings }
 }

@@ -1,4 +1,4 @@
-import type { Contender } from './contenders/contender.ts'
+import type { ContenderDescription } from './contenders/contender.ts'
 import type { Table } from './results.ts'
 
 export interface SuiteOptions {
@@ -19,7 +19,7 @@ export interface Suite {
   readonly quick?: { readonly title: string; readonly question: string }
   /** How often everything is done unless told: as often as it takes to be sure, or for a quick look. */
   readonly rounds: { readonly full: number; readonly quick: number }
-  readonly contenders: readonly Contender[]
+  readonly contenders: readonly ContenderDescription[]
   /** Programs that it needs beside its contenders', and the Debian packages that bring them. */
   readonly packages: Readonly<Record<string, string>>
   /** A table at a time, so that what was measured is kept if the rest fails. */

@@ -54,8 +54,8 @@ export interface Deployed {
   stop(): Promise<void>
 }
 
-/** One way to compile, as data: how it is installed, set up as its own manual recommends, and asked what it did. */
-export interface Contender {
+/** How a tool is installed, and what the results record about it. */
+export interface ContenderDescription {
   readonly name: string
   /** Programs, and the Debian packages that bring them. */
   readonly packages: Readonly<Record<string, string>>
@@ -63,6 +63,10 @@ export interface Contender {
   readonly version: readonly string[]
   /** How it is set up and why; recorded with the results. */
   readonly settings: readonly string[]
+}
+
+/** A tool that the lab can set up, as its own manual recommends. */
+export interface Contender extends ContenderDescription {
   /** Whether it may stay while others are measured: it does nothing unasked. */
   readonly quietWhenIdle: boolean
   /** Set if its programs are not meant to equal a plain build's. */

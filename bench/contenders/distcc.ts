@@ -8,6 +8,7 @@ import { ownFolder, textOf } from './own-folder.ts'
 
 /** distccd's default is two more than the machine has processors; ours have a part of one. */
 export const SPARE_JOBS = 2
+const PORT = '3632'
 const LOG_SETTING =
   'with `localhost` it says in a verbose log what it did locally, which costs nothing that could be measured (1.32 s of CPU for 100 compiles of hello.c with and without)'
 
@@ -19,12 +20,12 @@ export const distcc: Contender = {
   settings: [
     '`distccd --daemon` on each worker (the recommended standalone server), `--jobs` as many as the client sends it and two to spare, its log in a file',
     '`DISTCC_HOSTS` names every worker with `/LIMIT` (2); without `lzo`, which the manual recommends below 100 Mbit/s only',
-    'in the main suites with `-j`, scaling and heavy-headers its client compiles along: `localhost/1` stands first, where the manual wants it',
+    'in the main suites with `-j`, its client compiles along: `localhost/1` stands first, where the manual wants it',
     LOG_SETTING,
-    'wraps the compilers through `/usr/lib/distcc` in `PATH`, and is the compiler launcher of a CMake project',
+    'wraps the compilers through `/usr/lib/distcc` in `PATH`',
   ],
   quietWhenIdle: true,
-  start: (field) => startDistcc(field, { option: '', wrap: (command) => command, env: {} }),
+  start: (field) => startDistcc(field, { env: {} }),
 }
 
 /**
@@ -34,31 +35,24 @@ export const distcc: Contender = {
 export const distccForLto: Contender = {
   ...distcc,
   settings: [...distcc.settings.filter((setting) => setting !== LOG_SETTING), '`CC=gcc`'],
-  start: (field) =>
-    startDistcc(field, { option: '', wrap: (command) => command, env: { CC: 'gcc' }, withoutLog: true }),
+  start: (field) => startDistcc(field, { env: { CC: 'gcc' }, withoutLog: true }),
 }
 
 interface Mode {
-  /** What follows each host of the list. */
-  readonly option: string
-  readonly wrap: (command: readonly string[]) => readonly string[]
   readonly env: Readonly<Record<string, string>>
   /** The client's own compiles are then not counted, and its fallbacks show only as complaints. */
   readonly withoutLog?: boolean
 }
 
 /** distcc with servers of its own on all workers. */
-export async function startDistcc(field: Field, { option, wrap, env: added, withoutLog }: Mode): Promise<Deployed> {
+async function startDistcc(field: Field, { env: added, withoutLog }: Mode): Promise<Deployed> {
   const { client, workers, jobs, clientJobs } = field
-  const name = option === '' ? 'distcc' : 'distcc-pump'
-  // Two modes may stand side by side.
-  const port = option === '' ? '3632' : '3634'
   const logs: string[] = []
   const daemons: Running[] = []
   for (const [index, worker] of workers.entries()) {
-    const log = join(await ownFolder(worker, name), 'distccd.log')
+    const log = join(await ownFolder(worker, 'distcc'), 'distccd.log')
     const limits = ['--jobs', String((jobs[index] ?? 0) + SPARE_JOBS), '--allow', `${client.address}/32`]
-    const places = ['--listen', worker.address, '--port', port, '--log-file', log, '--log-level', 'info']
+    const places = ['--listen', worker.address, '--port', PORT, '--log-file', log, '--log-level', 'info']
     daemons.push(
       worker.spawn(['distccd', '--daemon', '--no-detach', ...limits, ...places], { timeoutMs: DAEMON_MAX_MS }),
     )
@@ -70,19 +64,17 @@ export async function startDistcc(field: Field, { option, wrap, env: added, with
   )
   // Only then are local compiles intended, and must be told from those that are not.
   const clientLog =
-    clientJobs > 0 && !withoutLog ? join(await ownFolder(client, `${name}-client`), 'distcc.log') : undefined
+    clientJobs > 0 && !withoutLog ? join(await ownFolder(client, 'distcc-client'), 'distcc.log') : undefined
   const local = clientJobs > 0 ? [`localhost/${clientJobs}`] : []
   const env = {
     ...added,
     ...(clientLog === undefined ? {} : { DISTCC_VERBOSE: '1', DISTCC_LOG: clientLog }),
     PATH: `/usr/lib/distcc:${client.env['PATH']}`,
-    DISTCC_DIR: await ownFolder(client, `${name}-client`),
-    DISTCC_HOSTS: [...local, ...workers.map(({ address }, index) => `${address}:${port}/${jobs[index]}${option}`)].join(
-      ' ',
-    ),
+    DISTCC_DIR: await ownFolder(client, 'distcc-client'),
+    DISTCC_HOSTS: [...local, ...workers.map(({ address }, index) => `${address}:${PORT}/${jobs[index]}`)].join(' '),
   }
   return {
-    inside: (command) => ({ argv: wrap(command), env }),
+    inside: (command) => ({ argv: command, env }),
     cc: ['gcc'],
     counts: async () => {
       const remote = (await said()).reduce((sum, log) => sum + distccJobs(log), 0)

@@ -49,8 +49,6 @@ export interface NodesInit {
   /** Gives the nodes a new mesh key. */
   readonly withKey?: boolean
   readonly launch?: (host: Host) => Running
-  /** How many compilers each node must announce before the mesh counts as ready. */
-  readonly compilers?: number
   /** The directory of the client's `hg` and `hgbuild`, if they are not this checkout's. */
   readonly bin?: string
 }
@@ -58,7 +56,7 @@ export interface NodesInit {
 /** Starts a node with an empty state directory on each host. */
 export async function startNodes(
   { client, workers }: Field,
-  { launch, withKey, compilers, bin = '', options = [] }: NodesInit = {},
+  { launch, withKey, bin = '', options = [] }: NodesInit = {},
 ): Promise<Deployed> {
   const hosts = [client, ...workers]
   const key = `${randomBytes(32).toString('hex')}\n`
@@ -68,7 +66,7 @@ export async function startNodes(
     if (withKey) await writeFile(join(home, 'mesh.key'), key, { mode: 0o600 })
   }
   const nodes = hosts.map((host) => launch?.(host) ?? launchNode(host, ...(workers.length === 0 ? ['--no-mdns'] : [])))
-  await meshWhole(hosts, compilers).catch(async (error) => {
+  await meshWhole(hosts).catch(async (error) => {
     await endAll(nodes) // They would disturb whoever is measured next.
     throw error
   })

@@ -18,7 +18,8 @@ const REST_SHARE = 0.04
  * Waits until the nodes of all hosts know each other and the compilers of each. It asks them from outside: to start `hg peers` again and
  * again takes a small host the CPU that its node needs.
  */
-export async function meshWhole(hosts: readonly Host[], least = compilersInstalled()): Promise<void> {
+export async function meshWhole(hosts: readonly Host[]): Promise<void> {
+  const least = compilersInstalled()
   const knowsAll = async ({ home }: Host) => {
     const listed = (await agentOf(home, systemClock)('peers', isWorkerList)) ?? []
     return listed.length === hosts.length && listed.every(({ toolchains }) => toolchains.length >= least)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { messageOf } from '../../src/base/errors.ts'
 import { ccache } from '../contenders/ccache.ts'
-import type { Contender } from '../contenders/contender.ts'
+import type { ContenderDescription } from '../contenders/contender.ts'
 import { distcc } from '../contenders/distcc.ts'
 import { distccPump } from '../contenders/distcc-pump.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
@@ -116,7 +116,9 @@ function replayedSuite(about: Omit<Suite, 'run' | 'packages'>, lines: readonly L
     ...about,
     question: `${METHOD} ${about.question}`,
     quick: { title: about.title, question: `${METHOD} Every build is cut to ${QUICK_SOURCES} short compiles.` },
-    contenders: about.contenders.map((each): Contender => ({ ...each, settings: ['see docs/development/replay.md'] })),
+    contenders: about.contenders.map(
+      (each): ContenderDescription => ({ ...each, settings: ['see docs/development/replay.md'] }),
+    ),
     packages: { ninja: 'ninja-build', make: 'make', 'g++': 'g++' },
     run: async function* (options) {
       const rounds: Round[] = []
