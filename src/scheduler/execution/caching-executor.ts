@@ -56,7 +56,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   /** A hit comes too late for this job, but makes the next ones wait for the mesh again. */
   async function askMeanwhile(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<void> {
     // A storage may well have the results of a compiler that no peer has.
-    if (job.policy.cache?.sharing?.storage === undefined && !components.compileLookups.asksInBackground()) return
+    const hasStorage = job.policy.cache?.sharing?.storage !== undefined
+    if (!hasStorage && !components.compileLookups.asksInBackground(job.call.options.build)) return
     // A lookup fails only if the job is cancelled.
     const found = await lookUp(components, job, identity, signal, { isBackground: true }).catch(() => undefined)
     if (found === undefined || !('result' in found)) return

@@ -2,7 +2,7 @@
 const MISSES_MAX = 4
 /** Then one lookup in this many still asks, since others may have begun the same build. */
 const ASKED_OF = 32
-/** Lookups that nobody waits for are skipped for at most this share of the misses so far, which bounds the hits lost. */
+/** Lookups that nobody waits for are skipped for at most this share of a build's misses, which bounds the hits lost. */
 const SKIPPED_SHARE = 1 / 8
 
 /**
@@ -12,7 +12,8 @@ const SKIPPED_SHARE = 1 / 8
 export class LookupThrottle {
   #misses = 0
   #passed = 0
-  #skipped = 0
+  /** The background lookups of the latest build since the last hit. */
+  #background: { readonly build: string | undefined; wanted: number; skipped: number } | undefined
 
   /** Whether the last few lookups all missed. */
   get expectsMiss(): boolean {
@@ -27,13 +28,18 @@ export class LookupThrottle {
   }
 
   /** Whether to ask without waiting for the answer. That costs only CPU time, so it becomes rare gradually. */
-  asksInBackground(): boolean {
-    this.#skipped = this.#skipped + 1 < Math.min(ASKED_OF, SKIPPED_SHARE * this.#misses) ? this.#skipped + 1 : 0
-    return this.#skipped === 0
+  asksInBackground(build: string | undefined): boolean {
+    if (this.#background === undefined || this.#background.build !== build)
+      this.#background = { build, wanted: 0, skipped: 0 }
+    const counts = this.#background
+    counts.wanted += 1
+    counts.skipped = counts.skipped + 1 < Math.min(ASKED_OF, SKIPPED_SHARE * counts.wanted) ? counts.skipped + 1 : 0
+    return counts.skipped === 0
   }
 
   /** Records whether a lookup was a hit. */
   note(answered: boolean): void {
     this.#misses = answered ? 0 : this.#misses + 1
+    if (answered) this.#background = undefined
   }
 }

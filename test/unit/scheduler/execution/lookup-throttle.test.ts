@@ -32,12 +32,12 @@ test('one answer is reason to ask again', () => {
   assert.ok(luck.asks())
 })
 
-test('background lookups become rare as misses add up, and resume after a hit', () => {
+test('background lookups become rare as misses add up, and resume after a hit or with the next build', () => {
   const throttle = new LookupThrottle()
-  const askedOf = (count: number) =>
+  const askedOf = (count: number, build = 'first') =>
     Array.from({ length: count }).filter(() => {
       throttle.note(false)
-      return throttle.asksInBackground()
+      return throttle.asksInBackground(build)
     }).length
   assert.equal(askedOf(8), 8)
   assert.equal(askedOf(8), 4)
@@ -45,4 +45,6 @@ test('background lookups become rare as misses add up, and resume after a hit', 
   assert.equal(askedOf(320), 10)
   throttle.note(true)
   assert.equal(askedOf(8), 8)
+  askedOf(300)
+  assert.equal(askedOf(8, 'second'), 8)
 })
