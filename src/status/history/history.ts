@@ -132,6 +132,10 @@ export class History {
     this.#transaction(() => {
       const oldest = clock.wallTime() - HISTORY_JOBS_MAX_MS
       const last = Number(this.#tables.get('SELECT max(id) AS id FROM jobs').get()?.['id'] ?? 0)
+      // A build without its jobs would look as if it had compiled nothing.
+      this.#tables
+        .get('DELETE FROM builds WHERE ended_at NOT NULL AND (SELECT max(id) FROM jobs WHERE build = builds.id) <= ?')
+        .run(last - HISTORY_JOBS_MAX)
       this.#tables.get('DELETE FROM jobs WHERE ended_at < ? OR id <= ?').run(oldest, last - HISTORY_JOBS_MAX)
       this.#tables
         .get('DELETE FROM commands WHERE job <= ? OR job NOT IN (SELECT id FROM jobs)')

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { type TestContext, test } from 'node:test'
-import { HISTORY_JOBS_MAX_MS } from '../../../../src/base/limits.ts'
+import { HISTORY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../../../../src/base/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { openTables } from '../../../../src/base/tables-file.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
@@ -207,6 +207,28 @@ test('counts are kept by day, long after the jobs are forgotten', async (context
   assert.equal(history.jobsSince(0, 10).length, 1)
   assert.deepEqual([history.stats().remote, history.stats().cached], [1, 1])
   await history.stop()
+})
+
+test('a build is pruned with its last job, but not because it never had any', async (context) => {
+  const { open, file, clock } = historyIn(context)
+  const first = open()
+  for (const id of ['old', 'empty', 'new']) {
+    first.beginBuild({ id, command: 'make', cwd: '/project' })
+    if (id !== 'empty') first.add(record({ build: id, startedAt: clock.wallTime() }), CALLED)
+    first.endBuild(id, 0)
+  }
+  await first.stop()
+  const database = new DatabaseSync(file)
+  database.exec(`UPDATE jobs SET id = id + ${HISTORY_JOBS_MAX} WHERE build = 'new'`)
+  database.close()
+
+  const second = open()
+  second.prune()
+  assert.deepEqual(
+    ['old', 'empty', 'new'].map((id) => second.build(id)?.compiles),
+    [undefined, 0, 1],
+  )
+  await second.stop()
 })
 
 test('what compiles ahead came to is counted by day, too', async (context) => {
