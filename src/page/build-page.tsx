@@ -203,7 +203,7 @@ function Jobs({ node, name, jobs }: JobsInit) {
             <th scope="row">
               <a href={linkOf(node, job)}>{job.subject}</a>
             </th>
-            <td>{describePlace(job, name)}</td>
+            <td class="files">{describePlace(job, name)}</td>
             <td>{span(job.phases['totalMs'] ?? 0)}</td>
           </tr>
         ))}

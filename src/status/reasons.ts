@@ -1,4 +1,4 @@
-import { type LocalReason, type ReasonText, withCause } from '../action/local-reason.ts'
+import { type LocalReason, NO_SLOTS, type ReasonText, withCause } from '../action/local-reason.ts'
 import { parseSubject, type ToolName } from '../base/tool-names.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, reasonText, TOOL_REASONS } from '../tools/reasons.ts'
@@ -98,6 +98,8 @@ export function localReason(
   tool?: ToolName,
 ): { readonly why: string; readonly remedy: string } | undefined {
   if (!Object.hasOwn(LOCAL_REASONS, reason)) return undefined
+  if (cause === NO_SLOTS)
+    return { why: cause, remedy: 'No action needed: `hg peers` shows which of them are paused or on battery.' }
   const { why, remedy } = reasonText(reason as LocalReason, tool)
   return { why: withCause(why, cause), remedy }
 }

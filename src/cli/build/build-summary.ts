@@ -20,6 +20,8 @@ export const BUILD_ID_BYTES = 8
 
 /** How many reasons fit on the summary line; `hg jobs` shows them all. */
 const REASONS_SHOWN = 4
+/** The same for machines, which `hg why` lists. */
+const PEERS_SHOWN = 5
 
 /** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (6 with warnings) · 4 configure tests · 12.3 s` */
 export function summaryLine(summary: BuildSummary, ms: number): string {
@@ -44,7 +46,7 @@ function compilesPart(summary: BuildSummary): string {
   const local = Math.max(0, compiles - remote - cached)
   const places = [
     ...(cached > 0 ? [`${cached} cached${ahead > 0 ? ` (${ahead} ready before it began)` : ''}`] : []),
-    ...sortedByCount(byPlace).map(([name, count]) => `${count} on ${name}`),
+    ...peersPart(byPlace),
   ]
   const reasons = sortedByCount(localReasons).flatMap(([reason, count]) => {
     if (reason !== 'peers-busy') return countedReason(count, reason)
@@ -59,6 +61,15 @@ function compilesPart(summary: BuildSummary): string {
   if (reasons.length > REASONS_SHOWN) shown.push('…')
   if (local > 0) places.push(shown.length === 0 ? `${local} here` : `${local} here (${shown.join(', ')})`)
   return `${counted(compiles, 'compile')}: ${places.join(', ')}`
+}
+
+function peersPart(byPlace: BuildSummary['byPlace']): readonly string[] {
+  const named = [...sortedByCount(byPlace)]
+  if (named.length > PEERS_SHOWN) {
+    const others = named.splice(PEERS_SHOWN - 1)
+    named.push([`${others.length} other machines`, others.reduce((sum, [, count]) => sum + count, 0)])
+  }
+  return named.map(([name, count]) => `${count} on ${name}`)
 }
 
 /** Sorts counts in descending order, breaking ties by name. */

@@ -42,7 +42,7 @@ export function topScreen(
   const machines = nodes.flatMap((node) => {
     const files = filesOn(node.name, activity, now)
     const busy = busySlots(node, activity)
-    const bar = `[${'#'.repeat(Math.min(node.slots, busy))}${'.'.repeat(Math.max(0, node.slots - busy))}]`
+    const bar = node.slots === 0 ? '' : `[${'#'.repeat(Math.min(node.slots, busy)).padEnd(node.slots, '.')}]`
     const load =
       node.failing === true ? paint.bad('cannot compile') : (unavailableLabel(node) ?? `${busy}/${node.slots}`)
     return [

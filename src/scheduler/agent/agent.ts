@@ -238,7 +238,7 @@ function record(
     askedAt: startedAt,
     ranAt: at === 'here' ? atSince : undefined,
     toolchains: action && [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
-    isScripted: !hello.announcesPlace && options.peer === undefined,
+    isScripted: (!hello.announcesPlace || call.env.has('MAKELEVEL')) && options.peer === undefined,
   })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })

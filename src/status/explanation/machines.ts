@@ -2,7 +2,7 @@ import { PEERS_MAX } from '../../base/limits.ts'
 import type { MachineUse } from './explanation.ts'
 import type { TimedGroup } from './reason-groups.ts'
 import type { RecordedBuild, WatchedPeer } from './recorded-build.ts'
-import { largest, sumOf, type Timeline } from './timeline.ts'
+import { largest, sumOf, type TimedCall, type Timeline } from './timeline.ts'
 
 /** Slots that are used for this share of the time count as busy, because each compile leaves a short gap. */
 export const BUSY_SHARE = 0.75
@@ -48,14 +48,15 @@ export function machinesOf(
 
   const describe = ({ name, slots: offered, running, load, obstacle }: WatchedPeer, isSelf = false): Machine => {
     const own = callsOn.get(isSelf ? null : name) ?? []
-    const used = sumOf(own, ({ runMs }) => runMs) / Math.max(1, wallMs)
+    const used = slotTimeMs(own, offered || own.length) / Math.max(1, wallMs)
     const slots = offered || Math.ceil(used)
     const busy = Math.min(1, used / Math.max(1, slots))
     const forOthers = Math.max(0, running - used)
     const kept = isSelf ? [] : local.filter(({ code }) => code !== 'peers-busy' || own.length === 0)
     const keptMs = sumOf(kept, ({ shareMs }) => shareMs)
-    const taken = (cores: number) => compiledMs * Math.min(1, cores / Math.max(1, slots))
-    const restMs = compiledMs - keptMs - taken(load + forOthers) - busy * wallMs
+    const unusedMs = Math.max(0, compiledMs - busy * wallMs)
+    const taken = (cores: number) => Math.min(unusedMs, (compiledMs * cores) / Math.max(1, slots))
+    const restMs = unusedMs - keptMs - taken(load + forOthers)
     const idleMsByCause: readonly (readonly [number, string])[] = [
       [wallMs - time.compilesMs, 'the build was not compiling'],
       [time.compilesMs - compiledMs, 'results came from the cache'],
@@ -90,4 +91,19 @@ export function machinesOf(
     describe(watched.find((each) => each.self) ?? unwatched(self.name, self.cores), true),
     ...others.sort((a, b) => b.compiles - a.compiles || (a.name < b.name ? -1 : 1)),
   ]
+}
+
+/** The time for which these calls occupied a machine's slots. Their times include transfers, so more of them can overlap. */
+function slotTimeMs(calls: readonly TimedCall[], slots: number): number {
+  const events = calls.flatMap(({ runFrom, runMs }) => [
+    { at: runFrom, change: 1 },
+    { at: runFrom + runMs, change: -1 },
+  ])
+  let [ms, from, running] = [0, 0, 0]
+  for (const { at, change } of events.sort((a, b) => a.at - b.at)) {
+    ms += (at - from) * Math.min(running, slots)
+    from = at
+    running += change
+  }
+  return ms
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { NO_SLOTS } from '../../../src/action/local-reason.ts'
 import { explainBuild } from '../../../src/status/explanation/explain-build.ts'
 import { isExplanation } from '../../../src/status/explanation/explanation.ts'
 import type { RecordedBuild, RecordedCall } from '../../../src/status/explanation/recorded-build.ts'
@@ -132,6 +133,18 @@ test('machines that others keep busy are not called short of work', () => {
     machines.map(({ whyIdle }) => whyIdle),
     ['other programs used its cores', null, 'it worked for other builds'],
   )
+})
+
+test('a loaded machine that was full during all compiles was idle only between them', () => {
+  const calls = [call('a.c', 0, 4_000, { peer: 'pc' }), call('b.c', 3_000, 6_000, { peer: 'pc' })]
+  const peers = [{ name: 'pc', slots: 1, running: 0, load: 2, obstacle: null }]
+  const [, pc] = explainBuild({ ...play({}), endedAt: 10_000, calls, peers }).machines
+  assert.deepEqual([pc?.busy, pc?.whyIdle], [0.6, 'the build was not compiling'])
+})
+
+test('a compile is not called quickest locally if no peer took work', () => {
+  const { local } = explainBuild(play({ obstacle: 'paused', facts: { cause: NO_SLOTS } }))
+  assert.equal(local[0]?.why, 'the other machines offer no slots')
 })
 
 test('a sample of a colleague’s compiles stands for the rest, but a single match does not', () => {

@@ -22,6 +22,14 @@ suite('the summary of a build', () => {
     )
   })
 
+  test('only the busiest machines of a large mesh', () => {
+    const byPlace = { a: 1, b: 2, c: 3, d: 4, e: 5, f: 6 }
+    assert.match(
+      summaryLine({ compiles: 21, cached: 0, byPlace, localReasons: {}, ms: 0 }, 0),
+      /: 6 on f, 5 on e, 4 on d, 3 on c, 3 on 2 other machines ·/,
+    )
+  })
+
   test('which were too short to send', () => {
     const summary = { compiles: 9, cached: 0, tooShort: 7, byPlace: {}, localReasons: { 'peers-busy': 9 }, ms: 0 }
     assert.match(summaryLine(summary, 0), /9 here \(7 too short to send, 2 because that was quickest\)/)
