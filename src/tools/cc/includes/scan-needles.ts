@@ -5,7 +5,7 @@ import type { TextScanner } from './text-scanner.ts'
 
 /** Macros, operators, pragmas and assembler directives that may occur anywhere in a file. One pass finds them all. */
 const NEEDLE =
-  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias|pch_preprocess|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
+  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
 
 type NeedleScanner = (scanner: TextScanner, at: number) => void
 
@@ -63,8 +63,8 @@ function systemPragma({ findings }: TextScanner): void {
   findings.marksSystem = true
 }
 
-function filePragma({ findings }: TextScanner): void {
-  findings.opaque ??= 'file-pragma'
+function filePragma({ text, findings }: TextScanner, at: number): void {
+  if (!/\w/.test(text.charAt(at - 1))) findings.opaque ??= 'file-pragma'
 }
 
 function dependencyPragma({ findings }: TextScanner): void {

@@ -301,5 +301,6 @@ describe('pragmas that read or rename files are unresolvable', () => {
   test('include_alias and pch_preprocess', () => {
     assert.equal(scanOf('#pragma include_alias("a.h", "b.h")\n').opaque, 'file-pragma')
     assert.equal(scanOf('#pragma GCC pch_preprocess "a.h.gch"\n').opaque, 'file-pragma')
+    assert.equal(scanOf('int include_aliases, has_include_alias, pch_preprocessed;\n').opaque, undefined)
   })
 })
