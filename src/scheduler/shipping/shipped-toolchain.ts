@@ -38,6 +38,8 @@ export class ShippedToolchain {
   isComplete: boolean
   /** Why the last attempt to fetch or start it failed. */
   failure: string | undefined
+  /** The copy with fewer programs that it has replaced. That gets no new compiles, but finishes those that it has. */
+  replaced: ShippedToolchain | undefined
 
   constructor(components: ShippedToolchainComponents, stored: StoredToolchain) {
     this.#components = components
@@ -54,7 +56,7 @@ export class ShippedToolchain {
     return this.isComplete && this.failure === undefined && !this.#stopping.signal.aborted
   }
 
-  /** Aborted when it is removed or replaced, or the node stops. */
+  /** Aborted when it is removed, or the node stops. */
   get stopping(): AbortSignal {
     return this.#stopping.signal
   }
@@ -74,6 +76,8 @@ export class ShippedToolchain {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the toolchain is being removed'))
     await (await this.#starting)?.runner.stop()
+    await this.replaced?.stop()
+    this.replaced = undefined
   }
 
   async #start(): Promise<StartedToolchain | undefined> {

@@ -286,12 +286,13 @@ export class ShippedToolchains {
     const manifest = withPrograms(whole, [...reference.programs, ...(earlier ? programsIn(earlier.manifest) : [])])
     const inUse = new Set(this.#inUse().map(({ toolchain }) => referenceKey(toolchain)))
     await this.#makeRoom(manifest, (each) => !inUse.has(referenceKey(each.manifest)))
-    await earlier?.stop()
+    await earlier?.replaced?.stop()
     // Whatever was stopped or removed during these waits did not include this toolchain.
     signal.throwIfAborted()
     if (distrusted.has(client.id)) return
     const { name } = client.announcement
     const toolchain = this.#add({ manifest, from: client.id, fromName: name, usedAt: Math.floor(clock.wallTime()) })
+    toolchain.replaced = earlier
     toolchain.isComplete = false // Until its probe has passed.
     this.#fetching = toolchain
     const sweep = () => store.sweep(() => this.all().map((each) => each.manifest))

@@ -28,10 +28,14 @@ test('an optional program is fetched only once a client needs it', async (t) => 
     [driver.digest, cc1.digest],
   )
 
+  const [earlier] = worker.all()
   rig.programs = ['cc1plus']
   await rig.until('cc1plus arrives', () => worker.file({ id: whole.id, digest: cc1plus.digest }) !== undefined)
   await rig.arrival(worker, whole)
   assert.equal(rig.requests.length, 3)
+  assert.equal(earlier?.stopping.aborted, false, 'its running compiles go on')
+  await worker.remove(worker.all())
+  assert.equal(earlier?.stopping.aborted, true)
 })
 
 test('a worker fetches and probes a client’s compiler, and keeps it across a restart', async (t) => {
