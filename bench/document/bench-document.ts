@@ -46,7 +46,7 @@ The PC's node runs compilers without namespaces or input trees, as it does on Wi
 
 The stored runs come from a shared host, where the CPU time of one build varied by about 40 %. distcc's timeouts are not slowed, so it takes a long compile back from the Pi sooner than it would on a real desk.
 
-The simulation leaves out Apple's compiler, headers and linker, the Mac's efficiency cores, the cost of starting processes on macOS and Windows, and lost packets. The Pi's cores are slowed by a quota, so the client learns their speed only from compiles; a real Pi announces it.
+The simulation leaves out Apple's compiler, headers and linker, the Mac's efficiency cores, the cost of starting processes on macOS and Windows, and lost packets. The Pi's cores are slowed by a quota, so the client learns their speed only from compiles; a real Pi announces it. The PC does about five times as much work as the Pi.
 
 Further builds run if \`--only\` names them: hybridgrid-exact is \`hgbuild\` without an option, hybridgrid-no-pi leaves the Pi out, and hybridgrid-j16 has distcc's \`-j16\`.`
 

@@ -4,7 +4,7 @@ import { COMPILE_CPU_MAX_SECONDS } from '../../base/limits.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
-import { type Call, callOf, type LauncherCall } from '../calls/call.ts'
+import { type Call, callOf, isTypedByUser, type LauncherCall } from '../calls/call.ts'
 import type { JobLog } from '../calls/job-log.ts'
 import { GAVE_UP, type LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Executor, Finished } from '../execution/action.ts'
@@ -238,7 +238,7 @@ function record(
     askedAt: startedAt,
     ranAt: at === 'here' ? atSince : undefined,
     toolchains: action && [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
-    isScripted: (!hello.announcesPlace || call.env.has('MAKELEVEL')) && options.peer === undefined,
+    isScripted: !isTypedByUser(call) && options.peer === undefined,
   })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })

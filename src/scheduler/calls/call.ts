@@ -103,3 +103,8 @@ export function environmentOf(
 export function hasOtherView({ fileView }: { readonly fileView: string }, { hello }: Call): boolean {
   return hello.fileView !== fileView
 }
+
+/** Whether a user has typed it as `hgbuild cc`, outside any build. */
+export function isTypedByUser({ hello, options, env }: Call): boolean {
+  return hello.announcesPlace && options.build === undefined && !env.has('MAKELEVEL')
+}

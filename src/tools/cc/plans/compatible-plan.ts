@@ -3,7 +3,7 @@ import { bytesOf } from '../../../base/content.ts'
 import { sha256 } from '../../../base/digest.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
+import { type Call, hasOtherView, isTypedByUser } from '../../../scheduler/calls/call.ts'
 import type { Accepted, Action, Alternative, RemotePlan } from '../../../scheduler/execution/action.ts'
 import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import type { DispatchJob } from '../../../scheduler/placing/dispatcher.ts'
@@ -110,7 +110,7 @@ function compatibleRemote(
   /** The user has ruled out the local compiler, so neither cost nor earlier outcomes count. */
   const isForced = !call.options.fallback || call.options.peer !== undefined
   /** `hgbuild cc` outside a build is how people try the mesh, so any source is sent, even to a slow peer. */
-  const isTrial = call.hello.announcesPlace && call.options.build === undefined && !call.env.has('MAKELEVEL')
+  const isTrial = isTypedByUser(call)
   let source: ExpandedSource | LocalReason | undefined
 
   const usable = () => alternatives.filter((compiler) => isForced || !ledger.isPaused(keyOf(compiler)))
