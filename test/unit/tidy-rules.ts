@@ -12,6 +12,7 @@ export type Rule = (file: SourceFile) => readonly string[]
 /** Folders of `src`, each importing only from itself and those on its left. */
 const LAYERS = [
   'base',
+  'inputs',
   'action',
   'toolchain',
   'sandbox',

@@ -5,6 +5,7 @@ import { folderOf } from '../../base/file-name.ts'
 import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX, INCLUDE_SCANS_MAX } from '../../base/limits.ts'
 import { FINE_GRANULE_MS, isLargeSettled, isSettled } from '../../base/settled.ts'
 import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../../base/sync-files.ts'
+import { type NotedFile, noting } from '../../inputs/dependencies.ts'
 import { type Folder, FolderCache } from './folder-cache.ts'
 
 /** The digest and size of a file when it was read. */
@@ -35,7 +36,7 @@ export interface FileEntry {
   mark: number
 }
 
-interface Entry<Scan> extends FileEntry {
+interface Entry<Scan> extends FileEntry, NotedFile {
   readonly folder: Folder
   state: FileState
   stat: FileStat | undefined
@@ -120,6 +121,7 @@ export class FileCache<Scan = never> {
       version: 0,
       listedAt: -1,
       mark: -1,
+      notedBy: 0,
       epoch: -1,
       content: undefined,
       scan: undefined,
@@ -132,12 +134,13 @@ export class FileCache<Scan = never> {
   /** Revalidates an entry for `epoch` with at most one `stat`, and rereads the file if it had not settled. */
   refresh(given: FileEntry, epoch: number): FileEntry {
     const entry = given as Entry<Scan> // All entries are made by `entry`.
-    if (entry.epoch >= epoch) return entry
     const { version, epoch: before } = entry
-    entry.epoch = epoch
-    if (entry.listedAt === this.#folders.refresh(entry.folder, epoch).changes) return entry
-    this.#examine(entry, epoch)
-    if (entry.version !== version && before >= 0) this.#changedIn = Math.max(this.#changedIn, epoch)
+    if (before < epoch) {
+      entry.epoch = epoch
+      if (entry.listedAt !== this.#folders.refresh(entry.folder, epoch).changes) this.#examine(entry, epoch)
+      if (entry.version !== version && before >= 0) this.#changedIn = Math.max(this.#changedIn, epoch)
+    }
+    noting()?.addFile(entry)
     return entry
   }
 
@@ -173,7 +176,9 @@ export class FileCache<Scan = never> {
 
   /** Revalidates a directory for `epoch` with at most one `stat`. */
   refreshFolder(folder: Readonly<Folder>, epoch: number): Readonly<Folder> {
-    return folder.epoch >= epoch ? folder : this.#folders.refresh(folder as Folder, epoch) // All are made by `folder`.
+    if (folder.epoch < epoch) this.#folders.refresh(folder as Folder, epoch) // All are made by `folder`.
+    noting()?.addFolder(folder)
+    return folder
   }
 
   /** Returns an id that all paths to the same directory share, or undefined if `path` is not a directory. */

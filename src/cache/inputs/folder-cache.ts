@@ -27,6 +27,7 @@ export interface Folder {
   lookups: number
   /** The parent directory, if its listing can show that this one is absent. */
   readonly parent: Folder | undefined
+  notedBy: number
 }
 
 interface Listing {
@@ -75,6 +76,7 @@ export class FolderCache {
       names: undefined,
       lookups: 0,
       parent,
+      notedBy: 0,
     }
     this.#folders.set(path, folder)
     return folder

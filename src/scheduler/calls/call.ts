@@ -1,5 +1,6 @@
 import { allowsRemote, isOff, parseSwitch } from '../../base/switches.ts'
 import type { Moment } from '../../cache/cacheable.ts'
+import { Variables } from '../../inputs/variables.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobTimes } from './job-log.ts'
 import type { LauncherConnection, LauncherHello } from './launcher-connection.ts'
@@ -70,7 +71,7 @@ export interface CallOptions {
 
 /** A call that begins now. */
 export function callOf(hello: LauncherHello, began: Moment, launcher?: LauncherConnection): Call {
-  const env = environmentOf({ hello })
+  const env = new Variables(environmentOf({ hello }))
   const options = {
     build: env.get('HG_BUILD'),
     remote: allowsRemote(env),

@@ -1,0 +1,133 @@
+import type { Sha256Hex } from '../base/digest.ts'
+import type { FileStat } from '../base/sync-files.ts'
+
+/** An entry of the path table. It changes in place, and `version` then grows. */
+export interface NotedFile {
+  readonly path: string
+  readonly name: string
+  readonly folder: NotedFolder
+  readonly state: 'file' | 'folder' | 'absent' | 'blocked'
+  readonly stat: FileStat | undefined
+  /** If the file was read, an answer depends on this and not on `stat`. */
+  readonly content: { readonly digest: Sha256Hex; readonly bytes: number } | undefined
+  /** Whether any change since `content` was read would show in `stat`. */
+  readonly settled: boolean
+  readonly version: number
+  /** Equal to the directory's `changes` if its listing lacks this name. */
+  readonly listedAt: number
+  notedBy: number
+}
+
+/** A directory of the path table. An answer depends on where its path leads, and `turns` grows when that changes. */
+export interface NotedFolder {
+  readonly path: string
+  readonly state: FileStat | 'absent' | 'blocked'
+  readonly turns: number
+  readonly changes: number
+  notedBy: number
+}
+
+/** One read of an absolute path, with its result. All but `replaceable` follow symlinks. */
+export type Observation = { readonly path: string } & (
+  | { readonly kind: 'type'; readonly found: FileStat['kind'] | 'absent' }
+  /** Any change counts. For a directory, that includes its entries, so take it before listing them. */
+  | { readonly kind: 'stat'; readonly stat: FileStat }
+  | { readonly kind: 'real-path'; readonly real: string }
+  /** There is nothing, or a regular file without another name. */
+  | { readonly kind: 'replaceable' }
+)
+
+let current: Dependencies | undefined
+let count = 0
+
+/** Where to note a read. Undefined unless a call is being planned. */
+export function noting(): Dependencies | undefined {
+  return current
+}
+
+/**
+ * All that the plan of one call has read. While that is unchanged, planning the call again gives the same answer.
+ *
+ * Reads are noted only as long as the plan has the thread to itself. A plan that waits, for a program or for another call,
+ * may get an answer whose reads it has not seen, and so its dependencies are incomplete. Planned again, it finds that
+ * answer in a cache. Every cache must therefore read again, at each use, all that its entry depends on.
+ */
+export class Dependencies {
+  readonly files: NotedFile[] = []
+  readonly folders: NotedFolder[] = []
+  readonly observations: Observation[] = []
+  /** The variables whose value or absence counts. */
+  readonly variables = new Set<string>()
+  /** The names of the node's own state that counts, as `NodeState` publishes it. */
+  readonly states = new Set<string>()
+  /** Whether it counts which other variables are set. */
+  readsVariableNames = false
+  /** Whether the modification times of all `files` count. */
+  readsTimes = false
+  /** The questions on which the environment as a whole was found to have no effect, and the values that this covered. */
+  readonly harmlessEnvironment = { questions: [] as string[], variables: new Set<string>() }
+  /** What else the answer depends on, which nobody could check again. */
+  obstacle: string | undefined
+  readonly #id = ++count
+  #versions = 0
+  #wasInterrupted = false
+
+  /** Notes the reads of `plan`. It may wait only by `pause`. */
+  async during<T>(plan: () => Promise<T>): Promise<T> {
+    this.#resume()
+    try {
+      return await plan()
+    } finally {
+      this.#leave()
+    }
+  }
+
+  /** Lets other calls have the thread, while the plan waits for nothing but its own turn. */
+  async pause(turn: Promise<void> | undefined): Promise<void> {
+    this.#leave()
+    await turn
+    this.#resume()
+  }
+
+  /** Whether all reads were noted, and the table still holds what they found. */
+  get areComplete(): boolean {
+    let versions = 0
+    for (const { version } of this.files) versions += version
+    for (const { turns } of this.folders) versions += turns
+    return !this.#wasInterrupted && versions === this.#versions
+  }
+
+  addFile(file: NotedFile): void {
+    if (file.notedBy === this.#id) return
+    file.notedBy = this.#id
+    this.files.push(file)
+    this.#versions += file.version
+  }
+
+  addFolder(folder: NotedFolder): void {
+    if (folder.notedBy === this.#id) return
+    folder.notedBy = this.#id
+    this.folders.push(folder)
+    this.#versions += folder.turns
+  }
+
+  add(observation: Observation): void {
+    this.observations.push(observation)
+  }
+
+  addObstacle(what: string): void {
+    this.obstacle ??= what
+  }
+
+  #resume(): void {
+    if (this.#wasInterrupted) return
+    current = this
+    // A tick that a microtask asks for runs only when no microtask is left.
+    queueMicrotask(() => process.nextTick(() => current === this && this.#leave('interrupted')))
+  }
+
+  #leave(how?: 'interrupted'): void {
+    this.#wasInterrupted ||= how !== undefined || current !== this
+    if (current === this) current = undefined
+  }
+}
