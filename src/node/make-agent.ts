@@ -36,7 +36,7 @@ import type { History } from '../status/history/history.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import type { ToolClient } from '../tools/definition.ts'
 import { reasonText } from '../tools/reasons.ts'
-import { createClients, describeCall } from '../tools/registry.ts'
+import { createClients, describeCall, namedPaths } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import {
   type AheadPart,
@@ -201,6 +201,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     self: mesh.self,
     privacy: parts.privacy,
     reasonText,
+    namedPaths,
     fileView: fileView(),
     toolchains,
     toolchainsInUse,
@@ -218,7 +219,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     overdueMarginMs: settings.overdueMarginMs,
     reputation: peers,
     refusals: new PeerRefusals({ clock }),
-    peerFailures: new PeerFailures({ log, treeFiles: files }),
+    peerFailures: new PeerFailures({ log, namedPaths, treeFiles: files }),
     nameOf: (peer: PeerId) => (peer === mesh.self ? 'local' : (peers.get(peer)?.announcement.name ?? peer)),
     producerOf: (id: PeerId) => ({
       id,

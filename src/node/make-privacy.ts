@@ -4,6 +4,7 @@ import { OutputRecords } from '../scheduler/privacy/output-records.ts'
 import { Privacy } from '../scheduler/privacy/privacy.ts'
 import { recordsIn } from '../scheduler/privacy/record-file.ts'
 import type { History } from '../status/history/history.ts'
+import { namedPaths } from '../tools/registry.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Inviter } from './make-inviter.ts'
 import type { NodeBasics } from './node-basics.ts'
@@ -24,6 +25,7 @@ export function makePrivacy(
     whyUnsafe,
     privacy: new Privacy({
       files: systemMarkerFiles,
+      namedPaths,
       destinations,
       resultFolders,
       outputs,

@@ -1,8 +1,10 @@
+import { dirname, resolve } from 'node:path'
 import { getOrInsert } from '../base/memoize.ts'
 import { parseSubject } from '../base/tool-names.ts'
 import type { RunningJob } from '../scheduler/calls/job-log.ts'
-import { namedFolders } from '../scheduler/privacy/named-paths.ts'
+import { foldersIn } from '../scheduler/calls/named-paths.ts'
 import type { Privacy } from '../scheduler/privacy/privacy.ts'
+import { namedPaths } from '../tools/registry.ts'
 import type { BuildStatus } from './history/builds.ts'
 import type { History } from './history/history.ts'
 import type { JobStatus } from './job-listing.ts'
@@ -62,7 +64,8 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
         const [job] = found ? sharedJobs([found.job]) : []
         if (found === undefined || job === undefined) return undefined
         // Its command line may name a marked project, for example after `-I`.
-        return found.words.length > 0 && privacy.marksFolders(namedFolders(found.cwd, found.words))
+        const [program] = found.words
+        return program !== undefined && privacy.marksFolders(foldersIn(found.cwd, namedPaths(program, found.words)))
           ? undefined
           : { ...found, job }
       },
@@ -84,5 +87,5 @@ function withoutHeaders({ noTree, uncached, ...job }: JobStatus): JobStatus {
 }
 
 function foldersOf({ cwd, subject }: RunningJob): readonly string[] {
-  return cwd === undefined ? [] : namedFolders(cwd, [parseSubject(subject).source])
+  return cwd === undefined ? [] : [resolve(cwd), dirname(resolve(cwd, parseSubject(subject).source))]
 }

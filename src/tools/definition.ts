@@ -5,6 +5,7 @@ import type { PeerId } from '../protocols/mesh.ts'
 import type { WrapperFollower } from '../scheduler/agent/agent.ts'
 import type { Call } from '../scheduler/calls/call.ts'
 import type { LauncherHello } from '../scheduler/calls/launcher-connection.ts'
+import type { NamedPaths } from '../scheduler/calls/named-paths.ts'
 import type { Described, Tool } from '../scheduler/planning/tool.ts'
 import type { WorkerHealth } from '../scheduler/worker/worker-health.ts'
 import type { WorkerRules } from '../scheduler/worker/worker-rules.ts'
@@ -32,6 +33,8 @@ export interface ToolDefinition {
   worker(host: WorkerHost): ToolWorker
   /** Describes a call that ran without a plan, by its command line alone. */
   describe(call: Call): Described
+  /** Must cope with any command line, also one that the tool would leave untouched. */
+  namedPaths(args: readonly string[]): NamedPaths
   /** The sources that a command line names, if they can be others than its subject. For reports only. */
   sourcesIn?(args: readonly string[]): readonly string[]
   /** What `hg cache share` prints. Undefined if the directory has no project for this tool. */

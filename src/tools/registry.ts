@@ -1,5 +1,6 @@
 import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/tool-names.ts'
 import type { Call } from '../scheduler/calls/call.ts'
+import type { NamedPathsOf } from '../scheduler/calls/named-paths.ts'
 import type { Described } from '../scheduler/planning/tool.ts'
 import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
 import { CC } from './cc/definition.ts'
@@ -44,6 +45,8 @@ export function forEachTool<T>(create: (tool: ToolDefinition) => T): Readonly<Re
 export function describeCall(call: Call): Described {
   return TOOLS[toolOf(call.hello.compiler)].describe(call)
 }
+
+export const namedPaths: NamedPathsOf = (program, args) => TOOLS[toolOf(program)].namedPaths(args)
 
 export function kindOf(driver: string): ToolchainKind {
   return TOOLS[toolOf(driver)].toolchains

@@ -129,6 +129,22 @@ export const familiesByTraits: Rule = ({ path, text }) =>
     ? []
     : [`${path}: tells gcc from clang by name; ask a trait of src/tools/cc/families/family.ts`]
 
+/** These read the commands in build files, or adapt a compile to a system without namespaces. */
+const READERS_OF_OPTIONS = [
+  'src/scheduler/speculation/build-files/',
+  'src/sandbox/mac-sandbox.ts',
+  'src/sandbox/plain-arguments.ts',
+]
+const GCC_OPTION = /['`^]-(?:[cDEILlOoSUx]'|M[DFMPQT]?'|f[a-z(]|W[a-z]|i(?:nclude|quote|system))/
+
+/** The core asks a tool what a command line means. */
+export const optionsOnlyInTools: Rule = ({ path, text }) =>
+  ['scheduler', 'cache', 'sandbox'].includes(folderOf(path)) &&
+  !READERS_OF_OPTIONS.some((reader) => path.startsWith(reader)) &&
+  GCC_OPTION.test(withoutComments(text))
+    ? [`${path}: knows an option of gcc; ask the tool`]
+    : []
+
 /** Circles of imports, each as its files. */
 export function circlesOfImports(files: readonly SourceFile[]): readonly string[] {
   const imports = new Map(

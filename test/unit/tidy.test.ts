@@ -17,6 +17,7 @@ import {
   libp2pOnlyInNode,
   namesFamilies,
   noEscapes,
+  optionsOnlyInTools,
   type Rule,
   type SourceFile,
   shortFiles,
@@ -47,6 +48,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   'folders are made by makeFolder': foldersMadeOurWay,
   'child processes open no console window on Windows': childWindowsHidden,
   'gcc and clang are told apart by traits': familiesByTraits,
+  'only tools know the options of compilers': optionsOnlyInTools,
   'files are short': shortFiles,
 }
 
@@ -219,6 +221,12 @@ describe('the rules bite', () => {
     bites(familiesByTraits, 'src/toolchain/a.ts', 'const FLAGS: Record<CompilerFamily, string> = {}')
     spares(familiesByTraits, 'src/toolchain/a.ts', "const names = ['gcc', 'clang'] // family === 'gcc'")
     spares(familiesByTraits, 'src/tools/cc/families/a.ts', "family === 'gcc'")
+  })
+
+  test('on options of gcc in the core', () => {
+    bites(optionsOnlyInTools, 'src/scheduler/privacy/a.ts', "args.includes('-flto=thin')")
+    bites(optionsOnlyInTools, 'src/cache/a.ts', "arg === '-D'")
+    spares(optionsOnlyInTools, 'src/tools/cc/a.ts', "arg === '-o'")
   })
 
   test('on long files', () => {

@@ -1,7 +1,8 @@
 import { basename, resolve } from 'node:path'
 import { allowsRemote } from '../../base/switches.ts'
+import { foldersIn } from '../../scheduler/calls/named-paths.ts'
 import { type NamedDestinations, namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
-import { namedFolders } from '../../scheduler/privacy/named-paths.ts'
+import { gccStylePaths } from '../../tools/shared/named-paths.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
 export interface BuildCommand {
@@ -33,5 +34,5 @@ export function buildBeginning(build: string, { words, cwd, env }: BuildCommand)
   if (allowsRemote(Object.entries(env))) return beginning
   // Any argument may be a directory, as in `cmake --build DIR` and `make --directory=DIR`.
   const args = words.slice(1).map((word) => resolve(cwd, word.replace(/^-[^=]*=/, '')))
-  return { ...beginning, keptLocal: [...namedFolders(cwd, words.slice(1)), ...args] }
+  return { ...beginning, keptLocal: [...foldersIn(cwd, gccStylePaths(words.slice(1))), ...args] }
 }

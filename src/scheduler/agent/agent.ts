@@ -8,12 +8,11 @@ import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import { type Call, callOf, isTypedByUser, type LauncherCall } from '../calls/call.ts'
 import type { JobLog } from '../calls/job-log.ts'
 import { GAVE_UP, type LauncherConnection } from '../calls/launcher-connection.ts'
+import { foldersIn, type NamedPaths } from '../calls/named-paths.ts'
 import type { Executor, Finished } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
-import { outputsByArgs } from '../execution/pending-outputs.ts'
 import type { Described, Planned, PlanningComponents, RunPart, Untouched } from '../planning/tool.ts'
-import { namedFolders, namedInputs } from '../privacy/named-paths.ts'
 import type { BuildObserver } from './build-observer.ts'
 
 export type AgentComponents = ExecutorComponents &
@@ -46,7 +45,10 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
   const counted = jobs.expect(call.options.build)
   try {
-    if (!call.options.remote) components.buildObserver.keptLocal(namedFolders(call.hello.cwd, call.hello.args))
+    if (!call.options.remote)
+      components.buildObserver.keptLocal(
+        foldersIn(call.hello.cwd, components.namedPaths(call.hello.compiler, call.hello.args)),
+      )
     launcher.closed.throwIfAborted()
     await launcher.timeSlice?.()
     await serve(components, call, await untilAbandoned(call, tool.plan(call)))
@@ -104,8 +106,8 @@ async function runAndRecord(
   planned: Planned | Untouched,
   followed?: Finished,
 ): Promise<void> {
-  const { jobs, privacy } = components
-  const outputsEnded = privacy.trackOutputs(call, outputsOf(call, planned))
+  const { jobs, privacy, namedPaths } = components
+  const outputsEnded = privacy.trackOutputs(call, outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned))
   const running = {
     build: call.options.build,
     startedAt: call.began.wallTime,
@@ -132,12 +134,11 @@ async function runAndRecord(
 }
 
 /** The files that a call may write, as far as they are known. Nothing is made from those of a configure test. */
-function outputsOf({ hello: { args } }: Call, planned: Planned | Untouched): readonly string[] {
+function outputsOf(named: NamedPaths, planned: Planned | Untouched): readonly string[] {
   if (planned.isProbe) return []
   const ofAction = planned.kind === 'action' ? (planned.action.localOutputs ?? planned.action.command.outputs) : []
-  const isNamed = args.some((arg) => arg.startsWith('-o') || (ofAction.length === 0 && (arg === '-c' || arg === '-S')))
-  const inputs = new Set(namedInputs(args))
-  return [...new Set([...ofAction, ...(isNamed ? outputsByArgs(args).filter((name) => !inputs.has(name)) : [])])]
+  const isNamed = ofAction.length === 0 ? named.areOutputsKnown : named.output !== undefined
+  return [...new Set([...ofAction, ...(isNamed ? named.outputs.filter((name) => !named.inputs.includes(name)) : [])])]
 }
 
 async function run(

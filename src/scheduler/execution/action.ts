@@ -194,8 +194,11 @@ export interface Comparison {
   readonly outputs: readonly string[]
   /** Whether the call links the object, and so never writes these outputs itself. */
   readonly links: boolean
-  /** The compile with other output paths, which begin with `prefix`. Undefined if the paths affect the bytes. */
-  readonly redirectedTo: ((prefix: string) => Redirected) | undefined
+  /**
+   * The compile with other output paths, which begin with `prefix`. It also writes a dependency file to `inputList`, if
+   * given. Undefined if the paths affect the bytes.
+   */
+  readonly redirectedTo: ((prefix: string, inputList?: string) => Redirected) | undefined
   /** For a tool that learns a result's inputs, and so its key, from the compile. The call then runs with no added arguments. */
   readonly learnsInputs?: {
     /** A local result, whose outputs are named by their paths, in the form of those from peers and the cache. */

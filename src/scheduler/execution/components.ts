@@ -10,6 +10,7 @@ import type { PreviousActions } from '../../cache/previous-actions.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { Dispatcher } from '../placing/dispatcher.ts'
 import type { JobCosts, JobMemory } from '../placing/job-costs.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
@@ -25,6 +26,7 @@ export interface ExecutorComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly privacy: Privacy
+  readonly namedPaths: NamedPathsOf
   readonly reasonText: (reason: LocalReason, tool: ToolName, cause?: string) => ReasonText
 
   readonly cache: Pick<

@@ -11,7 +11,7 @@ import { type LauncherConnection, printAll } from '../calls/launcher-connection.
 import { slotFor } from '../calls/suspension.ts'
 import type { CapturedEnd, Executor, Finished, Job, PreparedRun, PrepareLocalRun } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
-import { outputsByArgs, reserveForOutputs, type Writing, watchOutputs } from './pending-outputs.ts'
+import { reserveForOutputs, type Writing, watchOutputs } from './pending-outputs.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
 export function localExecutor(components: ExecutorComponents): Executor {
@@ -65,7 +65,7 @@ export function runLocally(
 }
 
 async function runInSlot(
-  { clock, localSlots, lightSlots, pendingOutputs, reasonText }: ExecutorComponents,
+  { clock, localSlots, lightSlots, pendingOutputs, namedPaths, reasonText }: ExecutorComponents,
   call: LauncherCall,
   { reason, cause, light, capture, prepareLocalRun, hintFor }: LocalRun,
   signal: AbortSignal,
@@ -82,7 +82,7 @@ async function runInSlot(
   times.at = 'here'
   times.atSince = clock.wallTime()
   const { compiler, args, cwd } = launcher.hello
-  const writing = pendingOutputs.begin(cwd, capture?.outputs ?? outputsByArgs(args))
+  const writing = pendingOutputs.begin(cwd, capture?.outputs ?? namedPaths(compiler, args).outputs)
   let prepared: PreparedRun | undefined
   try {
     prepared = await prepareLocalRun?.(slot)

@@ -4,11 +4,13 @@ import { statStamp } from '../../base/file-stamp.ts'
 import type { Logger } from '../../base/log.ts'
 import { printable } from '../../base/printable.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
+import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 import type { Job } from './action.ts'
 
 export interface PeerFailuresComponents {
   readonly log: Logger
+  readonly namedPaths: NamedPathsOf
   readonly treeFiles: Pick<SyncFiles, 'stat'>
 }
 
@@ -61,7 +63,7 @@ export class PeerFailures {
   }
 
   #outputState({ action, comparison, call: { hello } }: Job): string | undefined {
-    const named = hello.args.findLast((_, at) => hello.args[at - 1] === '-o')
+    const named = this.#components.namedPaths(hello.compiler, hello.args).output
     const output = action.localOutputs?.[0] ?? named ?? (comparison?.links ? 'a.out' : action.command.outputs[0])
     const stat = output === undefined ? undefined : this.#components.treeFiles.stat(inFolder(hello.cwd, output))
     return typeof stat === 'object' && stat.size > 0 ? statStamp(stat) : undefined

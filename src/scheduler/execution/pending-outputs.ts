@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import { baseName, inFolder, STDOUT_NAME, withSuffix } from '../../base/file-name.ts'
+import { baseName, inFolder, STDOUT_NAME } from '../../base/file-name.ts'
 import { OUTPUT_MAX_BYTES } from '../../base/limits.ts'
 import { isSettled, TIMESTAMP_GRANULE_MS } from '../../base/settled.ts'
 import { type FileStat, isSameStat, type SyncFiles } from '../../base/sync-files.ts'
@@ -70,20 +70,6 @@ export class PendingOutputs {
     return typeof a === 'object' && typeof b === 'object' && a.dev === b.dev && a.ino === b.ino
   }
 }
-
-/** Guesses the outputs of a call that was not parsed any further. */
-export function outputsByArgs(args: readonly string[]): readonly string[] {
-  const named: string[] = []
-  const unnamed: string[] = ['a.out']
-  for (const [at, arg] of args.entries()) {
-    if (arg === '-o' || arg === '-MF') named.push(args[at + 1] ?? '')
-    else if (arg.startsWith('-o')) named.push(arg.slice(2))
-    else if (!arg.startsWith('-')) unnamed.push(...SUFFIXES.map((suffix) => withSuffix(baseName(arg), suffix)))
-  }
-  return args.some((arg) => arg.startsWith('-o')) ? named : [...named, ...unnamed]
-}
-
-const SUFFIXES = ['.o', '.s'] as const
 
 type Found = ReturnType<SyncFiles['stat']>
 

@@ -24,11 +24,11 @@ export async function compileInPlace(
   const names = action.command.outputs
   const folder = await mkdtemp(join(temporaryFolder, 'hg-ahead-'))
   try {
-    const redirected = comparison?.redirectedTo?.(join(folder, 'output'))
-    if (redirected?.paths.length !== names.length) return undefined
     const added = listsInputs && names.length === 1 ? [join(folder, 'inputs.d')] : []
+    const redirected = comparison?.redirectedTo?.(join(folder, 'output'), added[0])
+    if (redirected?.paths.length !== names.length) return undefined
     const { ownFormat: format = PLAIN_FORMAT } = reader
-    const argv = [calledAs, ...format.args, ...added.flatMap((path) => ['-MD', '-MF', path]), ...redirected.args]
+    const argv = [calledAs, ...format.args, ...redirected.args]
     caching?.watchInputs()
     const child = await runInNode(argv, { cwd, env, maxBytes: PRINTED_MAX_BYTES }, signal)
     if (child?.exitCode === undefined || signal.aborted) return undefined

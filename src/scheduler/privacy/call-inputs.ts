@@ -4,14 +4,15 @@ import { HEADER, summaryOf } from '../../action/tree-summary.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { oncePerObject } from '../../base/memoize.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
+import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
 import { wordsIn } from './file-parts.ts'
 import { Lineage, type RecordedLineage } from './lineage.ts'
 import type { MarkerFiles } from './marker.ts'
-import { namedFolders, namedInputs } from './named-paths.ts'
 import type { OutputRecords } from './output-records.ts'
 
 export interface CallInputsComponents {
   readonly files: Pick<MarkerFiles, 'realPath' | 'mayExist'>
+  readonly namedPaths: NamedPathsOf
   readonly outputs: Pick<OutputRecords, 'find' | 'findHeaders'>
 }
 
@@ -41,7 +42,7 @@ export class CallInputs {
   }
 
   /** A tree has all inputs of its command, with their symlinks resolved. */
-  addCommand(args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
+  addCommand(program: string, args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
     if (tree !== undefined && this.#isNew(tree.files)) {
       const { folders, unusual } = summaryOf(tree.files)
       this.#lineage.addFolders(folders.map(nativeFolder))
@@ -53,13 +54,14 @@ export class CallInputs {
       )
     }
     if (!this.#isNew(args)) return
-    for (const arg of args)
-      if (arg.startsWith('@') && this.#isNew(arg)) this.addCommand(wordsIn(inFolder(this.#cwd, arg.slice(1))), tree)
-    const folders = namedFolders(this.#cwd, args)
+    const named = this.#components.namedPaths(program, args)
+    for (const name of named.responseFiles)
+      if (this.#isNew(`@${name}`)) this.addCommand(program, wordsIn(inFolder(this.#cwd, name)), tree)
+    const folders = foldersIn(this.#cwd, named)
     if (tree === undefined) this.addFolders(folders)
     else this.#lineage.addFolders(folders)
     // Even with a tree: the call may also link.
-    this.addFiles(namedInputs(args).filter((name) => this.#components.files.mayExist(inFolder(this.#cwd, name))))
+    this.addFiles(named.inputs.filter((name) => this.#components.files.mayExist(inFolder(this.#cwd, name))))
   }
 
   addFiles(names: readonly string[]): void {

@@ -4,6 +4,7 @@ import { AgingMap } from '../../base/aging-map.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import type { Call } from '../calls/call.ts'
+import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
 import { CallInputs } from './call-inputs.ts'
 import type { BuildDestinations, Destinations } from './destinations.ts'
@@ -11,7 +12,6 @@ import type { Lineage } from './lineage.ts'
 import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
 import type { NamedDestinations } from './named-destinations.ts'
-import { namedFolders } from './named-paths.ts'
 import type { OutputRecords, RunningOutputs } from './output-records.ts'
 import type { RecordFailure } from './record-failure.ts'
 import type { ResultFolders } from './result-folders.ts'
@@ -28,6 +28,7 @@ export type PrivateReason =
 
 export interface PrivacyComponents {
   readonly files: MarkerFiles
+  readonly namedPaths: NamedPathsOf
   readonly destinations: BuildDestinations
   readonly resultFolders: Pick<ResultFolders, 'note' | 'isAvailable' | 'check'>
   readonly outputs: Pick<OutputRecords, 'begin' | 'find' | 'findHeaders' | 'isAvailable' | 'check'>
@@ -69,6 +70,7 @@ type Files = Pick<InputTree, 'files' | 'links'>
  */
 export class Privacy {
   readonly #files: MarkerFiles
+  readonly #namedPaths: NamedPathsOf
   readonly #destinations: BuildDestinations
   readonly #resultFolders: PrivacyComponents['resultFolders']
   readonly #outputs: PrivacyComponents['outputs']
@@ -86,6 +88,7 @@ export class Privacy {
 
   constructor({
     files,
+    namedPaths,
     destinations,
     resultFolders,
     outputs,
@@ -93,6 +96,7 @@ export class Privacy {
     isNodeUnsafe = () => false,
   }: PrivacyComponents) {
     this.#files = files
+    this.#namedPaths = namedPaths
     this.#destinations = destinations
     this.#resultFolders = resultFolders
     this.#outputs = outputs
@@ -185,11 +189,15 @@ export class Privacy {
   #whyPrivate(job: JobSources): PrivateReason | undefined {
     const { options, hello } = job.call
     const { inputs, command = hello } = job.action ?? {}
-    if (!options.remote || this.#isInPrivateBuild(() => namedFolders(hello.cwd, [...hello.args, ...command.args])))
+    const named = ({ args }: typeof command) => this.#namedPaths(hello.compiler, args)
+    if (
+      !options.remote ||
+      this.#isInPrivateBuild(() => [hello, command].flatMap((each) => foldersIn(hello.cwd, named(each))))
+    )
       return 'remote-off'
     const { folders, isPrivate } = this.#lineageOf(job)
     if (this.#markers.findsIn(folders, inputs?.kind === 'tree' ? inputs.lacked : undefined)) {
-      if (command.args.includes('-flto=thin')) this.#hasMarkedBitcode = true
+      if (named(command).hidesOrigins) this.#hasMarkedBitcode = true
       return 'local-only'
     }
     if (isPrivate) return 'private-input'
@@ -210,7 +218,7 @@ export class Privacy {
     const { inputs, command, origins = [] } = action ?? {}
     // The action's arguments include those from response files.
     for (const { args } of [call.hello, command ?? call.hello])
-      known.addCommand(args, inputs?.kind === 'tree' ? inputs.tree : undefined)
+      known.addCommand(call.hello.compiler, args, inputs?.kind === 'tree' ? inputs.tree : undefined)
     if (inputs?.kind === 'project') known.addFiles(inputs.files.map(({ path }) => path))
     known.addFiles(origins)
     return known.lineage()
@@ -219,7 +227,10 @@ export class Privacy {
   #inputsOf({ times, hello, options, env }: Call): CallInputs {
     const known = this.#inputsOfCalls.get(times)
     if (known !== undefined) return known
-    const inputs = new CallInputs({ files: this.#files, outputs: this.#outputs }, hello.cwd)
+    const inputs = new CallInputs(
+      { files: this.#files, namedPaths: this.#namedPaths, outputs: this.#outputs },
+      hello.cwd,
+    )
     const start =
       options.build && getOrInsert(this.#buildFolders, options.build, (id) => this.#folderOfBuild?.(id) ?? '')
     inputs.addFolders([start, env.get(MARKED_BUILD)].flatMap((folder) => folder || []))
@@ -244,7 +255,7 @@ export class Privacy {
 
   /** Whether one of these files is private, or may be. For work that belongs to no call. */
   marksFiles(cwd: string, names: readonly string[]): boolean {
-    const inputs = new CallInputs({ files: this.#files, outputs: this.#outputs }, cwd)
+    const inputs = new CallInputs({ files: this.#files, namedPaths: this.#namedPaths, outputs: this.#outputs }, cwd)
     inputs.addFiles(names)
     const { folders, isPrivate, deferred } = inputs.lineage()
     return isPrivate || deferred.size > 0 || this.#markers.findsIn(folders)

@@ -1,5 +1,6 @@
 import assert from 'node:assert'
 import type { TreeFile } from '../../action/input-tree.ts'
+import { markedFiles } from '../../action/line-markers.ts'
 import { sha256 } from '../../base/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import { type Moment, momentOf } from '../../cache/cacheable.ts'
@@ -8,7 +9,6 @@ import { type Call, callOf, type EarlyText, type GuessedCall } from '../calls/ca
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { CachingPlan, Executor, Job, Outcome, Policy, Produced } from '../execution/action.ts'
 import type { Planned, PlanningComponents } from '../planning/tool.ts'
-import { markedFiles } from '../privacy/named-paths.ts'
 import { type FileNames, fileFinder } from '../privacy/scanned-files.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
 

@@ -1,5 +1,6 @@
 import { allHomes } from '../../base/user-home.ts'
 import type { ToolDefinition } from '../definition.ts'
+import { gccStylePaths } from '../shared/named-paths.ts'
 import { namedSources } from './calls/named-sources.ts'
 import { apparentReason } from './calls/parse-invocation.ts'
 import { SOURCE_EXTENSIONS } from './calls/source-language.ts'
@@ -31,6 +32,7 @@ export const CC: ToolDefinition = {
     const reason = apparentReason(call.hello) ?? 'node-silent'
     return { ...untouched(call, { reason, light: false }), isProbe: reason === 'configure-test' }
   },
+  namedPaths: gccStylePaths,
   sourcesIn: namedSources,
   sharingRecipe,
 }

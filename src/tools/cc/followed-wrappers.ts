@@ -10,12 +10,13 @@ import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { LauncherConnection } from '../../scheduler/calls/launcher-connection.ts'
 import type { Finished } from '../../scheduler/execution/action.ts'
-import { outputsByArgs, type PendingOutputs } from '../../scheduler/execution/pending-outputs.ts'
+import type { PendingOutputs } from '../../scheduler/execution/pending-outputs.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
 import { findInPath, isBinary } from '../../toolchain/toolchain-driver.ts'
 import { stampFile } from '../../toolchain/toolchain-files.ts'
 import { reasonText } from '../reasons.ts'
+import { gccStylePaths } from '../shared/named-paths.ts'
 import { parseCommandLine } from './calls/command-line.ts'
 import { hasDriverMarker } from './toolchain/driver-marker.ts'
 
@@ -77,7 +78,7 @@ export class FollowedWrappers {
     const depth = (this.#wrapperOf(call)?.depth ?? -1) + 1
     const command = depth < DEPTH_MAX && hello.calledAs === undefined ? this.#commandOf(call) : undefined
     const begun = clock.now()
-    const writing = pendingOutputs.begin(hello.cwd, outputsByArgs(hello.args))
+    const writing = pendingOutputs.begin(hello.cwd, gccStylePaths(hello.args).outputs)
     const token = random.hex(8)
     let isHandedOver = false
     const handOver = () => {

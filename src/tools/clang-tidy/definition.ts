@@ -1,6 +1,7 @@
 import { namedSources } from '../cc/calls/named-sources.ts'
 import { ccComponents } from '../cc/make-components.ts'
 import type { ToolDefinition } from '../definition.ts'
+import { gccStylePaths } from '../shared/named-paths.ts'
 import { untouchedTidy } from './source-plan.ts'
 import { TIDY_TOOLCHAINS } from './tidy-identity.ts'
 import { TidyQueries } from './tidy-queries.ts'
@@ -20,5 +21,6 @@ export const CLANG_TIDY: ToolDefinition = {
   },
   describe: (call) => untouchedTidy(call, 'node-silent'),
   worker: () => ({ rules: TIDY_RULES }),
+  namedPaths: gccStylePaths,
   sourcesIn: namedSources,
 }

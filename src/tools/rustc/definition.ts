@@ -1,5 +1,6 @@
 import { subjectOf } from '../../base/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
+import { gccStylePaths } from '../shared/named-paths.ts'
 import { rustcComponents } from './components.ts'
 import { OBSERVER_CHECK } from './observer-check.ts'
 import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
@@ -26,5 +27,6 @@ export const RUSTC: ToolDefinition = {
     return { subject: source ? subjectOf(source, 'rustc') : hello.tool, isCompile: source !== undefined }
   },
   worker: () => ({ rules: RUSTC_RULES }),
+  namedPaths: gccStylePaths,
   sourcesIn: (args) => args.filter((arg) => arg.endsWith('.rs') && !arg.startsWith('-')),
 }

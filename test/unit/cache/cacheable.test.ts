@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/cache-limits.ts'
-import { clockUse, type EndedRun, localDate, whyNotLookedUp, whyNotStored } from '../../../src/cache/cacheable.ts'
+import { type EndedRun, localDate, whyNotLookedUp, whyNotStored } from '../../../src/cache/cacheable.ts'
+import { clockUse } from '../../../src/tools/cc/calls/time-macros.ts'
 
 const NONE = { usesDate: false, usesTime: false, usesTimestamp: false }
 const ALL = { usesDate: true, usesTime: true, usesTimestamp: true }

@@ -1,4 +1,4 @@
-import { markedFiles } from '../../../scheduler/privacy/named-paths.ts'
+import { markedFiles } from '../../../action/line-markers.ts'
 import type { SourceOutput } from './group-output.ts'
 
 const NODE = /^ {2}header_(\d+) \[ shape="box", label="(.*)"\];$/gm

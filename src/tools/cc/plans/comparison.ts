@@ -23,7 +23,7 @@ export function comparisonOf(
   return {
     outputs: outputs.filter((name) => !invocation.extraOutputs.includes(name) || EXACT_EXTRA.test(name)),
     links,
-    redirectedTo: redirects ? (prefix) => redirected(invocation, prefix) : undefined,
+    redirectedTo: redirects ? (prefix, inputList) => redirected(invocation, prefix, inputList) : undefined,
   }
 }
 
@@ -57,12 +57,13 @@ export function mayBeRedirected({ family, args, extraOutputs }: CompileInvocatio
 const NAMES_OUTPUT = /profile|(?<!sanitize-)coverage|^-fbranch-probabilities|^-gsplit-dwarf|^-fembed-|^-Wa,.*-a/
 
 /** The compile without its link, writing to paths that begin with `prefix`. Requires `mayBeRedirected`. */
-export function redirected(invocation: CompileInvocation, prefix: string): Redirected {
+export function redirected(invocation: CompileInvocation, prefix: string, inputList?: string): Redirected {
   const { mode, options, language, source, dependency } = invocation
   const [object, rule] = [`${prefix}.${mode === 'assembly' ? 's' : 'o'}`, `${prefix}.d`]
   const read = mode === 'link' ? options.filter(({ stage }) => stage !== 'link') : options
   const ruleAt = (dependency?.args.indexOf('-MF') ?? 0) + 1
   const args = [
+    ...(inputList === undefined ? [] : ['-MD', '-MF', inputList]),
     mode === 'assembly' ? '-S' : '-c',
     ...read.flatMap(({ args }) => args),
     ...(dependency?.args.with(ruleAt, rule) ?? []),

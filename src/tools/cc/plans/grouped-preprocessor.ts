@@ -1,7 +1,7 @@
+import { preprocessedFiles } from '../../../action/line-markers.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../../base/settled.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
-import { preprocessedFiles } from '../../../scheduler/privacy/named-paths.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'

@@ -1,4 +1,4 @@
-import { preprocessedFiles } from '../../../scheduler/privacy/named-paths.ts'
+import { preprocessedFiles } from '../../../action/line-markers.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'

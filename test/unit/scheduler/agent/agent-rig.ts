@@ -29,6 +29,7 @@ import { LtoCompilers } from '../../../../src/tools/cc/lto/lto-compilers.ts'
 import { ScannerChecks } from '../../../../src/tools/cc/plans/scanner-checks.ts'
 import type { PackedTree } from '../../../../src/tools/cc/plans/tree-packer.ts'
 import { reasonText } from '../../../../src/tools/reasons.ts'
+import { namedPaths } from '../../../../src/tools/registry.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { announcementOf } from '../peers/announcements.ts'
 import { openMesh } from '../privacy/open-mesh.ts'
@@ -126,6 +127,7 @@ export function agentBench({
   for (let vain = 0; unlucky && vain < 10; vain += 1) compileLookups.note(false)
   const components: AgentComponents & CcClientComponents = {
     reasonText,
+    namedPaths,
     treeRefused: (peer) => refusedTrees.add(peer),
     // Tests copy these components and replace some.
     toolFor(call) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { outputsByArgs, PendingOutputs } from '../../../../src/scheduler/execution/pending-outputs.ts'
+import { PendingOutputs } from '../../../../src/scheduler/execution/pending-outputs.ts'
+import { gccStylePaths } from '../../../../src/tools/shared/named-paths.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 
 function inWork() {
@@ -42,6 +43,6 @@ for (const [line, outputs] of [
   ['-c lib/a.c b.c', ['a.out', 'a.o', 'a.s', 'b.o', 'b.s']],
 ] as const) {
   test(`by its arguments, \`gcc ${line}\` writes ${outputs.join(' ')}`, () => {
-    assert.deepEqual(outputsByArgs(line.split(' ')), outputs)
+    assert.deepEqual(gccStylePaths(line.split(' ')).outputs, outputs)
   })
 }

@@ -5,10 +5,11 @@ import { BuildDestinations } from '../../../../src/scheduler/privacy/destination
 import { systemMarkerFiles as files } from '../../../../src/scheduler/privacy/marker.ts'
 import { OutputRecords } from '../../../../src/scheduler/privacy/output-records.ts'
 import type { PrivacyComponents } from '../../../../src/scheduler/privacy/privacy.ts'
+import { namedPaths } from '../../../../src/tools/registry.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 /** What `Privacy` needs on a node without a mesh key and without storage. */
-export function openMesh(): Pick<PrivacyComponents, 'destinations' | 'resultFolders' | 'outputs'> {
+export function openMesh(): Pick<PrivacyComponents, 'namedPaths' | 'destinations' | 'resultFolders' | 'outputs'> {
   const storages = { of: () => assert.fail('no call names a bucket'), recall: () => undefined }
   const destinations = new BuildDestinations(
     { clock: { now: () => 0 }, storages },
@@ -19,5 +20,10 @@ export function openMesh(): Pick<PrivacyComponents, 'destinations' | 'resultFold
     },
   )
   const outputs = new OutputRecords({ clock: new SimClock(), log: silentLog, files, open: tablesInMemory })
-  return { destinations, outputs, resultFolders: { note: () => undefined, isAvailable: true, check: () => undefined } }
+  return {
+    namedPaths,
+    destinations,
+    outputs,
+    resultFolders: { note: () => undefined, isAvailable: true, check: () => undefined },
+  }
 }

@@ -1,0 +1,64 @@
+import { dirname } from 'node:path'
+import { baseName, withSuffix } from '../../base/file-name.ts'
+import { oncePerObject } from '../../base/memoize.ts'
+import type { NamedPaths } from '../../scheduler/calls/named-paths.ts'
+
+/**
+ * Reads a command line in the style of gcc, which most other programs follow. It needs no parser, so it also works for
+ * links, unknown compilers, unknown options and the commands of builds.
+ */
+export const gccStylePaths = oncePerObject((args: readonly string[]): NamedPaths => {
+  const output = args.findLast((_, at) => args[at - 1] === '-o') ?? valuesOf(args, '-o').at(-1)
+  const named = [...valuesOf(args, '-o'), ...valuesOf(args, '-MF')]
+  const unnamed = (arg: string) =>
+    arg.startsWith('-') ? [] : ['.o', '.s'].map((end) => withSuffix(baseName(arg), end))
+  return {
+    folders: namedFolders(args),
+    inputs: namedInputs(args),
+    responseFiles: args.filter((arg) => arg.startsWith('@')).map((arg) => arg.slice(1)),
+    outputs: output === undefined ? [...named, 'a.out', ...args.flatMap(unnamed)] : named,
+    output,
+    areOutputsKnown: output !== undefined || args.includes('-c') || args.includes('-S'),
+    hidesOrigins: args.includes('-flto=thin'),
+  }
+})
+
+/** Options whose value is a directory, joined or as the next argument. */
+const FOLDER_OPTION = /^-(?:[ILFBC]|isystem|iquote|idirafter)(.*)$/s
+/** What precedes a file's name in one argument: `@`, `-o`, `-include`, `--sysroot=`, `-DDATA="`. */
+const BEFORE_FILE = /^(?:@|-(?:o|include|imacros|MF)(?=[./])|-[^=]*="?)/
+
+function namedFolders(args: readonly string[]): readonly string[] {
+  const named = new Set(['.'])
+  let isFolder = false
+  for (const arg of args) {
+    const folder: string | undefined = isFolder ? arg : FOLDER_OPTION.exec(arg)?.[1]
+    isFolder = folder === ''
+    const path = folder ?? dirname(arg.replace(BEFORE_FILE, ''))
+    if (!path.startsWith('-')) named.add(path)
+  }
+  return [...named]
+}
+
+/** Includes the static libraries that `-l` may find through `-L`. */
+function namedInputs(args: readonly string[]): readonly string[] {
+  const words = args.flatMap((arg) => (arg.startsWith('-Wl,') ? arg.split(',') : arg))
+  // An output must not inherit from the file that it replaces.
+  const outputs = new Set(['-o', '-MF', '-MT', '-MQ'].flatMap((option) => valuesOf(words, option)))
+  const libraries = [...new Set(valuesOf(words, '-l'))].map((name) =>
+    name.startsWith(':') ? name.slice(1) : `lib${name}.a`,
+  )
+  return [
+    ...words.filter((word) => /^[^-][^=]*\.\w+$/.test(word) && !outputs.has(word)),
+    ...[...new Set(valuesOf(words, '-L'))].flatMap((folder) =>
+      folder.includes('=') ? [] : libraries.map((name) => `${folder}/${name}`),
+    ),
+  ]
+}
+
+function valuesOf(words: readonly string[], option: string): readonly string[] {
+  const values: string[] = []
+  for (const [at, word] of words.entries())
+    if (word.startsWith(option)) values.push(word.slice(option.length) || (words[at + 1] ?? ''))
+  return values.filter(Boolean)
+}
