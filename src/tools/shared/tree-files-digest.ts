@@ -1,7 +1,9 @@
 import { hash } from 'node:crypto'
 import type { TreeFile } from '../../action/input-tree.ts'
+import { summaryOf } from '../../action/tree-summary.ts'
 import { type Sha256Hex, sha256 } from '../../base/digest.ts'
 import { isPrecompiledName } from '../../base/file-name.ts'
+import { noting } from '../../inputs/dependencies.ts'
 import { belowRoot } from './path-map.ts'
 
 /**
@@ -16,8 +18,12 @@ export type TimesCounted = 'all' | 'twins'
  * lists are shared between trees, so both are memoized by identity; a new list of 300 known files takes about 50 µs.
  */
 export function treeFilesDigest(files: readonly TreeFile[], times: TimesCounted, root?: string): Sha256Hex {
+  // A precompiled header of unknown origin may have the compiler check the timestamp of any input.
+  const all = times === 'all' || summaryOf(files).unusual.some(({ path, madeBy }) => !madeBy && isPrecompiledName(path))
+  const dependencies = noting()
+  if (all && dependencies !== undefined) dependencies.readsTimes = true
   const known = DIGESTS[times].get(files) ?? new Map()
-  const digest = known.get(root) ?? digestFiles(files, times, root)
+  const digest = known.get(root) ?? digestFiles(files, all, root)
   DIGESTS[times].set(files, known.set(root, digest))
   return digest
 }
@@ -28,9 +34,8 @@ const DIGESTS: Readonly<Record<TimesCounted, WeakMap<readonly TreeFile[], Map<st
   twins: new WeakMap(),
 }
 
-function digestFiles(files: readonly TreeFile[], times: TimesCounted, root: string | undefined): Sha256Hex {
+function digestFiles(files: readonly TreeFile[], all: boolean, root: string | undefined): Sha256Hex {
   const records = roughlySorted(files.map((file) => recordOf(file, root))).sort(byContent)
-  const all = times === 'all' || records.some(({ precompiled }) => precompiled)
   const digests = records.map((record) => (all ? timed(record) : record.digest)).join('')
   return sha256(Buffer.from(digests + (all ? ' all' : twins(records)), 'latin1'))
 }
@@ -47,8 +52,6 @@ interface FileRecord {
   readonly digest: string
   /** The digest of path, content and timestamp, computed lazily. */
   timed: string | undefined
-  /** A precompiled header of unknown origin, for which the compiler may check the timestamp of any input. */
-  readonly precompiled: boolean
 }
 
 const RECORDS = new WeakMap<TreeFile, FileRecord>()
@@ -72,7 +75,6 @@ function recordOf(file: TreeFile, root: string | undefined): FileRecord {
     order: Number.parseInt(content.slice(0, ORDER_DIGITS), 16),
     digest: digestOf(`${content}${name}`),
     timed: undefined,
-    precompiled: file.madeBy === undefined && isPrecompiledName(file.path),
   }
   records.set(file, record)
   return record

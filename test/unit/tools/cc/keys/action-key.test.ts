@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { Dependencies } from '../../../../../src/inputs/dependencies.ts'
 import {
   type ActionDescription,
   actionKey,
@@ -139,6 +140,17 @@ describe('when files were changed', () => {
 
   test('does not matter', () => {
     assert.equal(key(['x', 1], ['y', 2]), key(['x', 3], ['y', 4]))
+  })
+
+  test('is noted by every plan whose key covers it', async () => {
+    const readsTimes = async (action: ActionDescription) => {
+      const dependencies = new Dependencies()
+      await dependencies.during(async () => actionKey(action))
+      return dependencies.readsTimes
+    }
+    assert.equal(await readsTimes(ACTION), false)
+    for (const action of [{ ...ACTION, usesTimestamp: true }, withFiles(main, treeFile('/p/a.h.gch'))])
+      assert.deepEqual([await readsTimes(action), await readsTimes(action)], [true, true])
   })
 
   test('matters for a compile that uses it', () => {
