@@ -8,8 +8,6 @@ import { INPUTS_HELD_MAX_BYTES } from '../base/limits.ts'
 import { systemRandom } from '../base/random.ts'
 import { settingsFolder } from '../base/settings-folder.ts'
 import { Slots } from '../base/slots.ts'
-import { StatTrust } from '../base/stat-trust.ts'
-import { systemSyncFiles } from '../base/system-sync-files.ts'
 import { ABILITIES, type NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import { SessionPool } from '../protocols/session-pool.ts'
@@ -45,6 +43,7 @@ import { makePrivacy } from './make-privacy.ts'
 import { makeRotation } from './make-rotation.ts'
 import { makeWorker } from './make-worker.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { fileAccess } from './node-basics.ts'
 import type { NodeEnding, NodeInit, RunningNode } from './running-node.ts'
 import { servePages } from './serve-pages.ts'
 import type { Settings } from './settings/settings-table.ts'
@@ -73,7 +72,7 @@ export async function startNode(settings: Settings, init: NodeInit): Promise<Run
     known,
     settingsDirectory,
     version,
-    statTrust: new StatTrust({ clock: systemClock }),
+    ...fileAccess(systemClock),
     folderWatcher: new FolderWatcher({ clock: systemClock }),
     stops,
   }
@@ -99,7 +98,7 @@ async function startParts(
     answers: more = new Map(),
   }: NodeInit,
 ): Promise<RunningNode> {
-  const { clock, random, log, settings, stateDirectory, version, stops } = basics
+  const { clock, random, log, settings, stateDirectory, version, stops, treeFiles: files } = basics
   const startedAt = clock.wallTime()
   const cpu = machineCpu(clock)
   const processor = { coreSpeed: coreSpeed(() => clock.now()), cpuModel: cpuModel() }
@@ -116,7 +115,6 @@ async function startParts(
       },
     },
   )
-  const files = systemSyncFiles(basics.statTrust)
 
   const inviter = await makeInviter(basics)
   const cache = await openCache(basics)

@@ -1,9 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { hasText } from '../base/large-files.ts'
 import { namesIn } from '../base/names-in.ts'
 import { type LoaderComponents, loadedLibraries } from './loaded-libraries.ts'
 import type { CompilerStart } from './registry-entries.ts'
-import { type FileStamp, hasText, isAbsent, type SamePrograms, stampFile } from './toolchain-files.ts'
+import { type FileStamp, isAbsent, type SamePrograms, stampFile } from './toolchain-files.ts'
 import { askToIdentify, broken } from './toolchain-question.ts'
 
 const SHARED_LIBRARY = /\.(?:so|dylib|dll)\b/

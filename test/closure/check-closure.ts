@@ -3,6 +3,7 @@ import { delimiter, join, resolve } from 'node:path'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
@@ -33,7 +34,7 @@ export type ClosureVerdict =
 /** Builds trees of this machine's files, and times itself. */
 export class ClosureCheck {
   readonly #builder = createTreeBuilder({
-    files: systemSyncFiles(),
+    table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
     clock: systemClock,
     processes: toolchainProcesses,
     mayBeShown: () => true,

@@ -7,6 +7,7 @@ import { after, suite, test } from 'node:test'
 import { systemClock as clock } from '../../src/base/clock.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { compileInPlace } from '../../src/scheduler/planning/compile-in-place.ts'
 import { createRunInNode } from '../../src/scheduler/planning/run-in-node.ts'
 import { systemMarkerFiles } from '../../src/scheduler/privacy/marker.ts'
@@ -36,7 +37,12 @@ const toolchains = new ToolchainRegistry(
   { cacheFile: join(root, 'toolchains.json') },
 )
 const treeFiles = systemSyncFiles()
-const trees = createTreeBuilder({ clock, files: treeFiles, processes, mayBeShown: () => true })
+const trees = createTreeBuilder({
+  clock,
+  table: new PathTable({ files: treeFiles, clock }),
+  processes,
+  mayBeShown: () => true,
+})
 
 after(async () => {
   await toolchains.stop()

@@ -7,9 +7,9 @@ import { after, before, describe, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
-import { KnownFiles } from '../../src/tools/cc/includes/known-files.ts'
 import { LinkClosures } from '../../src/tools/cc/links/link-closure.ts'
 import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
@@ -252,7 +252,7 @@ describe('a configure test is done anew', () => {
 
 describe('what a link reads is what its linker says that it read:', () => {
   const closures = new LinkClosures({
-    files: new KnownFiles({ files: systemSyncFiles(), clock: systemClock }),
+    files: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
     disk: systemSyncFiles(),
     processes: toolchainProcesses,
     clock: systemClock,

@@ -9,6 +9,7 @@ import { loaded } from '../../src/base/content.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import type { CompileResult } from '../../src/cache/compile-result.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
@@ -28,7 +29,7 @@ const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'hg-')))
 after(() => rmSync(scratch, { recursive: true, force: true }))
 
 const trees = createTreeBuilder({
-  files: systemSyncFiles(),
+  table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
   clock: systemClock,
   processes: toolchainProcesses,
   mayBeShown: () => true,

@@ -9,6 +9,7 @@ import { silentLog } from '../../src/base/log.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
 import { isNodeStatus } from '../../src/status/snapshot.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
@@ -66,7 +67,7 @@ function countingBuilder(home: string) {
   }
   const memoryFile = { file: join(home, 'files.json'), version: '0' }
   const trees = createTreeBuilder({
-    files,
+    table: new PathTable({ files, clock: systemClock }),
     clock: systemClock,
     processes,
     mayBeShown,

@@ -9,6 +9,7 @@ import { COMPILE_HEADER_MAX_BYTES } from '../../src/base/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { RUN_LIMITS, type RunLimits } from '../../src/sandbox/run-limits.ts'
 import { createSandboxRunner } from '../../src/sandbox/sandbox-runner.ts'
 import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
@@ -53,7 +54,7 @@ export async function sandboxBench({ limits, helper = HELPER }: SandboxBenchInit
     { helper, workFolder: join(folder, 'work'), contentFolder, limits: { ...RUN_LIMITS, ...limits } },
   )
   const builder = createTreeBuilder({
-    files: systemSyncFiles(),
+    table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
     clock: systemClock,
     processes: toolchainProcesses,
     mayBeShown,

@@ -2,6 +2,7 @@ import type { LocalReason } from '../../action/local-reason.ts'
 import type { Random } from '../../base/random.ts'
 import type { InputCheckComponents } from '../../cache/inputs/input-check.ts'
 import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import type { Call, LauncherCall } from '../calls/call.ts'
 import type { ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Outcome, Plan, PrepareLocalRun } from '../execution/action.ts'
@@ -123,6 +124,8 @@ export interface ToolComponents
       | 'cacheRules'
     >,
     Pick<InputCheckComponents, 'folderEvents'> {
+  /** All planning reads files through it. */
+  readonly table: PathTable
   readonly random: Random
   /** The node's view of the file system. A launcher in a container or a sandbox has another. */
   readonly fileView: string

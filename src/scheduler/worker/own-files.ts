@@ -5,7 +5,7 @@ import type { Clock } from '../../base/clock.ts'
 import { isBelow } from '../../base/is-below.ts'
 import { TOOLCHAIN_FRESH_MS } from '../../base/limits.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
-import { FileCache } from '../../cache/inputs/file-cache.ts'
+import { PathTable } from '../../inputs/path-table.ts'
 import { crossInstallation } from '../../toolchain/gcc-installation.ts'
 
 export interface OwnFilesComponents {
@@ -19,13 +19,13 @@ export interface OwnFilesComponents {
  */
 export class OwnFiles {
   readonly #components: OwnFilesComponents
-  readonly #view: FileCache
+  readonly #view: PathTable
   /** Directories that this machine lacked. Sandboxes show them as empty, whatever is installed there later. */
   readonly #emptyFolders: string[] = []
 
   constructor(components: OwnFilesComponents) {
     this.#components = components
-    this.#view = new FileCache(components)
+    this.#view = new PathTable(components)
   }
 
   /**

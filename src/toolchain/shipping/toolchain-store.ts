@@ -6,10 +6,11 @@ import { sha256 } from '../../base/digest.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import { FORMAT_VERSIONS, formatOf } from '../../base/format-versions.ts'
 import { readJson } from '../../base/json.ts'
+import { sha256OfFile } from '../../base/large-files.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { replaceFile } from '../../base/replace-file.ts'
 import { count, fields, text } from '../../base/shape.ts'
-import { type FileStamp, sha256OfFile, stampFile } from '../toolchain-files.ts'
+import { type FileStamp, stampFile } from '../toolchain-files.ts'
 import {
   distinctFiles,
   isManifest,

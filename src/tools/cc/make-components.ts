@@ -31,36 +31,25 @@ import { Drivers } from './toolchain/drivers.ts'
 import { ImplicitOptions } from './toolchain/implicit-options.ts'
 import { LinkedCompiles } from './toolchain/linked-compiles.ts'
 import { NativeTuning } from './toolchain/native-tuning.ts'
-import { withEmptySource } from './trees/empty-source.ts'
 import { StoredIncludeReports } from './trees/include-reports.ts'
 import { readMemory, ScanCacheSaver } from './trees/scan-cache-saver.ts'
 import { mayBeShown } from './trees/shown-folders.ts'
 import { createTreeBuilder } from './trees/tree-builder.ts'
-import { filesAmongDrives, treesOnWindows } from './trees/trees-on-windows.ts'
+import { treesOnWindows } from './trees/trees-on-windows.ts'
 
 /** Builds the components for C and C++ once for a node, since other tools build on them. */
 export const ccComponents = oncePerObject((host: ClientHost) => {
-  const {
-    clock,
-    log,
-    self,
-    settings,
-    stateDirectory,
-    version,
-    stops,
-    processes,
-    announcementOf,
-    treeFiles: files,
-  } = host
+  const { clock, log, self, settings, stateDirectory, version, stops, processes, announcementOf, table, treeFiles } =
+    host
   const memoryFile = { file: join(stateDirectory, 'files.json'), version }
   const saved = readMemory(memoryFile)
   const reports = new StoredIncludeReports({ log }, { stateDirectory })
   stops.add(() => reports.close())
-  const seen = { clock, files, processes, saved, reports, scanLarge: scansInThreads() }
+  const seen = { clock, table, processes, saved, reports, scanLarge: scansInThreads() }
   const isWindows = process.platform === 'win32'
   const trees = isWindows
     ? treesOnWindows({ ...seen, drives: process.env['HG_DRIVES'] })
-    : createTreeBuilder({ ...seen, files: withEmptySource(files), mayBeShown })
+    : createTreeBuilder({ ...seen, mayBeShown })
   const scanCache = new ScanCacheSaver({ clock, log, trees }, memoryFile)
   const precompiled = new PrecompiledHeaders({ cache: host.cache })
   const treePacker = new TreePacker({
@@ -74,7 +63,6 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   const drivers = new Drivers({ clock, processes })
   const scannerChecks = new ScannerChecks({ clock, log, file: stateFile(log, stateDirectory, 'scanner-checks.cbor') })
   stops.add(() => scannerChecks.stop())
-  const underOneRoot = isWindows ? filesAmongDrives(files) : files
   return {
     ...host,
     files: localFiles,
@@ -82,7 +70,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     scanCache,
     treePacker,
     scannerChecks,
-    namedInputs: new NamedInputDigests({ files: underOneRoot, clock }),
+    namedInputs: new NamedInputDigests({ table }),
     precompiled,
     compatible: {
       get byDefault() {
@@ -98,7 +86,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     nativeTuning: new NativeTuning({ drivers, files: localFiles }),
     implicitOptions: new ImplicitOptions({ clock, drivers, files: localFiles }),
     diagnosticsProbe: new DiagnosticsProbe({ clock }),
-    programFiles: new ProgramFiles({ files: underOneRoot, clock }),
+    programFiles: new ProgramFiles({ files: treeFiles, clock }),
     localOnlyLookups: new LookupThrottle(),
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,

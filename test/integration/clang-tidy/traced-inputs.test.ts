@@ -8,6 +8,7 @@ import { systemClock as clock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
 import { momentOf } from '../../../src/cache/cacheable.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
 import { callOf } from '../../../src/scheduler/calls/call.ts'
 import { toolchainProcesses as processes } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
@@ -36,7 +37,7 @@ const components = {
   tidyQueries: new TidyQueries({ clock, files, processes, temporaryFolder: root }),
   treePacker: new TreePacker({
     clock,
-    trees: createTreeBuilder({ clock, files, processes, mayBeShown: () => true }),
+    trees: createTreeBuilder({ clock, table: new PathTable({ files, clock }), processes, mayBeShown: () => true }),
     takesTrees: () => false,
     precompiled: { marked: async (tree) => tree, markedInTime: async (tree) => tree, sourceOf: async () => undefined },
   }),

@@ -4,6 +4,7 @@ import type { InputTree } from '../../../src/action/input-tree.ts'
 import { systemClock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
 import { findInPath } from '../../../src/toolchain/toolchain-driver.ts'
 import { toolchainProcesses } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
@@ -24,7 +25,11 @@ export class InputAudit {
   readonly #drivers = new Drivers(this.#components)
   readonly #nativeTuning = new NativeTuning({ ...this.#components, drivers: this.#drivers })
   readonly #implicitOptions = new ImplicitOptions({ ...this.#components, drivers: this.#drivers })
-  readonly #trees = createTreeBuilder({ ...this.#components, files: systemSyncFiles(), mayBeShown: () => true })
+  readonly #trees = createTreeBuilder({
+    ...this.#components,
+    table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
+    mayBeShown: () => true,
+  })
   readonly #toolchains: ToolchainRegistry
 
   constructor(stateFolder: string) {

@@ -8,8 +8,9 @@ import { sha256 } from '../../../src/base/digest.ts'
 import { type FileSystemKind, fileSystemKind } from '../../../src/base/file-systems.ts'
 import { StatTrust } from '../../../src/base/stat-trust.ts'
 import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../src/base/system-sync-files.ts'
-import { FileCache } from '../../../src/cache/inputs/file-cache.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
 import { areUnchanged, stampContent } from '../../../src/toolchain/toolchain-files.ts'
+import { DIRECTIVES } from '../../../src/tools/cc/includes/scan-directives.ts'
 import { FileFacts } from '../../../src/tools/rustc/file-facts.ts'
 
 const SECOND = 1_900_000_000_000
@@ -77,7 +78,7 @@ test('a file of a replaced image is read again in the next build, and never save
     lstat: () => undefined,
     list: () => undefined,
   }
-  const cache = new FileCache({ files, clock: systemClock })
+  const cache = new PathTable({ files, clock: systemClock })
   const facts = new FileFacts({ treeFiles: files, clock: systemClock }, async () => sha256(text))
   const digests = async (epoch: number) => [cache.content(cache.lookup('/a', epoch))?.digest, await facts.of('/a')]
   await digests(1)
@@ -85,7 +86,7 @@ test('a file of a replaced image is read again in the next build, and never save
   assert.deepEqual(await digests(2), [sha256('old'), sha256('old')], 'once in a build')
   trust.enter('next')
   assert.deepEqual(await digests(3), [sha256('new'), sha256('new')])
-  assert.deepEqual([...cache.saved()], [])
+  assert.deepEqual([...cache.saved(DIRECTIVES)], [])
 })
 
 test('a file of options is compared by its contents', (context) => {

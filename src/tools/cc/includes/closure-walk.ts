@@ -1,6 +1,6 @@
 import { absolutePath } from '../../../base/file-name.ts'
 import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'
 import type { ComputedRequest, DirectiveScan, IncludeRequest, WatchedMacro } from './directive-scan.ts'
@@ -8,15 +8,17 @@ import { FrameworkSearch } from './framework-search.ts'
 import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
 import type { IncludeGraph, IncludeNode, RelativeName, Resolution } from './include-graph.ts'
 import { IncluderSearch } from './includer-search.ts'
-import type { KnownFiles } from './known-files.ts'
+import type { ScanLarge } from './large-scans.ts'
 import { PrecompiledSearch } from './precompiled-search.ts'
+import { DIRECTIVES } from './scan-directives.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
 const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }
 
 export interface ClosureWalkComponents {
-  readonly files: KnownFiles
+  readonly files: PathTable
   readonly graph: IncludeGraph
+  readonly scanLarge: ScanLarge | undefined
   /** The first directories of the search path, which the graph leaves out. They must hold no header that is searched for. */
   readonly skipped: readonly string[]
 }
@@ -30,8 +32,9 @@ export interface PendingInclude {
 
 /** One traversal of the include graph, from a source through everything that it may include. */
 export class ClosureWalk {
-  readonly #files: KnownFiles
+  readonly #files: PathTable
   readonly #graph: IncludeGraph
+  readonly #scanLarge: ScanLarge | undefined
   readonly #skipped: readonly string[]
   readonly #request: ClosureRequest
   /** Marks the objects that this traversal has visited, which is cheaper than a visited set. */
@@ -60,14 +63,15 @@ export class ClosureWalk {
   #blocked: FileEntry | undefined
   #embeds = false
   #followsLinks = false
-  #pending: Promise<void> | undefined
+  #pending: Promise<unknown> | undefined
   readonly #uses = { usesDate: false, usesTime: false, usesTimestamp: false, usesModules: false }
   readonly #naming = { namesFiles: false, namesFunctions: false, marksSystem: false, includesByPath: false }
   readonly #lines = { linePaths: [] as string[], computesLinePath: false }
 
-  constructor({ files, graph, skipped }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
+  constructor({ files, graph, scanLarge, skipped }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
     this.#files = files
     this.#graph = graph
+    this.#scanLarge = scanLarge
     this.#skipped = skipped
     this.#request = request
     this.#mark = mark
@@ -186,7 +190,7 @@ export class ClosureWalk {
       const location = this.#graph.location(node)
       if (location.mark === this.#mark) continue
       location.mark = this.#mark
-      this.#pending = this.#files.pendingScan(node.entry)
+      this.#pending = this.#scanLarge && this.#files.pendingFact(node.entry, DIRECTIVES, this.#scanLarge)
       if (this.#pending !== undefined) {
         this.giveUp('unreadable', node.entry.path)
         continue

@@ -1,11 +1,7 @@
-import { AgingMap } from '../../../base/aging-map.ts'
-import type { Sha256Hex } from '../../../base/digest.ts'
-import { INCLUDE_DEFINITIONS_MAX } from '../../../base/limits.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import { INCLUDE_DEFINITIONS_MAX, INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
+import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import type { ComputedRequest, IncludeRequest } from './directive-scan.ts'
-import { SourceFacts } from './file-facts.ts'
 import { decodeName } from './header-name.ts'
-import type { KnownFiles } from './known-files.ts'
 import {
   type Definition,
   type Definitions,
@@ -39,16 +35,10 @@ const WRAPPERS_MAX = 16
 
 /** Resolves `#include NAME` from the macro definitions in an include closure, caching them per file content. */
 export class ComputedIncludes {
-  readonly #files: KnownFiles
-  readonly #cache = new AgingMap<Sha256Hex, Definitions>(INCLUDE_DEFINITIONS_MAX / 2)
-  readonly #defined: SourceFacts<readonly number[]>
-  /** The arguments of macros that wrap `__has_include`. */
-  readonly #probes: SourceFacts<ProbeCalls>
+  readonly #files: PathTable
 
-  constructor({ files }: { readonly files: KnownFiles }) {
+  constructor({ files }: { readonly files: PathTable }) {
     this.#files = files
-    this.#defined = new SourceFacts({ files }, definedHashes)
-    this.#probes = new SourceFacts({ files }, probeCalls)
   }
 
   /** Returns everything that `request` may expand to, given the `-D` values in `options` and the files in `entries`. */
@@ -92,7 +82,7 @@ export class ComputedIncludes {
     for (const wrapper of wrappers) {
       if (wrappers.size > WRAPPERS_MAX || options.some((option) => option.includes(wrapper, 1))) return UNRESOLVED
       for (const entry of entries) {
-        const calls = this.#probes.of(entry, wrapper)
+        const calls = this.#files.fact(entry, PROBE_CALLS, wrapper)
         if (calls === undefined || (calls.names.length > 0 && directive === 'other')) return UNRESOLVED
         for (const next of calls.wrappers) wrappers.add(next)
         for (const { start, name: latin1 } of calls.names) {
@@ -116,25 +106,12 @@ export class ComputedIncludes {
     const found = given.flatMap(([name, definition]) => (name === macro ? definition : []))
     const hash = macroHash(macro)
     for (const entry of entries) {
-      if (this.#defined.of(entry)?.includes(hash) === false) continue
-      const inFile = this.#inFile(macro, entry)
+      if (this.#files.fact(entry, DEFINED)?.includes(hash) === false) continue
+      const inFile = this.#files.fact(entry, DEFINITIONS)
       if (inFile === undefined) return undefined
-      found.push(...inFile)
+      found.push(...(inFile.get(macro) ?? []))
     }
     return found
-  }
-
-  #inFile(macro: string, entry: FileEntry): readonly Definition[] | undefined {
-    const digest = this.#files.content(entry)?.digest
-    if (digest === undefined) return undefined
-    const cached = this.#cache.get(digest)
-    if (cached !== undefined) return cached.get(macro) ?? NOT_DEFINED
-    const bytes = this.#files.bytes(entry)
-    if (bytes === undefined) return undefined
-    const definitions = scanDefinitions(bytes)
-    if (definitions === undefined) return undefined
-    this.#cache.set(digest, definitions)
-    return definitions.get(macro) ?? NOT_DEFINED
   }
 }
 
@@ -147,7 +124,10 @@ interface Macros {
 
 type GivenDefinition = ReturnType<typeof definitionFromOption>
 
-const NOT_DEFINED: readonly Definition[] = []
+const DEFINED: Fact<readonly number[]> = { of: definedHashes, keptMax: INCLUDE_SCANS_MAX }
+const DEFINITIONS: Fact<Definitions> = { of: scanDefinitions, keptMax: INCLUDE_DEFINITIONS_MAX }
+/** The arguments of macros that wrap `__has_include`. */
+const PROBE_CALLS: Fact<ProbeCalls> = { of: probeCalls, keptMax: 4 * INCLUDE_SCANS_MAX }
 
 const NOT_ASCII = /[^\x20-\x7e]/
 

@@ -1,8 +1,7 @@
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Language } from '../calls/invocation.ts'
 import type { IncludePurpose, OpaqueReason } from './directive-scan.ts'
-import type { KnownFiles } from './known-files.ts'
 import type { PrecompiledSources } from './precompiled-sources.ts'
 import type { ReportedInclude } from './reported-includes.ts'
 import type { SearchPath } from './search-path.ts'
@@ -64,7 +63,7 @@ export type UnresolvedReason =
 
 /** What a search for one kind of lookup uses. */
 export interface SearchComponents {
-  readonly files: KnownFiles
+  readonly files: PathTable
   /** The traversal that receives its findings. */
   readonly walk: {
     addFound(entry: FileEntry): void
@@ -98,7 +97,7 @@ export interface IncludeClosure {
   /** A precompiled header that left the closure unresolved because its source is not known. */
   readonly orphan?: FileEntry | undefined
   /** The scan of a large file, which left the closure unresolved. Ask again when it has ended. */
-  readonly pending?: Promise<void> | undefined
+  readonly pending?: Promise<unknown> | undefined
   /** Whether the closure depends on the listing of a directory, which `files` and `missing` do not cover. */
   readonly listsFolder?: boolean
   readonly usesDate: boolean

@@ -1,12 +1,12 @@
 import { tidyPath } from '../../../base/file-name.ts'
 import { PairMap } from '../../../base/pair-map.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { candidatesFor, type Includer, includerKey, searchedName } from './candidates.ts'
 import type { DirectiveScan, IncludeRequest } from './directive-scan.ts'
 import { joinedPath } from './header-name.ts'
-import type { KnownFiles } from './known-files.ts'
+import { DIRECTIVES } from './scan-directives.ts'
 import type { SearchPath } from './search-path.ts'
 import { isStandardHeader, isSystemHeader } from './system-headers.ts'
 
@@ -108,7 +108,7 @@ export interface IncludeGraphInit {
 export class IncludeGraph {
   /** The longest relative name by which any search has found a file. */
   readonly foundAs = new WeakMap<FileEntry, string>()
-  readonly #files: KnownFiles
+  readonly #files: PathTable
   readonly #searchPath: SearchPath
   readonly #family: CompilerFamily
   readonly #nodes = new PairMap<number, string, Node>()
@@ -118,7 +118,7 @@ export class IncludeGraph {
   readonly #entries: SharedTables['entries']
 
   constructor(
-    { files, shared }: { readonly files: KnownFiles; readonly shared: SharedTables },
+    { files, shared }: { readonly files: PathTable; readonly shared: SharedTables },
     { searchPath, family }: IncludeGraphInit,
   ) {
     this.#files = files
@@ -172,7 +172,7 @@ export class IncludeGraph {
   open(given: IncludeNode, cwd: string): IncludeNode {
     const node = given as Node // All nodes are made by `node`.
     if (node.version === node.entry.version && node.scan !== undefined) return node
-    const scan = this.#files.scan(node.entry)
+    const scan = this.#files.fact(node.entry, DIRECTIVES)
     const includer = { folder: node.entry.folder.path, index: node.index, cwd }
     node.version = node.entry.version
     node.scan = scan

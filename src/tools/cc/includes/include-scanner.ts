@@ -5,22 +5,23 @@ import {
   INCLUDE_GRAPH_FILES_MAX,
   INCLUDE_GRAPHS_MAX,
   INCLUDE_PATHS_MAX,
+  INCLUDE_SCANS_MAX,
   SEARCH_ANSWERS_MAX,
 } from '../../../base/limits.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
 import { mayComposeInclusion } from './composed-directives.ts'
 import { ComputedIncludes } from './computed-includes.ts'
-import { SourceFacts } from './file-facts.ts'
 import { fileIdentity } from './file-identity.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
 import { inertRanges } from './inert-text.ts'
-import type { KnownFiles } from './known-files.ts'
+import type { ScanLarge } from './large-scans.ts'
 import { MacroUses } from './macro-uses.ts'
 import type { ReportedInclude } from './reported-includes.ts'
 import { scanAssembly } from './scan-assembly.ts'
+import { DIRECTIVES } from './scan-directives.ts'
 import { ScanFindings } from './scan-findings.ts'
 import { type SearchPath, withoutLeading } from './search-path.ts'
 import { readingsOf } from './source-text.ts'
@@ -37,31 +38,33 @@ const LOOKS_UP = /=.*(?:__has_(?:include|embed)|\.inc(?:bin|lude)(?:[ \t"\\]|$))
  * directories in which no search finds anything, so those are checked separately, and the rest shares one graph.
  */
 export class IncludeScanner {
-  readonly #files: KnownFiles
+  readonly #files: PathTable
   readonly #computed: ComputedIncludes
-  readonly #hidesInclusion: SourceFacts<boolean>
+  readonly #scanLarge: ScanLarge | undefined
   readonly #uses: MacroUses
   #shared = new SharedTables()
   #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
   /** How many leading directories each search path can skip, if that has proved to be fewer than at first. */
   readonly #skippable = new AgingMap<string, number>(SEARCH_ANSWERS_MAX)
-  #mark = 0
 
-  constructor({ files }: { readonly files: KnownFiles }) {
+  constructor({ files, scanLarge }: { readonly files: PathTable; readonly scanLarge?: ScanLarge | undefined }) {
     this.#files = files
     this.#computed = new ComputedIncludes({ files })
-    this.#hidesInclusion = new SourceFacts({ files }, mayHideInclusion)
+    this.#scanLarge = scanLarge
     this.#uses = new MacroUses({ files })
   }
 
   /** Most of its time goes into the `stat` of each file that has not been checked in this epoch. */
   closure(request: ClosureRequest): IncludeClosure {
-    this.#mark += 1
     const { key, folders } = request.searchPath
     const leading = folders.slice(0, this.#skippable.get(key) ?? SKIPPED_FOLDERS_MAX)
     const skipped = leading.some(({ framework }) => framework) ? [] : leading.map(({ path }) => path)
     const graph = this.#graph(request.family, withoutLeading(request.searchPath, skipped.length))
-    const walk = new ClosureWalk({ files: this.#files, graph, skipped }, request, this.#mark)
+    const walk = new ClosureWalk(
+      { files: this.#files, graph, skipped, scanLarge: this.#scanLarge },
+      request,
+      this.#files.newMark(),
+    )
     const probing = request.defines.find((define) => LOOKS_UP.test(define))
     if (probing !== undefined)
       walk.giveUp(probing.includes('__has_') ? 'computed-probe' : 'assembler-include', `-D${probing}`)
@@ -73,7 +76,9 @@ export class IncludeScanner {
       return this.closure(request)
     }
     const assembled = request.assembled || walk.includesAssembly
-    const hiding = assembled ? walk.texts().find((entry) => this.#hidesInclusion.of(entry) ?? true) : undefined
+    const hiding = assembled
+      ? walk.texts().find((entry) => this.#files.fact(entry, HIDES_INCLUSION) ?? true)
+      : undefined
     if (hiding !== undefined) walk.giveUp('assembler-include', hiding.path)
     const alias = FAMILIES[request.family].includes.identifiesFilesByInode ? probedAlias(walk) : undefined
     if (alias !== undefined) walk.giveUp('several-names', alias.path)
@@ -101,7 +106,7 @@ export class IncludeScanner {
       fileIdentity(this.#files.lookup(absolutePath(cwd, includer), epoch)),
     )
     const computedIn = (file: FileEntry) => {
-      const written = this.#files.scan(file)?.requests.filter(({ purpose }) => purpose === 'text') ?? []
+      const written = this.#files.fact(file, DIRECTIVES)?.requests.filter(({ purpose }) => purpose === 'text') ?? []
       const includes = byFile.get(fileIdentity(file)) ?? []
       return includes.filter(
         ({ start, name }) => !written.some((other) => other.start === start && other.name === name),
@@ -179,6 +184,8 @@ function isProbe({ request }: PendingInclude): boolean {
 function calledFirst(a: PendingInclude, b: PendingInclude): number {
   return Number(b.request.form === 'more') - Number(a.request.form === 'more')
 }
+
+const HIDES_INCLUSION: Fact<boolean> = { of: mayHideInclusion, keptMax: INCLUDE_SCANS_MAX }
 
 /** Whether assembly may read a file that it does not name. Few scanned files reach an assembler, so scans leave this out. */
 function mayHideInclusion(bytes: Uint8Array): boolean {

@@ -1,8 +1,7 @@
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import { INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
+import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { purposeAt } from './directive-line.ts'
-import { SourceFacts } from './file-facts.ts'
 import { ownString } from './header-name.ts'
-import type { KnownFiles } from './known-files.ts'
 import { ScanFindings } from './scan-findings.ts'
 import { isWord } from './source-text.ts'
 import { TextScanner } from './text-scanner.ts'
@@ -22,12 +21,10 @@ interface Mentions {
  * header that every source includes, although only one source uses it.
  */
 export class MacroUses {
-  readonly #mentions: SourceFacts<Mentions>
+  readonly #files: Pick<PathTable, 'fact'>
 
-  constructor({ files }: { readonly files: Pick<KnownFiles, 'scan' | 'bytes'> }) {
-    this.#mentions = new SourceFacts({ files }, (bytes, macro) =>
-      mergeMentions(readingsWithoutComments(bytes).map((text) => mentionsIn(text, macro))),
-    )
+  constructor({ files }: { readonly files: Pick<PathTable, 'fact'> }) {
+    this.#files = files
   }
 
   /** Whether a compile that reads exactly `texts` may expand the macro. `defines` are the values of `-D`. */
@@ -38,7 +35,7 @@ export class MacroUses {
       if (given.isUsed || macros.size > MACRO_ALIASES_MAX) return true
       const pieces = new Set(given.pieces)
       for (const text of texts) {
-        const mentions = this.#mentions.of(text, macro) ?? USED
+        const mentions = this.#files.fact(text, MENTIONS, macro) ?? USED
         if (mentions.isUsed) return true
         for (const each of mentions.macros) macros.add(each)
         for (const each of mentions.pieces) pieces.add(each)
@@ -52,6 +49,10 @@ export class MacroUses {
 /** Limit on macros that expand to one another; far more than real code has. */
 const MACRO_ALIASES_MAX = 32
 
+const MENTIONS: Fact<Mentions> = {
+  of: (bytes, macro) => mergeMentions(readingsWithoutComments(bytes).map((text) => mentionsIn(text, macro))),
+  keptMax: 4 * INCLUDE_SCANS_MAX,
+}
 const USED: Mentions = { isUsed: true, macros: [], pieces: [] }
 const NONE: Mentions = { isUsed: false, macros: [], pieces: [] }
 

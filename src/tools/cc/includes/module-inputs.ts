@@ -2,16 +2,16 @@ import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { type BitstreamRecord, bitstreamRecords } from '../../../toolchain/formats/bitstream-records.ts'
 import { isWholeInterface } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation, ModuleUse } from '../calls/invocation.ts'
 import { isModuleInterface, moduleFiles } from '../calls/module-map.ts'
 import type { DirectiveScan } from './directive-scan.ts'
-import type { KnownFiles } from './known-files.ts'
+import { DIRECTIVES } from './scan-directives.ts'
 
 export interface ModuleInputsComponents {
-  readonly files: Pick<KnownFiles, 'lookup' | 'content' | 'bytes' | 'scan'>
+  readonly files: Pick<PathTable, 'lookup' | 'content' | 'bytes' | 'fact'>
 }
 
 export interface ModuleQuery {
@@ -87,7 +87,9 @@ export class ModuleInputs {
       for (const path of sources) paths.add(path)
     }
     const sources = [...paths].map((path) => this.#lookup(path, query))
-    return sources.every((entry) => isSelfContained(this.#files.scan(entry))) ? [...interfaces, ...sources] : undefined
+    return sources.every((entry) => isSelfContained(this.#files.fact(entry, DIRECTIVES)))
+      ? [...interfaces, ...sources]
+      : undefined
   }
 
   #lookup(name: string, { cwd, epoch }: ModuleQuery): FileEntry {

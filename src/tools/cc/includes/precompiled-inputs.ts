@@ -1,14 +1,14 @@
 import type { Clock } from '../../../base/clock.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { PRECOMPILED_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { Language } from '../calls/invocation.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
-import type { KnownFiles } from './known-files.ts'
 
 export interface PrecompiledInputsComponents {
   readonly clock: Pick<Clock, 'now'>
-  readonly files: Pick<KnownFiles, 'lookup' | 'content'>
+  readonly files: Pick<PathTable, 'lookup' | 'content'>
   readonly processes: ToolchainProcesses
 }
 
@@ -28,7 +28,7 @@ export interface PrecompiledQuery {
  * and fails if one is missing or has a different modification time or size.
  */
 export class PrecompiledInputs {
-  readonly #files: Pick<KnownFiles, 'lookup' | 'content'>
+  readonly #files: Pick<PathTable, 'lookup' | 'content'>
   readonly #processes: ToolchainProcesses
   /** An empty list means that clang did not report the inputs, and undefined that it did not answer. */
   readonly #answers: QueryCache<InputPaths | undefined>

@@ -1,12 +1,11 @@
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ClosureRequest, IncludeClosure, SearchComponents } from './include-closure.ts'
 import type { Resolution } from './include-graph.ts'
-import type { KnownFiles } from './known-files.ts'
 
 /** Finds the precompiled headers that one compile may use in place of the headers that it names. */
 export class PrecompiledSearch {
-  readonly #files: KnownFiles
+  readonly #files: PathTable
   readonly #walk: SearchComponents['walk']
   readonly #request: ClosureRequest
   readonly #precompiled: FileEntry[] = []

@@ -6,7 +6,7 @@ import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../..
 import { listOf } from '../../../base/list-of.ts'
 import { added, cleanText, count, fields, flag, list, number, text } from '../../../base/shape.ts'
 import type { FileMark } from '../../../base/sync-files.ts'
-import type { SavedEntry } from '../../../cache/inputs/file-cache.ts'
+import type { SavedEntry } from '../../../inputs/path-table.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 import { type DirectiveScan, SCAN_RULES_VERSION } from './directive-scan.ts'
 import { scanFromRow, scanToRow } from './saved-scan.ts'

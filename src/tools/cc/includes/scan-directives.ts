@@ -1,3 +1,5 @@
+import { INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
+import type { Fact } from '../../../inputs/path-table.ts'
 import { visitDirectives } from './directive-lines.ts'
 import type { DirectiveScan, IncludePurpose, SearchStart } from './directive-scan.ts'
 import { decodeName, unescaped } from './header-name.ts'
@@ -53,7 +55,7 @@ interface DirectiveKind {
 }
 
 const TEXT: DirectiveKind = { purpose: 'text', starts: { quote: 'quote', angle: 'angle' } }
-const DIRECTIVES: ReadonlyMap<string, DirectiveKind> = new Map([
+const KINDS: ReadonlyMap<string, DirectiveKind> = new Map([
   ['include', TEXT],
   ['import', TEXT],
   ['__include_macros', TEXT], // clang's internal spelling of `-imacros`.
@@ -63,7 +65,7 @@ const DIRECTIVES: ReadonlyMap<string, DirectiveKind> = new Map([
 
 function scanDirective(scanner: TextScanner, at: number): void {
   const word = scanner.wordAt(at)
-  const kind = DIRECTIVES.get(word)
+  const kind = KINDS.get(word)
   if (kind !== undefined) scanArgument(scanner, scanner.skipGap(at + word.length), kind)
   else if (word === 'pragma') scanPragma(scanner, scanner.skipGap(at + word.length))
   else if (word === 'line') scanLine(scanner, scanner.skipGap(at + word.length))
@@ -121,3 +123,6 @@ function scanArgument(scanner: TextScanner, at: number, kind: DirectiveKind): vo
     findings.compute({ purpose, directive: kind === TEXT ? 'include' : 'other', macro, form })
   }
 }
+
+/** A file's references to other files. */
+export const DIRECTIVES: Fact<DirectiveScan> = { of: (bytes) => scanDirectives(bytes), keptMax: INCLUDE_SCANS_MAX }

@@ -1,10 +1,9 @@
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
-import type { Folder } from '../../../cache/inputs/folder-cache.ts'
+import type { Folder } from '../../../inputs/folders.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
-import type { KnownFiles } from './known-files.ts'
 
-type Files = Pick<KnownFiles, 'folder' | 'refreshFolder' | 'lookup'>
+type Files = Pick<PathTable, 'folder' | 'refreshFolder' | 'lookup'>
 
 /**
  * The directories and files from which a driver derived its default search path. A driver reports neither the

@@ -5,8 +5,9 @@ import { sha256 } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
 import { isSettled } from '../../../base/settled.ts'
-import { isSameFile, type SyncFiles } from '../../../base/sync-files.ts'
+import { isSameFile } from '../../../base/sync-files.ts'
 import { isAmongDrives } from '../../../base/windows-path.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { comparedVariables } from '../calls/environment.ts'
@@ -25,7 +26,6 @@ import {
   type TargetDecision,
 } from './default-search-path.ts'
 import { type IncludeOptions, includeOptions } from './include-options.ts'
-import type { KnownFiles } from './known-files.ts'
 import { sanitizerLists } from './sanitizer-lists.ts'
 import type { SavedAnswer, SavedFolder } from './saved-memory.ts'
 import type { SearchPath } from './search-path.ts'
@@ -33,8 +33,7 @@ import { choiceFiles, foldersAround, SearchPathDependencies } from './search-pat
 import { targetDecision } from './target-decision.ts'
 
 export interface SearchPathsComponents {
-  readonly files: Pick<KnownFiles, 'folderIdentity' | 'folder' | 'refreshFolder' | 'lookup'>
-  readonly disk: SyncFiles
+  readonly files: PathTable
   readonly processes: ToolchainProcesses
   readonly clock: Clock
   /**
@@ -95,7 +94,6 @@ interface DefaultsQuery {
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
 export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
-  readonly #disk: SyncFiles
   readonly #processes: ToolchainProcesses
   readonly #clock: Clock
   readonly #defaults = new AgingMap<string, DefaultsQuery>(SEARCH_PATHS_MAX / 2)
@@ -104,10 +102,9 @@ export class SearchPaths {
   #answers = 0
   readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
 
-  constructor({ files, disk, processes, clock, saved }: SearchPathsComponents) {
+  constructor({ files, processes, clock, saved }: SearchPathsComponents) {
     this.#saved = new Map(saved)
     this.#files = files
-    this.#disk = disk
     this.#processes = processes
     this.#clock = clock
   }
@@ -284,7 +281,7 @@ export class SearchPaths {
     const defaults = parsed && (isAmongDrives(cwd) || mayBeRelative) ? this.#absolute(parsed, cwd, epoch) : parsed
     const generatesCode = query.processes === undefined
     if (defaults === undefined || !generatesCode || !FAMILIES[family].driver.inspectsMachine) return defaults
-    return { ...defaults, decision: await targetDecision({ disk: this.#disk, ask }, { printed, targetArgs, cwd }) }
+    return { ...defaults, decision: await targetDecision({ disk: this.#files, ask }, { printed, targetArgs, cwd }) }
   }
 
   /**

@@ -1,11 +1,11 @@
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
+import type { Reads } from '../../../inputs/reads.ts'
 import { driverCommands } from '../toolchain/driver-commands.ts'
 import { decisionIn, mayCallLibgccAtomics } from '../toolchain/driver-decision.ts'
 import type { TargetDecision } from './default-search-path.ts'
 
 export interface TargetDecisionComponents {
-  readonly disk: Pick<SyncFiles, 'stat' | 'list'>
+  readonly disk: Pick<Reads, 'list'>
   /** Repeats the query for the search path with other target options. Resolves to its output. */
   readonly ask: (targetArgs: readonly string[]) => Promise<string | undefined>
 }
@@ -53,11 +53,8 @@ function gccFolders(disk: TargetDecisionComponents['disk'], { printed, targetArg
     sysroot,
     `${sysroot}/usr`,
   ]
-  const inside = (folder: string, prefix = '') => {
-    const stat = disk.stat(folder)
-    const names = typeof stat === 'object' && stat.kind === 'folder' ? (disk.list(folder, stat.dev) ?? []) : []
-    return names.filter((name) => name.startsWith(prefix)).map((name) => `${folder}/${name}`)
-  }
+  const inside = (folder: string, prefix = '') =>
+    (disk.list(folder) ?? []).filter((name) => name.startsWith(prefix)).map((name) => `${folder}/${name}`)
   const architecture = reported('Target')[0]?.split('-')[0]
   const roots = prefixes.flatMap((prefix) => GCC_ROOTS.map((root) => absolutePath(cwd, `${prefix}/${root}`)))
   const targets = [

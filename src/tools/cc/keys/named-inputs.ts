@@ -1,13 +1,8 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { absolutePath, isDevice } from '../../../base/file-name.ts'
 import { amongDrives, isOnDrive } from '../../../base/windows-path.ts'
-import {
-  FileCache,
-  type FileCacheComponents,
-  type FileEntry,
-  type FileState,
-} from '../../../cache/inputs/file-cache.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import type { FileEntry, FileState, PathTable } from '../../../inputs/path-table.ts'
 
 /** Collects the files of one key by the names that a compiler has for them. */
 export interface NamedInputs {
@@ -22,17 +17,15 @@ export interface NamedInputs {
 
 /** Hashes the inputs of compiles that have no input tree. Each version of a file is read once. */
 export class NamedInputDigests {
-  readonly #files: FileCache
-  #epoch = 0
+  readonly #files: PathTable
 
-  constructor(components: FileCacheComponents<never>) {
-    this.#files = new FileCache(components)
+  constructor({ table }: { readonly table: PathTable }) {
+    this.#files = table
   }
 
   /** Begins a new check of the file system. */
   begin(cwd: string): NamedInputs {
-    this.#epoch += 1
-    const [cache, epoch] = [this.#files, this.#epoch]
+    const [cache, epoch] = [this.#files, this.#files.epochs.begin()]
     const base = isOnDrive(cwd) ? amongDrives('', cwd) : cwd
     const entryOf = (name: string) => cache.lookup(absolutePath(base, name), epoch)
     const files = new Map<FileEntry, TreeFile>()

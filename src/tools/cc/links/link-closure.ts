@@ -4,11 +4,10 @@ import type { Sha256Hex } from '../../../base/digest.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import { LINKER_ANSWERS_MAX } from '../../../base/limits.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { readArchive } from '../../../toolchain/formats/archive.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
 import { joinedPath } from '../includes/header-name.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
 import { hasHiddenInputs } from './hidden-inputs.ts'
 import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
 import { type LinkLimits, LinkWalk } from './link-walk.ts'
@@ -59,8 +58,8 @@ export const LINK_LIMITS: LinkLimits = { filesMax: 16_384, fileMaxBytes: 256 * M
 const PARTS_MAX = 2 * LINK_LIMITS.filesMax
 
 export interface LinkClosuresComponents extends LinkerAnswersComponents {
-  readonly files: KnownFiles
-  readonly disk: SyncFiles
+  readonly files: PathTable
+  readonly disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>
 }
 
 /**
@@ -75,8 +74,8 @@ export interface LinkClosuresComponents extends LinkerAnswersComponents {
  * with a linker that is a script or starts another program, and if a needed library is missing.
  */
 export class LinkClosures {
-  readonly #files: KnownFiles
-  readonly #disk: SyncFiles
+  readonly #files: PathTable
+  readonly #disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>
   readonly #answers: LinkerAnswers
   readonly #part: (entry: FileEntry) => LinkPart | undefined
   readonly #kindOf: (entry: FileEntry) => LinkerKind | 'unknown' | undefined
@@ -174,7 +173,7 @@ const CONFIGURATION_MAX_BYTES = 64 * 1024
 const INCLUDE_MAX_DEPTH = 4
 
 /** The directories in `ld.so.conf`, where bfd looks for the dependencies of shared libraries. Undefined if unknown. */
-export function configuredFolders(disk: SyncFiles): readonly string[] | undefined {
+export function configuredFolders(disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>): readonly string[] | undefined {
   const folders: string[] = []
   const read = (path: string, depth: number): boolean => {
     const text = Buffer.from(disk.read(path, CONFIGURATION_MAX_BYTES) ?? []).toString()
@@ -192,7 +191,7 @@ export function configuredFolders(disk: SyncFiles): readonly string[] | undefine
 }
 
 /** Expands a pattern of the form `DIRECTORY/*SUFFIX`. */
-function matching(disk: SyncFiles, pattern: string): readonly string[] | undefined {
+function matching(disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>, pattern: string): readonly string[] | undefined {
   if (!/[*?[]/.test(pattern)) return [pattern]
   const [, folder, suffix = ''] = /^([^*?[]*)\/\*([^*?[/]*)$/.exec(pattern) ?? []
   if (folder === undefined) return undefined

@@ -3,12 +3,12 @@ import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { absolutePath, isDevice } from '../../../base/file-name.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
 import { type InputPath, type InputPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
+import type { FileEntry } from '../../../inputs/path-table.ts'
+import { PathTable } from '../../../inputs/path-table.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
 import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import { KnownFiles } from '../includes/known-files.ts'
 import { isApplesObject } from './hidden-inputs.ts'
 import { LINK_LIMITS, LinkClosures, type LinkerKind } from './link-closure.ts'
 import { isBitcode, type LinkPart } from './link-part.ts'
@@ -61,14 +61,14 @@ export class LinkInputs {
   readonly machO: MachOLinkers
   readonly #machOPart: (entry: FileEntry) => MachOPart | undefined
   readonly #clock: Clock
-  readonly #files: KnownFiles
+  readonly #files: PathTable
   readonly #closures: LinkClosures
   #epoch = 0
 
   constructor({ clock, files: disk, processes }: LinkInputsComponents) {
     this.machO = new MachOLinkers({ files: disk, processes })
     this.#clock = clock
-    this.#files = new KnownFiles({ files: disk, clock })
+    this.#files = new PathTable({ files: disk, clock })
     this.#closures = new LinkClosures({ files: this.#files, disk, processes, clock })
     this.#machOPart = oncePerContent(this.#files, VERDICTS_MAX, readMachOPart)
   }

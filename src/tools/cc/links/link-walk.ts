@@ -1,7 +1,6 @@
 import { absolutePath, folderOf, isDevice } from '../../../base/file-name.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { joinedPath } from '../includes/header-name.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
 import type { LinkPart } from './link-part.ts'
 import type { LinkerAnswer } from './linker-answers.ts'
 import type { LibraryForm, LinkerInput } from './linker-call.ts'
@@ -9,7 +8,7 @@ import type { LinkerQuestion } from './linker-question.ts'
 import type { ScriptInput } from './linker-script.ts'
 
 export interface LinkWalkComponents {
-  readonly files: KnownFiles
+  readonly files: PathTable
   readonly part: (entry: FileEntry) => LinkPart
   readonly configuredFolders: () => readonly string[] | undefined
 }

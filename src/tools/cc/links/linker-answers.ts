@@ -3,6 +3,7 @@ import type { Clock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { baseName, tidyPath } from '../../../base/file-name.ts'
 import { LINKER_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import { loadedLibraries } from '../../../toolchain/loaded-libraries.ts'
 import { driverFolders, pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
@@ -10,7 +11,6 @@ import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts
 import { movedText, reversed } from '../../shared/path-map.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import { joinedPath } from '../includes/header-name.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { type LinkerCall, parseLinkerCall } from './linker-call.ts'
@@ -49,7 +49,7 @@ interface CachedQuery {
 }
 
 export interface LinkerAnswersComponents {
-  readonly files: Pick<KnownFiles, 'lookup'>
+  readonly files: Pick<PathTable, 'lookup'>
   readonly processes: ToolchainProcesses
   readonly clock: Clock
 }

@@ -1,12 +1,11 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 
 /** Returns a function that applies `read` to a file, once for each content. It returns undefined for an unreadable file. */
 export function oncePerContent<T>(
-  files: KnownFiles,
+  files: PathTable,
   entriesMax: number,
   read: (bytes: Buffer) => T,
 ): (entry: FileEntry) => T | undefined {

@@ -4,6 +4,7 @@ import type { Clock } from '../../../base/clock.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../base/limits.ts'
 import type { SyncFiles } from '../../../base/sync-files.ts'
+import { PathTable } from '../../../inputs/path-table.ts'
 import type { ProgramFile, ProgramInputs } from '../../../scheduler/remote/shipment.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Language } from '../calls/invocation.ts'
@@ -12,7 +13,6 @@ import { buildSearchPath } from '../includes/build-search-path.ts'
 import { environmentFolders } from '../includes/default-search-path.ts'
 import { includeOptions } from '../includes/include-options.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
-import { KnownFiles } from '../includes/known-files.ts'
 import type { SearchPath } from '../includes/search-path.ts'
 import { withSymbolIndex } from './archive-index.ts'
 import type { ProgramCall } from './program-call.ts'
@@ -26,13 +26,13 @@ export interface ProgramContext {
 /** Finds the project files that a call reads. System headers and libraries are skipped, since the peer has its own. */
 export class ProgramFiles {
   readonly #disk: SyncFiles
-  readonly #known: KnownFiles
+  readonly #known: PathTable
   readonly #scanner: IncludeScanner
   #epoch = 0
 
   constructor({ files, clock }: { readonly files: SyncFiles; readonly clock: Clock }) {
     this.#disk = files
-    this.#known = new KnownFiles({ files, clock })
+    this.#known = new PathTable({ files, clock })
     this.#scanner = new IncludeScanner({ files: this.#known })
   }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { ifThere } from '../../../base/if-there.ts'
+import { hasText } from '../../../base/large-files.ts'
 import { FAMILY_NAMES } from '../../../toolchain/toolchain.ts'
-import { hasText } from '../../../toolchain/toolchain-files.ts'
 import { FAMILIES } from '../families/families.ts'
 
 /** Whether a file looks like the driver of gcc or clang. No other program may be run to find out what it is. */

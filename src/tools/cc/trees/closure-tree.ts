@@ -1,9 +1,8 @@
 import type { InputTree } from '../../../action/input-tree.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
-import type { Folder } from '../../../cache/inputs/folder-cache.ts'
+import type { Folder } from '../../../inputs/folders.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
 import type { SearchPath } from '../includes/search-path.ts'
 import { type FileRoute, FileRoutes } from './file-routes.ts'
 import { type FolderRoute, FolderRoutes, inside } from './folder-routes.ts'
@@ -40,7 +39,7 @@ export interface FoundTree {
 }
 
 export interface ClosureTreesComponents {
-  readonly files: KnownFiles
+  readonly files: PathTable
   /** Whether a worker's sandbox may expose its own file at `path`. A directory path ends with `/`. */
   readonly mayBeShown: (path: string, compiler: string) => boolean
 }

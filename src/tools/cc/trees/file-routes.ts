@@ -2,8 +2,7 @@ import type { TreeFile, TreeLink } from '../../../action/input-tree.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { TREE_FILES_KNOWN_MAX } from '../../../base/limits.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { type FolderRoute, type FolderRoutes, inside } from './folder-routes.ts'
 
 /** How a path resolves to a file. Immutable: it is replaced when the file or any step towards it changes. */
@@ -23,7 +22,7 @@ export interface FileRoute {
 const LINKS_MAX = 40
 
 export interface FileRoutesComponents {
-  readonly files: Pick<KnownFiles, 'lookup' | 'refresh' | 'content'>
+  readonly files: Pick<PathTable, 'lookup' | 'refresh' | 'content'>
   readonly folders: FolderRoutes
 }
 

@@ -1,7 +1,7 @@
 import type { TreeLink } from '../../../action/input-tree.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
-import type { Folder } from '../../../cache/inputs/folder-cache.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
+import type { Folder } from '../../../inputs/folders.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 
 /** How a path resolves to a directory. It is replaced when any step changes, so routes can be compared by identity. */
 export interface FolderRoute {
@@ -43,7 +43,7 @@ const PLAIN = {
 const ROOT: FolderRoute = { ...PLAIN, real: '/', end: 'folder' }
 
 export interface FolderRoutesComponents {
-  readonly files: Pick<KnownFiles, 'folder' | 'refreshFolder'>
+  readonly files: Pick<PathTable, 'folder' | 'refreshFolder'>
 }
 
 /** Resolves directory paths component by component, as the kernel does. Each path is checked once per epoch. */

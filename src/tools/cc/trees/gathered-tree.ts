@@ -1,5 +1,5 @@
 import type { InputTree, TreeFile, TreeLink } from '../../../action/input-tree.ts'
-import type { Folder } from '../../../cache/inputs/folder-cache.ts'
+import type { Folder } from '../../../inputs/folders.ts'
 import type { FolderRoute } from './folder-routes.ts'
 
 /** Collects the parts of one tree, without duplicates. */

@@ -1,6 +1,6 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { ExaminedPaths } from './closure-tree.ts'
 
 interface CacheEntry<T> {
@@ -15,10 +15,10 @@ interface CacheEntry<T> {
  * long as their directories are unchanged.
  */
 export class RememberedTrees<T> {
-  readonly #files: Pick<KnownFiles, 'refresh' | 'refreshFolder'>
+  readonly #files: Pick<PathTable, 'refresh' | 'refreshFolder'>
   readonly #cache = new AgingMap<string, CacheEntry<T>>(TREES_REMEMBERED_MAX_BYTES / 2, bytesOf)
 
-  constructor({ files }: { readonly files: Pick<KnownFiles, 'refresh' | 'refreshFolder'> }) {
+  constructor({ files }: { readonly files: Pick<PathTable, 'refresh' | 'refreshFolder'> }) {
     this.#files = files
   }
 

@@ -7,10 +7,10 @@ import {
   seenSomeFolder,
   unclear,
 } from '../../../base/path-states.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
-import type { Folder } from '../../../cache/inputs/folder-cache.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import type { Folder } from '../../../inputs/folders.ts'
+import type { FileEntry } from '../../../inputs/path-table.ts'
+import type { Reads } from '../../../inputs/reads.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
 import type { ExaminedPaths, FoundTree } from './closure-tree.ts'
 
@@ -36,7 +36,7 @@ interface TreeAccessorsInit extends FoundTree {
 }
 
 /** Thousands of trees stay in memory, so these functions are made where they can capture nothing else. */
-export function treeAccessors(disk: SyncFiles, init: TreeAccessorsInit): TreeAccessors {
+export function treeAccessors(disk: Pick<Reads, 'read'>, init: TreeAccessorsInit): TreeAccessors {
   const { tree, examined, searched } = init
   const { files, foundAs } = init.included
   const opened = isEqual(files, examined.files) ? examined.files : files.slice()

@@ -2,37 +2,36 @@ import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { isUnchangedSince } from '../../../base/settled.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { includeOptions } from '../includes/include-options.ts'
-import { KnownFiles, type KnownFilesComponents } from '../includes/known-files.ts'
+import type { ScanLarge } from '../includes/large-scans.ts'
 import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../includes/saved-memory.ts'
+import { DIRECTIVES } from '../includes/scan-directives.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-question.ts'
 import { driverState } from '../toolchain/environment-effects.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import type { ClosureTreesComponents } from './closure-tree.ts'
-import { Epochs } from './epochs.ts'
 import type { Frontend } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { RememberedTrees } from './remembered-trees.ts'
 import { type Asked, type Found, NOTHING_LINKED, TreeFinder } from './tree-finder.ts'
 
 export interface TreeBuilderComponents {
-  readonly files: SyncFiles
+  readonly table: PathTable
   readonly clock: Clock
   readonly processes: ToolchainProcesses
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
-  readonly scanLarge?: KnownFilesComponents['scanLarge']
+  readonly scanLarge?: ScanLarge | undefined
   readonly reports?: IncludeReports | undefined
 }
 
@@ -98,13 +97,14 @@ export function createTreeBuilder({ saved, ...components }: TreeBuilderComponent
     // A build in progress keeps using the cache that it started with, even after `forget`.
     build: (invocation, context) => trees.build(invocation, context),
     forget: () => {
+      components.table.forget()
       trees = new RememberingTreeBuilder(components)
     },
   }
 }
 
 class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> {
-  readonly #view: KnownFiles
+  readonly #view: PathTable
   readonly #searchPaths: SearchPaths
   readonly #precompiled: PrecompiledInputs
   readonly #reportedIncludes: ReportedIncludes
@@ -114,10 +114,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #remembered: RememberedTrees<BuiltTree>
   readonly #precompiledSources: PrecompiledSources
   readonly #clock: Clock
-  readonly #epochs: Epochs
 
   constructor({
-    files,
+    table,
     clock,
     processes,
     mayBeShown,
@@ -126,18 +125,18 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     saved = NOTHING_SAVED,
   }: TreeBuilderComponents) {
     this.#clock = clock
-    this.#epochs = new Epochs(clock)
-    this.#view = new KnownFiles({ files, clock, scanLarge, saved: saved.files })
-    this.#searchPaths = new SearchPaths({ files: this.#view, disk: files, processes, clock, saved: saved.answers })
+    this.#view = table
+    table.restore(DIRECTIVES, saved.files)
+    this.#searchPaths = new SearchPaths({ files: table, processes, clock, saved: saved.answers })
     this.#precompiled = new PrecompiledInputs({ clock, files: this.#view, processes })
-    this.#precompiledSources = new PrecompiledSources({ files: this.#view, disk: files })
+    this.#precompiledSources = new PrecompiledSources({ files: table })
     this.#reportedIncludes = new ReportedIncludes({ processes })
     this.#reports = reports
-    this.#links = new LinkClosures({ files: this.#view, disk: files, processes, clock })
+    this.#links = new LinkClosures({ files: this.#view, disk: table, processes, clock })
     this.#finder = new TreeFinder({
       files: this.#view,
-      disk: files,
       mayBeShown,
+      scanLarge,
       precompiledSources: this.#precompiledSources,
     })
     this.#remembered = new RememberedTrees({ files: this.#view })
@@ -148,13 +147,13 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   memory(): StateToSave {
-    return { files: this.#view.saved(), answers: this.#searchPaths.saved() }
+    return { files: this.#view.saved(DIRECTIVES), answers: this.#searchPaths.saved() }
   }
 
   build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree> {
     // An epoch from before the call will not do, because the build may have written a file just before it.
     const { toolchain, compiler, cwd, env, look, frontend } = context
-    const epoch = look?.epoch ?? this.#epochs.after(look?.after)
+    const epoch = look?.epoch ?? this.#view.epochs.after(look?.after)
     if (look !== undefined) look.epoch = epoch
     const { options, language, mode, source, output } = invocation
     if (mode === 'precompile')
@@ -234,7 +233,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const began = this.#clock.wallTime()
     const told = await this.#reportedIncludes.find({ invocation, ...context })
     if (told === undefined) return undefined
-    const epoch = this.#epochs.begin() // Files may have changed while the compiler read them. Its answer is then not kept.
+    const epoch = this.#view.epochs.begin() // Files may have changed while the compiler read them. Its answer is then not kept.
     const found = this.#finder.find(invocation, context, { ...asked, told }, epoch)
     if (found.pending !== undefined) return found.pending.then(() => this.build(invocation, context))
     const { built, examined, reported = [] } = found

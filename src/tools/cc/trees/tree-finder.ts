@@ -1,13 +1,12 @@
 import { absolutePath } from '../../../base/file-name.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
-import type { FileEntry } from '../../../cache/inputs/file-cache.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ClosureRequest, IncludeClosure } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
-import type { KnownFiles } from '../includes/known-files.ts'
+import type { ScanLarge } from '../includes/large-scans.ts'
 import { ModuleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
 import type { SearchPathAnswer } from '../includes/search-paths.ts'
@@ -19,23 +18,21 @@ import { differsInCase, hardLinksAmong, withSymlinks } from './hard-links.ts'
 import { treeAccessors, usesOf } from './tree-accessors.ts'
 
 export interface TreeFinderComponents extends ClosureTreesComponents {
-  readonly disk: SyncFiles
+  readonly scanLarge: ScanLarge | undefined
   readonly precompiledSources: PrecompiledSources
 }
 
 /** Derives a compile's tree from the files and from what its compiler and linker have answered. It runs no program. */
 export class TreeFinder {
-  readonly #files: SyncFiles
-  readonly #view: KnownFiles
+  readonly #view: PathTable
   readonly #scanner: IncludeScanner
   readonly #modules: ModuleInputs
   readonly #trees: ClosureTrees
   readonly #precompiledSources: PrecompiledSources
 
-  constructor({ files, disk, mayBeShown, precompiledSources }: TreeFinderComponents) {
-    this.#files = disk
+  constructor({ files, scanLarge, mayBeShown, precompiledSources }: TreeFinderComponents) {
     this.#view = files
-    this.#scanner = new IncludeScanner({ files })
+    this.#scanner = new IncludeScanner({ files, scanLarge })
     this.#modules = new ModuleInputs({ files })
     this.#trees = new ClosureTrees({ files, mayBeShown })
     this.#precompiledSources = precompiledSources
@@ -112,7 +109,7 @@ export class TreeFinder {
     const tree = withSymlinks(found.tree, hardLinks)
     const examined = { files, probed: probed.concat(notThere, linked.absentLinkers), folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
-    const accessors = treeAccessors(this.#files, { tree, examined, searched, included })
+    const accessors = treeAccessors(this.#view, { tree, examined, searched, included })
     const isRevised = included.isRevised || told !== undefined
     const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision, isRevised } as const
     return closure.listsFolder ? { built } : { built, examined, reported: included.reported }

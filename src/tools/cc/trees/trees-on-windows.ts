@@ -1,5 +1,3 @@
-import type { SyncFiles } from '../../../base/sync-files.ts'
-import { ROOT_OF_DRIVES } from '../../../base/system-sync-files.ts'
 import { amongDrives, fromDrives, isOnDrive } from '../../../base/windows-path.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
@@ -18,7 +16,6 @@ export interface TreesOnWindowsComponents extends Omit<TreeBuilderComponents, 'm
  * These trees are used only for cache lookups and are never sent to a worker.
  */
 export function treesOnWindows({
-  files,
   processes,
   scanLarge,
   drives = '',
@@ -26,7 +23,6 @@ export function treesOnWindows({
 }: TreesOnWindowsComponents): TreeBuilder & TreeMemory {
   const trees = createTreeBuilder({
     ...rest,
-    files: filesAmongDrives(files),
     processes: processesAmongDrives(processes),
     scanLarge: scanLarge && ((path) => scanLarge(fromDrives(path) ?? '')),
     mayBeShown: () => false,
@@ -59,33 +55,6 @@ function folderVariable(env: ReadonlyMap<string, string>, family: CompilerFamily
 }
 
 const FOLDER_VARIABLES: ReadonlySet<string> = new Set([...ADDS_FOLDERS, 'COMPILER_PATH', 'GCC_EXEC_PREFIX'])
-
-/**
- * Presents all drives under one root. Paths that Windows may treat as another file, and files without a unique ID, are
- * reported as blocked.
- */
-export function filesAmongDrives({ stat, lstat, read }: SyncFiles): SyncFiles {
-  return {
-    lstat,
-    stat: (path) => {
-      if (path === '/') return ROOT_OF_DRIVES
-      const native = fromDrives(path)
-      const found = native === undefined ? 'blocked' : stat(native)
-      if (typeof found !== 'object') return found
-      // Windows resolves `..` from a link's location rather than from its target, so a link is treated as its target.
-      return found.ino === 0 || found.ino === NO_ID ? 'blocked' : { ...found, link: undefined }
-    },
-    read: (path, maxBytes) => {
-      const native = fromDrives(path)
-      return native === undefined ? undefined : read(native, maxBytes)
-    },
-    // A listing cannot prove a file absent, since it can also be opened in another case or by its 8.3 name.
-    list: () => undefined,
-  }
-}
-
-/** The file ID reported on file systems whose real IDs do not fit. */
-const NO_ID = 2 ** 48 - 1
 
 /** Windows compilers may not support `/dev/null`, so queries read from a closed stdin instead. */
 function processesAmongDrives({ ask }: ToolchainProcesses): ToolchainProcesses {

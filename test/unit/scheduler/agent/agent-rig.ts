@@ -7,6 +7,7 @@ import { systemRandom } from '../../../../src/base/random.ts'
 import { Slots } from '../../../../src/base/slots.ts'
 import { PreviousActions } from '../../../../src/cache/previous-actions.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
+import { PathTable } from '../../../../src/inputs/path-table.ts'
 import type { WorkerRefusal } from '../../../../src/protocols/compile.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { type AgentComponents, serveLauncher } from '../../../../src/scheduler/agent/agent.ts'
@@ -122,6 +123,7 @@ export function agentBench({
   const blamed: PeerId[] = []
   const refusedTrees = new Set<PeerId>()
   const treeFiles = new MemoryFiles()
+  const table = new PathTable({ files: treeFiles, clock })
   const leases: PeerId[] = []
   const compileLookups = new LookupThrottle()
   for (let vain = 0; unlucky && vain < 10; vain += 1) compileLookups.note(false)
@@ -194,7 +196,8 @@ export function agentBench({
       mayGoTo: (peer) => !refusedTrees.has(peer),
     },
     treeFiles,
-    namedInputs: new NamedInputDigests({ files: treeFiles, clock }),
+    table,
+    namedInputs: new NamedInputDigests({ table }),
     scannerChecks: new ScannerChecks({ clock, log: silentLog, file: { read: () => undefined, write: async () => {} } }),
     pendingOutputs: new PendingOutputs({ files: treeFiles }),
     cache,

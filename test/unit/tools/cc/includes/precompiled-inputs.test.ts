@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { QUERY_RETRY_MS } from '../../../../../src/base/limits.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { Answer } from '../../../../../src/toolchain/toolchain-process.ts'
-import { KnownFiles } from '../../../../../src/tools/cc/includes/known-files.ts'
 import { PrecompiledInputs } from '../../../../../src/tools/cc/includes/precompiled-inputs.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
 
@@ -22,7 +22,7 @@ function bench(clang: { answer: Answer | undefined } = { answer: GOOD }) {
     return clang.answer
   }
   const clock = { now: () => files.now, wallTime: () => files.now, sleep: async () => {} }
-  const view = new KnownFiles({ files, clock })
+  const view = new PathTable({ files, clock })
   const inputs = new PrecompiledInputs({ clock, files: view, processes: { ask } })
   let epoch = 0
   const find = (...names: readonly string[]) => {

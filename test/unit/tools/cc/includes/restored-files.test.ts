@@ -2,16 +2,19 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import type { FileMark } from '../../../../../src/base/sync-files.ts'
-import { KnownFiles } from '../../../../../src/tools/cc/includes/known-files.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { SavedFile } from '../../../../../src/tools/cc/includes/saved-memory.ts'
+import { DIRECTIVES } from '../../../../../src/tools/cc/includes/scan-directives.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
 
 const TEXT = '#include "b.h"\n'
 
 /** A file cache on a machine where `/a.h` is a minute old, or was just written. */
-function viewOn(memory: MemoryFiles, saved: Iterable<SavedFile> = []): KnownFiles {
+function viewOn(memory: MemoryFiles, saved: Iterable<SavedFile> = []): PathTable {
   const clock = { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() }
-  return new KnownFiles({ files: memory, clock, saved: new Map([...saved].map((file) => [file.path, file])) })
+  const table = new PathTable({ files: memory, clock })
+  table.restore(DIRECTIVES, new Map([...saved].map((file) => [file.path, file])))
+  return table
 }
 
 /** Such a machine, with the state saved by a node that read the file. */
@@ -20,9 +23,9 @@ function leftBehind(): { memory: MemoryFiles; saved: readonly SavedFile[] } {
   memory.write('/a.h', TEXT)
   memory.settle()
   const view = viewOn(memory)
-  view.scan(view.lookup('/a.h', 1))
+  view.fact(view.lookup('/a.h', 1), DIRECTIVES)
   memory.calls.read = 0
-  return { memory, saved: [...view.saved()] }
+  return { memory, saved: [...view.saved(DIRECTIVES)] }
 }
 
 describe('a file that an earlier node has read', () => {
@@ -33,14 +36,14 @@ describe('a file that an earlier node has read', () => {
       const entry = view.lookup('/a.h', epoch)
       assert.deepEqual(view.content(entry), { digest: sha256(TEXT), bytes: TEXT.length })
       assert.deepEqual(
-        view.scan(entry)?.requests.map(({ name }) => name),
+        view.fact(entry, DIRECTIVES)?.requests.map(({ name }) => name),
         ['b.h'],
       )
     }
     assert.equal(memory.calls.read, 0)
     assert.equal(view.reads, 0)
     assert.deepEqual(
-      [...view.saved()].map(({ path, scan }) => [path, scan?.requests.length]),
+      [...view.saved(DIRECTIVES)].map(({ path, scan }) => [path, scan?.requests.length]),
       [['/a.h', 1]],
     )
   })
@@ -54,7 +57,7 @@ describe('a file that an earlier node has read', () => {
     const entry = view.lookup('/a.h', 1)
     assert.equal(view.content(entry)?.digest, sha256(TEXT))
     assert.equal(memory.calls.read, 0)
-    assert.equal(view.scan(entry)?.requests.length, 1)
+    assert.equal(view.fact(entry, DIRECTIVES)?.requests.length, 1)
     assert.equal(memory.calls.read, 1)
   })
 
@@ -72,11 +75,11 @@ describe('a file that an earlier node has read', () => {
       const wrong = saved.map((file) => ({ ...file, digest: sha256('old'), mark: { ...file.mark, ...other } }))
       const view = viewOn(memory, wrong)
       const entry = view.lookup('/a.h', 1)
-      assert.equal(view.scan(entry)?.requests.length, 1)
+      assert.equal(view.fact(entry, DIRECTIVES)?.requests.length, 1)
       assert.equal(view.content(entry)?.digest, sha256(TEXT))
       assert.equal(memory.calls.read, 1)
       assert.deepEqual(
-        [...view.saved()].map(({ digest }) => digest),
+        [...view.saved(DIRECTIVES)].map(({ digest }) => digest),
         [sha256(TEXT)],
       )
     })
@@ -100,27 +103,27 @@ describe('a file that an earlier node has read', () => {
     first.content(first.lookup('/a.h', 1))
     memory.remove('/a.h')
     memory.link('/a.h', 'two.h')
-    const view = viewOn(memory, first.saved())
+    const view = viewOn(memory, first.saved(DIRECTIVES))
     assert.equal(view.content(view.lookup('/a.h', 1))?.digest, sha256('two'))
   })
 
   test('is passed on by a node that had no use for it, and not when it has changed', () => {
     const { memory, saved } = leftBehind()
-    assert.deepEqual([...viewOn(memory, saved).saved()], saved)
+    assert.deepEqual([...viewOn(memory, saved).saved(DIRECTIVES)], saved)
     memory.write('/a.h', 'another')
     const view = viewOn(memory, saved)
     view.content(view.lookup('/a.h', 1))
-    assert.deepEqual([...view.saved()], [])
+    assert.deepEqual([...view.saved(DIRECTIVES)], [])
   })
 
   test('is saved only once it has settled', () => {
     const memory = new MemoryFiles()
     memory.write('/a.h', TEXT)
     const view = viewOn(memory)
-    view.scan(view.lookup('/a.h', 1))
-    assert.deepEqual([[...view.saved()], view.reads], [[], 0])
+    view.fact(view.lookup('/a.h', 1), DIRECTIVES)
+    assert.deepEqual([[...view.saved(DIRECTIVES)], view.reads], [[], 0])
     memory.settle()
-    view.scan(view.lookup('/a.h', 2))
-    assert.deepEqual([[...view.saved()].length, view.reads], [1, 1])
+    view.fact(view.lookup('/a.h', 2), DIRECTIVES)
+    assert.deepEqual([[...view.saved(DIRECTIVES)].length, view.reads], [1, 1])
   })
 })

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Clock } from '../../../../../src/base/clock.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { KnownFiles } from '../../../../../src/tools/cc/includes/known-files.ts'
 import { type LinkClosure, LinkClosures } from '../../../../../src/tools/cc/links/link-closure.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
 import { sharedObject } from './elf.ts'
@@ -60,7 +60,7 @@ function bench(more: Readonly<Record<string, string | Uint8Array>> = {}) {
         : '/bin/ld\n'
     return { exitCode: 0, stdout, stderr }
   }
-  const files = new KnownFiles({ files: disk, clock })
+  const files = new PathTable({ files: disk, clock })
   const closures = new LinkClosures({ files, disk, processes: { ask }, clock })
   let epoch = 0
   const find = async (args: readonly string[], env: ReadonlyMap<string, string> = new Map()) => {

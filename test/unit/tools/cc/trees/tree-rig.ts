@@ -1,5 +1,6 @@
 import type { Clock } from '../../../../../src/base/clock.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { CompilerFamily, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { Answer, ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../../../../../src/tools/cc/calls/invocation.ts'
@@ -93,7 +94,7 @@ export function treeBenchOver(
   }
   const clock: Clock = { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() }
   const builder = createTreeBuilder({
-    files: memory,
+    table: new PathTable({ files: memory, clock }),
     clock,
     processes,
     mayBeShown: (...asked) => world.mayBeShown(...asked),

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { posix } from 'node:path'
 import { describe, test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import type { SyncFiles } from '../../../../../src/base/sync-files.ts'
 import { identityOnWindows } from '../../../../../src/base/system-sync-files.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { treesOnWindows } from '../../../../../src/tools/cc/trees/trees-on-windows.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
@@ -25,15 +27,17 @@ function drives(files: Readonly<Record<string, string>>) {
   for (const [path, text] of Object.entries(files)) memory.write(place(path), text)
   memory.settle()
   const world = { env: new Map<string, string>(), cwd: 'c:\\code', searched: SEARCHED }
+  const clock = { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() }
+  const disk: SyncFiles = {
+    lstat: () => undefined,
+    stat: (path) => memory.stat(place(path)),
+    read: (path, maxBytes) => memory.read(place(path), maxBytes),
+    list: () => undefined,
+  }
   const trees = treesOnWindows({
     drives: undefined,
-    clock: { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() },
-    files: {
-      lstat: () => undefined,
-      stat: (path) => memory.stat(place(path)),
-      read: (path, maxBytes) => memory.read(place(path), maxBytes),
-      list: () => undefined,
-    },
+    clock,
+    table: new PathTable({ files: disk, clock }, { platform: 'win32' }),
     processes: {
       ask: async (argv, { cwd }) => {
         assert.ok(!argv.includes('/dev/null') && !cwd.startsWith('/'), 'is asked as Windows has it')

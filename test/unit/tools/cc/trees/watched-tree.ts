@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { InputTree } from '../../../../../src/action/input-tree.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
 import {
@@ -70,7 +71,7 @@ export function textOf({ tree, bytes }: FitTree, path: string): string | undefin
 function builderOver({ files, clock, root }: Disk, saved: SavedMemory = NOTHING_SAVED): TreeBuilder & TreeMemory {
   const stderr = `#include "..." search starts here:\n#include <...> search starts here:\n ${root}/sys\nEnd of search list.\n`
   const processes: ToolchainProcesses = { ask: async () => ({ exitCode: 0, stdout: '', stderr }) }
-  return createTreeBuilder({ files, clock, processes, mayBeShown: () => true, saved })
+  return createTreeBuilder({ table: new PathTable({ files, clock }), clock, processes, mayBeShown: () => true, saved })
 }
 
 async function buildWith(builder: TreeBuilder, { root }: Disk, args: readonly string[]): Promise<BuiltTree> {

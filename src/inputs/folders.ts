@@ -1,10 +1,10 @@
-import { AgingMap } from '../../base/aging-map.ts'
-import type { Clock } from '../../base/clock.ts'
-import { folderOf } from '../../base/file-name.ts'
-import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../../base/limits.ts'
-import { memoize } from '../../base/memoize.ts'
-import { isSettled } from '../../base/settled.ts'
-import { type FileStat, isSameFile, type SyncFiles } from '../../base/sync-files.ts'
+import { AgingMap } from '../base/aging-map.ts'
+import type { Clock } from '../base/clock.ts'
+import { folderOf } from '../base/file-name.ts'
+import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../base/limits.ts'
+import { memoize } from '../base/memoize.ts'
+import { isSettled } from '../base/settled.ts'
+import { type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
 
 /** The cached state of the directory at a path. */
 export interface Folder {
@@ -40,20 +40,15 @@ interface Listing {
 /** A listing costs about 1 µs per name, as does a `stat` of an absent file, so it pays off after this many lookups. */
 const LIST_AFTER_LOOKUPS = 16
 
-export interface FolderCacheComponents {
-  readonly files: SyncFiles
-  readonly clock: Clock
-}
-
 /** Proves files absent from cached directory listings, which are validated with one `stat` per directory and epoch. */
-export class FolderCache {
+export class Folders {
   readonly #files: SyncFiles
   readonly #clock: Clock
   readonly #folders = new AgingMap<string, Folder>(INCLUDE_FOLDERS_MAX / 2)
   /** The last epoch in which a known directory was found to resolve differently. */
   turnedIn = 0
 
-  constructor({ files, clock }: FolderCacheComponents) {
+  constructor({ files, clock }: { readonly files: SyncFiles; readonly clock: Clock }) {
     this.#files = files
     this.#clock = clock
   }

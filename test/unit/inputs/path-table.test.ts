@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { AgingMap } from '../../../../../src/base/aging-map.ts'
-import { isSettled } from '../../../../../src/base/settled.ts'
-import { KnownFiles } from '../../../../../src/tools/cc/includes/known-files.ts'
-import { MemoryFiles } from '../../../base/memory-files.ts'
+import { AgingMap } from '../../../src/base/aging-map.ts'
+import { isSettled } from '../../../src/base/settled.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
+import { DIRECTIVES } from '../../../src/tools/cc/includes/scan-directives.ts'
+import { MemoryFiles } from '../base/memory-files.ts'
 
-function viewOf(files: Readonly<Record<string, string>>): { view: KnownFiles; memory: MemoryFiles } {
+function viewOf(files: Readonly<Record<string, string>>): { view: PathTable; memory: MemoryFiles } {
   const memory = new MemoryFiles()
   for (const [path, text] of Object.entries(files)) memory.write(path, text)
   const clock = { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() }
-  return { view: new KnownFiles({ files: memory, clock }), memory }
+  return { view: new PathTable({ files: memory, clock }), memory }
 }
 
 describe('a file', () => {
@@ -66,8 +67,8 @@ describe('a file', () => {
     const entry = view.lookup('/a.bin', 1)
     view.content(entry)
     assert.equal(memory.calls.read, 1)
-    assert.equal(view.scan(entry)?.requests.length, 1)
-    view.scan(entry)
+    assert.equal(view.fact(entry, DIRECTIVES)?.requests.length, 1)
+    view.fact(entry, DIRECTIVES)
     assert.equal(memory.calls.read, 2)
   })
 

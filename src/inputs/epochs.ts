@@ -1,7 +1,7 @@
-import type { Clock } from '../../../base/clock.ts'
+import type { Clock } from '../base/clock.ts'
 
 /** More than begin while a guess may reuse one. */
-const REMEMBERED_MAX = 64
+const REMEMBERED_MAX = 256
 
 /** Numbers the checks of the file system. Within one epoch, each path is looked at only once. */
 export class Epochs {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { FolderCache } from '../../../../src/cache/inputs/folder-cache.ts'
-import { SimClock } from '../../../sim/clock.ts'
+import { Folders } from '../../../src/inputs/folders.ts'
+import { SimClock } from '../../sim/clock.ts'
 
 function lacks(names: readonly string[], name: string): boolean {
   const stat = { kind: 'folder', dev: 1, ino: 1, size: 0, mode: 0, mtimeMs: 0, ctimeMs: 0, link: undefined } as const
-  const cache = new FolderCache({
+  const cache = new Folders({
     clock: new SimClock(),
     files: { lstat: () => undefined, stat: () => stat, read: () => undefined, list: () => names },
   })

@@ -1,0 +1,396 @@
+import { AgingMap } from '../base/aging-map.ts'
+import { asBuffer } from '../base/bytes.ts'
+import type { Clock } from '../base/clock.ts'
+import { type Sha256Hex, sha256 } from '../base/digest.ts'
+import { folderOf, NULL_DEVICE } from '../base/file-name.ts'
+import { sha256OfFile } from '../base/large-files.ts'
+import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX } from '../base/limits.ts'
+import { getOrInsert } from '../base/memoize.ts'
+import { FINE_GRANULE_MS, isLargeSettled, isSettled } from '../base/settled.ts'
+import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
+import { fromDrives } from '../base/windows-path.ts'
+import { type NotedFile, noting } from './dependencies.ts'
+import { filesAmongDrives } from './drives.ts'
+import { Epochs } from './epochs.ts'
+import { type Folder, Folders } from './folders.ts'
+import { Reads, type ReadsComponents } from './reads.ts'
+
+/** The digest and size of a file when it was read. */
+export interface FileContent {
+  readonly digest: Sha256Hex
+  /** The number of bytes read, which may differ from the size that `stat` reported just before. */
+  readonly bytes: number
+}
+
+/** What is at a path. `blocked` means inaccessible or neither file nor directory, and stops a compiler's search. */
+export type FileState = 'file' | 'folder' | 'absent' | 'blocked'
+
+/** The cached state of a path. Only the table modifies it, except for `mark`. */
+export interface FileEntry {
+  /** Absolute, as a compiler would open it. */
+  readonly path: string
+  /** The directory that contains the path. */
+  readonly folder: Readonly<Folder>
+  readonly name: string
+  readonly state: FileState
+  /** Set when `state` is `file`. */
+  readonly stat: FileStat | undefined
+  /** Incremented whenever the state or the content is found to have changed. */
+  readonly version: number
+  /** The directory's `changes` when it last proved the path absent. That proof holds until the directory changes again. */
+  readonly listedAt: number
+  /** The last traversal that visited this entry, set by that traversal. This is cheaper than a visited set. */
+  mark: number
+}
+
+interface Entry extends FileEntry, NotedFile {
+  readonly folder: Folder
+  state: FileState
+  stat: FileStat | undefined
+  version: number
+  listedAt: number
+  /** The last epoch in which the path was checked. */
+  epoch: number
+  content: FileContent | undefined
+  /** What is or was computed from this version off the main thread, by the function that does it. */
+  tasks: Map<object, Promise<unknown>> | undefined
+  /** Whether any change since the content was read would show in `stat`. */
+  settled: boolean
+}
+
+/** A file's digest and scan with its `stat` at the time. The file had settled, so any later change shows in `stat`. */
+export interface SavedEntry<Scan> {
+  readonly path: string
+  readonly mark: FileMark
+  readonly digest: Sha256Hex
+  readonly bytes: number
+  /** Undefined if the file was never scanned. */
+  readonly scan: Scan | undefined
+}
+
+/** Something that follows from a file's bytes, and perhaps an argument. Declare it once: it is the key of its values. */
+export interface Fact<T> {
+  readonly of: (bytes: Buffer, argument: string) => T | undefined
+  /** How many values are kept. */
+  readonly keptMax: number
+}
+
+/** Reads and hashes a file and computes a fact, off the main thread. Undefined if that fails; never rejects. */
+export type ScanLarge<T> = (path: string) => Promise<(FileContent & { readonly scan: T }) | undefined>
+
+/**
+ * A node's one cache of the file system: the `stat` and digest of each path, and facts about contents. Every lookup is
+ * noted. An entry is revalidated once per epoch, and a request must be served from an epoch that began after it arrived.
+ */
+export class PathTable extends Reads {
+  readonly epochs: Epochs
+  readonly #files: SyncFiles
+  readonly #clock: Clock
+  #folders: Folders
+  #entries = new AgingMap<string, Entry>(INCLUDE_PATHS_MAX / 2)
+  /** Saved entries that have not been used yet. */
+  #saved = new Map<string, SavedEntry<unknown>>()
+  /** By digest and argument. */
+  readonly #facts = new Map<Fact<unknown>, AgingMap<string, unknown>>()
+  #reads = 0
+  #marks = 0
+  #changedIn = 0
+
+  constructor({ files, clock }: ReadsComponents, { platform }: { readonly platform: string } = process) {
+    const view = { files: platform === 'win32' ? filesAmongDrives(files) : files, clock }
+    super(view)
+    this.#files = view.files
+    this.#clock = clock
+    this.#folders = new Folders(view)
+    this.epochs = new Epochs(clock)
+  }
+
+  /** A number for `FileEntry.mark` that no traversal has used. */
+  newMark(): number {
+    return ++this.#marks
+  }
+
+  /** Drops all entries. Those that are still in use stay valid. */
+  forget(): void {
+    this.#changedIn = this.changedIn
+    this.#folders = new Folders({ files: this.#files, clock: this.#clock })
+    this.#entries = new AgingMap(INCLUDE_PATHS_MAX / 2)
+    this.#saved.clear()
+    this.#facts.clear()
+  }
+
+  /** Returns the entry for `path` as it is now, for one `stat`. */
+  file(path: string): FileEntry {
+    const entry = this.entry(path) as Entry
+    const { version } = entry
+    entry.listedAt = -1
+    this.#examine(entry)
+    if (entry.version !== version && entry.epoch >= 0) this.#changedIn = this.epochs.begin()
+    noting()?.addFile(entry)
+    return entry
+  }
+
+  /** Returns the entry for `path`, revalidated for `epoch`. */
+  lookup(path: string, epoch: number): FileEntry {
+    return this.refresh(this.entry(path), epoch)
+  }
+
+  /** Returns the entry for `path` without disk access. A path keeps the same entry as long as it is in use. */
+  entry(path: string): FileEntry {
+    const cached = this.#entries.get(path)
+    if (cached !== undefined) return cached
+    const entry: Entry = {
+      path,
+      folder: this.#folders.folder(folderOf(path)),
+      name: path.slice(path.lastIndexOf('/') + 1),
+      state: 'absent',
+      stat: undefined,
+      version: 0,
+      listedAt: -1,
+      mark: -1,
+      notedBy: 0,
+      epoch: -1,
+      content: undefined,
+      tasks: undefined,
+      settled: true,
+    }
+    this.#entries.set(path, entry)
+    return entry
+  }
+
+  /** Revalidates an entry for `epoch` with at most one `stat`, and rereads the file if it had not settled. */
+  refresh(given: FileEntry, epoch: number): FileEntry {
+    const entry = given as Entry // All entries are made by `entry`.
+    const { version, epoch: before, folder } = entry
+    if (before < epoch) {
+      entry.epoch = epoch
+      if (entry.listedAt !== this.#folders.refresh(folder, epoch).changes) {
+        if (entry.state !== 'file' && this.#folders.lacks(folder, entry.name, epoch)) {
+          entry.listedAt = folder.changes
+          change(entry, 'absent', undefined)
+        } else this.#examine(entry)
+      }
+      if (entry.version !== version && before >= 0) this.#changedIn = Math.max(this.#changedIn, epoch)
+    }
+    noting()?.addFile(entry)
+    return entry
+  }
+
+  /** The last epoch in which a known path was found to have changed. */
+  get changedIn(): number {
+    return Math.max(this.#changedIn, this.#folders.turnedIn)
+  }
+
+  #examine(entry: Entry): void {
+    const stat = this.#stat(entry)
+    if (typeof stat !== 'object') change(entry, stat ?? 'absent', undefined)
+    else if (stat.kind !== 'file') change(entry, stat.kind === 'folder' ? 'folder' : 'blocked', undefined)
+    else if (entry.stat === undefined || !isSameFile(entry.stat, stat)) change(entry, 'file', stat)
+    else if (!entry.settled && stat.size >= LARGE_SCAN_MIN_BYTES) change(entry, 'file', stat)
+    else if (!entry.settled) this.#read(entry)
+  }
+
+  /** To a compiler, the null device is an empty file. Kbuild tests each option by compiling it. */
+  #stat({ path }: Entry): FileStat | 'blocked' | undefined {
+    const found = this.#files.stat(path)
+    const isNull = typeof found === 'object' && found.kind === 'other' && path === NULL_DEVICE
+    // Some systems update its times whenever something is written to it.
+    return isNull ? { ...found, kind: 'file', size: 0, mtimeMs: 0, ctimeMs: 0 } : found
+  }
+
+  /** Returns the directory at `path` without disk access. A path keeps the same object as long as it is in use. */
+  folder(path: string): Readonly<Folder> {
+    return this.#folders.folder(path)
+  }
+
+  /** Whether a directory that was revalidated in `epoch` or later had none of these entries. False if that is not known. */
+  lacked(path: string, names: readonly string[], epoch: number): boolean {
+    const folder = this.#folders.folder(path)
+    return folder.epoch >= epoch && this.#folders.lacksAll(folder, names, epoch)
+  }
+
+  /** Revalidates a directory for `epoch` with at most one `stat`. */
+  refreshFolder(folder: Readonly<Folder>, epoch: number): Readonly<Folder> {
+    if (folder.epoch < epoch) this.#folders.refresh(folder as Folder, epoch) // All are made by `folder`.
+    noting()?.addFolder(folder)
+    return folder
+  }
+
+  /** Returns an id that all paths to the same directory share, or undefined if `path` is not a directory. */
+  folderIdentity(path: string, epoch: number): string | undefined {
+    return this.refreshFolder(this.folder(path), epoch).identity
+  }
+
+  /** Returns the digest and size of a file, or undefined if it is unreadable. Each version is read once. */
+  content(given: FileEntry): FileContent | undefined {
+    const entry = given as Entry
+    if (entry.state === 'file' && this.#cachedContent(entry) === undefined) this.#read(entry)
+    return entry.content
+  }
+
+  /** Like `content`, for a file of any size. A large one is hashed without blocking the thread. */
+  async digest(given: FileEntry): Promise<FileContent | undefined> {
+    const entry = given as Entry
+    if (entry.stat === undefined || entry.stat.size < LARGE_DIGEST_MIN_BYTES) return this.content(entry)
+    const { path, stat } = entry
+    const hash = async () => ({ digest: await sha256OfFile(fromDrives(path) ?? path), bytes: stat.size })
+    return this.#cachedContent(entry) ?? this.#once(entry, sha256OfFile, () => this.#readLarge(entry, hash))
+  }
+
+  /** Reads a file, returning undefined unless it still matches the cached digest. */
+  bytes(given: FileEntry): Uint8Array | undefined {
+    const entry = given as Entry
+    if (entry.state !== 'file') return undefined
+    if (this.#cachedContent(entry) === undefined) return this.#read(entry)
+    const bytes = this.#files.read(entry.path, INCLUDE_FILE_MAX_BYTES)
+    return bytes !== undefined && sha256(bytes) === entry.content?.digest ? bytes : undefined
+  }
+
+  /** Computes a fact once for each content. Undefined if the file is unreadable, or has changed since it was hashed. */
+  fact<T>(given: FileEntry, fact: Fact<T>, argument = ''): T | undefined {
+    const entry = given as Entry
+    const values = this.#valuesOf(fact)
+    const known = () => entry.content && values.get(entry.content.digest + argument)
+    const cached = this.#cachedContent(entry) && known()
+    if (cached !== undefined) return cached
+    const bytes = this.bytes(entry)
+    if (bytes === undefined || entry.content === undefined) return undefined
+    const value = known() ?? fact.of(asBuffer(bytes), argument)
+    if (value !== undefined) values.set(entry.content.digest + argument, value)
+    return value
+  }
+
+  /** If `fact` would take long, has `scanLarge` do its work and returns what to wait for. That is tried only once. */
+  pendingFact<T>(given: FileEntry, fact: Fact<T>, scanLarge: ScanLarge<T>): Promise<unknown> | undefined {
+    const entry = given as Entry
+    if ((entry.stat?.size ?? 0) < LARGE_SCAN_MIN_BYTES || entry.tasks?.get(fact) === FAILED) return undefined
+    const content = this.#cachedContent(entry)
+    if (content !== undefined && this.#valuesOf(fact).get(content.digest) !== undefined) return undefined
+    return this.#once(entry, fact, async () => {
+      const scanned = await this.#readLarge(entry, () => scanLarge(entry.path))
+      if (scanned !== undefined) this.#valuesOf(fact).set(scanned.digest, scanned.scan)
+      // A file that keeps changing must hold nobody up.
+      if (scanned === undefined || !entry.settled) entry.tasks = (entry.tasks ?? new Map()).set(fact, FAILED)
+      else entry.tasks?.delete(fact)
+    })
+  }
+
+  /**
+   * What `compute` finds out about a regular file by reading parts of it. It runs once for each settled version, so
+   * declare it once. Undefined if it rejects.
+   */
+  async computed<T>(given: FileEntry, compute: (path: string, stat: FileStat) => Promise<T>): Promise<T | undefined> {
+    const entry = given as Entry
+    const { path, stat } = entry
+    if (stat === undefined) return undefined
+    const run = () => compute(path, stat).catch(() => void entry.tasks?.delete(compute))
+    return hasSettled(stat, this.#clock.wallTime()) ? this.#once(entry, compute, run) : run()
+  }
+
+  #once<T>(entry: Entry, key: object, run: () => Promise<T>): Promise<T> {
+    entry.tasks ??= new Map()
+    return getOrInsert(entry.tasks, key, run) as Promise<T>
+  }
+
+  #valuesOf<T>(fact: Fact<T>): AgingMap<string, T> {
+    return getOrInsert(this.#facts, fact, ({ keptMax }) => new AgingMap(keptMax / 2)) as AgingMap<string, T>
+  }
+
+  /** Undefined if `read` fails, or the file changes meanwhile. */
+  async #readLarge<T extends FileContent>(entry: Entry, read: () => Promise<T | undefined>): Promise<T | undefined> {
+    const { stat, version } = entry
+    // A file that was just generated would have to be read twice.
+    if (stat && !isLargeSettled(stat, this.#clock.wallTime())) await this.#clock.sleep(2 * FINE_GRANULE_MS)
+    const begun = this.#clock.wallTime()
+    const found = await read().catch(() => undefined)
+    entry.tasks?.delete(sha256OfFile)
+    const now = this.#stat(entry)
+    if (!found || !stat || typeof now !== 'object' || !isSameFile(stat, now)) return undefined
+    if (entry.version === version) this.#record(entry, { digest: found.digest, bytes: found.bytes }, begun)
+    return found
+  }
+
+  /** Incremented by each read that changes what `saved` yields. */
+  get reads(): number {
+    return this.#reads
+  }
+
+  /** Yields the entries to save for the next start, most recently used first. Omits those whose `stat` proves nothing. */
+  *saved<T>(fact: Fact<T>): Generator<SavedEntry<T>> {
+    const values = this.#valuesOf(fact)
+    for (const { path, state, stat, content, settled } of this.#entries.values()) {
+      if (state !== 'file' || stat === undefined || content === undefined || !settled) continue
+      if (stat.period === undefined) yield { path, mark: stat, ...content, scan: values.get(content.digest) }
+    }
+    for (const entry of this.#saved.values()) yield { ...entry, scan: values.get(entry.digest) }
+  }
+
+  /** Takes the entries that an earlier run saved. Each is valid while the file's `stat` is unchanged. */
+  restore<T>(fact: Fact<T>, saved: ReadonlyMap<string, SavedEntry<T>>): void {
+    this.#saved = new Map(saved)
+    for (const { digest, scan } of saved.values()) if (scan !== undefined) this.#valuesOf(fact).set(digest, scan)
+  }
+
+  /** Returns the cached content, or the saved content if this epoch's `stat` shows that the file is unchanged. */
+  #cachedContent(entry: Entry): FileContent | undefined {
+    if (entry.content !== undefined) return entry.content
+    const saved = this.#saved.get(entry.path)
+    if (saved === undefined || entry.stat === undefined) return undefined
+    this.#saved.delete(entry.path)
+    // Timestamps in the future prove nothing: the clock has been set back.
+    if (!isSameFile(saved.mark, entry.stat) || !isSettled(entry.stat, this.#clock.wallTime())) return undefined
+    entry.content = { digest: saved.digest, bytes: saved.bytes }
+    entry.settled = true
+    return entry.content
+  }
+
+  #read(entry: Entry): Uint8Array | undefined {
+    const begun = this.#clock.wallTime()
+    const bytes = this.#files.read(entry.path, INCLUDE_FILE_MAX_BYTES)
+    if (bytes === undefined) change(entry, 'blocked', undefined)
+    else this.#record(entry, { digest: sha256(bytes), bytes: bytes.length }, begun)
+    return bytes
+  }
+
+  /** Records the outcome of a read that began at the wall time `begun`. */
+  #record(entry: Entry, content: FileContent, begun: number): void {
+    const before = entry.content?.digest
+    entry.content = content
+    if (before !== undefined && before !== content.digest) entry.version += 1
+    entry.settled = this.#isUnchanged(entry) && entry.stat !== undefined && hasSettled(entry.stat, begun)
+    if (entry.settled) this.#reads += 1
+  }
+
+  /** Whether the file is unchanged since the `stat` before the read. If not, records the new `stat`. */
+  #isUnchanged(entry: Entry): boolean {
+    const now = this.#stat(entry)
+    if (typeof now !== 'object' || entry.stat === undefined) return false
+    if (isSameFile(entry.stat, now)) return true
+    if (now.kind === 'file') {
+      entry.stat = now
+      entry.tasks = undefined
+      entry.version += 1
+    }
+    return false
+  }
+}
+
+function change(entry: Entry, state: FileState, stat: FileStat | undefined): void {
+  if (entry.state === state && stat === undefined && entry.stat === undefined) return
+  entry.state = state
+  entry.stat = stat
+  entry.content = undefined
+  entry.tasks = undefined
+  entry.settled = true
+  entry.version += 1
+}
+
+function hasSettled(stat: FileStat, now: number): boolean {
+  return isSettled(stat, now) || isLargeSettled(stat, now)
+}
+
+const FAILED = Promise.resolve()
+/** A smaller file is hashed in a few milliseconds. */
+const LARGE_DIGEST_MIN_BYTES = 4 * 1024 * 1024
+/** A smaller file is scanned in about the time that a thread takes to start. */
+export const LARGE_SCAN_MIN_BYTES = 8 * 1024 * 1024

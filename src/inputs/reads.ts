@@ -1,0 +1,113 @@
+import { lstatSync, realpathSync } from 'node:fs'
+import { asBuffer } from '../base/bytes.ts'
+import { type Clock, systemClock } from '../base/clock.ts'
+import { sha256 } from '../base/digest.ts'
+import { folderOf, isDevice } from '../base/file-name.ts'
+import { ifThere } from '../base/if-there.ts'
+import { INCLUDE_FILE_MAX_BYTES } from '../base/limits.ts'
+import { namesIn } from '../base/names-in.ts'
+import { isSettled } from '../base/settled.ts'
+import { type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
+import { systemSyncFiles } from '../base/system-sync-files.ts'
+import { type NotedFile, noting } from './dependencies.ts'
+
+export interface ReadsComponents {
+  readonly files: SyncFiles
+  readonly clock: Clock
+}
+
+/** Reads that keep no state. Each notes no more than it returns, so use the narrowest one. All follow symlinks. */
+export class Reads {
+  readonly #files: SyncFiles
+  readonly #clock: Clock
+
+  constructor({ files, clock }: ReadsComponents) {
+    this.#files = files
+    this.#clock = clock
+  }
+
+  exists(path: string): boolean {
+    return this.typeOf(path) !== undefined
+  }
+
+  /** Undefined if nothing can be reached. */
+  typeOf(path: string): FileStat['kind'] | undefined {
+    return noteType(path, this.#files.stat(path))
+  }
+
+  /** The answer then depends on all of the result. */
+  stat(path: string): FileStat | 'blocked' | undefined {
+    const stat = this.#files.stat(path)
+    if (typeof stat === 'object') noting()?.add({ kind: 'stat', path, stat })
+    else noteType(path, stat)
+    return stat
+  }
+
+  /** Undefined if nothing can be reached. */
+  realPath(path: string): string | undefined {
+    const real = ifThere(() => realpathSync.native(path))
+    if (real !== undefined) noting()?.add({ kind: 'real-path', path, real })
+    else if (this.exists(path)) noting()?.addObstacle(`${path} has no real path`)
+    return real
+  }
+
+  /** The names in a directory; none if it cannot be read. */
+  namesIn(folder: string): readonly string[] {
+    return this.stat(folder) === undefined ? [] : namesIn(folder)
+  }
+
+  /** Like `namesIn`, but undefined unless the directory's `stat` will show every change of its names. */
+  list(folder: string): readonly string[] | undefined {
+    const stat = this.stat(folder)
+    return typeof stat === 'object' && stat.kind === 'folder' ? this.#files.list(folder, stat.dev) : undefined
+  }
+
+  /** The whole file, or undefined if it cannot be read, is no regular file or is larger than `maxBytes`. */
+  read(path: string, maxBytes = INCLUDE_FILE_MAX_BYTES): Buffer | undefined {
+    if (isDevice(path)) return undefined // This would open the node's device, not the caller's.
+    const begun = this.#clock.wallTime()
+    const stat = this.#files.stat(path)
+    if (typeof stat !== 'object' || stat.kind !== 'file') {
+      noteType(path, stat) // Opening a pipe would take its writer from the compiler.
+      return undefined
+    }
+    const bytes = stat.size > maxBytes ? undefined : this.#files.read(path, maxBytes)
+    if (bytes === undefined) noting()?.add({ kind: 'stat', path, stat })
+    else noting()?.addFile(this.#describe(path, stat, bytes, begun))
+    return bytes && asBuffer(bytes)
+  }
+
+  /** False for paths that compilers write through: directories, devices, pipes, symlinks and files with hard links. */
+  mayBeReplaced(path: string): boolean {
+    const stat = lstatSync(path, { throwIfNoEntry: false })
+    const mayBe = stat === undefined || (stat.isFile() && stat.nlink <= 1)
+    if (mayBe) noting()?.add({ kind: 'replaceable', path })
+    else noting()?.addObstacle(`${path} is written through`)
+    return mayBe
+  }
+
+  #describe(path: string, stat: FileStat, bytes: Uint8Array, begun: number): NotedFile {
+    const after = this.#files.stat(path)
+    return {
+      path,
+      name: path.slice(path.lastIndexOf('/') + 1),
+      folder: { path: folderOf(path), state: 'blocked', turns: 0, changes: 0, notedBy: 0 },
+      state: 'file',
+      stat,
+      content: { digest: sha256(bytes), bytes: bytes.length },
+      settled: typeof after === 'object' && isSameFile(stat, after) && isSettled(stat, begun),
+      version: 0,
+      listedAt: -1,
+      notedBy: 0,
+    }
+  }
+}
+
+/** For code that needs no cache, and that no test gives another file system. */
+export const disk = new Reads({ files: systemSyncFiles(), clock: systemClock })
+
+function noteType(path: string, stat: FileStat | 'blocked' | undefined): FileStat['kind'] | undefined {
+  if (stat === 'blocked') noting()?.addObstacle(`${path} is inaccessible`)
+  else noting()?.add({ kind: 'type', path, found: stat?.kind ?? 'absent' })
+  return stat === 'blocked' ? undefined : stat?.kind
+}
