@@ -7,6 +7,8 @@ export interface BenchOptions {
   readonly suites: readonly string[]
   /** Measures only these contenders of the main suites; none for the usual ones. */
   readonly only: readonly string[]
+  /** Measures only the other suites' tables whose titles contain one of these; none for all tables. */
+  readonly tables: readonly string[]
   /** Adds the main suites' runs to the stored ones instead of replacing those. */
   readonly add: boolean
   /** A directory for the logs and CPU samples of each build of the main suites. */
@@ -30,7 +32,8 @@ export function benchOptions(args: readonly string[], suites: readonly string[])
     return `--rounds takes a whole number from 1 to ${ROUNDS_MAX}`
   }
   const { quick = false, add = false, keep, 'write-only': writeOnly = false } = values
-  return { quick, rounds, suites: positionals, only: values.only?.split(',') ?? [], add, keep, writeOnly }
+  const [only = [], tables = []] = [values.only, values.tables].map((list) => list?.split(','))
+  return { quick, rounds, suites: positionals, only, tables, add, keep, writeOnly }
 }
 
 function parsedArgs(args: readonly string[]) {
@@ -42,6 +45,7 @@ function parsedArgs(args: readonly string[]) {
         quick: { type: 'boolean' },
         rounds: { type: 'string' },
         only: { type: 'string' },
+        tables: { type: 'string' },
         add: { type: 'boolean' },
         keep: { type: 'string' },
         'write-only': { type: 'boolean' },

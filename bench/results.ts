@@ -54,6 +54,8 @@ export const isTable = fields({
   unit: text,
   rows: list(isRow, MANY),
   notes: list(text, MANY),
+  /** Set if the table stems from an earlier run than its suite's result. */
+  revision: late(text),
 })
 export type Table = Shaped<typeof isTable>
 
@@ -77,6 +79,19 @@ export const isSuiteResult = fields({
   failure: late(nullable(text)),
 })
 export type SuiteResult = Shaped<typeof isSuiteResult>
+
+/** The tables of a run that measured only some, with the others from the stored result, each behind its predecessor there. */
+export function withStoredTables(measured: readonly Table[], stored: SuiteResult | undefined): readonly Table[] {
+  if (stored === undefined) return measured
+  const tables = [...measured]
+  let next = 0
+  for (const table of stored.tables) {
+    const index = tables.findIndex(({ title }) => title === table.title)
+    if (index < 0) tables.splice(next, 0, { ...table, revision: table.revision ?? stored.revision })
+    next = (index < 0 ? next : index) + 1
+  }
+  return tables
+}
 
 /** The percentage of all machines' CPU time that went into unused guesses; undefined if the run has no such figures. */
 export function unusedPercent({ lookAhead, cpu }: Run): number | undefined {

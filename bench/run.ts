@@ -3,13 +3,13 @@ import { messageOf } from '../src/base/errors.ts'
 import { quotaMissing } from '../test/lab/support.ts'
 import { installObstacle, installPackages, missingPrograms } from '../test/setup/install-packages.ts'
 import { type BenchOptions, benchOptions } from './bench-options.ts'
-import { type DocumentLocation, keepResult, writeDocument } from './document/write-results.ts'
+import { type DocumentLocation, keepResult, keptResults, writeDocument } from './document/write-results.ts'
 import { machineWords, noteOf, revisionOf } from './machine.ts'
 import { planSessions } from './main-suites/plan.ts'
 import { Recorder } from './main-suites/recorder.ts'
 import { runStage } from './main-suites/run-stage.ts'
 import { putTemporaryFilesInMemory } from './memory-disk.ts'
-import type { Table } from './results.ts'
+import { type Table, withStoredTables } from './results.ts'
 import type { Suite } from './suite.ts'
 import { MAIN_SUITES, OTHER_SUITES, SUITES } from './suites/all.ts'
 
@@ -24,7 +24,8 @@ const FULL: DocumentLocation = {
 /** Not kept in the repository. */
 const QUICK: DocumentLocation = { folder: join(PACKAGE, 'docs'), file: 'BENCHMARKS.quick.md', data: 'benchmarks.quick' }
 
-const USAGE = 'npm run bench -- [--quick] [--rounds N] [--only TOOL,...] [--add] [--keep DIR] [--write-only] [SUITE...]'
+const USAGE =
+  'npm run bench -- [--quick] [--rounds N] [--only TOOL,...] [--tables TEXT,...] [--add] [--keep DIR] [--write-only] [SUITE...]'
 
 /** Runs the suites that were asked for, and writes the document. */
 async function main(): Promise<number> {
@@ -98,7 +99,7 @@ function prepared(suites: readonly Pick<Suite, 'packages' | 'contenders'>[]): st
 /** False when the suite failed; what it found before that is kept. */
 async function measured(
   suite: Suite,
-  { quick, rounds: asked }: BenchOptions,
+  { quick, rounds: asked, tables: texts }: BenchOptions,
   place: DocumentLocation,
   machine: string,
 ): Promise<boolean> {
@@ -114,14 +115,18 @@ async function measured(
     machine,
     contenders: await Promise.all(suite.contenders.map((contender) => noteOf(contender, PATH))),
   }
+  const wants = (title: string) => texts.length === 0 || texts.some((text) => title.includes(text))
+  const [stored] = texts.length === 0 ? [] : await keptResults(place, [suite])
   const tables: Table[] = []
   const seconds = () => (performance.now() - began) / 1000
-  const keep = (failure: string | null) => keepResult(place, { ...about, seconds: seconds(), tables, failure })
+  const keep = (failure: string | null) =>
+    keepResult(place, { ...about, seconds: seconds(), tables: withStoredTables(tables, stored), failure })
   try {
-    for await (const table of suite.run({ quick, rounds, say: tell })) {
+    for await (const table of suite.run({ quick, rounds, wants, say: tell })) {
       tables.push(table)
       await keep('it was interrupted')
     }
+    if (tables.length === 0) throw new Error(`no table's title contains ${texts.join(' or ')}`)
     await keep(null)
     tell(`${tables.length} tables in ${Math.round(seconds())} s`)
     return true

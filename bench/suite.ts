@@ -5,6 +5,8 @@ export interface SuiteOptions {
   /** A short look: small work, few rounds. */
   readonly quick: boolean
   readonly rounds: number
+  /** Whether the table with this title was asked for. A suite may measure the others too. */
+  readonly wants: (title: string) => boolean
   /** Tells the person who waits what happens now. */
   readonly say: (what: string) => void
 }

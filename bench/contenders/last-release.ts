@@ -1,21 +1,28 @@
-import { rmSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { lazy } from '../../src/base/memoize.ts'
+import { keepFolder } from '../../scripts/packages/keep-folder.ts'
 import { buildReleased } from '../../test/integration/versions/released-program.ts'
 import type { Host } from '../../test/lab/host.ts'
+import { cacheFolder, copyTree } from '../../test/lan/builds/debian-source.ts'
 import type { Contender } from './contender.ts'
 import { DAEMON_MAX_MS } from './daemons.ts'
 import { hybridgrid, startNodes } from './hybridgrid.ts'
 import { warmNodes } from './warm-nodes.ts'
 
-const LAST_RELEASE = { version: '0.5.0', commit: '8b50b0ea' }
+const LAST_RELEASE = { version: '0.6.0', commit: '43a59d7f' }
 
-/** The directory of its commands, which are built on first use. */
-const releasedCommands = lazy(async () => {
-  const folder = await buildReleased(LAST_RELEASE.commit)
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
-  return join(folder, 'bin')
-})
+/** A built checkout of the last release, which is made on first use and kept. */
+export async function releasedCheckout(): Promise<string> {
+  const kept = join(cacheFolder(), `hybridgrid-${LAST_RELEASE.commit}`)
+  if (existsSync(kept)) return kept
+  const built = await buildReleased(LAST_RELEASE.commit)
+  rmSync(join(built, 'node_modules'), { recursive: true }) // Only its build needs them.
+  mkdirSync(cacheFolder(), { recursive: true })
+  await copyTree(built, `${kept}.${process.pid}`)
+  keepFolder(`${kept}.${process.pid}`, kept)
+  rmSync(built, { recursive: true })
+  return kept
+}
 
 /** The last release of hybridgrid, set up like this checkout. */
 export const released: Contender = {
@@ -24,7 +31,7 @@ export const released: Contender = {
   packages: { ...hybridgrid.packages, git: 'git' },
   version: ['echo', LAST_RELEASE.version],
   start: async (field) => {
-    const bin = await releasedCommands()
+    const bin = join(await releasedCheckout(), 'bin')
     const launch = (host: Host) => {
       const options = [...(host.hasQuota ? [] : ['--slots', '4']), ...(field.workers.length === 0 ? ['--no-mdns'] : [])]
       const log = join(host.folder, 'node.log')

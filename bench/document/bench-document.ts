@@ -1,8 +1,8 @@
 import { counted } from '../../src/cli/terminal/wording.ts'
 import { DESK_SCALE } from '../main-suites/desk-machines.ts'
-import type { SuiteResult } from '../results.ts'
+import type { SuiteResult, Table } from '../results.ts'
 import type { Suite } from '../suite.ts'
-import { suiteTable } from './suite-table.ts'
+import { shownTables, suiteTable } from './suite-table.ts'
 
 /** What the document needs to know of a suite, besides its results. */
 export type SuiteDescription = Pick<Suite, 'name' | 'title' | 'question' | 'quick'> & {
@@ -18,6 +18,7 @@ const HEAD = `# Benchmarks
 |\`SUITE…\`|runs these suites|
 |\`--rounds N\`|sets the number of rounds|
 |\`--only TOOL,…\`|measures these tools, and keeps the others' results (main suites)|
+|\`--tables TEXT,…\`|measures the lines whose titles contain one of these texts, and keeps the other lines (other suites)|
 |\`--add\`|adds to the stored runs instead of replacing them (main suites)|
 |\`--keep DIR\`|saves job logs and CPU samples (main suites)|
 |\`--quick\`|writes a short run to \`docs/BENCHMARKS.quick.md\`|
@@ -72,11 +73,25 @@ export function explanationsIn(document: string): string {
 }
 
 function runLine(result: SuiteResult): string {
-  return `Measured ${result.takenAt.slice(0, 10)} at revision \`${result.revision}\`, in ${counted(roundsOf(result), 'round')}.`
+  return `Measured ${result.takenAt.slice(0, 10)} at revision \`${result.revision}\`, in ${counted(roundsOf(latestTables(result)), 'round')}.`
+}
+
+function latestTables({ tables }: SuiteResult): readonly Table[] {
+  return tables.filter(({ revision }) => revision === undefined)
+}
+
+/** Names the lines that the latest run left out. */
+function earlierLines({ tables }: SuiteResult): readonly string[] {
+  const revisions = new Set(tables.flatMap(({ revision }) => revision ?? []))
+  return [...revisions].map((revision) => {
+    const earlier = shownTables(tables).filter((table) => table.revision === revision)
+    const titles = earlier.map(({ title }) => title).join('; ')
+    return `Measured earlier, at revision \`${revision}\`, in ${counted(roundsOf(earlier), 'round')}: ${titles}.`
+  })
 }
 
 /** Tools that are measured on request run once, so each table's longest row counts. */
-function roundsOf({ tables }: SuiteResult): number {
+function roundsOf(tables: readonly Table[]): number {
   return Math.min(...tables.map(({ rows }) => Math.max(...rows.map(({ runs }) => runs.length))))
 }
 
@@ -92,13 +107,14 @@ function suiteSection(suite: SuiteDescription, result: SuiteResult, data: string
       ...caveats(suite, result),
     ].join(' '),
     suiteTable(result.tables),
+    ...earlierLines(result),
   ].join('\n\n')
 }
 
 /** Why the figures are less reliable than usual. */
 function caveats({ rounds: { full } }: SuiteDescription, result: SuiteResult): readonly string[] {
   const { quick, failure } = result
-  const rounds = roundsOf(result)
+  const rounds = roundsOf(latestTables(result))
   return [
     ...(quick ? ['**A quick look: too few rounds to rely on.**'] : []),
     ...(!quick && rounds < full ? [`Only ${rounds} of the usual ${full} rounds.`] : []),

@@ -12,7 +12,7 @@ export const OURS_EXACT = `${OURS}-exact`
 
 /** A suite's results as one Markdown table, with a line per workload and a column per contender, and the runs that do not count. */
 export function suiteTable(all: readonly Table[]): string {
-  const tables = all.filter((table) => !isFurtherMeasure(table, all))
+  const tables = shownTables(all)
   const names = [...new Set(tables.flatMap(({ rows }) => rows.map(({ contender }) => contender)))]
   const columns = [...names.filter((name) => name === OURS), ...names.filter((name) => name !== OURS)]
   const lines = tables.map((table) => [table.title, ...columns.map((name) => cell(table, name))])
@@ -26,8 +26,8 @@ export function suiteTable(all: readonly Table[]): string {
 }
 
 /** A further measure of a workload, such as `redis: client CPU`, appears only in the raw data. */
-function isFurtherMeasure({ title }: Table, tables: readonly Table[]): boolean {
-  return tables.some((other) => title.startsWith(`${other.title}: `))
+export function shownTables(tables: readonly Table[]): readonly Table[] {
+  return tables.filter(({ title }) => !tables.some((other) => title.startsWith(`${other.title}: `)))
 }
 
 function cell({ rows, unit }: Table, name: string): string {

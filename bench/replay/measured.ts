@@ -98,7 +98,7 @@ export function describeBuild(measured: Measured): string {
     ...(clientSeconds.length > 1 ? [`clients ended after ${rounded(clientSeconds)} s`] : []),
     `compilers started: ${listed(measured.started)}`,
     `the tool's counts: ${listed(measured.counts)}`,
-    `CPU ms per compile: main thread ${cpuMs.mainThread.toFixed(1)}, client ${cpuMs.client.toFixed(1)}, workers ${cpuMs.workers.toFixed(1)}; peak ${Math.round(measured.peakMb)} MB`,
+    `CPU ms per compile: main thread ${cpuMs.mainThread.toFixed(2)}, client ${cpuMs.client.toFixed(1)}, workers ${cpuMs.workers.toFixed(1)}; peak ${Math.round(measured.peakMb)} MB`,
     `host ${percent(measured.hostBusy)} busy, ${percent(measured.otherLoad)} with other programs`,
     ...(fault === undefined ? [] : [`NOT COUNTED: ${fault}`]),
   ].join('\n    ')

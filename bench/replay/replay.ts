@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { cpuGroups } from '../../test/lab/cpu-group.ts'
 import { namespacesMissing } from '../../test/lab/support.ts'
+import { releasedCheckout } from '../contenders/last-release.ts'
+import { type Clone, planClone } from './clone.ts'
 import type { Hardware } from './machine.ts'
 import type { Measured } from './measured.ts'
 import { DATA, relinkedPrograms, standIns } from './programs.ts'
@@ -20,8 +22,11 @@ export interface Build {
   readonly isCached?: boolean
   /** It is meant to keep the host busy, so only other programs' load invalidates it. */
   readonly isCpuBound?: boolean
-  /** The clients' nodes are restarted first. */
-  readonly restarts?: boolean
+  /**
+   * What happens first: the clients' nodes restart, new nodes without any state replace them, or the project's files are
+   * written again with equal contents.
+   */
+  readonly after?: 'restart' | 'new-nodes' | 'clone'
   /** All workers stop for 4 s, after a third of the ideal time. */
   readonly pauses?: boolean
 }
@@ -35,6 +40,8 @@ export interface Session {
   readonly builds: readonly Build[]
   /** Uses the real compiler, and the launcher and sandbox as they are shipped. */
   readonly isReal?: boolean
+  /** Measures the last release of hybridgrid. */
+  readonly isReleased?: boolean
 }
 
 export interface ReplayOptions {
@@ -50,6 +57,8 @@ export interface ReplayOptions {
 export interface Plan extends ReplayOptions {
   readonly session: Session
   readonly compiles: readonly Compile[]
+  /** Undefined if the compiles read the project where it is kept. */
+  readonly clone: Clone | undefined
   readonly checkout: string
   readonly buildMaxMs: number
   readonly standIns: string
@@ -60,6 +69,7 @@ export interface Plan extends ReplayOptions {
   readonly cpuGroup: readonly string[]
 }
 
+const THIS_CHECKOUT = join(import.meta.dirname, '../..')
 const BUILD_MAX_MS = 180_000
 /** The shell stays as process 1, to reap orphans. Everything ends when this process does. */
 const ISOLATED = [
@@ -86,15 +96,19 @@ export async function replay(session: Session, options: ReplayOptions = {}): Pro
   const groups = cpuGroups()
   const group = groups?.create(basename(folder), undefined)
   try {
-    const { checkout = join(import.meta.dirname, '../..'), buildMaxMs = BUILD_MAX_MS, keep: logs = folder } = options
+    const { buildMaxMs = BUILD_MAX_MS, keep: logs = folder } = options
+    const checkout = session.isReleased ? await releasedCheckout() : (options.checkout ?? THIS_CHECKOUT)
     const root = join(folder, 'machines')
     const sources = join(folder, 'sources')
     for (const each of [root, sources, logs]) await mkdir(each, { recursive: true })
-    const compiles = await compilesOf(session.workload, sources)
+    const kept = await compilesOf(session.workload, sources)
+    const { compiles, clone } = session.workload.isCloned
+      ? planClone(kept, join(folder, 'clone'))
+      : { compiles: kept, clone: undefined }
     const programs = { checkout, standIns: await standIns(), relinked: await relinkedPrograms(checkout) }
     const cpuGroup = group?.folders.slice(0, 1) ?? []
     if (groups?.version === 2 && groups.quotas) await writeFile(join(...cpuGroup, 'cgroup.subtree_control'), '+cpu')
-    const plan: Plan = { ...options, ...programs, session, compiles, buildMaxMs, root, logs, cpuGroup }
+    const plan: Plan = { ...options, ...programs, session, compiles, clone, buildMaxMs, root, logs, cpuGroup }
     const planFile = join(folder, 'plan.json')
     const resultFile = join(logs, 'results.json')
     await writeFile(planFile, JSON.stringify(plan))

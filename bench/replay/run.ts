@@ -52,10 +52,12 @@ function adjusted({ workload, workers, builds, ...session }: Session): Session {
   return {
     ...session,
     workers: workers.slice(0, positive('workers')),
-    builds: builds.filter(({ name }) => isListed(name, values.builds)),
+    builds: builds.filter(
+      ({ name, after }) => isListed(name, values.builds) && !(values['no-headers'] && after === 'clone'),
+    ),
     workload: {
       ...workload,
-      project: values['no-headers'] ? 'generated' : workload.project,
+      ...(values['no-headers'] && { project: 'generated', isCloned: false }),
       sources: positive('sources') ?? workload.sources,
       timeScale: (positive('time-scale') ?? 1) * (workload.timeScale ?? 1),
     },

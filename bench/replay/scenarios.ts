@@ -1,3 +1,4 @@
+import { released } from '../contenders/last-release.ts'
 import type { Hardware } from './machine.ts'
 import type { Build, Session } from './replay.ts'
 import type { ToolName } from './tools.ts'
@@ -18,8 +19,11 @@ const SMALL_CLIENT = { clients: machines(1, 2), workers: machines(2, 16) }
 const COLD = build('cold', 'ninja -j32', { isCpuBound: true })
 const WARM = { ...COLD, name: 'warm' }
 const HIT = build('hit', 'ninja -j2', { isCpuBound: true, isCached: true })
-const RESTART = { ...HIT, name: 'restart', restarts: true }
-const BRIEF_LLVM: Workload = { ...LLVM, sources: 300, costs: BRIEF }
+const RESTART: Build = { ...HIT, name: 'restart', after: 'restart' }
+const CLONE: Build = { ...HIT, name: 'clone', after: 'clone' }
+const PEER: Build = { ...HIT, name: 'peer', after: 'new-nodes' }
+const BRIEF_LLVM: Workload = { ...LLVM, sources: 300, costs: BRIEF, isCloned: true }
+const BRIEF_QUANTLIB: Workload = { ...BRIEF_LLVM, project: 'quantlib', sources: 60 }
 
 /** Fits two real cores. Its sources are among the recorded ones. */
 const CHECK: Session = {
@@ -47,10 +51,17 @@ export const SCENARIOS = {
     builds: [...J200, build('warm', 'ninja -j200'), build('paused', 'ninja -j200', { pauses: true })],
   }),
   'llvm-costs': {
-    ...besideCcache(BRIEF_LLVM, [COLD, WARM, HIT, RESTART]),
+    ...besideCcache(BRIEF_LLVM, [COLD, WARM, HIT, RESTART, CLONE, PEER]),
+    [released.name]: {
+      ...SMALL_CLIENT,
+      tool: 'hybridgrid',
+      isReleased: true,
+      workload: BRIEF_LLVM,
+      builds: [COLD, WARM, PEER],
+    },
     ...withEach(['pump'], { ...SMALL_CLIENT, workload: BRIEF_LLVM, builds: [COLD] }),
   },
-  'quantlib-costs': besideCcache({ project: 'quantlib', sources: 60, costs: BRIEF }, [COLD, HIT, RESTART]),
+  'quantlib-costs': besideCcache(BRIEF_QUANTLIB, [COLD, HIT, RESTART, CLONE]),
   'large-objects': besideCcache({ project: 'generated', sources: 30, costs: { ...BRIEF, objectBytes: 10_000_000 } }, [
     COLD,
     WARM,
@@ -86,7 +97,7 @@ function withEach(tools: readonly ToolName[], session: Omit<Session, 'tool'>): S
 
 /** ccache has no workers and nothing to warm up or restart, and its misses need not sleep. */
 function besideCcache(workload: Workload, builds: readonly Build[]): Scenario {
-  const own = builds.filter((each) => each === COLD || each === HIT)
+  const own = builds.filter((each) => [COLD, HIT, CLONE].includes(each))
   return {
     ...withEach(['hybridgrid'], { ...SMALL_CLIENT, workload, builds }),
     ...withEach(['ccache'], { ...SMALL_CLIENT, workers: [], workload: { ...workload, timeScale: 0 }, builds: own }),

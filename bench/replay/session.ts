@@ -5,16 +5,17 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { distccComplaints } from '../contenders/distcc-log.ts'
 import { sum } from '../statistics.ts'
+import { writeClone } from './clone.ts'
 import { Machine, nowMs } from './machine.ts'
 import { busySlots, idealSeconds, inOrderSeconds, type Measured } from './measured.ts'
 import { DATA, hideOtherCompilers, mount, mountStandIns } from './programs.ts'
 import type { Build, Plan } from './replay.ts'
 import { type Counts, TOOLS } from './tools.ts'
-import { peakMb, type Usage, usageOf } from './usage.ts'
+import { peakMb, type Usage, untilQuiet, usageOf } from './usage.ts'
 import { writeBuild, writeRecords } from './workload.ts'
 
-/** Work that a build leaves behind, such as storing results, counts toward its CPU time. */
-const SETTLE_MS = 1000
+/** Caches distrust files that have just been written. */
+const CLONE_AGE_MS = 3000
 const PAUSE_MS = 4000
 
 const [planFile = '', resultFile = ''] = process.argv.slice(2)
@@ -28,6 +29,7 @@ mkdirSync(join(DATA, 'machine'))
 hideOtherCompilers()
 if (!session.isReal) mountStandIns(plan)
 writeRecords(compiles)
+const firstClone = cloneAndAge()
 
 const clients = session.clients.map((hardware, index) => new Machine(plan, `client${index}`, hardware))
 const workers = session.workers.map((hardware, index) => new Machine(plan, `worker${index}`, hardware))
@@ -37,20 +39,23 @@ await Promise.all([
   ...workers.map((worker) => worker.start(plan.standIns, markers('compile'))),
 ])
 const tool = await TOOLS[session.tool]({ clients, workers }, plan)
+await Promise.all([firstClone, untilQuiet([...clients, ...workers])])
 
 const results: Measured[] = []
 let variant = 0
 let counted: Counts = {}
 for (const build of session.builds) {
   if (!build.isCached) variant += clients.length
-  if (build.restarts) {
-    await tool.restart?.()
+  if (build.after === 'restart' || build.after === 'new-nodes') {
+    await tool.restart?.(build.after === 'restart' ? 'keep' : 'remove')
     counted = await totalCounts()
+    await untilQuiet([...clients, ...workers])
   }
+  const idle = usageOf(clients, workers)
+  if (build.after === 'clone') await cloneAndAge()
   for (const [index, { folder }] of clients.entries())
     writeBuild(join(folder, 'build'), compiles, tool.compiler, variant + index)
-  await sleep(SETTLE_MS)
-  const result = await measure(build)
+  const result = await measure(build, idle)
   results.push(result)
   if (result.failure !== undefined) break
 }
@@ -58,7 +63,14 @@ writeFileSync(resultFile, JSON.stringify(results))
 await tool.finish?.()
 process.exit(0) // The kernel ends all other processes of the namespace.
 
-async function measure(build: Build): Promise<Measured> {
+async function cloneAndAge(): Promise<void> {
+  if (plan.clone === undefined) return
+  writeClone(plan.clone)
+  await sleep(CLONE_AGE_MS)
+}
+
+/** The daemons' CPU time counts from `idle`, since they may react to changed files, and until they have done what they deferred. */
+async function measure(build: Build, idle: Usage): Promise<Measured> {
   const hardware = [...session.workers, ...session.clients]
   const timesMs = compiles.flatMap(({ compileMs }) => clients.map(() => (build.isCached ? 0 : compileMs)))
   const ideal = idealSeconds(timesMs, hardware)
@@ -68,10 +80,10 @@ async function measure(build: Build): Promise<Measured> {
   const ends = await Promise.all(clients.map((client) => runBuild(client, build)))
   const endMs = nowMs()
   const atEnd = usageOf(clients, workers)
-  await sleep(SETTLE_MS)
+  await untilQuiet([...clients, ...workers])
   const settled = usageOf(clients, workers)
 
-  const perCompile = (part: keyof Usage) => (settled[part] - before[part]) / timesMs.length
+  const perCompile = (part: keyof Usage, from = idle) => (settled[part] - from[part]) / timesMs.length
   const hostShare = (part: keyof Usage) => (atEnd[part] - before[part]) / (atEnd.hostTotal - before.hostTotal)
   const spans = (machine: Machine) => machine.compiles.filter((span) => span.startMs >= startMs && span.startMs < endMs)
   const earlier = counted
@@ -97,7 +109,11 @@ async function measure(build: Build): Promise<Measured> {
     ),
     started: Object.fromEntries([...clients, ...workers].map((machine) => [machine.name, spans(machine).length])),
     counts: { ...Object.fromEntries(counts), complaints: sum(ends.map(({ complaints }) => complaints)) },
-    cpuMs: { mainThread: perCompile('mainThread'), client: perCompile('clients'), workers: perCompile('workers') },
+    cpuMs: {
+      mainThread: perCompile('mainThread'),
+      client: perCompile('clients') + perCompile('commands', before),
+      workers: perCompile('workers'),
+    },
     peakMb: Math.max(...clients.map(peakMb)),
     hostBusy: hostShare('hostBusy'),
     otherLoad: Math.max(0, hostShare('hostBusy') - hostShare('replay')),

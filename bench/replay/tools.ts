@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isStats } from '../../src/status/job-listing.ts'
 import { isWorkerList } from '../../src/status/snapshot.ts'
@@ -22,7 +22,7 @@ export interface Tool {
   readonly prefix?: readonly string[]
   env(client: Machine): Readonly<Record<string, string>>
   counts?(client: Machine): Promise<Counts>
-  restart?(): Promise<void>
+  restart?(state: 'keep' | 'remove'): Promise<void>
   finish?(): Promise<void>
 }
 
@@ -94,7 +94,11 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
     prefix: [join(plan.checkout, 'bin/hgbuild')],
     env,
     counts: async (client) => hybridgridCounts(await outputOf(client, [hg, 'stats', '--json'], env(client))),
-    restart: () => stopClients().then(() => addToMesh(clients)),
+    restart: async (state) => {
+      await stopClients()
+      if (state === 'remove') for (const client of clients) rmSync(env(client).HG_HOME, { recursive: true })
+      await addToMesh(clients)
+    },
     finish: async () => {
       for (const client of plan.keep ? clients : []) {
         const jobs = await outputOf(client, [hg, 'jobs', '--json', '--last', `${plan.compiles.length}`], env(client))

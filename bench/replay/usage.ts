@@ -1,12 +1,25 @@
 import { readdirSync, readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { ifThere } from '../../src/base/if-there.ts'
 import { sum } from '../statistics.ts'
 import type { Machine } from './machine.ts'
 
 const TICK_MS = 10
 
-/** Real CPU milliseconds so far. `clients` includes the builds that have ended, and `replay` all of its processes. */
-export type Usage = Readonly<Record<'mainThread' | 'clients' | 'workers' | 'replay' | 'hostBusy' | 'hostTotal', number>>
+/** Longer than a node waits before the work that it has deferred. */
+const QUIET_MS = 2000
+const QUIET_STEP_MS = 250
+/** Of a core. An idle node's heartbeats take about a tenth of this. */
+const QUIET_SHARE = 0.05
+const QUIET_WAIT_MAX_MS = 60_000
+
+/**
+ * Real CPU milliseconds so far: of the clients' and the workers' daemons, of the commands that have ended, and of all
+ * processes of the replay.
+ */
+export type Usage = Readonly<
+  Record<'mainThread' | 'clients' | 'workers' | 'commands' | 'replay' | 'hostBusy' | 'hostTotal', number>
+>
 
 export function usageOf(clients: readonly Machine[], workers: readonly Machine[]): Usage {
   const pids = readdirSync('/proc').map(Number).filter(Number.isInteger)
@@ -18,8 +31,9 @@ export function usageOf(clients: readonly Machine[], workers: readonly Machine[]
   const host = readFileSync('/proc/stat', 'utf8').split(/\s+/, 9).slice(1).map(Number)
   const [, , , idle = 0, ioWait = 0] = host
   return {
-    mainThread: sum(clients.map(({ daemon }) => (daemon ? timesOf(`${daemon.pid}/task/${daemon.pid}`).ownMs : 0))),
-    clients: daemonsMs(clients) + timesOf('self').childrenMs,
+    mainThread: sum(clients.map(({ daemon }) => (daemon ? threadMs(daemon.pid, daemon.pid) : 0))),
+    clients: daemonsMs(clients),
+    commands: timesOf('self').childrenMs,
     workers: daemonsMs(workers),
     replay: treeMs(1),
     hostBusy: TICK_MS * (sum(host) - idle - ioWait),
@@ -27,10 +41,30 @@ export function usageOf(clients: readonly Machine[], workers: readonly Machine[]
   }
 }
 
+/** Waits until none of the machines' daemons has had work for a while. */
+export async function untilQuiet(machines: readonly Machine[]): Promise<void> {
+  const pids = machines.flatMap(({ daemon }) => daemon?.pid ?? [])
+  const threadsOf = (pid: number) => ifThere(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? []
+  const usedMs = (pid: number) => sum(threadsOf(pid).map((thread) => threadMs(pid, thread)))
+  for (let waitedMs = 0, quietMs = 0; pids.length > 0 && quietMs < QUIET_MS; waitedMs += QUIET_STEP_MS) {
+    if (waitedMs > QUIET_WAIT_MAX_MS) throw new Error('a daemon is still busy a minute after the build')
+    const before = pids.map((pid) => ({ pid, ms: usedMs(pid) }))
+    await sleep(QUIET_STEP_MS)
+    const isQuiet = before.every(({ pid, ms }) => usedMs(pid) - ms < QUIET_SHARE * QUIET_STEP_MS)
+    quietMs = isQuiet ? quietMs + QUIET_STEP_MS : 0
+  }
+}
+
 /** The peak resident memory of a machine's daemon; 0 if it has none. */
 export function peakMb({ daemon }: Machine): number {
   const status = daemon && ifThere(() => readFileSync(`/proc/${daemon.pid}/status`, 'utf8'))
   return Number(/^VmHWM:\s*(\d+)/m.exec(status ?? '')?.[1] ?? 0) / 1024
+}
+
+/** The scheduler counts in nanoseconds, while `stat` is too coarse for a thread that does little. */
+function threadMs(pid: number, thread: number): number {
+  const figures = ifThere(() => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')) ?? '0'
+  return Number.parseInt(figures, 10) / 1e6
 }
 
 /** See proc_pid_stat(5). All zero for a process that is gone. */

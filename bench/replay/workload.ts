@@ -12,6 +12,8 @@ export interface Workload {
   /** Replaces the costs of every source. */
   readonly costs?: Partial<Costs>
   readonly timeScale?: number
+  /** The session builds a copy of the project, which it may write again. */
+  readonly isCloned?: boolean
 }
 
 export type Compile = Source & Costs & { readonly isRecorded: boolean }

@@ -62,6 +62,7 @@ async function* tables(
   { project, title, added, contenders }: FirstBuild,
   options: SuiteOptions,
 ): AsyncIterable<Table> {
+  if (!options.wants(title)) return
   const work = await projectWork(field, project)
   const measure = (contender: Contender) => () => {
     options.say(`${title}: ${contender.name}`)

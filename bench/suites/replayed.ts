@@ -5,6 +5,7 @@ import type { ContenderDescription } from '../contenders/contender.ts'
 import { distcc } from '../contenders/distcc.ts'
 import { distccPump } from '../contenders/distcc-pump.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
+import { released } from '../contenders/last-release.ts'
 import { describeBuild, faultOf, type Measured } from '../replay/measured.ts'
 import { replay, type Session } from '../replay/replay.ts'
 import { SCENARIOS, type ScenarioName } from '../replay/scenarios.ts'
@@ -13,8 +14,8 @@ import { rotated } from '../rounds.ts'
 import { sum } from '../statistics.ts'
 import type { Suite, SuiteOptions } from '../suite.ts'
 
-/** The build that a figure comes from. */
-type Origin = readonly [scenario: ScenarioName, contender: string, build: string]
+/** The build that a figure comes from, and what is taken of it if that differs from the rest of its line. */
+type Origin = readonly [scenario: ScenarioName, contender: string, build: string, metric?: Metric]
 type Line = readonly [title: string, metric: Metric, ...origins: Origin[]]
 
 interface Metric {
@@ -27,6 +28,13 @@ const TIME: Metric = { unit: 's', of: ({ seconds }) => seconds }
 const TIME_LOST: Metric = { unit: 's', of: ({ seconds }, previous) => seconds - previous.seconds }
 const CLIENT_CPU: Metric = { unit: 'ms', of: ({ cpuMs }) => cpuMs.client }
 const MAIN_THREAD: Metric = { unit: 'ms', of: ({ cpuMs }) => cpuMs.mainThread }
+const CALLS_PER_SECOND: Metric = { unit: 'calls/s', of: ({ cpuMs }) => 1000 / cpuMs.mainThread }
+const WORKER_CPU: Metric = {
+  unit: 'ms',
+  of: ({ cpuMs, compiles, started }) =>
+    (cpuMs.workers * compiles) /
+    sum(Object.entries(started).map(([machine, count]) => (machine.startsWith('worker') ? count : 0))),
+}
 const MEMORY: Metric = { unit: 'MB', of: ({ peakMb }) => peakMb }
 /** In the second quarter: long compiles can stretch the end of a build over most of its second half. */
 const BUSY: Metric = { unit: '%', of: ({ busySlots, slots }) => (100 * sum(busySlots.slice(4, 8))) / 4 / slots }
@@ -35,6 +43,17 @@ const ours = (scenario: ScenarioName, build = 'cold'): Origin => [scenario, 'hyb
 const both = (scenario: ScenarioName, other: string, build = 'cold', otherBuild = build): Origin[] => [
   ours(scenario, build),
   [scenario, other, otherBuild],
+]
+const hitLines = (project: string, scenario: ScenarioName): Line[] => [
+  [`a hit of ${project}`, CLIENT_CPU, ...both(scenario, 'ccache', 'hit')],
+  [`a hit of ${project} after a restart`, CLIENT_CPU, ...both(scenario, 'ccache', 'restart', 'hit')],
+  [`a hit of ${project} after a fresh clone`, CLIENT_CPU, ...both(scenario, 'ccache', 'clone')],
+  [
+    `the main thread for a hit of ${project}, against ccache's whole hit`,
+    MAIN_THREAD,
+    ours(scenario, 'hit'),
+    [scenario, 'ccache', 'hit', CLIENT_CPU],
+  ],
 ]
 const DISTCC_J200 = ['distcc', 'pump'].map((contender): Origin => ['ninja-j200', contender, 'cold'])
 
@@ -65,19 +84,28 @@ export const REPLAYED_SUITES: readonly Suite[] = [
   replayedSuite(
     {
       name: 'replay-costs',
-      title: 'What a C++ compile costs the client (replayed)',
-      question: "Real CPU time for each of 300 sources of LLVM and 60 of QuantLib, including ninja's.",
+      title: 'What a C++ compile costs (replayed)',
+      question:
+        "Real CPU time for each of 300 sources of LLVM and 60 of QuantLib, including ninja's and the work that the nodes defer until after the build. The node's main thread is the only part of a client that more cores do not speed up, so its time limits how many calls a second one client can serve. A worker's time leaves out the compiler's.",
       rounds: { full: 3, quick: 1 },
-      contenders: [hybridgrid, ccache, distccPump],
+      contenders: [hybridgrid, ccache, released, distccPump],
     },
     [
-      ['a hit of LLVM', CLIENT_CPU, ...both('llvm-costs', 'ccache', 'hit')],
-      ['a hit of LLVM after a restart', CLIENT_CPU, ...both('llvm-costs', 'ccache', 'restart', 'hit')],
-      ['a hit of QuantLib', CLIENT_CPU, ...both('quantlib-costs', 'ccache', 'hit')],
-      ['a hit of QuantLib after a restart', CLIENT_CPU, ...both('quantlib-costs', 'ccache', 'restart', 'hit')],
+      ...hitLines('LLVM', 'llvm-costs'),
+      ...hitLines('QuantLib', 'quantlib-costs'),
       ['wall time for all hits of LLVM with `-j2`', TIME, ...both('llvm-costs', 'ccache', 'hit')],
       [
-        'a warm miss of LLVM (main thread, or include server)',
+        'the main thread for a first hit of LLVM from a peer',
+        MAIN_THREAD,
+        ...both('llvm-costs', released.name, 'peer'),
+      ],
+      ['the main thread for a warm miss of LLVM', MAIN_THREAD, ...both('llvm-costs', released.name, 'warm')],
+      ["a worker's own work for a compile of LLVM", WORKER_CPU, ...both('llvm-costs', released.name, 'warm')],
+      ['repeated hits of LLVM that one client can serve', CALLS_PER_SECOND, ours('llvm-costs', 'hit')],
+      ['hits of LLVM from a peer that one client can serve', CALLS_PER_SECOND, ours('llvm-costs', 'peer')],
+      ['misses of LLVM that one client can serve', CALLS_PER_SECOND, ours('llvm-costs', 'warm')],
+      [
+        "the main thread for a warm miss, against pump mode's include server",
         MAIN_THREAD,
         ...both('llvm-costs', 'pump', 'warm', 'cold'),
       ],
@@ -104,7 +132,7 @@ export const REPLAYED_SUITES: readonly Suite[] = [
 /** The builds of one round, by scenario and contender. */
 type Round = ReadonlyMap<string, readonly Measured[]>
 
-function replayedSuite(about: Omit<Suite, 'run' | 'packages'>, lines: readonly Line[]): Suite {
+function sessionsOf(lines: readonly Line[]): readonly (readonly [string, Session])[] {
   const sessions = new Map<string, Session>()
   for (const [scenario, contender] of lines.flatMap(([, , ...origins]) => origins)) {
     const scenarioSessions: Readonly<Record<string, Session>> = SCENARIOS[scenario]
@@ -112,6 +140,10 @@ function replayedSuite(about: Omit<Suite, 'run' | 'packages'>, lines: readonly L
     assert(session, `${scenario} has no ${contender}`)
     sessions.set(`${scenario}, ${contender}`, session)
   }
+  return [...sessions]
+}
+
+function replayedSuite(about: Omit<Suite, 'run' | 'packages'>, all: readonly Line[]): Suite {
   return {
     ...about,
     question: `${METHOD} ${about.question}`,
@@ -121,8 +153,10 @@ function replayedSuite(about: Omit<Suite, 'run' | 'packages'>, lines: readonly L
     ),
     packages: { ninja: 'ninja-build', make: 'make', 'g++': 'g++' },
     run: async function* (options) {
+      const lines = all.filter(([title]) => options.wants(title))
+      const sessions = sessionsOf(lines)
       const rounds: Round[] = []
-      while (rounds.length < options.rounds) rounds.push(await runRound(rotated([...sessions], rounds.length), options))
+      while (rounds.length < options.rounds) rounds.push(await runRound(rotated(sessions, rounds.length), options))
       for (const line of lines) yield tableOf(line, rounds)
     },
   }
@@ -147,7 +181,7 @@ async function runRound(
 
 function tableOf([title, metric, ...origins]: Line, rounds: readonly Round[]): Table {
   const notes: string[] = []
-  const rows = origins.map(([scenario, contender, name]) => {
+  const rows = origins.map(([scenario, contender, name, { of } = metric]) => {
     const runs = rounds.map((round): Run => {
       const builds = round.get(`${scenario}, ${contender}`) ?? []
       const measured = builds.find(({ build }) => build.name === name)
@@ -155,7 +189,7 @@ function tableOf([title, metric, ...origins]: Line, rounds: readonly Round[]): T
       const previous = builds[builds.indexOf(measured) - 1] ?? measured
       notes.push(`${contender}, ${describeBuild(measured)}`)
       const fault = (faultOf(measured) ?? faultOf(previous))?.split('\n', 1)[0] ?? null
-      return { value: metric.of(measured, previous), fault, remote: measured.counts['remote'] ?? null, alongside: null }
+      return { value: of(measured, previous), fault, remote: measured.counts['remote'] ?? null, alongside: null }
     })
     return { contender, runs, missing: null }
   })

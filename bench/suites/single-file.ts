@@ -43,14 +43,15 @@ export const singleFile: Suite = {
   packages: { hyperfine: 'hyperfine', 'dpkg-source': 'dpkg-dev' },
   run: (options) =>
     onField({ hosts: 2, jobs: 2 }, async function* (deployments, field) {
-      const table = (source: SingleSource, init: SourceTableInit) => {
+      async function* table(source: SingleSource, init: SourceTableInit) {
+        if (!options.wants(init.title)) return
         options.say(init.title)
-        return sourceTable(deployments, field, source, init, options)
+        yield await sourceTable(deployments, field, source, init, options)
       }
       const { folder } = field.client
       const hello = await helloSource(folder)
       const { miss, hit, warmup } = options.quick ? QUICK_RUNS : RUNS
-      yield await table(hello, {
+      yield* table(hello, {
         title: 'hello.c: remote miss, one worker',
         kind: 'miss',
         contenders: MISS_CONTENDERS,
@@ -58,14 +59,14 @@ export const singleFile: Suite = {
         warmup,
       })
       const hits = { kind: 'hit', contenders: HIT_CONTENDERS, runs: hit, warmup } as const
-      yield await table(hello, { ...hits, title: 'hello.c: local hit' })
+      yield* table(hello, { ...hits, title: 'hello.c: local hit' })
       const caches = { ...hits, contenders: HIT_CONTENDERS.filter((each) => each !== plain) }
-      yield await table(hello, {
+      yield* table(hello, {
         ...caches,
         title: 'hello.c: local hit, typed as `hgbuild gcc` and `ccache gcc`',
         prefixes: PREFIXES,
       })
-      yield await table(hello, {
+      yield* table(hello, {
         ...caches,
         title: 'the same with a prebuilt package, whose `hgbuild` is the launcher',
         prefixes: new Map([...PREFIXES, [hybridgrid, launcherFile]]),
@@ -73,12 +74,13 @@ export const singleFile: Suite = {
       const busy = busyMachine(BUSY_TIMES * cpus().length)
       try {
         const title = `hello.c: local hit, busy machine, ${IN_FLIGHT} in flight`
-        yield await table(hello, { ...caches, title, runs: RUNS_IN_FLIGHT, warmup: 1, inFlight: IN_FLIGHT })
+        yield* table(hello, { ...caches, title, runs: RUNS_IN_FLIGHT, warmup: 1, inFlight: IN_FLIGHT })
       } finally {
         await busy.end()
       }
       if (options.quick) return
       const large = { ...caches, runs: LARGE_RUNS, warmup: 3 }
-      yield await table(await serverSource(folder), { ...large, title: 'server.c: local hit' })
+      const title = 'server.c: local hit'
+      if (options.wants(title)) yield* table(await serverSource(folder), { ...large, title })
     }),
 }

@@ -11,12 +11,28 @@ const NOTHING = { remote: 0, hits: 0, strays: 0 }
 describe('the command line of the benchmarks', () => {
   test('names suites, rounds and a quick look', () => {
     assert.deepEqual(
-      benchOptions(['--quick', 'redis', '--rounds', '3', '--only', 'distcc,icecc', '--add', '--keep', 'logs'], SUITES),
+      benchOptions(
+        [
+          '--quick',
+          'redis',
+          '--rounds',
+          '3',
+          '--only',
+          'distcc,icecc',
+          '--tables',
+          'a hit,miss',
+          '--add',
+          '--keep',
+          'logs',
+        ],
+        SUITES,
+      ),
       {
         quick: true,
         rounds: 3,
         suites: ['redis'],
         only: ['distcc', 'icecc'],
+        tables: ['a hit', 'miss'],
         add: true,
         keep: 'logs',
         writeOnly: false,
@@ -29,6 +45,7 @@ describe('the command line of the benchmarks', () => {
       rounds: undefined,
       suites: [],
       only: [],
+      tables: [],
       add: false,
       keep: undefined,
       writeOnly: false,

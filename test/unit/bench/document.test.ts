@@ -7,7 +7,7 @@ import { figure, ratio } from '../../../bench/document/figures.ts'
 import { withHeadline } from '../../../bench/document/headline.ts'
 import { suiteTable } from '../../../bench/document/suite-table.ts'
 import { keptResults } from '../../../bench/document/write-results.ts'
-import { isSuiteResult, type Row, type SuiteResult, type Table } from '../../../bench/results.ts'
+import { isSuiteResult, type Row, type SuiteResult, type Table, withStoredTables } from '../../../bench/results.ts'
 import { SUITES } from '../../../bench/suites/all.ts'
 
 const TABLE: Table = {
@@ -112,6 +112,18 @@ describe('the document', () => {
     assert.match(text, /^\[`single-file`.* Measured 2026-01-02 at revision `abc`/m)
     assert.match(text, /^\[`micro`.* Measured 2026-01-01 at revision `old`/m)
     assert.match(text, /^Versions: distcc 3\.3; distcc 3\.4\.$/m)
+  })
+
+  test('keeps the lines that a run left out in their places, and says at which revision they were measured', () => {
+    const titled = (...titles: string[]) => titles.map((title) => ({ ...TABLE, title }))
+    const stored = { ...RESULT, revision: 'old', tables: titled('a', 'b', 'c') }
+    const tables = withStoredTables(titled('b', 'new'), stored)
+    assert.deepEqual(
+      tables.map(({ title }) => title),
+      ['a', 'b', 'c', 'new'],
+    )
+    const text = benchDocument([suite], [{ ...RESULT, tables }], files)
+    assert.match(text, /^Measured earlier, at revision `old`, in 2 rounds: a; c\.$/m)
   })
 
   test('marks a quick look, and names what was compiled in it', () => {
