@@ -45,6 +45,24 @@ export function noting(): Dependencies | undefined {
   return current
 }
 
+/** Runs `work` without notes, because nothing that it reads can make a stored result wrong. */
+export function unnoted<T>(work: () => T): T {
+  const before = current
+  current = undefined
+  try {
+    return work()
+  } finally {
+    current = before
+  }
+}
+
+/** Like `unnoted`, for work that waits. The plan must do nothing else meanwhile. */
+export async function waitUnnoted<T>(work: () => Promise<T>): Promise<T> {
+  const result = unnoted(work)
+  await current?.pause(Promise.allSettled([result]).then(() => undefined))
+  return result
+}
+
 /**
  * All that the plan of one call has read. While that is unchanged, planning the call again gives the same answer.
  *

@@ -56,6 +56,12 @@ export class Reads {
     return this.stat(folder) === undefined ? [] : namesIn(folder)
   }
 
+  /** The names that match `pattern` but not `except`. Both may use `*` and ranges such as `[a-f]`. */
+  namesLike(folder: string, pattern: string, except = ''): readonly string[] {
+    const [wanted, unwanted] = [globExpression(pattern), globExpression(except)]
+    return this.namesIn(folder).filter((name) => wanted.test(name) && !unwanted.test(name))
+  }
+
   /** Like `namesIn`, but undefined unless the directory's `stat` will show every change of its names. */
   list(folder: string): readonly string[] | undefined {
     const stat = this.stat(folder)
@@ -105,6 +111,10 @@ export class Reads {
 
 /** For code that needs no cache, and that no test gives another file system. */
 export const disk = new Reads({ files: systemSyncFiles(), clock: systemClock })
+
+function globExpression(pattern: string): RegExp {
+  return new RegExp(`^${pattern.replaceAll('.', '\\.').replaceAll('*', '.*')}$`, 's')
+}
 
 function noteType(path: string, stat: FileStat | 'blocked' | undefined): FileStat['kind'] | undefined {
   if (stat === 'blocked') noting()?.addObstacle(`${path} is inaccessible`)

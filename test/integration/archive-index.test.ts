@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { withSymbolIndex } from '../../src/tools/cc/programs/archive-index.ts'
 import { readProgramCall } from '../../src/tools/cc/programs/program-call.ts'
 import { ProgramFiles } from '../../src/tools/cc/programs/program-inputs.ts'
@@ -57,7 +58,7 @@ suite('a static library without an index', { skip: process.platform !== 'linux' 
     const args = ['main.c', '-L.', '-lx', '-o', 'program']
     const call = readProgramCall('gcc', 'gcc', args)
     assert.ok(!('refused' in call))
-    const files = new ProgramFiles({ files: systemSyncFiles(), clock: systemClock })
+    const files = new ProgramFiles({ table: new PathTable({ files: systemSyncFiles(), clock: systemClock }) })
     const inputs = files.gather(call, { family: 'gcc', cwd, env: new Map() })
     assert.ok('files' in inputs)
     for (const { path, bytes } of inputs.files) writeFileSync(join(cwd, path), bytes)

@@ -7,6 +7,7 @@ import { after, before, describe, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
@@ -45,7 +46,11 @@ const MAIN = 'int n(void); int main(void) { return n(); }\n'
 const returning = (name: string, value: string | number) => `int ${name}(void) { return ${value}; }\n`
 
 describe('the inputs of a link', () => {
-  const inputs = new LinkInputs({ clock: systemClock, files: systemSyncFiles(), processes: toolchainProcesses })
+  const inputs = new LinkInputs({
+    clock: systemClock,
+    table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
+    processes: toolchainProcesses,
+  })
   const snapshotOf = async (cwd: string, [tool = '', ...args]: readonly string[]) => {
     const env = new Map([['PATH', machineEnvironment()['PATH'] ?? '']])
     const link = parseLink({ family: tool.startsWith('clang') ? 'clang' : 'gcc', tool, args, cwd, env }, localFiles)

@@ -253,7 +253,6 @@ describe('a configure test is done anew', () => {
 describe('what a link reads is what its linker says that it read:', () => {
   const closures = new LinkClosures({
     files: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
-    disk: systemSyncFiles(),
     processes: toolchainProcesses,
     clock: systemClock,
   })

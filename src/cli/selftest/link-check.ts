@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
 import { systemSyncFiles } from '../../base/system-sync-files.ts'
+import { PathTable } from '../../inputs/path-table.ts'
 import { toolchainProcessesUntil } from '../../toolchain/toolchain-process.ts'
 import { LinkInputs } from '../../tools/cc/links/link-inputs.ts'
 import { probeLinker } from '../../tools/cc/links/mach-o/linker-probe.ts'
@@ -23,7 +24,7 @@ export async function checkLinkCache(
 ): Promise<Cell | undefined> {
   if (!linksMachO(compiler.target, [])) return undefined
   const components = { clock, files: systemSyncFiles(), processes: toolchainProcessesUntil(signal) }
-  const inputs = new LinkInputs(components)
+  const inputs = new LinkInputs({ ...components, table: new PathTable(components) })
   const variables = Object.entries(env).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   )

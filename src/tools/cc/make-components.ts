@@ -39,8 +39,7 @@ import { treesOnWindows } from './trees/trees-on-windows.ts'
 
 /** Builds the components for C and C++ once for a node, since other tools build on them. */
 export const ccComponents = oncePerObject((host: ClientHost) => {
-  const { clock, log, self, settings, stateDirectory, version, stops, processes, announcementOf, table, treeFiles } =
-    host
+  const { clock, log, self, settings, stateDirectory, version, stops, processes, announcementOf, table } = host
   const memoryFile = { file: join(stateDirectory, 'files.json'), version }
   const saved = readMemory(memoryFile)
   const reports = new StoredIncludeReports({ log }, { stateDirectory })
@@ -86,7 +85,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     nativeTuning: new NativeTuning({ drivers, files: localFiles }),
     implicitOptions: new ImplicitOptions({ clock, drivers, files: localFiles }),
     diagnosticsProbe: new DiagnosticsProbe({ clock }),
-    programFiles: new ProgramFiles({ files: treeFiles, clock }),
+    programFiles: new ProgramFiles({ table }),
     localOnlyLookups: new LookupThrottle(),
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,
@@ -105,7 +104,7 @@ function groupComponents(host: ClientHost): GroupComponents {
 
 function linkComponents(host: ClientHost): LinkComponents {
   const { clock, log, stateDirectory, temporaryFolder, processes, treeFiles: files } = host
-  const inputs = new LinkInputs({ clock, files, processes })
+  const inputs = new LinkInputs(host)
   const verdicts = new LinkerVerdicts({
     clock,
     log,

@@ -1,9 +1,7 @@
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
-import { AgingMap } from '../../base/aging-map.ts'
-import type { Clock } from '../../base/clock.ts'
-import { isSettled } from '../../base/settled.ts'
 import { added, fields, list, text } from '../../base/shape.ts'
-import { type FileStat, isSameFile, type SyncFiles } from '../../base/sync-files.ts'
+import type { FileStat } from '../../base/sync-files.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 
 /** https://clang.llvm.org/docs/JSONCompilationDatabase.html */
 export interface DatabaseEntry {
@@ -23,47 +21,37 @@ export interface CompilationDatabase {
 }
 
 export const DATABASE_NAME = 'compile_commands.json'
-/** LLVM's own has 10 MB. */
-const DATABASE_MAX_BYTES = 256 * 2 ** 20
-const DATABASES_MAX = 4
 
-/** Reads compilation databases as clang's tools do, each again only when it has changed. */
-export class CompilationDatabases {
-  readonly #components: { readonly files: SyncFiles; readonly clock: Pick<Clock, 'wallTime'> }
-  readonly #read = new AgingMap<string, CompilationDatabase>(DATABASES_MAX)
-
-  constructor(components: { readonly files: SyncFiles; readonly clock: Pick<Clock, 'wallTime'> }) {
-    this.#components = components
+/** The first database in `folder` or above it, as clang's tools find it. Undefined if there is none, or it is not valid. */
+export function findDatabase(table: PathTable, folder: string): CompilationDatabase | undefined {
+  if (table.file(`${folder}/compile_flags.txt`).state !== 'absent') return undefined
+  const file = table.file(`${folder}/${DATABASE_NAME}`) // `join` would drop a symlink before `..`.
+  if (file.state === 'absent') return dirname(folder) === folder ? undefined : findDatabase(table, dirname(folder))
+  const index = table.fact(file, INDEX)
+  if (index === undefined || file.stat === undefined) return undefined
+  const { sources, bySource, byName } = index
+  const entriesOf = (source: string) => {
+    const same = (byName.get(basename(source)) ?? []).filter((listed) => areOneFile(table, listed, source))
+    return same.flatMap((listed) => bySource.get(listed) ?? []).map(withArguments)
   }
-
-  /** The first database in `folder` or above it. Undefined if there is none, or it is not a valid JSON database. */
-  find(folder: string): CompilationDatabase | undefined {
-    const { files, clock } = this.#components
-    if (files.stat(`${folder}/compile_flags.txt`) !== undefined) return undefined
-    const path = `${folder}/${DATABASE_NAME}` // `join` would drop a symlink before `..`.
-    const stat = files.stat(path)
-    if (stat === undefined) return dirname(folder) === folder ? undefined : this.find(dirname(folder))
-    if (stat === 'blocked') return undefined
-    const known = this.#read.get(folder)
-    if (known !== undefined && isSameFile(known.stat, stat)) return known
-    const mayKeep = isSettled(stat, clock.wallTime())
-    const entries = parseDatabase(files.read(path, DATABASE_MAX_BYTES))
-    if (entries === undefined) return undefined
-    const bySource = Map.groupBy(entries, ({ directory, file }) => resolve(directory, file))
-    const byName = Map.groupBy(bySource.keys(), (source) => basename(source))
-    const entriesOf = (source: string) => {
-      const same = (byName.get(basename(source)) ?? []).filter((listed) => areOneFile(files, listed, source))
-      return same.flatMap((listed) => bySource.get(listed) ?? []).map(withArguments)
-    }
-    const database = { folder, stat, sources: [...bySource.keys()], entriesOf }
-    if (mayKeep) this.#read.set(folder, database)
-    return database
-  }
+  return { folder, stat: file.stat, sources, entriesOf }
 }
 
-function areOneFile(files: SyncFiles, ...paths: readonly [string, string]): boolean {
-  const [one, other] = paths.map((path) => files.stat(path))
-  return typeof one === 'object' && typeof other === 'object' && one.ino === other.ino && one.dev === other.dev
+const INDEX = {
+  keptMax: 8,
+  of(bytes: Buffer) {
+    const entries = parseDatabase(bytes)
+    if (entries === undefined) return undefined
+    const bySource = Map.groupBy(entries, ({ directory, file }) => resolve(directory, file))
+    return { sources: [...bySource.keys()], bySource, byName: Map.groupBy(bySource.keys(), (path) => basename(path)) }
+  },
+}
+
+function areOneFile(table: PathTable, ...paths: readonly [string, string]): boolean {
+  const files = paths.map((path) => table.file(path))
+  // Once they are hashed, the answer survives a fresh clone.
+  const [one, other] = files.map((file) => table.content(file) && file.stat)
+  return one !== undefined && other !== undefined && one.ino === other.ino && one.dev === other.dev
 }
 
 interface StoredEntry extends Omit<DatabaseEntry, 'arguments'> {
@@ -87,7 +75,7 @@ function isEntry(value: unknown): value is StoredEntry {
   return Object.keys(value).every((key) => key in STORED) && (value.command ?? value.arguments) !== undefined
 }
 
-function parseDatabase(bytes: Uint8Array | undefined): readonly StoredEntry[] | undefined {
+function parseDatabase(bytes: Uint8Array): readonly StoredEntry[] | undefined {
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))
     return Array.isArray(value) && value.every(isEntry) ? value : undefined

@@ -12,10 +12,10 @@ export const CLANG_TIDY: ToolDefinition = {
   programs: { names: ['clang-tidy'], isCompiler: false, startedBy: [] },
   toolchains: TIDY_TOOLCHAINS,
   client(host) {
-    const { clock, processes, treeFiles: files, scratchFolder: temporaryFolder } = host
+    const { clock, processes, table, scratchFolder: temporaryFolder } = host
     const tool = tidyTool({
       ...ccComponents(host),
-      tidyQueries: new TidyQueries({ clock, processes, files, temporaryFolder }),
+      tidyQueries: new TidyQueries({ clock, processes, table, temporaryFolder }),
     })
     return { toolFor: () => tool }
   },

@@ -5,7 +5,7 @@ import type { Call } from '../../scheduler/calls/call.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { expandResponseFiles, recordingReader } from '../cc/calls/response-file.ts'
 import type { CcComponents } from '../cc/components.ts'
-import type { CompilationDatabase } from './compilation-database.ts'
+import { type CompilationDatabase, findDatabase } from './compilation-database.ts'
 import { compileOf, type TidyAction, type TidyCompile } from './tidy-action.ts'
 import type { TidyCommand } from './tidy-command.ts'
 import type { TidyConfig } from './tidy-config.ts'
@@ -25,14 +25,14 @@ export interface ResolvedSource {
 
 /** Finds a source's entry in the database and its configuration. Returns a reason if its inputs cannot be listed. */
 export async function resolveSource(
-  { tidyQueries, files }: TidyComponents,
+  { tidyQueries, files, table }: TidyComponents,
   { hello: { cwd }, env }: Call,
   toolchain: Toolchain,
   { options, sources: [first = ''], buildPath, flags }: TidyCommand,
   source: string,
 ): Promise<ResolvedSource | LocalReason> {
   const start = buildPath === undefined ? dirname(inFolder(cwd, first)) : inFolder(cwd, buildPath)
-  const database = flags ? undefined : tidyQueries.databases.find(start)
+  const database = flags ? undefined : findDatabase(table, start)
   // Without an entry, clang-tidy infers the flags from other entries. With several, it checks the source once for each.
   const [listed, another] = database?.entriesOf(inFolder(cwd, source)) ?? []
   const { read, paths: responseFiles } = recordingReader(files)

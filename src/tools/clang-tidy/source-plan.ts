@@ -1,4 +1,3 @@
-import { realpath } from 'node:fs/promises'
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { bytesOf } from '../../base/content.ts'
@@ -116,7 +115,7 @@ async function scan(components: TidyComponents, call: Call): Promise<Scanned | L
   const spellings = [action.source, configuredPath(action)].map((path) => absolutePath(cwd, path))
   // clang-tidy starts in one directory and changes to the other, after which it may see either without its symlinks.
   const folders = [cwd, compile.cwd]
-  const realFolders = await Promise.all(folders.map((folder) => realpath(folder).catch(() => folder)))
+  const realFolders = folders.map((folder) => components.table.realPath(folder) ?? folder)
   const configs = [...folders, ...realFolders].map((folder) => absolutePath(folder, CONFIG_NAME))
   const extraInputs = [
     ...resolved.responseFiles,

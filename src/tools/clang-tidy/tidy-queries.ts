@@ -4,8 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { absolutePath, isDevice } from '../../base/file-name.ts'
-import { namesIn } from '../../base/names-in.ts'
-import type { SyncFiles } from '../../base/sync-files.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import { listConfigFolder } from '../../toolchain/config-folders.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
@@ -13,7 +12,7 @@ import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import { reportedConfigFolders } from '../cc/toolchain/clang-configuration.ts'
 import { QueryCache } from '../cc/toolchain/query-cache.ts'
 import { type Frontend, pathsAbove } from '../cc/trees/frontend.ts'
-import { CompilationDatabases, DATABASE_NAME } from './compilation-database.ts'
+import { DATABASE_NAME } from './compilation-database.ts'
 import { type MergeInit, mergeReports } from './merge-reports.ts'
 import { configArgs, configuredPath, type TidyAction, type TidyCompile } from './tidy-action.ts'
 import { valuesOf } from './tidy-command.ts'
@@ -23,27 +22,26 @@ import { reportOf } from './tidy-report.ts'
 
 export interface TidyQueriesComponents extends MergeProbeComponents {
   readonly clock: Clock
-  readonly files: SyncFiles
+  readonly table: PathTable
 }
 
 type Program = Pick<Toolchain, 'id' | 'driver'>
 
 const ANSWERS_MAX = 256
 const CONFIG_MAX_BYTES = 2 ** 20
+const TEXT = { of: (bytes: Buffer) => bytes.toString('latin1'), keptMax: ANSWERS_MAX }
 /** A query may have failed because the machine was overloaded. */
 const RETRY_MS = 10_000
 
 /** Asks this machine's clang-tidy what only it can tell, and caches the answers. */
 export class TidyQueries {
   readonly #components: TidyQueriesComponents
-  readonly databases: CompilationDatabases
   readonly #configs: QueryCache<TidyConfig | undefined>
   readonly #configFolders: QueryCache<readonly string[] | undefined>
   readonly #merging: QueryCache<Awaited<ReturnType<typeof probeMerging>>>
 
   constructor(components: TidyQueriesComponents) {
     this.#components = components
-    this.databases = new CompilationDatabases(components)
     this.#configs = new QueryCache(components.clock, ANSWERS_MAX)
     this.#configFolders = new QueryCache(components.clock, ANSWERS_MAX)
     this.#merging = new QueryCache(components.clock, ANSWERS_MAX)
@@ -71,16 +69,16 @@ export class TidyQueries {
   #configTexts(action: TidyAction, cwd: string): string | undefined {
     const { options } = action
     const source = absolutePath(cwd, configuredPath(action))
-    const { files } = this.#components
+    const { table } = this.#components
     const named = valuesOf(options, 'config-file').map((name) => absolutePath(cwd, name))
-    const present = [...named, ...pathsAbove([source], CONFIG_NAME)].filter((path) => files.stat(path))
-    const isRegular = (path: string) => {
-      const stat = isDevice(path) ? undefined : files.stat(path)
-      return typeof stat === 'object' && stat.kind === 'file'
-    }
-    const contents = present.filter(isRegular).flatMap((path) => files.read(path, CONFIG_MAX_BYTES) ?? [])
+    const isPresent = (path: string) => table.file(path).state !== 'absent'
+    const present = [...named, ...pathsAbove([source], CONFIG_NAME)].filter(isPresent)
+    const contents = present.flatMap((path) => {
+      const file = table.entry(path)
+      return isDevice(path) || (file.stat?.size ?? 0) > CONFIG_MAX_BYTES ? [] : (table.fact(file, TEXT) ?? [])
+    })
     if (contents.length < present.length) return undefined
-    return [...options, ...present, ...contents.map((bytes) => Buffer.from(bytes).toString('latin1'))].join('\0')
+    return [...options, ...present, ...contents].join('\0')
   }
 
   /** How the tree builder queries clang-tidy for a compile. Undefined if the compile has inputs that a tree cannot list. */
@@ -90,7 +88,7 @@ export class TidyQueries {
     env: ReadonlyMap<string, string>,
   ): Promise<Frontend | undefined> {
     // The static analyzer reads the body of a function from `FUNCTION.model` in the compile's directory.
-    if (namesIn(cwd).some((name) => name.endsWith('.model'))) return undefined
+    if (this.#components.table.namesLike(cwd, '*.model').length > 0) return undefined
     const processes = this.#asCompiler(program, compiler)
     const home = env.get('HOME') ?? ''
     const ask = async () => {

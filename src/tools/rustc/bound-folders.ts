@@ -1,15 +1,14 @@
-import { realpathSync } from 'node:fs'
 import { dirname, isAbsolute } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import { bytesOf } from '../../base/content.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { ifThere } from '../../base/if-there.ts'
 import { isBelow } from '../../base/is-below.ts'
 import { INPUT_MAX_BYTES } from '../../base/limits.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import { movedPath } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
+import { depInfoAt } from './crate-files.ts'
 import type { CrateInput } from './crate-key.ts'
 import { keyedArguments, keyedEnvironment, namesOf } from './crate-key.ts'
 
@@ -22,11 +21,7 @@ interface Compiled {
 }
 
 /** The directories on whose real paths a result may depend after all. They become inputs, so that it is not used elsewhere. */
-export async function boundFolders(
-  components: RustcComponents,
-  crate: Crate,
-  compiled: Compiled,
-): Promise<readonly CrateInput[]> {
+export function boundFolders(components: RustcComponents, crate: Crate, compiled: Compiled): readonly CrateInput[] {
   const { result, inputs, sources } = compiled
   const { all, remapped } = crate.folders
   const values = namesOf(crate, inputs, 'variable').map((name) => crate.call.env.get(name))
@@ -34,10 +29,10 @@ export async function boundFolders(
   const contents = [given, ...result.outputs.values(), result.stdout, result.stderr].map((each) =>
     asBuffer(bytesOf(each)),
   )
-  const fixed = remapped.length > 0 ? await fixedPaths(components, crate, compiled) : []
+  const fixed = remapped.length > 0 ? fixedPaths(components, crate, compiled) : []
   return all.flatMap((pair) => {
     const [folder, placeholder] = pair
-    const spellings = new Set([folder, ifThere(() => realpathSync.native(folder)) ?? folder])
+    const spellings = new Set([folder, components.table.realPath(folder) ?? folder])
     // A crate's hash covers the paths of its sources unless they are remapped, even where no output spells them.
     const paths = remapped.includes(pair) ? fixed : sources
     const isBound =
@@ -48,24 +43,16 @@ export async function boundFolders(
 }
 
 /** The paths that another user's compile might read in the same place, as with `include_str!("/home/ada/text")`. */
-async function fixedPaths(
-  { depInfos, treeFiles }: RustcComponents,
-  crate: Crate,
-  { inputs, sources }: Compiled,
-): Promise<readonly string[]> {
+function fixedPaths({ table }: RustcComponents, crate: Crate, { inputs, sources }: Compiled): readonly string[] {
   const { cwd, command, dependencies, folders } = crate
   const absolute = (path: string) => inFolder(cwd, path)
   const own = sources.filter((path) => !isAbsolute(path) || isBelow(path, dirname(command.source)))
-  const infos = await Promise.all(dependencies.depFiles.map((path) => depInfos.of(path)))
+  const infos = dependencies.depFiles.map((path) => depInfoAt(table, path))
   const moving = new Set([...own, ...infos.flatMap((info) => info?.sources ?? [])].map(absolute))
-  const isFile = (path: string) => {
-    const stat = treeFiles.stat(path)
-    return typeof stat === 'object' && stat.kind === 'file'
-  }
-  const texts = own.map((path) => treeFiles.read(absolute(path), INPUT_MAX_BYTES))
-  const isSpelled = (folder: string) => texts.some((text) => text === undefined || asBuffer(text).includes(folder))
+  const texts = own.map((path) => table.read(absolute(path), INPUT_MAX_BYTES))
+  const isSpelled = (folder: string) => texts.some((text) => text === undefined || text.includes(folder))
   return [
-    ...namesOf(crate, inputs, 'file').filter((path) => !moving.has(path) && isFile(path)),
+    ...namesOf(crate, inputs, 'file').filter((path) => !moving.has(path) && table.typeOf(path) === 'file'),
     ...namesOf(crate, inputs, 'names'),
     ...folders.remapped.map(([folder]) => folder).filter(isSpelled),
   ]

@@ -1,13 +1,12 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { asBuffer } from '../../base/bytes.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { namesIn } from '../../base/names-in.ts'
-import type { SyncFiles } from '../../base/sync-files.ts'
+import type { Reads } from '../../inputs/reads.ts'
 
-type Files = Pick<SyncFiles, 'read'>
+type Files = Pick<Reads, 'read'>
 type Variables = ReadonlyMap<string, string>
 
 /** Where cargo keeps what a script has printed, seen from OUT_DIR: in its old layout, and in its new one. */
@@ -54,5 +53,5 @@ function programFiles(outDir: string): readonly string[] {
 
 /** Empty if the file cannot be read. */
 export function textOf(files: Files, path: string): string {
-  return asBuffer(files.read(path, PRINTED_MAX_BYTES) ?? new Uint8Array()).toString()
+  return files.read(path, PRINTED_MAX_BYTES)?.toString() ?? ''
 }

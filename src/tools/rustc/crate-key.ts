@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, opendirSync, readlinkSync } from 'node:fs'
+import { opendirSync } from 'node:fs'
 import { posix } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
@@ -12,6 +12,7 @@ import { plainForm } from '../../cache/lookup.ts'
 import type { Manifest } from '../../cache/manifests.ts'
 import { findManifest } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
+import { noting, waitUnnoted } from '../../inputs/dependencies.ts'
 import type { ActionIdentity } from '../../scheduler/execution/action.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { movedPath } from '../shared/path-map.ts'
@@ -19,6 +20,7 @@ import { treeFilesDigest } from '../shared/tree-files-digest.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { jobSources } from './crate.ts'
+import { hashedFile } from './crate-files.ts'
 import { PLACEHOLDER, splitRemapping, withFolders, withPlaceholders } from './crate-folders.ts'
 import { FORMAT_OPTIONS } from './rustc-command.ts'
 import { sourceMarker } from './rustc-identity.ts'
@@ -62,7 +64,7 @@ export async function keyOf(
   const states: string[] = []
   for (const input of inputs) {
     const [kind, name] = splitInput(crate, input)
-    const file = kind === 'file' ? await components.contents.of(name) : undefined
+    const file = kind === 'file' ? await hashedFile(components.table, name) : undefined
     if (file !== undefined) files.push(file)
     const state = `${input}\0${JSON.stringify(stateOf(components, crate, kind, name))}`
     if (kind === 'variable') env.push(sha256(state))
@@ -121,20 +123,27 @@ export function splitInput(crate: Crate, input: CrateInput): readonly [kind: str
 }
 
 /** All that counts of an input, besides the contents of a file. */
-function stateOf({ treeFiles }: RustcComponents, { call, cwd, folders }: Crate, kind: string, name: string): unknown {
+function stateOf(
+  { table, treeFiles }: RustcComponents,
+  { call, cwd, folders }: Crate,
+  kind: string,
+  name: string,
+): unknown {
   if (kind === 'variable') return call.env.get(name)
   if (kind === 'place') return name
-  if (kind === 'names') return namesInOrder(name)
+  if (kind === 'names') return table.stat(name) === undefined ? [] : namesInOrder(name)
   if (kind === 'program')
     return pathFolders(call.env.get('PATH'), cwd)
-      .filter((folder) => existsSync(`${folder}/${name}`))
+      .filter((folder) => table.exists(`${folder}/${name}`))
       .map((folder) => withPlaceholders(folders, folder))
-  const stat = treeFiles.stat(name)
+  const stat = kind === 'times' ? table.stat(name) : treeFiles.stat(name) // `keyOf` has noted a file's entry.
   // A link has times of its own, and a target even if that does not exist.
-  const own = () => ifThere(() => lstatSync(name, { throwIfNoEntry: false }))
-  if (kind === 'times') return [typeof stat === 'object' ? { ...stat, period: undefined } : stat, own()?.ctimeMs]
-  if (typeof stat === 'object') return [stat.kind, stat.link]
-  return own()?.isSymbolicLink() ? ifThere(() => readlinkSync(name)) : stat
+  const own = typeof stat === 'object' && kind === 'file' ? stat : treeFiles.lstat(name)
+  if (own?.kind === 'folder') table.realPath(name)
+  else if (own?.kind === 'other') noting()?.addObstacle(`${name} is a link or a special file`)
+  else if (stat === undefined) table.mayBeReplaced(name) // This notes that no link is there.
+  if (kind === 'times') return [typeof stat === 'object' ? { ...stat, period: undefined } : stat, own?.ctimeMs]
+  return typeof stat === 'object' ? [stat.kind, stat.link] : (own?.link ?? stat)
 }
 
 /** A macro gets the entries in the file system's order, and with their types. */
@@ -152,18 +161,19 @@ function namesInOrder(path: string): readonly string[] {
 
 /** Follows the stored lists of inputs to the key under which this compile's result would be. */
 export async function findKey(components: RustcComponents, crate: Crate, signal: AbortSignal): Promise<CrateKey> {
-  const { cache, privacy } = components
   let found = await keyOf(components, crate, [])
-  for (let lists = 0; lists < LISTS_MAX && !cache.has(found.key); lists += 1) {
-    const allowed = privacy.destinationsOf(
-      jobSources(crate, [...crate.origins, ...namesOf(crate, found.inputs, 'file')]),
-    )
-    const sharing = typeof allowed === 'string' ? NOT_SHARED : allowed
-    const inputs = decodeInputs(await findManifest(cache, listAt(found), sharing, signal))
+  for (let lists = 0; lists < LISTS_MAX && !components.cache.has(found.key); lists += 1) {
+    // A list only leads to a key, which then covers all that it names.
+    const inputs = decodeInputs(await waitUnnoted(() => findList(components, crate, found, signal)))
     if (inputs === undefined) break
     found = await keyOf(components, crate, inputs)
   }
   return found
+}
+
+function findList({ cache, privacy }: RustcComponents, crate: Crate, at: CrateKey, signal: AbortSignal) {
+  const allowed = privacy.destinationsOf(jobSources(crate, [...crate.origins, ...namesOf(crate, at.inputs, 'file')]))
+  return findManifest(cache, listAt(at), typeof allowed === 'string' ? NOT_SHARED : allowed, signal)
 }
 
 /** The manifest that leads a lookup from `from` on to `to`. */

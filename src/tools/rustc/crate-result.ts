@@ -12,6 +12,7 @@ import { movedOutputs } from '../shared/path-map.ts'
 import { boundFolders } from './bound-folders.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
+import { hashedFile } from './crate-files.ts'
 import { withFolders, withPlaceholders } from './crate-folders.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
 import { CRATE_INPUTS_MAX, inputList, keyOf, namesOf } from './crate-key.ts'
@@ -98,7 +99,7 @@ export async function placeInCache(
   const { privacy } = components
   const listed = parseDepInfo(bytesOf(result.outputs.get(crate.command.outputs[0])) ?? result.stdout)
   const sources = listed.sources.map((path) => withFolders(crate.folders, path))
-  const bound = await boundFolders(components, crate, { result, inputs, sources })
+  const bound = boundFolders(components, crate, { result, inputs, sources })
   const needed = new Set([...inputs, ...bound].map((input) => withPlaceholders(crate.folders, input) as CrateInput))
   if (needed.size > CRATE_INPUTS_MAX || result.stdout.length > ACTION_PRINTED_MAX_BYTES)
     return { reason: 'input-too-large' }
@@ -121,13 +122,14 @@ export function watchInputs({ call, cwd, command, check, files }: Crate): void {
 
 /** Whether the inputs, which were hashed after the compile, are still those that it read. */
 async function isUnchanged(
-  { treeFiles, contents, toolchains }: RustcComponents,
+  { treeFiles, table, toolchains }: RustcComponents,
   crate: Crate,
   { inputs, read, sent }: Required<Pick<CompiledCrate, 'inputs' | 'sent'>> & { readonly read: readonly string[] },
 ): Promise<boolean> {
   const { cwd, check, files, toolchain, dependencies } = crate
   if ((await toolchains.ofProgram(toolchain.driver))?.id !== toolchain.id) return false
-  for (const { path, digest } of [...files, ...sent]) if ((await contents.of(path))?.digest !== digest) return false
+  for (const { path, digest } of [...files, ...sent])
+    if ((await hashedFile(table, path))?.digest !== digest) return false
   // cargo makes hard links to dependencies, which changes their ctime.
   const crates = pathsIn(cwd, dependencies.files).map((input) => {
     const stat = treeFiles.stat(input.path)

@@ -1,13 +1,14 @@
-import { realpathSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { namesIn } from '../../base/names-in.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
+import { noting, unnoted } from '../../inputs/dependencies.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { JobSources } from '../../scheduler/privacy/privacy.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 import type { RustcComponents } from './components.ts'
+import { hashedFile, includesFiles, macroLibraryAt } from './crate-files.ts'
 import type { CrateFolders } from './crate-folders.ts'
 import { crateFolders } from './crate-folders.ts'
 import { crateOrigins } from './crate-origins.ts'
@@ -49,34 +50,37 @@ export async function findCrate(
   command: RustcCommand,
   toolchain: AnyToolchain,
 ): Promise<Crate | Obstacle> {
-  const { toolchains, contents, processors, observerFolder } = components
+  const { toolchains, table, askProcessor, observerFolder } = components
   const { hello, env } = call
-  const cwd = hello.realCwd ?? realpathSync.native(hello.cwd)
+  const cwd = hello.realCwd ?? table.realPath(hello.cwd)
+  if (cwd === undefined) return { reason: 'extra-input', cause: hello.cwd }
   const variable = refusedVariable(env)
   if (variable !== undefined) return { reason: 'environment', cause: variable }
   if (command.links && observerFolder === undefined) return { reason: 'unobserved', cause: 'the linker' }
-  const wrapper = command.links ? findLinkerWrapper(call, command) : undefined
+  const wrapper = command.links ? findLinkerWrapper(table, call, command) : undefined
   if (wrapper !== undefined) return { reason: 'unobserved', cause: wrapper }
   if (toolchains.runsOtherPrograms({ ...hello, compiler: toolchain.driver, env }))
     return { reason: 'other-programs', cause: 'the library path' }
   // `extern crate` also searches these.
-  const withCrates = command.options.find(({ name, value }) => name === '-L' && holdsCrates(cwd, value))
+  const withCrates = command.options.find(({ name, value }) => name === '-L' && holdsCrates(table, cwd, value))
   if (withCrates !== undefined) return { reason: 'extra-input', cause: withCrates.args.join(' ') }
 
-  const dependencies = await findDependencies(components, command)
-  const macros = await readMacros(components, dependencies)
+  const dependencies = findDependencies(table, command)
+  if ('reason' in dependencies) return dependencies
+  const macros = readMacros(components, dependencies)
   if ('reason' in macros) return macros
-  const processor = command.isForThisProcessor ? await processors.of(toolchain.driver) : ''
+  if (command.isForThisProcessor) noting()?.addObstacle('the processor')
+  const processor = command.isForThisProcessor ? await table.computed(table.file(toolchain.driver), askProcessor) : ''
   if (processor === undefined) return { reason: 'host-specific' }
   const { target = toolchain.target } = command
   const foreign = target === toolchain.target ? [] : standardLibrary(toolchain.driver, target)
   const paths = [inFolder(cwd, command.source), ...dependencies.files, ...foreign]
-  const files = await Promise.all(paths.map((path) => contents.of(path)))
+  const files = await Promise.all(paths.map((path) => hashedFile(table, path)))
   if (!files.every((file) => file !== undefined))
     return { reason: 'extra-input', cause: paths[files.indexOf(undefined)] }
   // A marker may also lie above a symlink that leads to the working directory.
   const asCalled = cwd === hello.cwd ? [] : [inFolder(hello.cwd, command.source)]
-  const origins = [...(await crateOrigins(components, { cwd, env }, command, dependencies)), ...asCalled]
+  const origins = [...unnoted(() => crateOrigins(table, { cwd, env }, command, dependencies)), ...asCalled]
   return {
     call,
     cwd,
@@ -89,24 +93,20 @@ export async function findCrate(
     macros,
     processor,
     folders: crateFolders(cwd, command, sysrootOf(toolchain.driver)),
-    unusedLibraryFolders: unusedLibraryFolders(env, command),
+    unusedLibraryFolders: unusedLibraryFolders(table, env, command),
   }
 }
 
-function holdsCrates(cwd: string, searched: string): boolean {
+function holdsCrates(table: PathTable, cwd: string, searched: string): boolean {
   if (/^(?:dependency|native|framework)=/.test(searched)) return false
-  return namesIn(inFolder(cwd, searched.replace(/^(?:all|crate)=/, ''))).some((name) =>
-    /\.(?:rlib|rmeta|dylib)$/.test(name),
-  )
+  const folder = inFolder(cwd, searched.replace(/^(?:all|crate)=/, ''))
+  return ['*.rlib', '*.rmeta', '*.dylib'].some((pattern) => table.namesLike(folder, pattern).length > 0)
 }
 
-async function readMacros(
-  { observerFolder, macroLibraries }: RustcComponents,
-  { macros }: Dependencies,
-): Promise<Crate['macros'] | Obstacle> {
+function readMacros({ observerFolder, table }: RustcComponents, { macros }: Dependencies): Crate['macros'] | Obstacle {
   const libraries = new Map<string, MacroLibrary>()
   for (const path of macros) {
-    const library = observerFolder === undefined ? undefined : await macroLibraries.of(path)
+    const library = observerFolder === undefined ? undefined : macroLibraryAt(table, path)
     if (library === undefined) return { reason: 'unobserved', cause: basename(path) }
     if (library.untrappable) return { reason: 'unobserved', cause: `${basename(path)} uses ${library.untrappable}` }
     libraries.set(basename(path), library)
@@ -119,14 +119,12 @@ export function outputPaths({ outDir, outputs }: RustcCommand): readonly string[
 }
 
 /** The first source or dependency that may make the assembler read a file. A dependency can do so through its macros. */
-export async function findAssemblerInput(
-  { includesFiles }: RustcComponents,
+export function findAssemblerInput(
+  { table }: RustcComponents,
   { cwd, dependencies }: Crate,
   { sources }: DepInfo,
-): Promise<string | undefined> {
-  for (const path of [...sources, ...dependencies.files])
-    if ((await includesFiles.of(inFolder(cwd, path))) !== false) return path
-  return undefined
+): string | undefined {
+  return [...sources, ...dependencies.files].find((path) => includesFiles(table, inFolder(cwd, path)) !== false)
 }
 
 /** What decides where a compile's data may go, if it is made from the files in `origins`. */

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { namesIn } from '../../base/names-in.ts'
-import type { RustcComponents } from './components.ts'
-import type { RustcCommand } from './rustc-command.ts'
+import { unnoted } from '../../inputs/dependencies.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
+import { containsName, suffixesAt } from './crate-files.ts'
+import type { Obstacle, RustcCommand } from './rustc-command.ts'
 
 /** The crates that a compile loads, directly or not. */
 export interface Dependencies {
@@ -26,30 +26,35 @@ export function stemOf(path: string): string {
  * A crate's metadata names all crates below it, each with the suffix that cargo gave its files. The format changes with
  * every release, so it is only searched for those. A false match merely adds an input.
  */
-export async function findDependencies(
-  { suffixes }: RustcComponents,
+export function findDependencies(
+  table: PathTable,
   { externs, dependencyFolders, outputs, links }: RustcCommand,
-): Promise<Dependencies> {
+): Dependencies | Obstacle {
   const libraries = externs.filter((path) => !isNative(path))
-  const named = new Set((await Promise.all(libraries.map((path) => suffixes.of(path)))).flat())
-  let metadata: readonly Buffer[] | undefined
+  const suffixes = libraries.map((path) => suffixesAt(table, path))
+  if (suffixes.includes(undefined)) return { reason: 'extra-input', cause: libraries[suffixes.indexOf(undefined)] }
+  const named = new Set(suffixes.flat())
   const isNamed = (file: string) => {
     const [, name, suffix] = CRATE_FILE.exec(file) ?? []
     if (name === undefined || outputs.includes(file)) return false
     if (suffix !== undefined) return named.has(suffix)
-    metadata ??= libraries.map((path) => readFileSync(path)) // A crate that is also a shared library has no suffix.
-    return metadata.some((bytes) => bytes.includes(name))
+    // A crate that is also a shared library has no suffix.
+    return libraries.some((path) => containsName(table, path, name) !== false)
   }
+  // Other crates come and go during a build. A stored result proves that its compile needed none of them.
+  const listed = (folder: string) => unnoted(() => table.namesIn(folder))
   const searched = libraries.length > 0 ? dependencyFolders : []
   const found = searched.flatMap((folder) =>
-    namesIn(folder)
+    listed(folder)
       .filter(isNamed)
       .map((file) => `${folder}/${file}`),
   )
-  const indirect = [...Map.groupBy(found, stemOf).values()].flatMap((forms) => {
-    const [rmeta, rlib] = ['.rmeta', '.rlib'].map((extension) => forms.find((path) => path.endsWith(extension)))
+  const indirect = [...Map.groupBy(found, stemOf)].flatMap(([stem, forms]) => {
+    const ifFound = (path: string) => (table.exists(path) && forms.includes(path) ? [path] : [])
+    const metadata = ifFound(`${stem}.rmeta`)
     // Unless this crate links, cargo has not waited for the library, which may or may not exist yet.
-    return links && rlib ? [rmeta ?? [], rlib].flat() : (rmeta ?? rlib ?? forms)
+    const read = links || metadata.length === 0 ? [...metadata, ...ifFound(`${stem}.rlib`)] : metadata
+    return read.length > 0 ? read : forms
   })
   const files = [...new Set([...externs, ...indirect])].sort()
   const depFiles = new Set(files.map((path) => `${dirname(path)}/${basename(stemOf(path)).slice('lib'.length)}.d`))

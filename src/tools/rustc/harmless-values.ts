@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
-import type { SyncFiles } from '../../base/sync-files.ts'
+import type { Reads } from '../../inputs/reads.ts'
 import { withAncestors } from '../../scheduler/privacy/marker.ts'
 import { textOf } from './build-script.ts'
 
@@ -18,8 +17,12 @@ export interface PublicFacts {
  * Whether a value from a build script reveals nothing. The script may have read it anywhere, so that has to be shown: it is the
  * path of a file, or it has only words from the script's source, the manifest and `known`, and numbers below 100.
  */
-export function isHarmless(files: Pick<SyncFiles, 'read'>, value: string, { source, known }: PublicFacts): boolean {
-  if (isAbsolute(value) && existsSync(value)) return true
+export function isHarmless(
+  files: Pick<Reads, 'read' | 'exists'>,
+  value: string,
+  { source, known }: PublicFacts,
+): boolean {
+  if (isAbsolute(value) && files.exists(value)) return true
   const allowed = new Set([COMMON, ...known, ...packageTexts(files, source)].flatMap(wordsOf))
   const others = wordsOf(value).filter((word) => !allowed.has(word))
   return others.length <= NUMBERS_MAX && others.every((word) => /^\d\d?$/.test(word))
@@ -28,7 +31,7 @@ export function isHarmless(files: Pick<SyncFiles, 'read'>, value: string, { sour
 /** As in a version. */
 const NUMBERS_MAX = 3
 
-function packageTexts(files: Pick<SyncFiles, 'read'>, source: string): readonly string[] {
+function packageTexts(files: Pick<Reads, 'read' | 'exists'>, source: string): readonly string[] {
   for (const folder of withAncestors([dirname(source)])) {
     const manifest = textOf(files, join(folder, 'Cargo.toml'))
     const [, script = 'build.rs'] = /^build\s*=\s*["']([^"']+)/m.exec(manifest) ?? []

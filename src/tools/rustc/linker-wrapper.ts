@@ -1,6 +1,6 @@
-import { existsSync, realpathSync } from 'node:fs'
 import { basename } from 'node:path'
 import { inFolder } from '../../base/file-name.ts'
+import type { Reads } from '../../inputs/reads.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
@@ -11,18 +11,22 @@ import { hasOwnPrefix } from './variables.ts'
  * Finds a script that stands in for a link's driver or linker. Its result could not be stored, and it may do things that
  * fail under the observer, such as tracing the real linker.
  */
-export function findLinkerWrapper(call: Call, command: RustcCommand): string | undefined {
-  return driverAndLinker(call, command).find((path) => path !== undefined && !isBinary(path))
+export function findLinkerWrapper(files: Reads, call: Call, command: RustcCommand): string | undefined {
+  return driverAndLinker(files, call, command).find((path) => path !== undefined && !isBinary(path))
 }
 
 /** If the driver is a link to ccache, the changes to the environment with which that passes a link on without counting it. */
-export function bypassingCcache(call: Call, command: RustcCommand): readonly string[] {
-  const [driver] = command.links ? driverAndLinker(call, command) : []
-  if (driver === undefined || basename(realpathSync.native(driver)) !== 'ccache') return []
+export function bypassingCcache(files: Reads, call: Call, command: RustcCommand): readonly string[] {
+  const [driver] = command.links ? driverAndLinker(files, call, command) : []
+  if (driver === undefined || basename(files.realPath(driver) ?? '') !== 'ccache') return []
   return ['CCACHE_DISABLE=1', ...(hasOwnPrefix(call.env) ? ['CCACHE_PREFIX'] : [])]
 }
 
-function driverAndLinker({ hello: { cwd }, env }: Call, { options }: RustcCommand): readonly (string | undefined)[] {
+function driverAndLinker(
+  files: Reads,
+  { hello: { cwd }, env }: Call,
+  { options }: RustcCommand,
+): readonly (string | undefined)[] {
   const driver = options.findLast(({ name }) => name === '-Clinker')?.value ?? 'cc'
   const args = options.flatMap(({ name, value }) => (name.startsWith('-Clink-arg') ? value.split(' ') : []))
   const valuesOf = (prefix: string) => args.flatMap((arg) => (arg.startsWith(prefix) ? arg.slice(prefix.length) : []))
@@ -32,6 +36,6 @@ function driverAndLinker({ hello: { cwd }, env }: Call, { options }: RustcComman
   const locate = (name: string, folders: readonly string[]) =>
     (name.includes('/') ? [name] : folders.map((folder) => `${folder}/${name}`))
       .map((path) => inFolder(cwd, path))
-      .find((path) => existsSync(path))
+      .find((path) => files.exists(path))
   return [locate(driver, searched), locate(linker, [...valuesOf('-B'), ...searched])]
 }

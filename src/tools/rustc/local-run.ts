@@ -83,7 +83,7 @@ async function runObserved(
   let unfinishedLine = Buffer.alloc(0)
   const child = await launcher.run({
     argv: [...(run.isAnnounced ? keepingTimeOf(metadata) : []), ...observer, ...argv],
-    env: [...trapsFor(crate), ...bypassingCcache(crate.call, command)],
+    env: [...trapsFor(crate), ...bypassingCcache(components.table, crate.call, command)],
     stdout: 'send',
     stderr: 'send',
     maxBytes: PRINTED_MAX_BYTES,
@@ -155,7 +155,7 @@ async function store(
     components.secrets.set(depFile, secret)
     return { reason: 'private-variable', cause: secret }
   }
-  const unobserved = await unobservedDependency(components, crate)
+  const unobserved = unobservedDependency(components, crate)
   if (unobserved !== undefined) return unobserved
   const runsOtherCode = command.links || crate.macros.size > 0
   if (runsOtherCode && observed.isComplete && areVariablesKnown(crate, observed)) await clearOutputs(components, crate)
@@ -165,7 +165,7 @@ async function store(
   if (child.overflowed) return { reason: 'input-too-large' }
   const found = observed.isComplete
     ? observedInputs(components, crate, observed)
-    : await inferredInputs(components, crate, info, outputs)
+    : inferredInputs(components, crate, info, outputs)
   if ('reason' in found) return found
   const result = {
     ...storedForm(crate, { ...child, outputs }),
@@ -180,15 +180,15 @@ async function store(
 }
 
 /** What a library without macros can have read besides its sources and dependencies, where nothing observes it. */
-async function inferredInputs(
+function inferredInputs(
   components: RustcComponents,
   crate: Crate,
   info: DepInfo,
   outputs: ReadonlyMap<string, Uint8Array>,
-): Promise<readonly CrateInput[] | Obstacle> {
+): readonly CrateInput[] | Obstacle {
   const { cwd, command, dependencies } = crate
   if (command.links || dependencies.macros.length > 0) return { reason: 'unobserved' }
-  const cause = await findAssemblerInput(components, crate, info)
+  const cause = findAssemblerInput(components, crate, info)
   if (cause !== undefined) return { reason: 'assembler-input', cause }
   if (![...outputs].some(([path, bytes]) => path.endsWith('.rlib') && bundlesLibrary(bytes))) return []
   const folders = command.nativeFolders.map((folder) => inFolder(cwd, folder))

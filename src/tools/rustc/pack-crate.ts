@@ -11,6 +11,7 @@ import { totalBytes } from '../../toolchain/shipping/manifest.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findAssemblerInput, jobSources, outputPaths } from './crate.ts'
+import { depInfoAt, hashedFile } from './crate-files.ts'
 import { listedInputs, watchInputs } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
@@ -34,7 +35,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   if (depFile === undefined) return 'preprocess-failed'
   const info = parseDepInfo(depFile)
   if (secretAmong(components, crate, listedInputs(crate, info)) !== undefined) return 'private-variable'
-  if ((await findAssemblerInput(components, crate, info)) !== undefined) return 'assembler-input'
+  if (findAssemblerInput(components, crate, info) !== undefined) return 'assembler-input'
   // Some messages give other advice under cargo.
   const read = ['CARGO', ...info.variables.keys()].flatMap((name) =>
     call.env.has(name) ? `${name}=${call.env.get(name)}` : [],
@@ -90,13 +91,13 @@ async function listSources(
 
 /** rustc also reads the sources of dependencies: to quote them, and to count columns for the panics of code that it inlines. */
 async function inputFiles(
-  { contents, depInfos }: RustcComponents,
+  { table }: RustcComponents,
   { cwd, dependencies }: Crate,
   own: DepInfo,
 ): Promise<readonly TreeFile[] | undefined> {
-  const infos = await Promise.all(dependencies.depFiles.map((path) => depInfos.of(path)))
+  const infos = dependencies.depFiles.map((path) => depInfoAt(table, path))
   if (!infos.every((info) => info !== undefined) || infos.some(({ sources }) => sources.length === 0)) return undefined
   const paths = new Set([...[own, ...infos].flatMap(({ sources }) => sources), ...dependencies.files])
-  const files = await Promise.all([...paths].map((path) => contents.of(inFolder(cwd, path))))
+  const files = await Promise.all([...paths].map((path) => hashedFile(table, inFolder(cwd, path))))
   return files.every((file) => file !== undefined) ? files : undefined
 }

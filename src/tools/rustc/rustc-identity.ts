@@ -5,6 +5,7 @@ import { headOf } from '../../base/file-head.ts'
 import { hasText } from '../../base/large-files.ts'
 import { namesIn } from '../../base/names-in.ts'
 import { allHomes } from '../../base/user-home.ts'
+import { disk } from '../../inputs/reads.ts'
 import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'
 import { SHELL_START_VARIABLE } from '../../toolchain/forwarding-script.ts'
 import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
@@ -77,7 +78,8 @@ export function sysrootOf(driver: string): string {
 /** The crates that a toolchain brings for a target. */
 export function standardLibrary(driver: string, target: string): readonly string[] {
   const folder = `${sysrootOf(driver)}/lib/rustlib/${target}/lib`
-  return namesIn(folder)
+  return disk
+    .namesIn(folder)
     .filter((name) => /\.(?:rlib|rmeta|so|dylib)$/.test(name))
     .sort()
     .map((name) => `${folder}/${name}`)
@@ -106,6 +108,7 @@ const SCRIPT_MAX_BYTES = 4096
 
 /** The program that such a script starts, if it sets only what the script for cargo has set already. */
 function forwardedTo(script: string, env: ReadonlyMap<string, string>): string | undefined {
+  if (disk.stat(script) === undefined) return undefined
   const [, assignments = '', program] = PROXY_SCRIPT.exec(headOf(script, SCRIPT_MAX_BYTES).toString()) ?? []
   const settings = [...assignments.matchAll(/(\w+)=("?)(.*?)\2 /gs)]
   const changesNothing = settings.every(([, name = '', , value]) => env.get(name) === value)

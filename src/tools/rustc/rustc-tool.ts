@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { isShown, NOTHING_MORE } from '../../action/shown-paths.ts'
@@ -45,7 +44,7 @@ async function plan(components: RustcComponents, call: Call): Promise<Planned | 
   if ('reason' in parsed) return untouchedCrate(call, parsed)
   if (hasOtherView(components, call)) return untouchedCrate(call, { reason: 'other-files' })
   // Only the native launcher for POSIX systems can print while the compiler runs.
-  if (launcher === undefined || process.platform === 'win32' || !existsSync(components.launcherPath ?? ''))
+  if (launcher === undefined || process.platform === 'win32' || !components.table.exists(components.launcherPath ?? ''))
     return untouchedCrate(call, { reason: 'unknown-language' })
   const program = behindRustup(hello.compiler, env)
   if (program === undefined) return untouchedCrate(call, { reason: 'other-programs', cause: hello.compiler })
@@ -55,7 +54,7 @@ async function plan(components: RustcComponents, call: Call): Promise<Planned | 
   const command = parseRustcCommand(hello.args, toolchain.target)
   const crate = 'reason' in command ? command : await findCrate(components, call, command, toolchain)
   if ('reason' in crate) return untouchedCrate(call, crate)
-  const secret = await inheritedSecret(components, crate)
+  const secret = inheritedSecret(components, crate)
   if (secret !== undefined) return untouchedCrate(call, secret)
   const looked = await findKey(components, crate, launcher.closed)
   call.times.treeMs = components.clock.now() - call.began.now

@@ -4,6 +4,7 @@ import { instructions } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
+import { depInfoAt, hashedFile, suffixesAt } from './crate-files.ts'
 import type { CrateInput } from './crate-key.ts'
 import { namesOf } from './crate-key.ts'
 import { stemOf } from './dependencies.ts'
@@ -20,7 +21,7 @@ export function secretAmong(
   inputs: readonly CrateInput[],
 ): string | undefined {
   const { env } = crate.call
-  const ofScript = instructions(components.treeFiles, env, 'rustc-env')
+  const ofScript = instructions(components.table, env, 'rustc-env')
   return namesOf(crate, inputs, 'variable').find((name) => {
     const value = env.get(name)
     if (!value) return false
@@ -30,16 +31,16 @@ export function secretAmong(
 
 /** Whether a build script has put a possible secret into the command line. No output has it, unless a source spells it too. */
 export function hasSecretCfg(components: RustcComponents, crate: Crate): boolean {
-  return instructions(components.treeFiles, crate.call.env, 'rustc-cfg').some(
+  return instructions(components.table, crate.call.env, 'rustc-cfg').some(
     (cfg) => cfg.includes('=') && mayBeSecret(components, crate, cfg.slice(cfg.indexOf('='))),
   )
 }
 
 /** Finds a variable with a possible secret that a dependency has read. */
-export async function inheritedSecret(components: RustcComponents, crate: Crate): Promise<Obstacle | undefined> {
-  const { depInfos, secrets } = components
+export function inheritedSecret(components: RustcComponents, crate: Crate): Obstacle | undefined {
+  const { table, secrets } = components
   for (const path of crate.dependencies.depFiles) {
-    const info = await depInfos.of(path)
+    const info = depInfoAt(table, path)
     const isSecret = ([name, value]: readonly [string, string | undefined]) =>
       value &&
       !isPublic(name) &&
@@ -52,33 +53,33 @@ export async function inheritedSecret(components: RustcComponents, crate: Crate)
 
 /** Judges a value from the build script of the package that `source` belongs to. */
 function mayBeSecret(
-  { treeFiles }: RustcComponents,
+  { table }: RustcComponents,
   { cwd, command, toolchain }: Crate,
   value: string,
   source = command.source,
 ): boolean {
   const known = [toolchain.version, toolchain.target, command.target ?? '']
-  return !isHarmless(treeFiles, value, { source: inFolder(cwd, source), known })
+  return !isHarmless(table, value, { source: inFolder(cwd, source), known })
 }
 
 /** Finds a dependency whose macros nobody has observed, for example because plain cargo compiled it. */
-export async function unobservedDependency(
-  { suffixes, compiling, cleared, cache }: RustcComponents,
+export function unobservedDependency(
+  { table, compiling, cleared, cache }: RustcComponents,
   { dependencies: { macros }, files }: Crate,
-): Promise<Obstacle | undefined> {
+): Obstacle | undefined {
   const isOfMacro = (suffix: string) => macros.some((macro) => stemOf(macro).endsWith(suffix))
   for (const { path, digest } of macros.length === 0 ? [] : files.slice(1)) {
     if (cleared.get(digest) || cache.hasOutput(digest) || compiling.get(path)?.()) continue
-    if (macros.includes(path) || (await suffixes.of(path))?.some(isOfMacro) !== false)
+    if (macros.includes(path) || suffixesAt(table, path)?.some(isOfMacro) !== false)
       return { reason: 'unobserved', cause: `the dependency ${basename(path)}` }
   }
   return undefined
 }
 
 /** Records that a compile's outputs hold no secret. */
-export async function clearOutputs({ contents, cleared }: RustcComponents, { command }: Crate): Promise<void> {
+export async function clearOutputs({ table, cleared }: RustcComponents, { command }: Crate): Promise<void> {
   for (const path of outputPaths(command).filter((each) => /\.(?:rmeta|rlib|so)$/.test(each))) {
-    const file = await contents.of(path)
+    const file = await hashedFile(table, path)
     if (file !== undefined) cleared.set(file.digest, true)
   }
 }

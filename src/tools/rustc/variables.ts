@@ -1,5 +1,5 @@
 import { isBelow } from '../../base/is-below.ts'
-import { namesIn } from '../../base/names-in.ts'
+import type { Reads } from '../../inputs/reads.ts'
 import { targetFolderOf } from './crate-folders.ts'
 import type { RustcCommand } from './rustc-command.ts'
 
@@ -21,9 +21,12 @@ const REFUSED =
 const OF_CARGO = /^(?:OUT_DIR|CARGO(?:_(?:PKG|MANIFEST|BIN|CRATE)_[\w-]+|_PRIMARY_PACKAGE|_TARGET_TMPDIR)?)$/
 /** These belong to the sandbox, or steer the C library and the allocator. */
 const OF_WORKER = /^(?:(?:LD|GLIBC|GCONV|MALLOC|_RJEM)_\w+|PATH|TMPDIR|LOCPATH|NLSPATH|(?:CARGO_)?M(?:AKE)?FLAGS)$/
+const HASHED_LIBRARY = `*-${'[0-9a-f]'.repeat(16)}.so`
 
 export function refusedVariable(env: Variables): string | undefined {
-  return [...env].find(([name, value]) => REFUSED.test(name) && value !== '' && !OF_MOLD.test(`${name}=${value}`))?.[0]
+  return [...env.keys()].find(
+    (name) => REFUSED.test(name) && env.get(name) && !OF_MOLD.test(`${name}=${env.get(name)}`),
+  )
 }
 
 /** The variables that affect a compile whatever its source says, as `NAME=value`. */
@@ -31,21 +34,25 @@ export function keyedVariables(env: Variables, { links, options }: RustcCommand)
   const isUsualLink = !options.some(({ name }) => /^(?:--target|-Clinker|-Clink-args?)$/.test(name))
   const isOfLinker = (name: string) =>
     OF_LINKERS.test(name) || (name === BUILD_DATE && !isUsualLink) || (name === 'CCACHE_PREFIX' && !hasOwnPrefix(env))
-  return [...env].filter(([name]) => OF_RUSTC.test(name) || (links && isOfLinker(name))).map((pair) => pair.join('='))
+  return [...env.keys()]
+    .filter((name) => OF_RUSTC.test(name) || (links && isOfLinker(name)))
+    .map((name) => `${name}=${env.get(name)}`)
 }
 
 /**
  * cargo adds the output directories of other crates to LD_LIBRARY_PATH, and not the same ones in every run. These are the ones
  * in which no program could find a library, because their names have hashes, and which the linker is not told to search.
  */
-export function unusedLibraryFolders(env: Variables, command: RustcCommand): ReadonlySet<string> {
+export function unusedLibraryFolders(files: Reads, env: Variables, command: RustcCommand): ReadonlySet<string> {
   const target = command.links ? targetFolderOf(command) : undefined
   if (target === undefined) return new Set()
   const isUnused = (folder: string) =>
     isBelow(folder, target) &&
     !command.options.some(({ name, value }) => name.startsWith('-Clink') && value.includes(folder)) &&
     !command.nativeFolders.some((native) => isBelow(native, folder)) &&
-    !namesIn(folder).some((name) => /(?<!-[\da-f]{16})\.so\b/.test(name) && !command.outputs.includes(name))
+    !files
+      .namesLike(folder, '*.so*', HASHED_LIBRARY)
+      .some((name) => /(?<!-[\da-f]{16})\.so\b/.test(name) && !command.outputs.includes(name))
   return new Set(env.get('LD_LIBRARY_PATH')?.split(':').filter(isUnused))
 }
 

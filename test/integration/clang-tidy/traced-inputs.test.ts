@@ -24,20 +24,21 @@ import { tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
 import { ALL_VERSIONS, CONFIG, writeFile, writeProject } from './project.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-tidy-traced-')))
-const files = systemSyncFiles()
+const table = new PathTable({ files: systemSyncFiles(), clock })
 const toolchains = new ToolchainRegistry(
   { kindOf, clock, log: silentLog },
   { cacheFile: join(root, 'toolchains.json') },
 )
 const components = {
   clock,
+  table,
   files: localFiles,
   toolchains,
   peers: () => [{ id: 'container', announcement: {} }],
-  tidyQueries: new TidyQueries({ clock, files, processes, temporaryFolder: root }),
+  tidyQueries: new TidyQueries({ clock, table, processes, temporaryFolder: root }),
   treePacker: new TreePacker({
     clock,
-    trees: createTreeBuilder({ clock, table: new PathTable({ files, clock }), processes, mayBeShown: () => true }),
+    trees: createTreeBuilder({ clock, table, processes, mayBeShown: () => true }),
     takesTrees: () => false,
     precompiled: { marked: async (tree) => tree, markedInTime: async (tree) => tree, sourceOf: async () => undefined },
   }),

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
-import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
+import { fileAccess } from '../../../src/node/node-basics.ts'
 import type { Call } from '../../../src/scheduler/calls/call.ts'
 import { findInPath } from '../../../src/toolchain/toolchain-driver.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
@@ -32,7 +32,7 @@ const toolchains = new ToolchainRegistry(
   { kindOf, clock: systemClock, log: silentLog },
   { cacheFile: join(root, 'toolchains.json') },
 )
-const node = { clock: systemClock, treeFiles: systemSyncFiles(), toolchains, launcherPath: join(DIST, 'launcher') }
+const node = { clock: systemClock, ...fileAccess(systemClock), toolchains, launcherPath: join(DIST, 'launcher') }
 const components = rustcComponents(node as unknown as RustcClientComponents)
 after(async () => {
   await toolchains.stop()

@@ -11,7 +11,6 @@ import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../src/base/system-sync-f
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { areUnchanged, stampContent } from '../../../src/toolchain/toolchain-files.ts'
 import { DIRECTIVES } from '../../../src/tools/cc/includes/scan-directives.ts'
-import { FileFacts } from '../../../src/tools/rustc/file-facts.ts'
 
 const SECOND = 1_900_000_000_000
 
@@ -79,13 +78,12 @@ test('a file of a replaced image is read again in the next build, and never save
     list: () => undefined,
   }
   const cache = new PathTable({ files, clock: systemClock })
-  const facts = new FileFacts({ treeFiles: files, clock: systemClock }, async () => sha256(text))
-  const digests = async (epoch: number) => [cache.content(cache.lookup('/a', epoch))?.digest, await facts.of('/a')]
-  await digests(1)
+  const digest = (epoch: number) => cache.content(cache.lookup('/a', epoch))?.digest
+  digest(1)
   text = 'new'
-  assert.deepEqual(await digests(2), [sha256('old'), sha256('old')], 'once in a build')
+  assert.equal(digest(2), sha256('old'), 'once in a build')
   trust.enter('next')
-  assert.deepEqual(await digests(3), [sha256('new'), sha256('new')])
+  assert.equal(digest(3), sha256('new'))
   assert.deepEqual([...cache.saved(DIRECTIVES)], [])
 })
 

@@ -3,8 +3,8 @@ import { asBuffer } from '../../../base/bytes.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import { LINKER_ANSWERS_MAX } from '../../../base/limits.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
 import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { Reads } from '../../../inputs/reads.ts'
 import { readArchive } from '../../../toolchain/formats/archive.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
 import { joinedPath } from '../includes/header-name.ts'
@@ -13,7 +13,6 @@ import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
 import { type LinkLimits, LinkWalk } from './link-walk.ts'
 import { type LinkerAnswer, LinkerAnswers, type LinkerAnswersComponents } from './linker-answers.ts'
 import { type LinkerQuestion, type LinkQuery, linkerQuestion } from './linker-question.ts'
-import { oncePerContent } from './once-per-content.ts'
 
 /** The files that a link reads, apart from the object compiled from its source. */
 export interface LinkClosure {
@@ -56,10 +55,11 @@ const TEST_LIMITS: LinkLimits = { filesMax: 256, fileMaxBytes: 32 * MIB, totalMa
 export const LINK_LIMITS: LinkLimits = { filesMax: 16_384, fileMaxBytes: 256 * MIB, totalMaxBytes: 512 * MIB }
 /** Classified inputs, about 100 bytes each: those of the largest link, twice. */
 const PARTS_MAX = 2 * LINK_LIMITS.filesMax
+const LINK_PART = { of: readLinkPart, keptMax: PARTS_MAX }
+const LINKER_KIND = { of: linkerKind, keptMax: LINKER_ANSWERS_MAX }
 
 export interface LinkClosuresComponents extends LinkerAnswersComponents {
   readonly files: PathTable
-  readonly disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>
 }
 
 /**
@@ -75,18 +75,12 @@ export interface LinkClosuresComponents extends LinkerAnswersComponents {
  */
 export class LinkClosures {
   readonly #files: PathTable
-  readonly #disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>
   readonly #answers: LinkerAnswers
-  readonly #part: (entry: FileEntry) => LinkPart | undefined
-  readonly #kindOf: (entry: FileEntry) => LinkerKind | 'unknown' | undefined
   readonly #hidesInputs = new AgingMap<Sha256Hex, boolean>(PARTS_MAX / 2)
 
   constructor(components: LinkClosuresComponents) {
     this.#files = components.files
-    this.#disk = components.disk
     this.#answers = new LinkerAnswers(components)
-    this.#part = oncePerContent(this.#files, PARTS_MAX, readLinkPart)
-    this.#kindOf = oncePerContent(this.#files, LINKER_ANSWERS_MAX, linkerKind)
   }
 
   /** Returns undefined if a file is missing or the linker may read unknown files. Synchronous when cached. */
@@ -100,7 +94,7 @@ export class LinkClosures {
 
   #walk({ cwd, epoch, invocation }: LinkQuery, question: LinkerQuestion, answer: LinkerAnswer): FoundLink | undefined {
     const isTest = invocation.source !== undefined
-    const linker = this.#kindOf(this.#files.lookup(answer.linker, epoch)) ?? 'unknown'
+    const linker = this.#files.fact(this.#files.lookup(answer.linker, epoch), LINKER_KIND) ?? 'unknown'
     // A test's result has one output, and its key does not cover what lld finds through `#pragma comment(lib)`.
     if (linker === 'unknown' || (isTest && (linker !== BFD || answer.call.extraOutputs.length > 0))) return undefined
     if (linker === BFD && answer.linkerFolders.length === 0) return undefined
@@ -108,8 +102,8 @@ export class LinkClosures {
     const walk = new LinkWalk(
       {
         files: this.#files,
-        part: (entry) => this.#part(entry) ?? UNKNOWN_PART,
-        configuredFolders: () => (configured ??= configuredFolders(this.#disk)),
+        part: (entry) => this.#files.fact(entry, LINK_PART) ?? UNKNOWN_PART,
+        configuredFolders: () => (configured ??= configuredFolders(this.#files)),
       },
       { cwd, epoch, question, answer, limits: isTest ? TEST_LIMITS : LINK_LIMITS, readsNeeded: linker.readsNeeded },
     )
@@ -173,10 +167,10 @@ const CONFIGURATION_MAX_BYTES = 64 * 1024
 const INCLUDE_MAX_DEPTH = 4
 
 /** The directories in `ld.so.conf`, where bfd looks for the dependencies of shared libraries. Undefined if unknown. */
-export function configuredFolders(disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>): readonly string[] | undefined {
+export function configuredFolders(disk: Reads): readonly string[] | undefined {
   const folders: string[] = []
   const read = (path: string, depth: number): boolean => {
-    const text = Buffer.from(disk.read(path, CONFIGURATION_MAX_BYTES) ?? []).toString()
+    const text = disk.read(path, CONFIGURATION_MAX_BYTES)?.toString() ?? ''
     return text.split('\n').every((line) => {
       const [first = '', ...patterns] = line.replace(/#.*/, '').trim().split(/\s+/)
       if (first !== 'include') {
@@ -191,12 +185,10 @@ export function configuredFolders(disk: Pick<SyncFiles, 'stat' | 'read' | 'list'
 }
 
 /** Expands a pattern of the form `DIRECTORY/*SUFFIX`. */
-function matching(disk: Pick<SyncFiles, 'stat' | 'read' | 'list'>, pattern: string): readonly string[] | undefined {
+function matching(disk: Reads, pattern: string): readonly string[] | undefined {
   if (!/[*?[]/.test(pattern)) return [pattern]
   const [, folder, suffix = ''] = /^([^*?[]*)\/\*([^*?[/]*)$/.exec(pattern) ?? []
   if (folder === undefined) return undefined
-  const stat = disk.stat(folder)
-  if (stat === undefined) return []
-  const names = stat === 'blocked' ? undefined : disk.list(folder, stat.dev)
+  const names = disk.stat(folder) === undefined ? [] : disk.list(folder)
   return names?.filter((name) => name.endsWith(suffix)).map((name) => joinedPath(folder, name))
 }

@@ -2,10 +2,9 @@ import type { TreeFile } from '../../../action/input-tree.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { absolutePath, isDevice } from '../../../base/file-name.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
 import { type InputPath, type InputPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
-import type { FileEntry } from '../../../inputs/path-table.ts'
-import { PathTable } from '../../../inputs/path-table.ts'
+import { noting } from '../../../inputs/dependencies.ts'
+import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
 import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
@@ -14,11 +13,10 @@ import { LINK_LIMITS, LinkClosures, type LinkerKind } from './link-closure.ts'
 import { isBitcode, type LinkPart } from './link-part.ts'
 import type { LinkQuery } from './linker-question.ts'
 import { type MachOLink, MachOLinkers } from './mach-o/mach-o-linkers.ts'
-import { oncePerContent } from './once-per-content.ts'
 
 export interface LinkInputsComponents {
   readonly clock: Clock
-  readonly files: SyncFiles
+  readonly table: PathTable
   readonly processes: ToolchainProcesses
 }
 
@@ -52,30 +50,27 @@ type MachOPart =
 const FOLDER_DIGEST = sha256('hybridgrid directory')
 
 /** Verdicts on objects and archives, about 100 bytes each: those of several large projects. */
-const VERDICTS_MAX = 32_768
+const MACH_O_PART = { of: readMachOPart, keptMax: 32_768 }
 /** How long the search for hidden inputs may block the agent at a time. */
 const SEARCH_SLICE_MS = 10
 
 /** Takes snapshots of what links without a source read. */
 export class LinkInputs {
   readonly machO: MachOLinkers
-  readonly #machOPart: (entry: FileEntry) => MachOPart | undefined
   readonly #clock: Clock
   readonly #files: PathTable
   readonly #closures: LinkClosures
-  #epoch = 0
 
-  constructor({ clock, files: disk, processes }: LinkInputsComponents) {
-    this.machO = new MachOLinkers({ files: disk, processes })
+  constructor({ clock, table, processes }: LinkInputsComponents) {
+    this.machO = new MachOLinkers({ table, processes })
     this.#clock = clock
-    this.#files = new PathTable({ files: disk, clock })
-    this.#closures = new LinkClosures({ files: this.#files, disk, processes, clock })
-    this.#machOPart = oncePerContent(this.#files, VERDICTS_MAX, readMachOPart)
+    this.#files = table
+    this.#closures = new LinkClosures({ files: table, processes, clock })
   }
 
   /** The inputs of an ELF link. Undefined if they are not all known. */
   async ofLink(query: Omit<LinkQuery, 'epoch'>): Promise<LinkSnapshot | undefined> {
-    const epoch = ++this.#epoch
+    const epoch = this.#files.epochs.begin()
     const found = await this.#closures.find({ ...query, epoch })
     if (found === undefined) return undefined
     const { answer, linker, linked } = found
@@ -86,6 +81,7 @@ export class LinkInputs {
       const entry = this.#files.lookup(path, epoch)
       const { stat } = entry
       if (stat?.period !== undefined) return [[path, this.#files.content(entry)?.digest]]
+      if (stat !== undefined) noting()?.add({ kind: 'stat', path, stat }) // Even if it is also an input.
       return stat === undefined ? [] : [[path, stat.size, stat.mtimeMs, stat.ctimeMs]]
     })
     if (stamps.some(([, state]) => state === undefined)) return undefined
@@ -100,6 +96,7 @@ export class LinkInputs {
 
   /** What is known of a Mach-O link before it runs. Undefined if it cannot be cached. */
   async ofMachOLink(query: CompilerStart): Promise<LinkSnapshot | undefined> {
+    noting()?.addObstacle('a debug map holds the times of the objects')
     const link = await this.machO.find(query)
     if (typeof link === 'string') return undefined
     const { command, setup, colours } = link
@@ -118,7 +115,7 @@ export class LinkInputs {
       sizes.every((size) => size <= LINK_LIMITS.fileMaxBytes) &&
       sizes.reduce((sum, size) => sum + size, 0) <= LINK_LIMITS.totalMaxBytes
     if (!fits || names.some((name) => isDevice(absolutePath(cwd, name)))) return undefined
-    const parts = new Map(regular.map((entry) => [entry, this.#machOPart(entry)]))
+    const parts = new Map(regular.map((entry) => [entry, this.#files.fact(entry, MACH_O_PART)]))
     const snapshot = this.#snapshot(regular, pathsIn(cwd, names), parts)
     if (snapshot === undefined || [...parts.values()].some((part) => (part?.kind ?? 'unknown') === 'unknown'))
       return undefined
@@ -131,7 +128,7 @@ export class LinkInputs {
 
   /** The names of the members of the archives at these paths. */
   membersOf(cwd: string, names: readonly string[]): ReadonlySet<string | undefined> {
-    const parts = this.#existing(cwd, names).map((entry) => this.#machOPart(entry))
+    const parts = this.#existing(cwd, names).map((entry) => this.#files.fact(entry, MACH_O_PART))
     return new Set(parts.flatMap((part) => (part?.kind === 'archive' ? part.members : [])))
   }
 
@@ -141,7 +138,7 @@ export class LinkInputs {
   }
 
   #existing(cwd: string, names: readonly string[]): readonly FileEntry[] {
-    const epoch = ++this.#epoch
+    const epoch = this.#files.epochs.begin()
     const entries = new Set(names.map((name) => this.#files.lookup(absolutePath(cwd, name), epoch)))
     return [...entries].filter(({ state }) => state !== 'absent')
   }

@@ -51,7 +51,7 @@ export function linkerQuestion({ invocation: { args, source }, env }: LinkQuery)
 }
 
 /** Serializes the environment variables that affect a link. */
-export function linkEnvironment(env: ReadonlyMap<string, string>): string {
+export function linkEnvironment(env: Pick<ReadonlyMap<string, string>, 'get'>): string {
   const names = [...QUERY_VARIABLES, 'LD_LIBRARY_PATH', ...UNSUPPORTED_VARIABLES]
   return JSON.stringify(names.map((name) => env.get(name) ?? null))
 }
@@ -100,5 +100,5 @@ const COMPILER_ONLY =
 const QUERY_VARIABLES: readonly string[] = ['PATH', 'LIBRARY_PATH']
 
 function variables(env: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
-  return Object.fromEntries([...env].filter(([name]) => QUERY_VARIABLES.includes(name)))
+  return Object.fromEntries(QUERY_VARIABLES.flatMap((name) => (env.has(name) ? [[name, env.get(name) ?? '']] : [])))
 }

@@ -59,7 +59,11 @@ export async function linkAction(
     cwd,
     args,
     // PATH counts through the programs that it leads to.
-    env: [linkEnvironment(new Map([...env, ['PATH', '']])), ...variables(env, RECORDED), ...jobserverOf(link, call)],
+    env: [
+      linkEnvironment({ get: (name) => (name === 'PATH' ? '' : env.get(name)) }),
+      ...variables(env, RECORDED),
+      ...jobserverOf(link, call),
+    ],
     tree: { files: found.files, links: [], folders: [] },
     hasNoHeaders: true,
   }
@@ -92,8 +96,8 @@ function variables(env: ReadonlyMap<string, string>, names: readonly string[]): 
 /** Unless it is told how many jobs to run, gcc warns if it finds LTO objects and no jobserver. */
 function jobserverOf({ args }: LinkInvocation, { hello, env }: Call): readonly string[] {
   const isTold = /^-flto=(?!jobserver)/.test(args.findLast((arg) => /^-flto(?:=|$)/.test(arg)) ?? '')
-  const [named] = /--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? []
-  return isTold || named === undefined ? [] : [named, hello.jobserverIsClosed ? 'closed' : 'open']
+  const [named] = isTold ? [] : (/--jobserver-(?:auth|fds)=(?:fifo|-)?/.exec(env.get('MAKEFLAGS') ?? '') ?? [])
+  return named === undefined ? [] : [named, hello.jobserverIsClosed ? 'closed' : 'open']
 }
 
 /** Linkers replace their main output, unless it is empty: then some write into it, and it keeps its permissions. */

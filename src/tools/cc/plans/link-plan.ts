@@ -6,6 +6,7 @@ import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { plainForm } from '../../../cache/lookup.ts'
 import { type Uncached, unlessProven } from '../../../cache/uncached.ts'
+import { waitUnnoted } from '../../../inputs/dependencies.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
 import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
 import type { CachingPlan, DiagnosticsReader, Produced } from '../../../scheduler/execution/action.ts'
@@ -83,7 +84,9 @@ async function planCached(
   const paths = reported && (await links.results.reportedBy(named.key, call.launcher.closed))
   const action = (paths && reported?.completed(named, paths)) ?? named
   const { description, outputs } = action
-  const names = await links.results.quotedBy(action.key, call.launcher.closed)
+  const { closed } = call.launcher
+  // The list only leads to a key, which then covers all that it names.
+  const names = await waitUnnoted(() => links.results.quotedBy(action.key, closed))
   const quoted = names && links.inputs.ofFiles(cwd, names)
   const key = quoted ? actionKey(withMessages(action, call, quoted.files)) : action.key
   call.times.treeMs = components.clock.now() - call.began.now

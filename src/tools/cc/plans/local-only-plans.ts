@@ -2,6 +2,7 @@ import { announcedReason } from '../../../action/local-reason.ts'
 import { isOfMachine } from '../../../action/shown-paths.ts'
 import { absolutePath, STDOUT_NAME } from '../../../base/file-name.ts'
 import { withStdoutAsOutput } from '../../../cache/compile-result.ts'
+import { unnoted } from '../../../inputs/dependencies.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { Action, CachePolicy, Outcome, RemotePlan } from '../../../scheduler/execution/action.ts'
 import { splitInto } from '../../../scheduler/planning/parts.ts'
@@ -46,7 +47,7 @@ export async function planLocalOnly(
   // The order in which the preprocessor's text and its messages arrive in one file cannot be repeated.
   if (isProbe && local.localOnly.output === STDOUT_NAME && !call.hello.streamsAreSeparate) return untouched(call, local)
   // A private call tells nothing about what the mesh has.
-  const asksMesh = localOnlyLookups.asks() && components.privacy.ofJob({ call }) === undefined
+  const asksMesh = localOnlyLookups.asks() && unnoted(() => components.privacy.ofJob({ call })) === undefined
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
   const cache = { lookup: asksMesh ? 'mesh' : 'local', store: 'later', isProbe } as const
   const onOutcome = (outcome: Outcome) => {

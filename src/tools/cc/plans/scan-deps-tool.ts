@@ -1,4 +1,3 @@
-import { realpath } from 'node:fs/promises'
 import { dirname, isAbsolute } from 'node:path'
 import { STDOUT_NAME } from '../../../base/file-name.ts'
 import { UNPROVEN } from '../../../cache/uncached.ts'
@@ -29,7 +28,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   if (format !== FORMAT || separator !== '--' || !isAbsolute(compiler)) return undefined
   if (!(options.cache || options.recache) || hello.stderrIsTerminal || hasOtherView(components, call)) return undefined
   // The toolchain's ID covers the libraries of a scanner that is installed with it.
-  const [scanner, driver] = await Promise.all([hello.compiler, compiler].map(realPathOf))
+  const [scanner, driver] = [hello.compiler, compiler].map((path) => components.table.realPath(path))
   if (scanner === undefined || driver === undefined) return undefined
   if (dirname(scanner) !== dirname(driver) || compilerFamily(driver) === undefined) return undefined
   const toolchain = await components.toolchains.byDriver(compiler, { cwd, env })
@@ -68,8 +67,4 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
       },
     },
   }
-}
-
-function realPathOf(path: string): Promise<string | undefined> {
-  return realpath(path).catch(() => undefined)
 }

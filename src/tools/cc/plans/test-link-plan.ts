@@ -81,7 +81,7 @@ export async function planTestLink(
 
 /** The link without its random names, which its objects contain, too. Undefined if they are in more than debug information. */
 function described(
-  { treeFiles }: CcComponents,
+  { table }: CcComponents,
   call: Call,
   action: LinkAction,
   randomNames: RandomNames,
@@ -90,7 +90,7 @@ function described(
   const files: TreeFile[] = []
   for (const file of description.tree.files) {
     if (hasRandomName(file.path, randomNames)) {
-      const bytes = treeFiles.read(file.path, file.bytes)
+      const bytes = table.read(file.path, file.bytes)
       const stored = bytes && sha256(bytes) === file.digest && storedObject(randomNames, bytes)
       if (!stored) return undefined
       files.push({ ...file, digest: sha256(stored) })

@@ -1,10 +1,8 @@
 import { posix } from 'node:path'
 import { isInstalled } from '../../../action/shown-paths.ts'
-import type { Clock } from '../../../base/clock.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../base/limits.ts'
-import type { SyncFiles } from '../../../base/sync-files.ts'
-import { PathTable } from '../../../inputs/path-table.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { ProgramFile, ProgramInputs } from '../../../scheduler/remote/shipment.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Language } from '../calls/invocation.ts'
@@ -25,20 +23,18 @@ export interface ProgramContext {
 
 /** Finds the project files that a call reads. System headers and libraries are skipped, since the peer has its own. */
 export class ProgramFiles {
-  readonly #disk: SyncFiles
-  readonly #known: PathTable
+  readonly #table: PathTable
   readonly #scanner: IncludeScanner
   #epoch = 0
 
-  constructor({ files, clock }: { readonly files: SyncFiles; readonly clock: Clock }) {
-    this.#disk = files
-    this.#known = new PathTable({ files, clock })
-    this.#scanner = new IncludeScanner({ files: this.#known })
+  constructor({ table }: { readonly table: PathTable }) {
+    this.#table = table
+    this.#scanner = new IncludeScanner({ files: this.#table })
   }
 
   /** Collects the inputs. `refused` explains to the user why they cannot be determined or sent. */
   gather(call: ProgramCall, context: ProgramContext): ProgramInputs | { readonly refused: string } {
-    this.#epoch += 1
+    this.#epoch = this.#table.epochs.begin()
     const paths = new Set<string>()
     for (const source of call.sources) {
       const found = this.#included(call, source, context)
@@ -89,7 +85,7 @@ export class ProgramFiles {
   ): SearchPath | undefined {
     const environment = environmentFolders(env, language)
     return buildSearchPath({ family, cwd, options, defaults: NO_FOLDERS, environment }, (path) =>
-      isInstalled(path) ? undefined : this.#known.folderIdentity(path, this.#epoch),
+      isInstalled(path) ? undefined : this.#table.folderIdentity(path, this.#epoch),
     )
   }
 
@@ -103,13 +99,8 @@ export class ProgramFiles {
     return valuesOf('-l').flatMap((name) => {
       const names = name.startsWith(':') ? [name.slice(1)] : [`lib${name}.so`, `lib${name}.a`]
       const candidates = folders.flatMap((folder) => names.map((file) => `${folder}/${file}`))
-      return candidates.filter((path) => !isInstalled(path) && this.#isFile(path))
+      return candidates.filter((path) => !isInstalled(path) && this.#table.typeOf(path) === 'file')
     })
-  }
-
-  #isFile(path: string): boolean {
-    const found = this.#disk.stat(path)
-    return typeof found === 'object' && found.kind === 'file'
   }
 
   #read(paths: readonly string[], cwd: string): ProgramInputs | { readonly refused: string } {
@@ -120,7 +111,7 @@ export class ProgramFiles {
     for (const path of paths) {
       if (placed.has(posix.normalize(path))) continue
       placed.add(posix.normalize(path))
-      const bytes = this.#disk.read(path, left)
+      const bytes = this.#table.read(path, left)
       if (bytes === undefined) return { refused: `${fromFolder(cwd, path)} cannot be read, or is too large to be sent` }
       const sent = withSymbolIndex(bytes)
       left -= sent.length

@@ -132,7 +132,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     this.#precompiledSources = new PrecompiledSources({ files: table })
     this.#reportedIncludes = new ReportedIncludes({ processes })
     this.#reports = reports
-    this.#links = new LinkClosures({ files: this.#view, disk: table, processes, clock })
+    this.#links = new LinkClosures({ files: this.#view, processes, clock })
     this.#finder = new TreeFinder({
       files: this.#view,
       mayBeShown,

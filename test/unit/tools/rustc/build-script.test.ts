@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { test } from 'node:test'
 import { instructions } from '../../../../src/tools/rustc/build-script.ts'
@@ -6,7 +7,7 @@ import { isHarmless } from '../../../../src/tools/rustc/harmless-values.ts'
 
 function filesOf(texts: Readonly<Record<string, string>>) {
   const files = new Map(Object.entries(texts).map(([path, text]) => [resolve(path), Buffer.from(text)]))
-  return { read: (path: string) => files.get(resolve(path)) }
+  return { read: (path: string) => files.get(resolve(path)), exists: existsSync }
 }
 
 test('instructions are found in both of cargo’s layouts and spellings', () => {

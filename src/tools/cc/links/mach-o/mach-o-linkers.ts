@@ -1,11 +1,8 @@
-import { readdirSync, realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { AgingMap } from '../../../../base/aging-map.ts'
-import { asBuffer } from '../../../../base/bytes.ts'
 import { sha256 } from '../../../../base/digest.ts'
-import { INCLUDE_FILE_MAX_BYTES, LINKER_ANSWERS_MAX } from '../../../../base/limits.ts'
-import { getOrInsert } from '../../../../base/memoize.ts'
-import type { SyncFiles } from '../../../../base/sync-files.ts'
+import { LINKER_ANSWERS_MAX } from '../../../../base/limits.ts'
+import type { PathTable } from '../../../../inputs/path-table.ts'
 import { loadedLibraries } from '../../../../toolchain/loaded-libraries.ts'
 import type { CompilerStart } from '../../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
@@ -53,19 +50,14 @@ const REFUSED = /^(?!LD_PRELOAD$)(?:LD|LD64|LLD|RC|DYLD|OSXCROSS|CCTOOLS)_/
 const CHOOSES = /^(?:--target=|--sysroot=|-isysroot.|-fuse-ld=|--ld-path=|-mlinker-version=|-m[a-z-]+-version-min=)/
 const CHOOSES_BY_NEXT = /^(?:-target|-arch|-isysroot|--sysroot)$/
 
-/** A linker loads about twenty libraries. */
-const PROGRAMS_MAX = 128
-
 /** Asks a driver how it would link Mach-O, and identifies that linker. */
 export class MachOLinkers {
-  readonly #files: SyncFiles
-  /** Of the programs whose `stat` proves nothing. */
-  readonly #digests = new AgingMap<string, string>(PROGRAMS_MAX)
+  readonly #table: PathTable
   readonly #processes: ToolchainProcesses
   readonly #facts = new AgingMap<string, LinkerFacts | 'unknown'>(LINKER_ANSWERS_MAX / 2)
 
-  constructor({ files, processes }: { readonly files: SyncFiles; readonly processes: ToolchainProcesses }) {
-    this.#files = files
+  constructor({ table, processes }: { readonly table: PathTable; readonly processes: ToolchainProcesses }) {
+    this.#table = table
     this.#processes = processes
   }
 
@@ -95,13 +87,15 @@ export class MachOLinkers {
     const key = JSON.stringify([linker, ...selectable].map((each) => this.#stamp(each)))
     const cached = this.#facts.get(key)
     if (cached !== undefined) return cached
-    const file = this.#files.read(linker, INCLUDE_FILE_MAX_BYTES) ?? new Uint8Array()
-    const bytes = asBuffer(file)
+    const bytes = this.#table.read(linker) ?? Buffer.alloc(0)
     const isScript = bytes.toString('latin1', 0, 2) === '#!'
     let facts: LinkerFacts | 'unknown' = 'unknown'
     if (!isScript && (selectable.length > 0 || bytes.includes(DEPENDENCY_INFO_OPTION.slice(1)))) {
       const { libraries } = await loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker)
-      const programs = [...[linker, ...selectable].flatMap((each) => [each, ...companionsOf(each)]), ...libraries]
+      const programs = [
+        ...[linker, ...selectable].flatMap((each) => [each, ...companionsOf(this.#table, each)]),
+        ...libraries,
+      ]
       facts = { programs, colours: bytes.includes(LLD_SIGNATURE) }
     }
     this.#facts.set(key, facts)
@@ -109,14 +103,12 @@ export class MachOLinkers {
   }
 
   #stamp(path: string): readonly unknown[] {
-    const stat = this.#files.stat(path)
+    const stat = this.#table.stat(path)
     if (typeof stat !== 'object') return [path]
     const stamp = [path, stat.size, stat.mtimeMs, stat.ctimeMs]
-    if (stat.period === undefined) return stamp
-    const digest = getOrInsert(this.#digests, JSON.stringify([path, stat]), () =>
-      sha256(this.#files.read(path, INCLUDE_FILE_MAX_BYTES) ?? ''),
-    )
-    return [...stamp, digest]
+    return stat.period === undefined
+      ? stamp
+      : [...stamp, this.#table.content(this.#table.file(path))?.digest ?? sha256('')]
   }
 }
 
@@ -126,13 +118,10 @@ export function queryEnv(variables: LinkerSetup['variables'], path: string | und
 }
 
 /** The code that a linker loads or starts from its own installation. Its report lists none of it. */
-function companionsOf(linker: string): readonly string[] {
-  try {
-    const bin = dirname(realpathSync(linker))
-    const lib = `${dirname(bin)}/lib`
-    const libraries = readdirSync(lib).filter((name) => /^lib(?:LTO|tapi|LLVM|lld).*\.(?:dylib|so)/.test(name))
-    return [`${bin}/ld-classic`, ...libraries.sort().map((name) => `${lib}/${name}`)]
-  } catch {
-    return [] // It is not installed, or has no libraries.
-  }
+function companionsOf(table: PathTable, linker: string): readonly string[] {
+  const real = table.realPath(linker)
+  const lib = real && `${dirname(dirname(real))}/lib`
+  if (!real || !lib || table.typeOf(lib) !== 'folder') return []
+  const libraries = table.namesIn(lib).filter((name) => /^lib(?:LTO|tapi|LLVM|lld).*\.(?:dylib|so)/.test(name))
+  return [`${dirname(real)}/ld-classic`, ...libraries.sort().map((name) => `${lib}/${name}`)]
 }

@@ -61,7 +61,7 @@ function bench(more: Readonly<Record<string, string | Uint8Array>> = {}) {
     return { exitCode: 0, stdout, stderr }
   }
   const files = new PathTable({ files: disk, clock })
-  const closures = new LinkClosures({ files, disk, processes: { ask }, clock })
+  const closures = new LinkClosures({ files, processes: { ask }, clock })
   let epoch = 0
   const find = async (args: readonly string[], env: ReadonlyMap<string, string> = new Map()) => {
     epoch += 1

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { describe, test } from 'node:test'
+import { systemClock } from '../../../../../../src/base/clock.ts'
+import { PathTable } from '../../../../../../src/inputs/path-table.ts'
 import { readArchive } from '../../../../../../src/toolchain/formats/archive.ts'
 import { hasHiddenInputs } from '../../../../../../src/tools/cc/links/hidden-inputs.ts'
 import { objectTimes, withObjectTimes, withoutUuid } from '../../../../../../src/tools/cc/links/mach-o/debug-map.ts'
@@ -90,7 +92,10 @@ describe("a Mach-O linker's command", () => {
 
   test('is refused with a variable that makes the linker write a log or other bytes', async () => {
     const files = { lstat: () => undefined, stat: () => undefined, read: () => undefined, list: () => undefined }
-    const linkers = new MachOLinkers({ files, processes: { ask: async () => undefined } })
+    const linkers = new MachOLinkers({
+      table: new PathTable({ files, clock: systemClock }),
+      processes: { ask: async () => undefined },
+    })
     for (const name of ['LD_TRACE_FILE', 'RC_UUID_SALT']) {
       const query = { compiler: 'cc', args: [], cwd: '/', env: new Map([[name, '1']]) }
       assert.equal(await linkers.find(query), `the variable ${name} is set`)
