@@ -1,8 +1,8 @@
-import { dirname, resolve } from 'node:path'
+import { dirname, resolve, sep } from 'node:path'
 import type { InputTree, TreeFile } from '../../action/input-tree.ts'
-import { HEADER, summaryOf } from '../../action/tree-summary.ts'
+import { Tree } from '../../action/tree.ts'
+import { HEADER } from '../../action/tree-files.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { oncePerObject } from '../../base/memoize.ts'
 import { isAmongDrives } from '../../base/windows-path.ts'
 import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
 import { wordsIn } from './file-parts.ts'
@@ -44,10 +44,9 @@ export class CallInputs {
   /** A tree has all inputs of its command, with their symlinks resolved. */
   addCommand(program: string, args: readonly string[], tree?: Pick<InputTree, 'files' | 'links'>): void {
     if (tree !== undefined && this.#isNew(tree.files)) {
-      const { folders, unusual } = summaryOf(tree.files)
-      this.#lineage.addFolders(folders.map(nativeFolder))
+      const { directories, unusual, files } = Tree.of(tree)
+      this.#lineage.addFolders(directories.map(nativeFolder))
       this.#lineage.addFolders(tree.links.map(({ path }) => dirname(nativePath(path))))
-      const { files } = tree
       this.#inherit(
         unusual.map(resolvedPath).filter((path) => this.#isNew(path)),
         () => files.map(resolvedPath),
@@ -86,7 +85,9 @@ export class CallInputs {
   }
 }
 
-const resolvedPath = oncePerObject(({ path }: TreeFile) => resolve(nativePath(path)))
+function resolvedPath({ path }: TreeFile): string {
+  return sep === '/' ? path : resolve(nativePath(path))
+}
 
 /** The root of a drive needs its slash. */
 function nativeFolder(folder: string): string {

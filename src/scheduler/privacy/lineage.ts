@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { FOLDERS_MAX, sharedPath } from '../../action/tree-summary.ts'
+import { FOLDERS_MAX, sharedPath } from '../../action/tree-files.ts'
 import { memoize } from '../../base/memoize.ts'
 import type { Tables } from '../../base/tables.ts'
 

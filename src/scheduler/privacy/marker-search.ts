@@ -1,5 +1,5 @@
 import { sep } from 'node:path'
-import { FOLDERS_MAX } from '../../action/tree-summary.ts'
+import { FOLDERS_MAX } from '../../action/tree-files.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { memoize } from '../../base/memoize.ts'
 import type { TreeShipment } from '../remote/shipment.ts'

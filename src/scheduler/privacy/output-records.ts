@@ -1,6 +1,6 @@
 import type { Stats } from 'node:fs'
 import { basename } from 'node:path'
-import { HEADER } from '../../action/tree-summary.ts'
+import { HEADER } from '../../action/tree-files.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { statStamp } from '../../base/file-stamp.ts'
 import { getOrInsert } from '../../base/memoize.ts'

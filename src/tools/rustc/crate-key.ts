@@ -1,5 +1,6 @@
 import { opendirSync } from 'node:fs'
 import { posix } from 'node:path'
+import { Tree } from '../../action/tree.ts'
 import { asBuffer } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
@@ -16,7 +17,6 @@ import { noting, waitUnnoted } from '../../inputs/dependencies.ts'
 import type { ActionIdentity } from '../../scheduler/execution/action.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { movedPath } from '../shared/path-map.ts'
-import { treeFilesDigest } from '../shared/tree-files-digest.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { jobSources } from './crate.ts'
@@ -80,9 +80,9 @@ export async function keyOf(
   const pathStates = sha256(states.join('\0'))
   const revision = posix.isAbsolute(command.source) ? REVISION : MEMBER_REVISION
   const head = [`hybridgrid crate ${revision}`, id, compiler, processor, movedPath(cwd, folders.remapped)]
-  const lists = [head, args, env.toSorted(), [treeFilesDigest(named, 'twins'), pathStates]]
+  const tree = Tree.of({ files: named })
+  const lists = [head, args, env.toSorted(), [tree.digest('twins'), pathStates]]
   const key = sha256(lists.map(encodeList).join('')) as ActionKey
-  const tree = { files: named, links: [], folders: [] }
   const description = { toolchain: id, compiler, cwd, args, env, tree, pathStates, hasNoHeaders: true }
   const step = { cwd, source: command.source, output: command.outputs[0] }
   return { ...plainForm(command.outputs), key, description, step, inputs }

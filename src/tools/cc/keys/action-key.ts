@@ -1,8 +1,10 @@
-import { sha256 } from '../../../base/digest.ts'
+import { Tree } from '../../../action/tree.ts'
+import type { Rename } from '../../../action/tree-files.ts'
+import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { memoize } from '../../../base/memoize.ts'
 import { type ActionKey, encodeList } from '../../../cache/digest.ts'
 import type { ActionFacts } from '../../../cache/miss-reason.ts'
-import { movedPath, movedText, type PathMap } from '../../shared/path-map.ts'
-import { treeFilesDigest } from '../../shared/tree-files-digest.ts'
+import { movedPath, movedText } from '../../shared/path-map.ts'
 import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 
 /** Everything that a compile's result depends on. */
@@ -19,17 +21,20 @@ export interface ActionDescription extends ActionFacts {
   readonly revision?: number | undefined
 }
 
-/** The cache key of an action. The order of files, links, directories and variables does not affect it. */
-export function actionKey(action: ActionDescription): ActionKey {
+/**
+ * The cache key of an action. The order of files, links, directories and variables does not affect it. `otherFiles` is a
+ * digest that stands for its files.
+ */
+export function actionKey(action: ActionDescription, otherFiles?: Sha256Hex): ActionKey {
   const { toolchain, compiler, cwd, args, env, tree, date, usesTimestamp, root } = withoutRandomNames(action)
-  const { files, links, folders } = tree
-  const map: PathMap = root === undefined ? [] : [[root, ROOT]]
-  const relative = (path: string) => movedPath(path, map)
+  const { links, folders } = tree
+  const moved = root === undefined ? undefined : withoutRoot(root)
+  const relative = (path: string) => moved?.(path) ?? path
   const object = freeName(action)
   const keyArgs =
     root === undefined ? args : args.map((item) => (item === object ? OBJECT : item.replaceAll(root, ROOT)))
   const encoding = root === undefined ? ENCODING : MOVABLE_ENCODING
-  const filesDigest = treeFilesDigest(files, usesTimestamp ? 'all' : 'twins', root)
+  const filesDigest = otherFiles ?? Tree.of(tree).digest(usesTimestamp ? 'all' : 'twins', moved)
   const text =
     encodeList([encoding, toolchain, compiler, relative(cwd), date ?? '', filesDigest]) +
     encodeList(keyArgs) +
@@ -40,6 +45,12 @@ export function actionKey(action: ActionDescription): ActionKey {
     (action.facts === undefined ? '' : ` ${encodeList(action.facts)}`)
   return sha256(text) as ActionKey
 }
+
+/** The same function for each call with this root, by which trees and files find their digests again. */
+const withoutRoot = memoize((root: string): Rename => {
+  const map = [[root, ROOT]] as const
+  return (path) => movedPath(path, map)
+}, 16)
 
 function withoutRandomNames(action: ActionDescription): ActionDescription {
   const { cwd, args, env, tree, randomNames: names = [] } = action

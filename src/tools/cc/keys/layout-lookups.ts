@@ -1,4 +1,5 @@
 import { encode } from 'cborg'
+import { Tree } from '../../../action/tree.ts'
 import { isSha256, sha256 } from '../../../base/digest.ts'
 import { isBelow } from '../../../base/is-below.ts'
 import { lazy } from '../../../base/memoize.ts'
@@ -29,18 +30,13 @@ const isLayoutManifest = fields({
 /** Replicas keep the first manifest of a key. If its result is gone, the next compile uses the next of this many keys. */
 const MANIFESTS_MAX = 4
 
-/** By the scan that a guess and the build's own call have in common. */
-const LAYOUTS = new WeakMap<object, { readonly key: ActionKey; readonly layout: Layout | undefined }>()
-
 /** Finds the result of a compile that differed only in its directories, on this machine and then wherever results are shared. */
 export function layoutLookups(
   { key, description }: { readonly key: ActionKey; readonly description: ActionDescription },
   question: DirectoriesQuestion,
 ) {
   const own = lazy(() => {
-    const known = LAYOUTS.get(question.openedPaths)
-    const layout = known?.key === key ? known.layout : layoutOf(description, question)
-    LAYOUTS.set(question.openedPaths, { key, layout })
+    const layout = Tree.of(description.tree).layout(key, () => layoutOf(description, question))
     return layout && { ...layout, key, site: siteOf(description) }
   })
   const isMapped = () => mappedFolders(question.invocation).length > 0

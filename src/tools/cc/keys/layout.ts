@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
-import { summaryOf } from '../../../action/tree-summary.ts'
+import { Tree } from '../../../action/tree.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { isBelow } from '../../../base/is-below.ts'
-import { lazy, memoize, oncePerObject } from '../../../base/memoize.ts'
+import { lazy, memoize } from '../../../base/memoize.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { encodeList } from '../../../cache/digest.ts'
 import { movedOutputs, movedPath } from '../../shared/path-map.ts'
@@ -33,28 +33,21 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
   const directories = movableDirectories(question, paths)
   if (directories.length === 0) return undefined
   const { compiler, cwd, args, env, tree, outputs = [] } = action
-  const { map, hide, hiddenFile } = placeholders(directories.join('\0'))
+  const { map, hide } = placeholders(directories.join('\0'))
   const hideIn = (arg: string) =>
     prefixMap(arg)
       ? arg.replace(/(?<==)[^=]*/, hide)
       : definedMacro(arg)
         ? arg.replace(/\/[^"]*/, hide)
         : arg.replace(/\/.*/s, (rest) => (hide(rest) === rest || paths.isRelative(arg) ? rest : hide(rest)))
-  const hideFile = (file: TreeFile): TreeFile => {
-    if (paths.lists.length === 0 && file.madeBy === undefined) return hiddenFile(file)
-    const [path, list] = [hide(file.path), paths.lists.find((each) => each.file === file)]
-    if (list) return { ...file, path, digest: sha256(movedList(list, map)) }
+  const hideContents = (file: TreeFile): TreeFile => {
+    const list = paths.lists.find((each) => each.file === file)
+    if (list) return { ...file, digest: sha256(movedList(list, map)) }
     const made = file.madeBy && question.layoutOf?.(file)
-    return made
-      ? { ...file, path, madeBy: sha256(encodeList([made.digest, ...made.directories.map(hide)])) }
-      : hiddenFile(file)
+    return made ? { ...file, madeBy: sha256(encodeList([made.digest, ...made.directories.map(hide)])) } : file
   }
   const names = (recorded: readonly string[], mapped: CompilePaths['debugNames']) =>
     recorded.map((path) => mapped(path).join('\0')).join('\0\0')
-  // A build directory often holds no input, and the files then have the digest that the action's own key has computed.
-  const { folders, unusual } = summaryOf(tree.files)
-  const hidesFiles =
-    paths.lists.length > 0 || unusual.some(({ madeBy }) => madeBy) || folders.some((path) => hide(path) !== path)
   const opened = paths.opened.map(hide)
   // A name such as `build/config.h` leads from one directory into another only as long as both keep their relation.
   const crossings: string[] = []
@@ -75,7 +68,10 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
       ? [names(paths.inMacros, paths.macroNames), names(paths.inDebugInfo, paths.debugNames)]
       : []),
   ]
-  const digest = actionKey({
+  const own = Tree.of(tree)
+  const hidesContents = paths.lists.length > 0 || own.unusual.some(({ madeBy }) => madeBy)
+  const files = hidesContents ? Tree.of({ files: tree.files.map(hideContents) }) : own
+  const hidden = {
     ...action,
     root: undefined,
     compiler: hide(compiler),
@@ -83,12 +79,15 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
     args: args.map(hideIn),
     env: [...env, opened.join('\0\0')],
     tree: {
-      files: hidesFiles ? tree.files.map(hideFile) : tree.files,
+      files: [],
       links: tree.links.map(({ path, target }) => ({ path: hide(path), target })),
       folders: tree.folders.map(hide),
     },
     facts: facts.length > 0 ? facts : undefined,
-  })
+  }
+  // A build directory often holds no input, and the files then have the digest that the action's own key has computed.
+  const rename = own.directories.some((path) => hide(path) !== path) ? hide : undefined
+  const digest = actionKey(hidden, files.digest(action.usesTimestamp ? 'all' : 'twins', rename))
   return { digest, directories, outputs, checksums: paths.lists.map(({ text }) => hash('md5', text)) }
 }
 
@@ -148,21 +147,8 @@ function recordedNames(from: Layout, to: Layout, question: DirectoriesQuestion):
 /** Replaces directories by their numbers. A target's sources have the same directories, and share most of their headers. */
 const placeholders = memoize((directories: string) => {
   const map = directories.split('\0').map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
-  const hide = memoize((path: string) => movedPath(path, map), 4096)
-  return { map, hide, hiddenFile: oncePerObject((file: TreeFile) => withPath(file, hide(file.path))) }
+  return { map, hide: (path: string) => movedPath(path, map) }
 }, 4)
-
-/** Digests are memoized by identity, so a moved file is reused. */
-function withPath(file: TreeFile, path: string): TreeFile {
-  if (path === file.path) return file
-  const known = MOVED.get(file)
-  if (known?.path === path) return known
-  const copy = { ...file, path }
-  MOVED.set(file, copy)
-  return copy
-}
-
-const MOVED = new WeakMap<TreeFile, TreeFile>()
 
 /** One character per byte, as in the texts that are rewritten. */
 function asLatin1(text: string): string {

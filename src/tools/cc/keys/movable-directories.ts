@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type { TreeLink } from '../../../action/input-tree.ts'
 import { isInstalled } from '../../../action/shown-paths.ts'
-import { summaryOf } from '../../../action/tree-summary.ts'
+import { Tree } from '../../../action/tree.ts'
 import { inFolder, isPrecompiledName, tidyPath } from '../../../base/file-name.ts'
 import { isBelow } from '../../../base/is-below.ts'
 import { lazy } from '../../../base/memoize.ts'
@@ -96,7 +96,7 @@ export function compilePaths(question: DirectoriesQuestion) {
     .map((path) => inFolder(cwd, path))
     .concat(opened)
     .filter((path) => !path.startsWith('/usr/') && path.includes('/..'))
-  const precompiled = lazy(() => summaryOf(tree.files).unusual.filter(({ path }) => isPrecompiledName(path)))
+  const precompiled = lazy(() => Tree.of(tree).unusual.filter(({ path }) => isPrecompiledName(path)))
   // A compiler keeps a path as it is spelt, but gcc may resolve that of a system header.
   const inMacros = opened.concat(
     question.naming.linePaths ?? [],

@@ -1,5 +1,5 @@
 import type { InputTree, TreeFile } from '../../../action/input-tree.ts'
-import { summaryOf } from '../../../action/tree-summary.ts'
+import { Tree } from '../../../action/tree.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
 import { PRECOMPILED_KNOWN_MAX } from '../../../base/cache-limits.ts'
@@ -88,11 +88,7 @@ export class PrecompiledHeaders {
    * Marks each precompiled header in a tree with its origin, if that is known and the compiler will accept the header.
    */
   marked(tree: InputTree): InputTree | Promise<InputTree> {
-    const marked = this.#marked.get(tree)
-    if (marked !== undefined) return marked
-    if (summaryOf(tree.files).unusual.some(isPrecompiled)) return this.#mark(tree)
-    this.#marked.set(tree, tree)
-    return tree
+    return Tree.of(tree).unusual.some(isPrecompiled) ? (this.#marked.get(tree) ?? this.#mark(tree)) : tree
   }
 
   /** What the precompiled header with this digest was made from, even if that was before a restart. */
@@ -116,7 +112,7 @@ export class PrecompiledHeaders {
     const files = await Promise.all(tree.files.map(markedFile))
     // If any header's origin is unknown, all timestamps count, since it may embed those of another header.
     if (files.some(isPrecompiled)) return tree
-    const marked = { ...tree, files }
+    const marked = Tree.of({ ...tree, files })
     this.#marked.set(tree, marked)
     return marked
   }

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
-import { summaryOf } from '../../../action/tree-summary.ts'
+import { Tree } from '../../../action/tree.ts'
 import { isPrecompiledName } from '../../../base/file-name.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 
@@ -11,27 +11,10 @@ import { belowRoot } from '../../shared/path-map.ts'
  */
 export function treeRoot(
   cwd: string,
-  { files, folders }: Pick<InputTree, 'files' | 'folders'>,
+  parts: Pick<InputTree, 'files' | 'folders'>,
   named: readonly string[],
 ): string | undefined {
-  const cached = named.length === 0 ? ROOT_CACHE.get(files) : undefined
-  if (cached?.cwd === cwd && cached.folders === folders) return cached.root
-  const root = findRoot(cwd, { files, folders }, named)
-  if (named.length === 0) ROOT_CACHE.set(files, { cwd, folders, root })
-  return root
-}
-
-/** Cached by object identity, since trees are reused. Computing a root takes about 20 µs. */
-const ROOT_CACHE = new WeakMap<
-  object,
-  { readonly cwd: string; readonly folders: object; readonly root: string | undefined }
->()
-
-function findRoot(
-  cwd: string,
-  { files, folders }: Pick<InputTree, 'files' | 'folders'>,
-  named: readonly string[],
-): string | undefined {
+  const { files, folders, directories, unusual } = Tree.of(parts)
   const [source] = files
   if (source === undefined || posix.resolve(cwd) !== cwd) return undefined
   let root = common(cwd, source.path)
@@ -40,10 +23,9 @@ function findRoot(
     const ancestor = common(root, path)
     if (!isSharedFolder(ancestor)) root = ancestor
   }
-  const summary = summaryOf(files)
   // A precompiled header contains the paths of its sources and is valid only at that location.
-  if (summary.unusual.some(({ path }) => isPrecompiledName(path))) return undefined
-  for (const path of summary.folders) gather(path)
+  if (unusual.some(({ path }) => isPrecompiledName(path))) return undefined
+  for (const path of directories) gather(path)
   for (const path of folders) gather(path)
   for (const path of named) gather(path)
   return root === '' || belowRoot(root, '/usr') !== undefined || !PLAIN.test(root) ? undefined : root

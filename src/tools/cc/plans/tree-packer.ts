@@ -1,6 +1,6 @@
 import { type DiagnosticsFormat, formatName } from '../../../action/diagnostic-format.ts'
 import { isOfMachine } from '../../../action/shown-paths.ts'
-import { summaryOf } from '../../../action/tree-summary.ts'
+import { Tree } from '../../../action/tree.ts'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../../base/limits.ts'
 import type { PathState } from '../../../base/path-states.ts'
@@ -105,7 +105,7 @@ export class TreePacker {
   async pack(job: TreeJob): Promise<PackedTree | undefined> {
     const packed = await this.#pack(job, treeArguments(job.invocation), 'apart')
     // Every worker would refuse a file from a system directory.
-    const guarded = packed && summaryOf(packed.shipment.tree.files).unusual.find(({ path }) => isOfMachine(path))
+    const guarded = packed && Tree.of(packed.shipment.tree).unusual.find(({ path }) => isOfMachine(path))
     if (guarded === undefined) return packed
     job.onNoTree?.({ reason: 'system-folder', cause: guarded.path })
     return undefined

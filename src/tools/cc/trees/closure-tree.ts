@@ -1,4 +1,5 @@
 import type { InputTree } from '../../../action/input-tree.ts'
+import { sharedPath } from '../../../action/tree-files.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
 import type { Folder } from '../../../inputs/folders.ts'
 import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
@@ -55,7 +56,6 @@ export class ClosureTrees {
   readonly #mayBeShown: ClosureTreesComponents['mayBeShown']
   readonly #folders: FolderRoutes
   readonly #files: FileRoutes
-  readonly #absent = new WeakMap<FileEntry, { readonly folder: FolderRoute; readonly path: string }>()
   #mark = 0
 
   constructor({ files, mayBeShown }: ClosureTreesComponents) {
@@ -121,7 +121,8 @@ export class ClosureTrees {
       if (!missedFolder.isChecked || entry.state !== 'absent') continue
       const { route } = missedFolder
       if (route.end === 'nowhere') gathered.addNowhere(route.real)
-      else gathered.addAbsent(this.#absentPath(entry, route))
+      else
+        gathered.addAbsent(route.real === entry.folder.path ? entry.path : sharedPath(inside(route.real, entry.name)))
     }
   }
 
@@ -129,13 +130,5 @@ export class ClosureTrees {
     const route = this.#folders.routeTo(folder, epoch)
     const { real, end } = route
     return { route, isChecked: this.#mayBeShown(end === 'nowhere' ? real : inside(real, ''), compiler) }
-  }
-
-  #absentPath(entry: FileEntry, folder: FolderRoute): string {
-    const cached = this.#absent.get(entry)
-    if (cached?.folder === folder) return cached.path
-    const path = inside(folder.real, entry.path.slice(entry.path.lastIndexOf('/') + 1))
-    this.#absent.set(entry, { folder, path })
-    return path
   }
 }

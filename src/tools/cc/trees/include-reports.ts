@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
+import { Tree } from '../../../action/tree.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import type { Logger } from '../../../base/log.ts'
 import { nulSeparated, type Tables } from '../../../base/tables.ts'
 import { openTables, type TablesKind } from '../../../base/tables-file.ts'
-import { treeFilesDigest } from '../../shared/tree-files-digest.ts'
 import type { ReportedInclude } from '../includes/reported-includes.ts'
 
 /** What a compiler added to the scanner's own findings for one command. */
@@ -24,8 +24,8 @@ export interface IncludeReports {
 }
 
 /** Covers all of a tree that can change what the preprocessor includes. */
-export function reportDigest({ files, links }: InputTree): string {
-  return sha256(treeFilesDigest(files, 'twins') + JSON.stringify(links))
+export function reportDigest(tree: InputTree): string {
+  return sha256(Tree.of(tree).digest('twins') + JSON.stringify(tree.links))
 }
 
 const FILE = 'includes.sqlite'

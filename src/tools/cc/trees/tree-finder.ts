@@ -1,3 +1,4 @@
+import { Tree } from '../../../action/tree.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
@@ -106,7 +107,7 @@ export class TreeFinder {
       usesPrecompiled || included.embeds || modules || frontend || args.includes('-fdiagnostics-absolute-paths')
     const unclear = usesRealPaths ? hardLinks[0] : hardLinks.find(differsInCase)
     if (unclear !== undefined) return { built: unfit('several-names', unclear.path) }
-    const tree = withSymlinks(found.tree, hardLinks)
+    const tree = Tree.of(withSymlinks(found.tree, hardLinks))
     const examined = { files, probed: probed.concat(notThere, linked.absentLinkers), folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
     const accessors = treeAccessors(this.#view, { tree, examined, searched, included })
