@@ -15,7 +15,7 @@ export interface ListedCompile {
   readonly output: string
   /** The command with its program. A word that only running something would reveal is `UNKNOWN`. */
   readonly words: readonly string[]
-  /** Compiles of one origin, such as one makefile, differ from the real calls in the same way. */
+  /** Compiles of one origin, such as one makefile, differ from the real calls in the same way. Only its identity counts. */
   readonly origin: object
   /** Whether the options may be wrong, because a conditional of its makefile could not be decided. */
   readonly isUncertain?: boolean
@@ -83,6 +83,12 @@ export class BuildFileReader {
     refusePrivate(text ?? '')
     if (text !== undefined && text.length <= KEPT_BYTES) this.#texts.set(path, { mark: found, text })
     return text
+  }
+
+  /** A compile as a build keeps it until its end, without the texts that it was cut from. */
+  listed({ cwd, source, output, words }: Omit<ListedCompile, 'origin'>, origin: object): ListedCompile {
+    const interned = (word: string) => this.interned(word)
+    return { cwd, source: interned(source), output: interned(output), words: words.map(interned), origin }
   }
 
   /** A copy of a word that equal words share. A part of a string would keep all of that string in memory. */

@@ -16,13 +16,14 @@ export function* databaseCompiles(reader: BuildFileReader, folder: string): Step
   const entries = parseJson(reader.text(resolve(folder, 'compile_commands.json')) ?? '[]')
   if (!Array.isArray(entries)) return [] // It is only a hint, and the build may be writing it.
   const compiles: ListedCompile[] = []
+  const origin = {}
   for (const entry of entries) {
     yield
     if (!isEntry(entry)) continue
     const cwd = resolve(folder, entry.directory)
     const commands = entry.arguments ? [{ cwd, words: entry.arguments }] : shellCommands(entry.command ?? '', cwd)
     for (const compile of commands.flatMap((command) => compileIn(command) ?? []))
-      compiles.push({ ...compile, origin: entries })
+      compiles.push(reader.listed(compile, origin))
   }
   return compiles
 }

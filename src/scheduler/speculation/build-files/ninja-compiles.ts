@@ -29,6 +29,7 @@ export class NinjaCompiles {
   readonly #edges = new Map<string, Edge>()
   readonly #defaults: string[] = []
   readonly #visited = new Set<Edge>()
+  readonly #origin = {}
 
   constructor(reader: BuildFileReader, cwd: string) {
     this.#reader = reader
@@ -80,7 +81,7 @@ export class NinjaCompiles {
 
   #addEdge(paths: readonly string[], fileVariables: ReadonlyMap<string, string>): Edge {
     const colon = paths.indexOf(':')
-    const [made, [rule = '', ...needs]] = [paths.slice(0, colon), paths.slice(colon + 1)]
+    const [made, rule = '', needs] = [paths.slice(0, colon), paths[colon + 1], paths.slice(colon + 2)]
     const edge = { rule, outputs: explicit(made), inputs: explicit(needs), needs, variables: new Map(), fileVariables }
     for (const output of made) if (output !== '|') this.#edges.set(output, edge)
     return edge
@@ -97,7 +98,7 @@ export class NinjaCompiles {
     for (const command of shellCommands(script, this.#cwd)) {
       const compile = compileIn(command)
       if (compile === undefined) continue
-      const listed = { ...compile, origin: this }
+      const listed = this.#reader.listed(compile, this.#origin)
       this.compiles.push(listed)
       found.push([listed])
     }
