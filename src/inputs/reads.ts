@@ -1,4 +1,4 @@
-import { lstatSync, realpathSync } from 'node:fs'
+import { type Dirent, lstatSync, opendirSync, realpathSync } from 'node:fs'
 import { asBuffer } from '../base/bytes.ts'
 import { type Clock, systemClock } from '../base/clock.ts'
 import { sha256 } from '../base/digest.ts'
@@ -16,7 +16,7 @@ export interface ReadsComponents {
   readonly clock: Clock
 }
 
-/** Reads that keep no state. Each notes no more than it returns, so use the narrowest one. All follow symlinks. */
+/** Reads that keep no state. Each notes no more than it returns, so use the narrowest one. They follow symlinks. */
 export class Reads {
   readonly #files: SyncFiles
   readonly #clock: Clock
@@ -43,6 +43,14 @@ export class Reads {
     return stat
   }
 
+  /** Like `stat`, but describes a symlink itself. */
+  lstat(path: string): FileStat | undefined {
+    const own = this.#files.lstat(path)
+    if (own?.link !== undefined) noting()?.addObstacle(`${path} is a symlink`)
+    else if (this.stat(path) === undefined) noting()?.add({ kind: 'replaceable', path }) // Not even a dangling symlink.
+    return own
+  }
+
   /** Undefined if nothing can be reached. */
   realPath(path: string): string | undefined {
     const real = ifThere(() => realpathSync.native(path))
@@ -54,6 +62,18 @@ export class Reads {
   /** The names in a directory; none if it cannot be read. */
   namesIn(folder: string): readonly string[] {
     return this.stat(folder) === undefined ? [] : namesIn(folder)
+  }
+
+  /** The entries of a directory, in the file system's order; none if it cannot be read. */
+  entriesIn(folder: string): readonly Dirent[] {
+    const entries: Dirent[] = []
+    const opened = this.stat(folder) && ifThere(() => opendirSync(folder))
+    try {
+      for (let entry = opened?.readSync(); entry; entry = opened?.readSync()) entries.push(entry)
+    } finally {
+      opened?.closeSync()
+    }
+    return entries
   }
 
   /** The names that match `pattern` but not `except`. Both may use `*` and ranges such as `[a-f]`. */

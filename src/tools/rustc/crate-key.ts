@@ -1,9 +1,7 @@
-import { opendirSync } from 'node:fs'
 import { posix } from 'node:path'
 import { Tree } from '../../action/tree.ts'
 import { asBuffer } from '../../base/bytes.ts'
 import { sha256 } from '../../base/digest.ts'
-import { ifThere } from '../../base/if-there.ts'
 import { parseJson } from '../../base/json.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import { cleanText, list } from '../../base/shape.ts'
@@ -13,7 +11,7 @@ import { plainForm } from '../../cache/lookup.ts'
 import type { Manifest } from '../../cache/manifests.ts'
 import { findManifest } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
-import { noting, waitUnnoted } from '../../inputs/dependencies.ts'
+import { unnoted, waitUnnoted } from '../../inputs/dependencies.ts'
 import type { ActionIdentity } from '../../scheduler/execution/action.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { movedPath } from '../shared/path-map.ts'
@@ -123,40 +121,23 @@ export function splitInput(crate: Crate, input: CrateInput): readonly [kind: str
 }
 
 /** All that counts of an input, besides the contents of a file. */
-function stateOf(
-  { table, treeFiles }: RustcComponents,
-  { call, cwd, folders }: Crate,
-  kind: string,
-  name: string,
-): unknown {
+function stateOf({ table }: RustcComponents, { call, cwd, folders }: Crate, kind: string, name: string): unknown {
   if (kind === 'variable') return call.env.get(name)
   if (kind === 'place') return name
-  if (kind === 'names') return table.stat(name) === undefined ? [] : namesInOrder(name)
+  // A macro gets the entries in the file system's order, and with their types.
+  if (kind === 'names')
+    return table.entriesIn(name).map((each) => `${each.name}/${each.isFile()}/${each.isDirectory()}`)
   if (kind === 'program')
     return pathFolders(call.env.get('PATH'), cwd)
       .filter((folder) => table.exists(`${folder}/${name}`))
       .map((folder) => withPlaceholders(folders, folder))
-  const stat = kind === 'times' ? table.stat(name) : treeFiles.stat(name) // `keyOf` has noted a file's entry.
+  const stat = kind === 'times' ? table.stat(name) : unnoted(() => table.stat(name)) // `keyOf` has noted the entry.
   // A link has times of its own, and a target even if that does not exist.
-  const own = typeof stat === 'object' && kind === 'file' ? stat : treeFiles.lstat(name)
-  if (own?.kind === 'folder') table.realPath(name)
-  else if (own?.kind === 'other') noting()?.addObstacle(`${name} is a link or a special file`)
-  else if (stat === undefined) table.mayBeReplaced(name) // This notes that no link is there.
-  if (kind === 'times') return [typeof stat === 'object' ? { ...stat, period: undefined } : stat, own?.ctimeMs]
-  return typeof stat === 'object' ? [stat.kind, stat.link] : (own?.link ?? stat)
-}
-
-/** A macro gets the entries in the file system's order, and with their types. */
-function namesInOrder(path: string): readonly string[] {
-  const names: string[] = []
-  const folder = ifThere(() => opendirSync(path))
-  try {
-    for (let entry = folder?.readSync(); entry; entry = folder?.readSync())
-      names.push(`${entry.name}/${entry.isFile()}/${entry.isDirectory()}`)
-  } finally {
-    folder?.closeSync()
-  }
-  return names
+  if (kind === 'times')
+    return [typeof stat === 'object' ? { ...stat, period: undefined } : stat, table.lstat(name)?.ctimeMs]
+  if (typeof stat !== 'object') return table.lstat(name)?.link ?? stat
+  if (stat.kind === 'folder') table.realPath(name) // Its entry does not tell whether it is a link.
+  return [stat.kind, stat.link]
 }
 
 /** Follows the stored lists of inputs to the key under which this compile's result would be. */

@@ -55,9 +55,9 @@ export function deliveredForm({ command, folders }: Crate, result: CompileResult
 }
 
 /** The outputs of a local run that may be executed. Undefined on a file system that says so even of the dependency file. */
-export function executablesOf({ treeFiles }: RustcComponents, { cwd, command }: Crate): readonly string[] | undefined {
+export function executablesOf({ table }: RustcComponents, { cwd, command }: Crate): readonly string[] | undefined {
   const names = command.outputs.filter((name) => {
-    const stat = treeFiles.stat(inFolder(cwd, `${command.outDir}/${name}`))
+    const stat = table.stat(inFolder(cwd, `${command.outDir}/${name}`))
     return typeof stat === 'object' && (stat.mode & 0o100) !== 0
   })
   return names.includes(command.outputs[0]) ? undefined : names
@@ -122,7 +122,7 @@ export function watchInputs({ call, cwd, command, check, files }: Crate): void {
 
 /** Whether the inputs, which were hashed after the compile, are still those that it read. */
 async function isUnchanged(
-  { treeFiles, table, toolchains }: RustcComponents,
+  { table, toolchains }: RustcComponents,
   crate: Crate,
   { inputs, read, sent }: Required<Pick<CompiledCrate, 'inputs' | 'sent'>> & { readonly read: readonly string[] },
 ): Promise<boolean> {
@@ -132,7 +132,7 @@ async function isUnchanged(
     if ((await hashedFile(table, path))?.digest !== digest) return false
   // cargo makes hard links to dependencies, which changes their ctime.
   const crates = pathsIn(cwd, dependencies.files).map((input) => {
-    const stat = treeFiles.stat(input.path)
+    const stat = table.stat(input.path)
     return typeof stat === 'object'
       ? { ...input, stat: { ...stat, ctimeMs: Math.min(stat.ctimeMs, stat.mtimeMs) } }
       : input

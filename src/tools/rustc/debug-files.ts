@@ -2,8 +2,7 @@ import { basename } from 'node:path'
 import { asBuffer } from '../../base/bytes.ts'
 import type { Content } from '../../base/content.ts'
 import { bytesOf } from '../../base/content.ts'
-import { namesIn } from '../../base/names-in.ts'
-import type { SyncFiles } from '../../base/sync-files.ts'
+import type { Reads } from '../../inputs/reads.ts'
 import { readArchive } from '../../toolchain/formats/archive.ts'
 import type { RustcCommand } from './rustc-command.ts'
 
@@ -31,12 +30,7 @@ export function debugFilesIn(command: RustcCommand, outputs: Outputs): ReadonlyM
 }
 
 /** Whether `debugFilesIn` restores exactly what a local run has written since `beganMs`. */
-export function canRestoreDebugFiles(
-  files: Pick<SyncFiles, 'read' | 'stat'>,
-  command: RustcCommand,
-  outputs: Outputs,
-  beganMs: number,
-): boolean {
+export function canRestoreDebugFiles(files: Reads, command: RustcCommand, outputs: Outputs, beganMs: number): boolean {
   if (command.debugExtension === undefined) return true
   const restored = debugFilesIn(command, outputs)
   const isLost = (path: string) => {
@@ -46,5 +40,7 @@ export function canRestoreDebugFiles(
   const isOnDisk = ([path, bytes]: readonly [string, Uint8Array]) =>
     asBuffer(bytes).equals(files.read(path, bytes.length + 1) ?? new Uint8Array())
   if (command.links || ![...restored].every(isOnDisk)) return false
-  return !namesIn(command.outDir).some((name) => isDebugFile(command, name) && isLost(`${command.outDir}/${name}`))
+  return !files
+    .namesIn(command.outDir)
+    .some((name) => isDebugFile(command, name) && isLost(`${command.outDir}/${name}`))
 }

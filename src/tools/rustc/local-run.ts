@@ -3,7 +3,6 @@ import { messageOf } from '../../base/errors.ts'
 import { headOf } from '../../base/file-head.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
-import { namesIn } from '../../base/names-in.ts'
 import type { ChildResult } from '../../scheduler/calls/launcher-connection.ts'
 import type { CapturedEnd, CapturedRun } from '../../scheduler/execution/action.ts'
 import { watchOutputs } from '../../scheduler/execution/pending-outputs.ts'
@@ -66,7 +65,7 @@ async function runObserved(
   run: LocalCrateRun,
   log: string,
 ): Promise<CapturedEnd> {
-  const { clock, treeFiles, observerFolder, costs } = components
+  const { clock, table, observerFolder, costs } = components
   const { command, toolchain, dependencies } = crate
   const { launcher } = run
   const argv = [toolchain.driver, ...launcher.hello.args]
@@ -78,7 +77,7 @@ async function runObserved(
   const library = dependencies.macros.length > 0 ? `${observerFolder}/observe.so` : ''
   const observer = observerFolder === undefined ? [] : [`${observerFolder}/observe`, log, library]
   const since = run.isAnnounced ? crate.call.began.wallTime : clock.wallTime()
-  const freshOutputs = watchOutputs(treeFiles, crate.cwd, outputPaths(command), since)
+  const freshOutputs = watchOutputs(table, crate.cwd, outputPaths(command), since)
   launcher.temporary(log)
   let unfinishedLine = Buffer.alloc(0)
   const child = await launcher.run({
@@ -124,8 +123,8 @@ async function runObserved(
   }
 }
 
-function readLog({ treeFiles }: RustcComponents, { cwd }: Crate, log: string): ObserverLog {
-  return parseLog(treeFiles.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), cwd)
+function readLog({ table }: RustcComponents, { cwd }: Crate, log: string): ObserverLog {
+  return parseLog(table.read(log, LOG_MAX_BYTES) ?? new Uint8Array(), cwd)
 }
 
 interface Ended {
@@ -160,7 +159,7 @@ async function store(
   const runsOtherCode = command.links || crate.macros.size > 0
   if (runsOtherCode && observed.isComplete && areVariablesKnown(crate, observed)) await clearOutputs(components, crate)
   if (runsOtherCode && observed.accesses.length === 0) return { reason: 'unobserved', cause: 'ptrace was refused' }
-  if (!canRestoreDebugFiles(components.treeFiles, command, outputs, call.began.wallTime))
+  if (!canRestoreDebugFiles(components.table, command, outputs, call.began.wallTime))
     return { reason: 'extra-output', cause: '-C split-debuginfo=unpacked' }
   if (child.overflowed) return { reason: 'input-too-large' }
   const found = observed.isComplete
@@ -192,7 +191,7 @@ function inferredInputs(
   if (cause !== undefined) return { reason: 'assembler-input', cause }
   if (![...outputs].some(([path, bytes]) => path.endsWith('.rlib') && bundlesLibrary(bytes))) return []
   const folders = command.nativeFolders.map((folder) => inFolder(cwd, folder))
-  const files = folders.flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name}`))
+  const files = folders.flatMap((folder) => components.table.namesIn(folder).map((name) => `${folder}/${name}`))
   const kinds = Map.groupBy(files, (path) => headOf(path, '!<arch>'.length).toString())
   if (kinds.has('!<thin>') || !kinds.has('!<arch>')) return { reason: 'unobserved', cause: 'a static library' }
   const libraries = new Set([...(kinds.get('!<arch>') ?? []), ...files.filter((path) => path.endsWith('.a'))])

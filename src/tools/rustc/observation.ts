@@ -2,8 +2,8 @@ import { realpathSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { isAtOrBelow } from '../../action/shown-paths.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { ifThere } from '../../base/if-there.ts'
 import { isBelow } from '../../base/is-below.ts'
+import { disk } from '../../inputs/reads.ts'
 import { withAncestors } from '../../scheduler/privacy/marker.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
@@ -98,11 +98,11 @@ function knownPaths({ toolchains }: RustcComponents, { toolchain, command, files
   }
 }
 
-const realPath = (path: string) => ifThere(() => realpathSync.native(path)) ?? path
+const realPath = (path: string) => disk.realPath(path) ?? path
 const withRealPath = (path: string) => [path, realPath(path)]
 
 function fileInputs(
-  { treeFiles }: RustcComponents,
+  { table }: RustcComponents,
   { call, cwd, command, toolchain, unusedLibraryFolders }: Crate,
   accesses: readonly Access[],
   ofMacros: ReadonlySet<Access>,
@@ -122,7 +122,7 @@ function fileInputs(
   const inputs: CrateInput[] = []
   for (const [path, all] of Map.groupBy(withPaths, spelled)) {
     const has = (wanted: Access['kind']) => all.some(({ kind }) => kind === wanted)
-    const stat = treeFiles.stat(path)
+    const stat = table.stat(path)
     const now = typeof stat === 'object' ? stat.kind : 'nothing'
     if (isAtOrBelow(path, made)) {
       const isTemporary = now === 'nothing' && (all[0]?.found === 'nothing' || isAtOrBelow(dirname(path), made))

@@ -27,7 +27,7 @@ export interface PackedCrate extends Packed {
 
 /** Makes the request for a library that loads no macro. */
 export async function packCrate(components: RustcComponents, crate: Crate): Promise<PackedCrate | LocalReason> {
-  const { treeFiles, privacy } = components
+  const { table, privacy } = components
   const { call, cwd, command, toolchain } = crate
   const { args } = call.hello
   watchInputs(crate)
@@ -59,7 +59,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const tree = { files, links: [], folders: [...new Set([cwd, command.outDir, ...passed])], absent: [] }
   const contents = (index: number) => {
     const [file] = placed[index]?.[1] ?? []
-    const bytes = file && treeFiles.read(file.path, file.bytes)
+    const bytes = file && table.read(file.path, file.bytes)
     return bytes && sha256(bytes) === file?.digest ? bytes : undefined
   }
   const early = command.earlyOutput &&
@@ -70,7 +70,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
 
 /** Has the local rustc expand the crate, which takes about a tenth of a compile. */
 async function listSources(
-  { clock, random, temporaryFolder, lightSlots, treeFiles }: RustcComponents,
+  { clock, random, temporaryFolder, lightSlots, table }: RustcComponents,
   { call: { launcher, times }, command, toolchain }: Crate,
 ): Promise<Uint8Array | undefined> {
   if (launcher === undefined) return undefined
@@ -82,7 +82,7 @@ async function listSources(
   try {
     const argv = [toolchain.driver, ...args, `--emit=dep-info=${path}`]
     const child = await launcher.run({ argv, stdout: 'discard', stderr: 'discard', maxBytes: 0 })
-    return child?.exitCode === 0 ? treeFiles.read(path, PRINTED_MAX_BYTES) : undefined
+    return child?.exitCode === 0 ? table.read(path, PRINTED_MAX_BYTES) : undefined
   } finally {
     slot.release()
     times.preprocessMs = clock.now() - begun

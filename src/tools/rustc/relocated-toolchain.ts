@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs'
 import { isNormalPath } from '../../base/normal-path.ts'
+import { disk } from '../../inputs/reads.ts'
 import type { RunnableToolchain } from '../../scheduler/worker/worker-rules.ts'
 import { sourceMarker, sysrootOf } from './rustc-identity.ts'
 
@@ -10,7 +10,7 @@ import { sourceMarker, sysrootOf } from './rustc-identity.ts'
 export function relocatedToolchain(own: RunnableToolchain, clientDriver: string): RunnableToolchain {
   const { toolchain, runner } = own
   const { driver } = toolchain
-  const links = existsSync(sourceMarker(driver)) ? [{ path: sysrootOf(clientDriver), target: sysrootOf(driver) }] : []
+  const links = disk.exists(sourceMarker(driver)) ? [{ path: sysrootOf(clientDriver), target: sysrootOf(driver) }] : []
   const args = links.map(({ path }) => `--sysroot=${path}`)
   return {
     ...own,

@@ -1,9 +1,7 @@
-import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { headOf } from '../../base/file-head.ts'
 import { hasText } from '../../base/large-files.ts'
-import { namesIn } from '../../base/names-in.ts'
 import { allHomes } from '../../base/user-home.ts'
 import { disk } from '../../inputs/reads.ts'
 import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'
@@ -51,11 +49,11 @@ async function identify(
   if (sysroot !== sysrootOf(driver)) throw broken(`its libraries are not beside it, but in ${sysroot}`)
   const loaded = await compilerLibraries(components, driver, LIBRARIES)
   // dyld lists nothing for a program with the hardened runtime.
-  const beside = process.platform === 'linux' ? [] : namesIn(`${sysroot}/lib`).toSorted()
+  const beside = process.platform === 'linux' ? [] : disk.namesIn(`${sysroot}/lib`).toSorted()
   const own = beside.filter((name) => LIBRARIES.test(name))
   const compiler = new Set([...own.map((name) => `${sysroot}/lib/${name}`), ...loaded])
   const source = sourceMarker(driver)
-  const sources = existsSync(source) ? new Set([source, realpathSync(source)]) : []
+  const sources = disk.exists(source) ? new Set([source, disk.realPath(source) ?? source]) : []
   const files = [driver, ...compiler, ...standardLibrary(driver, target), ...sources].flatMap(
     (path) => stampFile(path) ?? [],
   )
@@ -88,11 +86,11 @@ export function standardLibrary(driver: string, target: string): readonly string
 function findOnDemand(pathFolders: readonly string[]): readonly string[] {
   const homes = [process.env['RUSTUP_HOME'] ?? [], allHomes().map((home) => `${home}/.rustup`)].flat()
   const ofRustup = homes.flatMap((home) =>
-    namesIn(`${home}/toolchains`).map((name) => `${home}/toolchains/${name}/bin`),
+    disk.namesIn(`${home}/toolchains`).map((name) => `${home}/toolchains/${name}/bin`),
   )
   return [...ofRustup, ...pathFolders]
     .map((folder) => `${folder}/rustc`)
-    .filter((path) => existsSync(path) && !isProxy(path))
+    .filter((path) => disk.exists(path) && !isProxy(path))
 }
 
 /** The rustc that a call runs. Under cargo, rustup has chosen it already. Undefined if rustup has yet to choose. */

@@ -47,10 +47,10 @@ function localLanes(): number {
 }
 
 /** Libraries that `-l` finds in the project's directories count as large. */
-function isSmall({ treeFiles }: LtoComponents, { call, args }: LinkInit): boolean {
+function isSmall({ table }: LtoComponents, { call, args }: LinkInit): boolean {
   let bytes = 0
   return args.every((arg) => {
-    const found = /\.(?:o|a)$/.test(arg) ? treeFiles.stat(inFolder(call.hello.cwd, arg)) : undefined
+    const found = /\.(?:o|a)$/.test(arg) ? table.stat(inFolder(call.hello.cwd, arg)) : undefined
     bytes += typeof found === 'object' ? found.size : 0
     return bytes < SMALL_BYTES && !arg.startsWith('-L')
   })

@@ -96,7 +96,7 @@ class GccLink implements SplitLink {
     const jobs: BatchJob[] = []
     for (let number = 0; ; number += 1) {
       const { input, output } = partitionFiles(inFolder(cwd, prefix), number)
-      const found = this.#components.treeFiles.stat(input)
+      const found = this.#components.table.stat(input)
       if (typeof found !== 'object') return { compiler, jobs, folder }
       const staged = join(folder, `${number}.o`)
       const subject = subjectOf(ltrans, number)

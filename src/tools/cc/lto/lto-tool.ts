@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { inFolder } from '../../../base/file-name.ts'
 import { COMPILER_VARIABLE } from '../../../base/launcher-constants.ts'
 import { isProcessPath } from '../../../base/process-path.ts'
@@ -95,7 +94,8 @@ export class LtoTool implements Tool {
     if (typeof args === 'string' || !usesLto(args, cwd, files) || args.some((arg) => SHOWS_STEPS.test(arg)))
       return undefined
     // `env` would take a path with `=` for a variable.
-    if (compiler.includes('=') || !existsSync(ENV_PROGRAM) || !existsSync(this.#launcherPath)) return undefined
+    if (compiler.includes('=') || !components.table.exists(ENV_PROGRAM) || !components.table.exists(this.#launcherPath))
+      return undefined
     if (isRefusedEnvironment(env) || replacesLinker(env) || isProcessPath(env.get('PWD'))) return undefined
     if (privacy.ofJob({ call: { ...call, hello: { ...hello, args } } })) return undefined
     const toolchain = await toolchains.byDriver(compiler, { cwd, env })

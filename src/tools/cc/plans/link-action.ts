@@ -4,6 +4,7 @@ import { inFolder } from '../../../base/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
+import { unnoted } from '../../../inputs/dependencies.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
@@ -101,8 +102,8 @@ function jobserverOf({ args }: LinkInvocation, { hello, env }: Call): readonly s
 }
 
 /** Linkers replace their main output, unless it is empty: then some write into it, and it keeps its permissions. */
-export function mayWrite({ files, treeFiles }: CcComponents, cwd: string, outputs: readonly string[]): boolean {
-  const existing = treeFiles.stat(inFolder(cwd, outputs[0] ?? ''))
+export function mayWrite({ files, table }: CcComponents, cwd: string, outputs: readonly string[]): boolean {
+  const existing = unnoted(() => table.stat(inFolder(cwd, outputs[0] ?? ''))) // Launchers leave empty files to the node.
   const isEmpty = typeof existing === 'object' && existing.size === 0
   return (
     !isEmpty && new Set(outputs).size === outputs.length && outputs.every((name) => isReplaceable(files, cwd, name))
@@ -111,13 +112,13 @@ export function mayWrite({ files, treeFiles }: CcComponents, cwd: string, output
 
 /** Whether a hit would leave the same files. Other formats than ELF and Mach-O hold the time, or come with further files. */
 export function isDeliverable(
-  { treeFiles }: CcComponents,
+  { table }: CcComponents,
   { hello }: Call,
   action: LinkAction,
   { outputs }: CompileResult,
 ): boolean {
   const [output = ''] = action.outputs
-  const stat = treeFiles.stat(inFolder(hello.cwd, output))
+  const stat = table.stat(inFolder(hello.cwd, output))
   const isExecutable = typeof stat === 'object' && (stat.mode & 0o7777) === (0o777 & ~hello.umask)
   const head = Buffer.from(bytesOf(outputs.get(output))?.subarray(0, 64) ?? [])
   return isExecutable && (action.machO ? isMachO(head) : isElf(head)) && outputs.size === action.outputs.length

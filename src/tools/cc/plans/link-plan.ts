@@ -6,7 +6,7 @@ import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { plainForm } from '../../../cache/lookup.ts'
 import { type Uncached, unlessProven } from '../../../cache/uncached.ts'
-import { waitUnnoted } from '../../../inputs/dependencies.ts'
+import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
 import { type Call, hasOtherView } from '../../../scheduler/calls/call.ts'
 import type { CachingPlan, DiagnosticsReader, Produced } from '../../../scheduler/execution/action.ts'
@@ -39,7 +39,7 @@ export async function planLink(
   call: Call,
   toolchain: Toolchain,
 ): Promise<Planned | Untouched | undefined> {
-  const { links, clock, treeFiles } = components
+  const { links, clock, table } = components
   const { hello, options, times } = call
   const link = await linkOf(components, call, toolchain)
   if (link === undefined) return undefined
@@ -57,7 +57,7 @@ export async function planLink(
   const step = inFolder(hello.cwd, link.output)
   if (hello.stderrIsTerminal && links.costs.wasRepeated(step)) return uncached
   const sizeOf = (name: string) => {
-    const stat = treeFiles.stat(inFolder(hello.cwd, name))
+    const stat = unnoted(() => table.stat(inFolder(hello.cwd, name)))
     return typeof stat === 'object' ? stat.size : 0
   }
   const inputBytes = link.inputs.reduce((sum, name) => sum + sizeOf(name), 0)

@@ -61,7 +61,7 @@ export async function planLocalOnly(
   const tree = await compile.scan(siblings?.look)
   const action = compile.action(tree)
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
-  const identity = isProbe ? withFailures(components.treeFiles, call, action.identity) : action.identity
+  const identity = isProbe ? withFailures(components.table, call, action.identity) : action.identity
   const planned = { ...plan({ ...action, identity }, cache), onOutcome }
   const remote = remoteList(components, compile, tree, siblings)
   return remote

@@ -48,7 +48,7 @@ export class ReportedLink {
    * it read but that does not exist is an install name, unless its directory has changed: `folders` lists those.
    */
   report(): { readonly paths: readonly string[]; readonly folders: readonly string[] } | undefined {
-    const bytes = this.#components.treeFiles.read(this.path, REPORT_MAX_BYTES)
+    const bytes = this.#components.table.read(this.path, REPORT_MAX_BYTES)
     const report = bytes && parseDependencyInfo(bytes)
     if (report?.outputs.length !== 1) return undefined
     // lld also lists the members of archives, by names that unrelated objects may have.
@@ -56,9 +56,9 @@ export class ReportedLink {
     const members = inputs.membersOf(this.#cwd, report.inputs)
     const named = new Set(this.#link.command.files)
     const read = report.inputs.filter((path) => named.has(path) || !members.has(path))
-    const { treeFiles } = this.#components
+    const { table } = this.#components
     const libraries = read.filter((path) => LIBRARY.test(path)).map((path) => resolve(this.#cwd, path))
-    const folders = new Set(libraries.filter((path) => treeFiles.stat(path) === undefined).map(dirname))
+    const folders = new Set(libraries.filter((path) => table.stat(path) === undefined).map(dirname))
     return { paths: [...new Set([...read, ...report.missing])].sort(), folders: [...folders] }
   }
 
@@ -88,7 +88,7 @@ export class ReportedLink {
     const { output } = this.#link.command
     const stored = bytesOf(result.outputs.get(output)) ?? new Uint8Array()
     const before = Buffer.from(stored.buffer, stored.byteOffset, stored.length)
-    const after = withObjectTimes(before, objectTimes(this.#components.treeFiles, this.#cwd))
+    const after = withObjectTimes(before, objectTimes(this.#components.table, this.#cwd))
     if (after === before) return result
     const { stored: _files, ...rest } = result
     return after && { ...rest, outputs: new Map([[output, after]]) }
@@ -99,7 +99,7 @@ export class ReportedLink {
     const showOwn = async (stderr: Uint8Array) => {
       const text = Buffer.from(stderr).toString()
       const isBlamed = text.includes(DEPENDENCY_INFO_OPTION) || text.includes(this.path)
-      const mayBeUnknown = this.verdict !== true && this.#components.treeFiles.stat(this.path) === undefined
+      const mayBeUnknown = this.verdict !== true && this.#components.table.stat(this.path) === undefined
       return isBlamed || (mayBeUnknown && text !== '') ? undefined : reader.showOwn(stderr)
     }
     return { ...reader, showOwn }

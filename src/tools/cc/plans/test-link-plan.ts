@@ -60,7 +60,7 @@ export async function planTestLink(
       inputs: undefined,
       outputs: [{ path: output, kind: 'program' }],
       size: { source: inFolder(cwd, output), bytes: 0 },
-      identity: withFailures(components.treeFiles, call, identityOf({ ...description, outputs: [output] })),
+      identity: withFailures(components.table, call, identityOf({ ...description, outputs: [output] })),
     },
     policy: {
       where: 'local',
