@@ -16,6 +16,8 @@ import type { ActionKey } from '../../../cache/digest.ts'
 import { withLargeDigests } from '../../../cache/large-outputs.ts'
 import { findManifest, MANIFEST_MAX_BYTES, manifestResult } from '../../../cache/manifests.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
+import { noting } from '../../../inputs/dependencies.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { isLanguage } from '../calls/source-language.ts'
 import type { PrecompiledSource } from '../includes/precompiled-sources.ts'
 
@@ -88,7 +90,20 @@ export class PrecompiledHeaders {
    * Marks each precompiled header in a tree with its origin, if that is known and the compiler will accept the header.
    */
   marked(tree: InputTree): InputTree | Promise<InputTree> {
-    return Tree.of(tree).unusual.some(isPrecompiled) ? (this.#marked.get(tree) ?? this.#mark(tree)) : tree
+    const headers = Tree.of(tree).unusual.filter(isPrecompiled)
+    if (headers.length === 0) return tree
+    return Promise.resolve(this.#marked.get(tree) ?? this.#mark(tree)).finally(() => this.#noteTimes(headers))
+  }
+
+  /** The header's own time does not count, so that its users still hit after it was written again. */
+  #noteTimes(headers: readonly TreeFile[]): void {
+    const dependencies = noting()
+    if (dependencies === undefined) return
+    for (const { digest } of headers) {
+      const timed = this.#origins.get(digest)?.timed
+      dependencies.readsTimes ||= timed === undefined
+      for (const { path } of timed ?? []) disk.stat(path)
+    }
   }
 
   /** What the precompiled header with this digest was made from, even if that was before a restart. */

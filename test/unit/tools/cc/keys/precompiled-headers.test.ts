@@ -4,6 +4,7 @@ import type { InputTree, TreeFile } from '../../../../../src/action/input-tree.t
 import { sha256 } from '../../../../../src/base/digest.ts'
 import type { CompileResult } from '../../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../../src/cache/digest.ts'
+import { Dependencies } from '../../../../../src/inputs/dependencies.ts'
 import { PrecompiledHeaders, type PrecompiledOrigin } from '../../../../../src/tools/cc/keys/precompiled-headers.ts'
 
 const KEY = sha256('the compile that made it') as ActionKey
@@ -67,6 +68,18 @@ describe('a precompiled header', () => {
     await store(headers, 'one', { timed: [TEXT, file('/p/not-seen.h', 'x')] })
     assert.deepEqual(await makers(headers, TEXT, file(HEADER, 'one')), [undefined, KEY])
     assert.deepEqual(await makers(headers, { ...TEXT, mtimeSeconds: 6 }, file(HEADER, 'one')), [undefined, undefined])
+  })
+
+  test('makes every plan that uses it depend on the times that it holds', async () => {
+    const headers = new PrecompiledHeaders({ cache: localStore() })
+    const source = file(import.meta.filename, 'text')
+    await store(headers, 'one', { timed: [source] })
+    const tree = treeOf(source, file(HEADER, 'one'))
+    for (const dependencies of [new Dependencies(), new Dependencies()]) {
+      await dependencies.during(async () => headers.marked(tree))
+      const noted = dependencies.observations.map(({ kind, path }) => [kind, path])
+      assert.deepEqual([noted, dependencies.readsTimes], [[['stat', source.path]], false])
+    }
   })
 
   test('is waited for by those that use it, if it was made a moment ago', async () => {
