@@ -272,6 +272,8 @@ export interface Produced {
   readonly readFrom: 'copies' | 'files' | undefined
   /** When the user's files were last read, on the monotonic clock, if that was well before the run ended. */
   readonly readUntil?: number | undefined
+  /** A make rule with every file that the compiler found, if the run was asked for one. The plan's `objection` checks it. */
+  readonly inputList?: Uint8Array | undefined
   /** Replaces the action's identity, if only the run has shown all inputs. */
   readonly identity?: ActionIdentity | undefined
   /** Whether the guess that made it sees to storing it. */

@@ -6,11 +6,6 @@ import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
 import type { Job, Produced } from '../execution/action.ts'
 import type { ToolComponents } from './tool.ts'
 
-export interface CompiledInPlace extends Produced {
-  /** The dependency file: the call's own, or else one that was written because of `listsInputs`. */
-  readonly dependencies: Uint8Array | undefined
-}
-
 /**
  * Compiles without a launcher. The local compiler reads the user's files, and writes to a temporary directory. Undefined if
  * the compile was interrupted, or cannot write to other paths.
@@ -19,7 +14,7 @@ export async function compileInPlace(
   { runInNode, temporaryFolder }: Pick<ToolComponents, 'runInNode' | 'temporaryFolder'>,
   { call, action, reader, comparison, caching, listsInputs }: Job & { readonly listsInputs?: true },
   signal: AbortSignal,
-): Promise<CompiledInPlace | undefined> {
+): Promise<Produced | undefined> {
   const { compiler, calledAs = compiler, cwd, env } = call.hello
   const names = action.command.outputs
   const folder = await mkdtemp(join(temporaryFolder, 'hg-ahead-'))
@@ -42,7 +37,13 @@ export async function compileInPlace(
       stderr.length === 0 ||
       (reader.format !== undefined && !Buffer.from(stderr).includes(folder) && (await reader.isCommon(stderr)))
     const readFrom = isSound && mayStore ? 'files' : undefined
-    return { result: { outputs, stdout, stderr, costMs }, exitCode, format, readFrom, dependencies: written[1] }
+    return {
+      result: { outputs, stdout, stderr, costMs },
+      exitCode,
+      format,
+      readFrom,
+      inputList: listsInputs && written[1],
+    }
   } finally {
     await rm(folder, { recursive: true, force: true })
   }

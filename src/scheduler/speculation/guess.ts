@@ -12,6 +12,7 @@ import { GUESSED_LOCALLY } from '../execution/fallback-executor.ts'
 import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { PlanningComponents } from '../planning/tool.ts'
 import type { Arrive } from './batch.ts'
+import type { BuildFileAccess } from './build-files/build-file.ts'
 import { EarlyCompile, type GuessedJob } from './early-compile.ts'
 import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
 
@@ -29,6 +30,7 @@ export type GuessComponents = PlanningComponents &
   LocalGuessComponents & {
     readonly executor: Executor
     readonly totals: GuessTotals
+    readonly buildFiles: Pick<BuildFileAccess, 'realPath'>
     readonly cache: Partial<Pick<CompileCache, 'has'>>
     readonly jobs: Pick<JobLog, 'beginGuess'>
   }

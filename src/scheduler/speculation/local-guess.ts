@@ -1,21 +1,13 @@
 import { formatName } from '../../action/diagnostic-format.ts'
-import { prerequisites } from '../../action/make-rule.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { Job, Produced } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import type { PlacementPeer } from '../placing/peer-loads.ts'
-import type { CompiledInPlace } from '../planning/compile-in-place.ts'
 import type { Planned } from '../planning/tool.ts'
-import { fileFinder } from '../privacy/scanned-files.ts'
-import type { BuildFileAccess } from './build-files/build-file.ts'
 import type { Candidate } from './candidate.ts'
 
 export type LocalGuessComponents = ExecutorComponents & {
-  readonly compileInPlace: (
-    job: Job & { listsInputs: true },
-    signal: AbortSignal,
-  ) => Promise<CompiledInPlace | undefined>
-  readonly buildFiles: Pick<BuildFileAccess, 'realPath'>
+  readonly compileInPlace: (job: Job & { listsInputs: true }, signal: AbortSignal) => Promise<Produced | undefined>
 }
 
 /**
@@ -53,18 +45,12 @@ export async function guessLocally(
   job: Job,
   signal: AbortSignal,
 ): Promise<Produced | undefined> {
-  const { clock, costs, localSlots, compileInPlace, buildFiles } = components
-  const { action, call, caching } = job
+  const { clock, costs, localSlots, compileInPlace } = components
+  const { action, caching } = job
   if (action.inputs?.kind !== 'tree') return undefined
   const slot = await localSlots.acquire(signal)
   const produced = await compileInPlace({ ...job, listsInputs: true }, signal).finally(slot.release)
-  if (produced?.readFrom === undefined || produced.dependencies === undefined) return undefined
+  if (produced?.readFrom === undefined || produced.inputList === undefined) return undefined
   costs.learn(action.size, produced.result.costMs ?? 0)
-  const find = fileFinder(action.inputs.tree, { cwd: call.hello.cwd, realPath: buildFiles.realPath })
-  const [rule = ''] = Buffer.from(produced.dependencies)
-    .toString()
-    .split(/(?<!\\)\n/) // `-MP` adds further rules.
-  const read = prerequisites(rule)
-  const wereScanned = read.length > 0 && read.every((name) => find(name) !== undefined)
-  return wereScanned && caching && !(await caching.objection(produced, momentOf(clock))) ? produced : undefined
+  return caching && !(await caching.objection(produced, momentOf(clock))) ? produced : undefined
 }

@@ -162,7 +162,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
         costMs,
         outputs: new Map([[action.command.outputs[0] ?? '', Buffer.from('object')]]),
       }
-      return { result, exitCode: 0, format: undefined, readFrom: 'files', dependencies: Buffer.from('x: common.h') }
+      return { result, exitCode: 0, format: undefined, readFrom: 'files', inputList: Buffer.from('x: common.h') }
     },
     executor: createExecutor(agent),
     attention: { during: (work) => work() },

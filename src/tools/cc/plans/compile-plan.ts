@@ -76,7 +76,7 @@ export async function planCompile(
     policy,
     causes: treeCauses(invocation),
     reader,
-    caching: compile,
+    caching: compile.check,
     noTree: compile.noTree,
     uncached: compile.uncached,
     comparison: identity && comparisonOf(invocation, toolchain, action.command.outputs),
@@ -153,18 +153,18 @@ function remotePlan(
       if (ltoCompilerFor(invocation) !== undefined) components.ltoCompilers?.prepare(toolchain)
       if (tree?.distributable === false) return 'tells-time'
       if (takesTree(peer)) {
-        compile.listInputsIfDue()
+        compile.check.listInputsIfDue()
         return undefined
       }
       if (compile.assemblesFiles) return invocation.needsTree ?? 'assembler-input'
       if (text === undefined) {
         const begun = clock.now()
-        compile.watchInputs()
+        compile.check.watchInputs()
         text = await preprocess(components, call, job, knownOutputs)
         call.times.preprocessMs = clock.now() - begun
       }
       if (typeof text === 'string') return text
-      compile.listInputsIfDue()
+      compile.check.listInputsIfDue()
       // Between machines that share input trees, users expect equal objects, and that they are cached.
       const isOptional = call.options.fallback && only === undefined && knownOutputs !== undefined
       const expectsExact = isOptional && peer !== undefined && treePacker.mayGoTo(peer, toolchain)
@@ -204,7 +204,7 @@ function remotePlan(
       }
       if (printed(answer) && isTree && importsModules(inputs.tree)) return 'remote-printed'
       if (lacksOptionalOutput(expected, outputs)) return 'extra-output'
-      if (isTree && (await compile.unlistedInput(answer))) return 'extra-input'
+      if (isTree && (await compile.check.unlistedInput(answer))) return 'extra-input'
       if (isTree) return { result: { outputs, stdout, stderr }, readFrom: 'copies' }
       const { outputsWith, unwritten = [] } = typeof text === 'object' ? text : {}
       const complete = outputsWith?.(object)

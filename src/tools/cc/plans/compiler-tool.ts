@@ -21,11 +21,12 @@ import { treeArguments } from '../trees/tree-arguments.ts'
 import { allowsCompatible } from './compatible-plan.ts'
 import { planCompile } from './compile-plan.ts'
 import { splitCompiles } from './compiler-splits.ts'
+import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
 import { planLink } from './link-plan.ts'
 import { planDependencyLists, planLocalOnly, planPrecompiledHeader } from './local-only-plans.ts'
 import { runCompiler } from './local-preprocessor.ts'
 import { seenFromElsewhere } from './other-view.ts'
-import { concreteArgs, runsOtherPrograms, untouched } from './parsed-compile.ts'
+import { untouched } from './parsed-compile.ts'
 
 /** gcc and clang: identifies the compiler, parses the command line, and picks the plan for that kind of call. */
 export function compilerTool(components: CcComponents): Tool {

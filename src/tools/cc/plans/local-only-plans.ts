@@ -119,8 +119,8 @@ export async function planPrecompiledHeader(
   return {
     ...plan({ ...action, identity: timed }, { lookup: 'local', store: 'now' }),
     caching: {
-      watchInputs: compile.watchInputs.bind(compile),
-      objection: compile.objection.bind(compile),
+      watchInputs: compile.check.watchInputs.bind(compile.check),
+      objection: compile.check.objection.bind(compile.check),
       store: (result, costMs) => precompiled.store(timed.key, result, costMs, making()),
     },
     // The compiles that include it are about to start.
@@ -147,7 +147,7 @@ function localOnlyCall(components: CcComponents, call: Call, local: LocalOnlyCal
       action,
       policy: { where: 'local', priority: 'build', localReason: reason, light, cache },
       reader,
-      caching: compile,
+      caching: compile.check,
       deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
     }
   }
@@ -210,7 +210,7 @@ function remoteList(
       if (siblings !== undefined) siblings.netFailures += objection === undefined ? -1 : 1
       if (objection !== undefined) return objection
       const result = withStdoutAsOutput(tree.request.outputs, { outputs, stdout, stderr })
-      return (await compile.unlistedInput(result)) ? 'extra-input' : { result, readFrom: 'copies' }
+      return (await compile.check.unlistedInput(result)) ? 'extra-input' : { result, readFrom: 'copies' }
     },
   }
 }

@@ -38,7 +38,7 @@ export async function listInputs(
   return filesOfRule(child?.exitCode === 0 ? child.stdout : undefined)
 }
 
-function filesOfRule(bytes: Uint8Array | undefined): readonly string[] {
+export function filesOfRule(bytes: Uint8Array | undefined): readonly string[] {
   if (bytes === undefined) return []
   // `-MP` and modules add further rules.
   const [rule = ''] = asBuffer(bytes)
@@ -53,6 +53,11 @@ export function asClangLists(name: string): string {
   return name.replaceAll('\\', '/')
 }
 
+/** A make rule cannot spell some names, and its words are then no longer names at all. */
+export function hasUnspellableName(files: readonly InputPath[]): boolean {
+  return files.some(({ path }) => /[\t-\r]/.test(path))
+}
+
 /** The first of these names that leads to none of the known files. */
 export function firstUnknown(
   disk: Pick<SyncFiles, 'stat'>,
@@ -65,8 +70,7 @@ export function firstUnknown(
   for (const { path } of known) if (path.includes('\\')) paths.add(asClangLists(path))
   const spelledOtherwise = names.filter((name) => !paths.has(name) && !paths.has(pathsIn(cwd, [name])[0]?.path ?? ''))
   if (spelledOtherwise.length === 0) return undefined
-  // A make rule cannot spell these names, so its words are no longer names at all.
-  if (known.some(({ path }) => /[\t-\r]/.test(path))) return undefined
+  if (hasUnspellableName(known)) return undefined
   const identities = new Set(known.map(({ stat }) => `${stat?.dev} ${stat?.ino}`))
   return spelledOtherwise.find((name) => {
     const stat = disk.stat(inFolder(cwd, name))

@@ -9,9 +9,10 @@ import { parseInvocation } from '../calls/parse-invocation.ts'
 import type { CcComponents } from '../components.ts'
 import { MODULE_SCANNERS } from '../families/module-scanners.ts'
 import { compilerTool } from './compiler-tool.ts'
+import { concreteArgs } from './concrete-call.ts'
 import { readerWithUnknownFormat } from './diagnostics.ts'
 import { planLocalOnly } from './local-only-plans.ts'
-import { concreteArgs, untouched } from './parsed-compile.ts'
+import { untouched } from './parsed-compile.ts'
 
 /** Caches `clang-scan-deps -format=p1689 -- clang++ …`, which CMake runs for every C++20 source before it compiles any. */
 export function scanDepsTool(components: CcComponents): Tool {

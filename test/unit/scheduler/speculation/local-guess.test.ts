@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import { planGuess } from '../../../../src/scheduler/speculation/early-compile.ts'
 import { canGuessLocally, guessLocally } from '../../../../src/scheduler/speculation/local-guess.ts'
 import { agentBench, COMPILE, compiled } from '../agent/agent-rig.ts'
@@ -8,14 +9,17 @@ import { TREE } from '../main-tree.ts'
 import { GCC } from '../worker/worker-rig.ts'
 import { POSIX } from './project-files.ts'
 
+const SOURCE = '/home/ada/project/main.c'
 const { signal } = new AbortController()
 
 async function planned({ family = 'clang' as typeof GCC.family, options = [] as string[], env = [] as string[] }) {
-  const { components } = agentBench({ tree: TREE })
+  const files = pathsIn('/', [SOURCE])
+  const { components, treeFiles } = agentBench({ tree: { ...TREE, inputs: () => ({ ...NO_PATHS, files }) } })
+  treeFiles.write(SOURCE, '')
   Object.assign(components.toolchains, { byDriver: async () => ({ ...GCC, family }) })
   const job = await planGuess(components, new FakeLauncher([...options, ...COMPILE], env).hello, { cancelled: signal })
   assert.ok(job)
-  return { components, job }
+  return { components, job, treeFiles }
 }
 
 test('a compile is guessed locally only if it will list every file, and may run on this machine', POSIX, async () => {
@@ -31,27 +35,16 @@ for (const [story, rule, isValid, isUsed] of [
   ['is not used if an input changed meanwhile', 'main.o: main.c\n', false, false],
 ] as const) {
   test(`a local guess ${story}`, POSIX, async () => {
-    const { components, job } = await planned({})
+    const { components, job, treeFiles } = await planned({})
+    if (!isValid) treeFiles.remove(SOURCE)
     const produced = {
       result: compiled(),
       exitCode: 0,
       format: undefined,
       readFrom: 'files',
-      dependencies: Buffer.from(rule),
+      inputList: Buffer.from(rule),
     } as const
-    const own = {
-      ...components,
-      compileInPlace: async () => produced,
-      buildFiles: { realPath: (path: string) => path },
-    }
-    const result = await guessLocally(
-      own,
-      {
-        ...job,
-        caching: { watchInputs: () => {}, objection: async () => (isValid ? undefined : { reason: 'changed' }) },
-      },
-      signal,
-    )
+    const result = await guessLocally({ ...components, compileInPlace: async () => produced }, job, signal)
     assert.deepEqual([result === produced, components.localSlots.used], [isUsed, 0])
   })
 }

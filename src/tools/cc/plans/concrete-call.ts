@@ -1,0 +1,26 @@
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { withDeploymentTarget } from '../calls/deployment-target.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import type { CcComponents } from '../components.ts'
+
+/** A call's arguments with `-march=native`, specs files and variables resolved, so that they mean the same on every machine. */
+export async function concreteArgs(
+  { nativeTuning, implicitOptions }: CcComponents,
+  { hello: { compiler, tool, args, cwd }, env }: Call,
+  toolchain: Toolchain,
+): Promise<readonly string[]> {
+  const tuned = await nativeTuning.concrete({ toolchain, compiler, args, cwd })
+  const { family } = toolchain
+  const explicit = await implicitOptions.plain({ family, toolchain, compiler, tool, args: tuned, cwd, env })
+  return withDeploymentTarget({ family, toolchain, args: explicit, env })
+}
+
+/** Whether the call's PATH leads the compiler to other programs than those of its toolchain. */
+export function runsOtherPrograms(
+  { toolchains }: CcComponents,
+  { hello, env }: Call,
+  { args }: CompileInvocation,
+): boolean {
+  return toolchains.runsOtherPrograms({ compiler: hello.compiler, args, cwd: hello.cwd, env })
+}
