@@ -80,8 +80,9 @@ export class PrecompiledHeaders {
 
   /** Like `marked`, but waits for headers that were just built to be recorded. */
   async markedInTime(tree: InputTree): Promise<InputTree> {
+    const wasExpecting = this.#fresh.size > 0 // The header may be recorded while the tree is being marked.
     const marked = await this.marked(tree)
-    if (this.#fresh.size === 0 || !marked.files.some(isPrecompiled)) return marked
+    if (!(wasExpecting || this.#fresh.size > 0) || !marked.files.some(isPrecompiled)) return marked
     await Promise.all(this.#fresh)
     return this.marked(tree)
   }
