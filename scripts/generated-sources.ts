@@ -2,6 +2,8 @@ import { BUILD_VARIABLES, RESTORED_VARIABLE } from '../src/base/build-variables.
 import { ARCHITECTURES } from '../src/base/compiler-name.ts'
 import * as shared from '../src/base/launcher-constants.ts'
 import * as limits from '../src/base/limits.ts'
+import * as records from '../src/base/record-constants.ts'
+import { FINE_GRANULE_MS, LARGE_FILE_BYTES, TIMESTAMP_GRANULE_MS } from '../src/base/settled.ts'
 import { DEFAULT_TOOL } from '../src/base/tool-names.ts'
 import * as codec from '../src/protocols/launcher-codec.ts'
 import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY, LAUNCHER_PROTOCOL_VERSION } from '../src/protocols/launcher-messages.ts'
@@ -29,6 +31,10 @@ function constants(): string {
     ...shared,
     ...Object.fromEntries(Object.entries(limits).filter(([name]) => LIMITS.test(name))),
     ...Object.fromEntries(Object.entries(codec).filter(([, value]) => typeof value === 'number')),
+    ...Object.fromEntries(Object.entries(records).filter(([, value]) => typeof value !== 'object')),
+    FINE_GRANULE_MS,
+    LARGE_FILE_BYTES,
+    TIMESTAMP_GRANULE_MS,
     LAUNCHER_PROTOCOL_VERSION,
     KEEPS_RIGHTS,
     KEEPS_RIGHTS_IF_EMPTY,
@@ -46,6 +52,8 @@ function constants(): string {
     ...macros.map(([name, value]) => macro(name, value)),
     enumeration('launcher_frame', codec.FROM),
     enumeration('agent_frame', codec.TO),
+    enumeration('path_check', records.PATH_CHECKS, 'CHECK_'),
+    enumeration('path_type', records.PATH_TYPES, 'TYPE_'),
     enumeration('operation', codec.OPERATION_CODES, 'FAILED_'),
   ].join('')
 }

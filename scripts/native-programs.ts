@@ -37,7 +37,7 @@ const NATIVE: readonly NativeProgram[] = [
     sources: (platform) =>
       platform === 'win32'
         ? [`${ON_WINDOWS}/*.c`, ...SHARED.map((name) => `src/launcher/${name}.c`)]
-        : ['src/launcher/*.c'],
+        : ['src/launcher/{,records/}*.c'],
     without: 'each compile then starts Node to ask the mesh',
   },
   {

@@ -1,3 +1,4 @@
+import { RECORD_FORMAT } from './record-constants.ts'
 import { fields, number } from './shape.ts'
 
 /**
@@ -42,6 +43,8 @@ export const FORMAT_VERSIONS = {
   'sources.sqlite': 1,
   'result-folders.sqlite': 1,
   'outputs.sqlite': 1,
+  // Part of each record's name. It also covers `agent.state`, `hit-reports` and `file-digests`, which are made anew if they are lost.
+  'cache/records': RECORD_FORMAT,
   // Only its name counts.
   'cached-code-notice': 1,
 } as const

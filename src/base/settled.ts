@@ -20,7 +20,7 @@ export function isLargeSettled(
   { size, ctimeMs }: { readonly size: number; readonly ctimeMs: number },
   now: number,
 ): boolean {
-  return size >= LARGE_BYTES && ctimeMs % 1_000 !== 0 && isUnchangedSince({ ctimeMs }, now)
+  return size >= LARGE_FILE_BYTES && ctimeMs % 1_000 !== 0 && isUnchangedSince({ ctimeMs }, now)
 }
 
 /** Whether a file's last change was certainly before `time`. */
@@ -29,6 +29,6 @@ export function isUnchangedSince({ ctimeMs }: { readonly ctimeMs: number }, time
 }
 
 /** Smaller files take less than a millisecond to hash. */
-const LARGE_BYTES = 1024 * 1024
+export const LARGE_FILE_BYTES = 1024 * 1024
 /** A few kernel ticks; the kernel stamps files with the time of the last tick. */
 export const FINE_GRANULE_MS = 50

@@ -58,6 +58,13 @@ type Fields<T> = { readonly [K in keyof T as undefined extends T[K] ? never : K]
   readonly [K in keyof T as undefined extends T[K] ? K : never]?: T[K]
 }
 
+/** The same shape for parsed JSON, where a field is absent or has a value, but is never `undefined`. */
+export function inJson<T>(shape: Shape<T>): Shape<Defined<T>> {
+  return (value): value is Defined<T> => shape(value)
+}
+
+type Defined<T> = T extends string | number | boolean ? T : { [K in keyof T]: Defined<Exclude<T[K], undefined>> }
+
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -1,5 +1,6 @@
 import type { ActionResults } from './action-result.ts'
 import { DiskResults } from './action-results.ts'
+import { CallRecords } from './call-records.ts'
 import { type BlobStore, DiskBlobs } from './store/blob-store.ts'
 import { CacheFiles, type CacheFilesComponents, type CacheFilesInit } from './store/cache-files.ts'
 import {
@@ -19,6 +20,7 @@ export interface CacheStats {
   readonly maxBytes: number
   readonly blobs: number
   readonly results: number
+  readonly records: number
   readonly evicted: number
   /** Files found corrupt or missing. */
   readonly dropped: number
@@ -41,6 +43,7 @@ export interface CacheMaintenance {
 export interface Cache extends CacheMaintenance {
   readonly blobs: BlobStore
   readonly results: ActionResults
+  readonly records: CallRecords
   /** All results, including those that the rules refuse, or only those used after a time. */
   readonly list: DiskResults['list']
   readonly imports: Pick<CacheFiles['imports'], 'note' | 'noteFailed' | 'of'>
@@ -60,11 +63,13 @@ export function createCache(components: CacheComponents, init: CacheFilesInit): 
   const maintenance = new CacheMaintenanceTasks({
     files,
     beforeClear: components.beforeClear,
-    verify: (file) => (file.area === 'blobs' ? blobs.verify(file) : results.verify(file)),
+    // A launcher checks each record that it reads, and the node replaces a damaged one.
+    verify: async (file) => file.area === 'records' || (file.area === 'blobs' ? blobs : results).verify(file),
   })
   return {
     blobs,
     results,
+    records: new CallRecords({ files, results }, init),
     list: (usedAfter) => results.list(usedAfter),
     imports: files.imports,
     stats: () => ({

@@ -3,6 +3,7 @@ import type { Sha256Hex } from '../base/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/log.ts'
 import { RunningTasks } from '../base/running-tasks.ts'
+import { noting } from '../inputs/dependencies.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { KeyRule } from '../protocols/notices.ts'
 import type { Producer } from '../protocols/producer.ts'
@@ -272,6 +273,7 @@ export class CompileCache {
 
   /** A prefetched result is in the local store, but counts as a hit in the storage. */
   #withSource(key: ActionKey, hit: CacheHit, sharing: Sharing): CacheHit {
+    noting()?.results.set(key, sharing.storage !== undefined)
     return sharing.storage?.noteLocalHit(key, hit.result.costMs ?? 0) ? this.#fromStorage(key, hit, sharing) : hit
   }
 

@@ -23,8 +23,8 @@ const BUILDS_MAX = 64
 
 /** The last action of each build step, used to explain cache misses. It is held in memory and lost on restart. */
 export class PreviousActions {
-  readonly #actions = new AgingMap<string, ActionFacts>(ACTIONS_KNOWN_MAX / 2)
-  readonly #byContent = new AgingMap<string, ActionFacts>(ACTIONS_KNOWN_MAX / 2)
+  readonly #actions = new AgingMap<string, Remembered>(ACTIONS_KNOWN_MAX / 2)
+  readonly #byContent = new AgingMap<string, Remembered>(ACTIONS_KNOWN_MAX / 2)
   readonly #foundElsewhere = new AgingMap<string, true>(ACTIONS_KNOWN_MAX / 2)
   readonly #samples = new AgingMap<string, number>(BUILDS_MAX)
 
@@ -35,8 +35,8 @@ export class PreviousActions {
 
   /** Explains a miss, and records the action as the step's latest. */
   explainMiss(step: BuildStep, action: ActionFacts): MissReason {
-    const reason = missReason(this.#actions.get(nameOf(step)), action)
-    const similar = this.#byContent.get(contentName(step, action))
+    const reason = missReason(factsOf(this.#actions.get(nameOf(step))), action)
+    const similar = factsOf(this.#byContent.get(contentName(step, action.tree.files[0]?.digest)))
     this.remember(step, action)
     const wasFound = this.#foundElsewhere.get(nameOf(step))
     this.#foundElsewhere.delete(nameOf(step))
@@ -58,16 +58,28 @@ export class PreviousActions {
     const { files, links, folders } = action.tree
     const kept = { ...action, tree: { files, links, folders } } // Omits the absent paths.
     this.#actions.set(nameOf(step), kept)
-    this.#byContent.set(contentName(step, action), kept)
+    this.#byContent.set(contentName(step, files[0]?.digest), kept)
   }
+
+  /** The same for an action whose facts are on disk. `source` is the digest of its first file. */
+  rememberLazily(step: BuildStep, source: string | undefined, read: () => ActionFacts | undefined): void {
+    this.#actions.set(nameOf(step), read)
+    this.#byContent.set(contentName(step, source), read)
+  }
+}
+
+type Remembered = ActionFacts | (() => ActionFacts | undefined)
+
+function factsOf(remembered: Remembered | undefined): ActionFacts | undefined {
+  return typeof remembered === 'function' ? remembered() : remembered
 }
 
 function nameOf({ cwd, source, output }: BuildStep): string {
   return `${cwd}\0${source}\0${output}`
 }
 
-function contentName({ output }: BuildStep, { tree }: ActionFacts): string {
-  return `${tree.files[0]?.digest}\0${baseName(output)}`
+function contentName({ output }: BuildStep, source: string | undefined): string {
+  return `${source}\0${baseName(output)}`
 }
 
 /** Equal for actions that differ in nothing but paths. */

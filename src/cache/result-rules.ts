@@ -1,6 +1,7 @@
 import { encode } from 'cborg'
 import { SavedState, type SavedStateComponents } from '../base/saved-state.ts'
 import { count, fields, list } from '../base/shape.ts'
+import type { NodeState } from '../inputs/node-state.ts'
 import { decodeAs, EPOCH_MAX, isKeyRule, type KeyRule } from '../protocols/notices.ts'
 import type { ActionResult, ActionResults } from './action-result.ts'
 import type { ActionKey } from './digest.ts'
@@ -9,6 +10,12 @@ import { fingerprintOf, prefixOf } from './fingerprint.ts'
 
 /** The file in the state directory that holds the rules. */
 export const RESULT_RULES_FILE = 'cache-rules.cbor'
+
+/** The part of the node's state on which any hit depends, and the part that concerns one key. */
+export const EVERY_RESULT = 'results'
+export function ruleName(key: ActionKey): string {
+  return `rule ${prefixOf(key)}`
+}
 
 /** About the results of a full cache of 10 GB, in a file of 3 MB. The oldest rules go first. */
 const KEY_RULES_MAX = 100_000
@@ -26,6 +33,7 @@ const isSaved = fields({ epoch: count, rules: list(isKeyRule, KEY_RULES_MAX) })
 export class ResultRules {
   readonly #clock: SavedStateComponents['clock']
   readonly #saved: SavedState
+  readonly #nodeState: Pick<NodeState, 'add'> | undefined
   /** By key prefix, oldest first. */
   readonly #keys = new Map<number, KeyRule>()
   readonly #listeners = new Set<() => void>()
@@ -35,11 +43,12 @@ export class ResultRules {
   #onlyProducer: string | undefined
   #epoch: number
 
-  constructor(components: SavedStateComponents) {
+  constructor(components: SavedStateComponents & { readonly nodeState?: Pick<NodeState, 'add'> }) {
     const saved = decodeAs(isSaved, components.file.read())
     this.#clock = components.clock
     this.#epoch = saved?.epoch ?? 0
-    for (const rule of saved?.rules ?? []) this.#keys.set(rule[0], rule)
+    this.#nodeState = components.nodeState
+    for (const rule of saved?.rules ?? []) this.#add(rule)
     this.#saved = new SavedState(components, () => encode({ epoch: this.#epoch, rules: [...this.#keys.values()] }))
   }
 
@@ -111,6 +120,7 @@ export class ResultRules {
   /** Refuses all results made so far for these keys, and for those that required one. Never rejects. */
   async clear(keys: readonly string[]): Promise<void> {
     const at = this.advance()
+    this.#nodeState?.add(EVERY_RESULT, `cleared ${at}`)
     const required = [...this.#keys.values()].filter(([, fingerprint]) => fingerprint !== NO_FINGERPRINT)
     for (const key of [...required.map(([key]) => key), ...keys.map(prefixOf)].slice(-KEY_RULES_MAX)) {
       this.#set([key, NO_FINGERPRINT, at])
@@ -124,6 +134,7 @@ export class ResultRules {
     const before = this.#producers
     if (before.size === producers.size && [...producers].every(([id, from]) => before.get(id) === from)) return
     this.#producers = producers
+    this.#nodeState?.add(EVERY_RESULT, [...producers].sort().join())
     this.#refusesProducer = [...producers.values()].includes(Number.POSITIVE_INFINITY)
     for (const listener of this.#listeners) listener()
   }
@@ -131,6 +142,7 @@ export class ResultRules {
   /** Refuses the results of all other producers, for when it is unknown which of them are distrusted. */
   allowOnly(producer: string): void {
     this.#onlyProducer = producer
+    this.#nodeState?.add(EVERY_RESULT, `only ${producer}`)
   }
 
   /** Calls `listener` when many results may have become invalid at once. */
@@ -157,9 +169,14 @@ export class ResultRules {
     return !this.#refusesProducer && isValidFrom(signer)
   }
 
-  #set(rule: KeyRule): void {
+  #add(rule: KeyRule): void {
     this.#keys.delete(rule[0])
     this.#keys.set(rule[0], rule)
+    this.#nodeState?.add(`rule ${rule[0]}`, rule.join())
+  }
+
+  #set(rule: KeyRule): void {
+    this.#add(rule)
     this.#saved.changed()
     if (this.#keys.size <= KEY_RULES_MAX) return
     // A tenth at once, since finding the first entry of a map gets slower with each one deleted before it.

@@ -76,8 +76,10 @@ export class Dependencies {
   readonly observations: Observation[] = []
   /** The variables whose value or absence counts. */
   readonly variables = new Set<string>()
-  /** The names of the node's own state that counts, as `NodeState` publishes it. */
-  readonly states = new Set<string>()
+  /** The slots of `NodeState` that count, with their values. */
+  readonly states = new Map<number, number>()
+  /** The keys under which the local store had a result, each with whether a storage may learn of that. */
+  readonly results = new Map<string, boolean>()
   /** Whether it counts which other variables are set. */
   readsVariableNames = false
   /** Whether the modification times of all `files` count. */
@@ -102,6 +104,7 @@ export class Dependencies {
 
   /** Lets other calls have the thread, while the plan waits for nothing but its own turn. */
   async pause(turn: Promise<void> | undefined): Promise<void> {
+    if (current !== this) return turn
     this.#leave()
     await turn
     this.#resume()

@@ -70,7 +70,7 @@ static char *file_view(void) {
 }
 
 /* Asks the kernel directly: under fakeroot, a dynamically linked libc reports root. */
-static uid_t user_id(void) {
+uid_t user_id(void) {
 #if defined __linux__ && defined __LP64__
   return (uid_t)syscall(SYS_geteuid);
 #else
@@ -137,15 +137,17 @@ static bool connect_in(const char *folder) {
   return false;
 }
 
-bool connect_to_agent(void) {
+bool find_agent(bool (*is_in)(const char *folder)) {
   const char *named = variable("HG_SOCKET_DIR") != NULL ? variable("HG_SOCKET_DIR") : variable("HG_HOME");
   const char *home = variable("HOME");
   if (named != NULL && named[0] == '~' && named[1] == '/' && home != NULL) named = text("%s%s", home, named + 1);
-  if (named != NULL) return connect_in(named) || connect_in(private_folder(named));
+  if (named != NULL) return is_in(named) || is_in(private_folder(named));
   /* The default directory may be shared with another machine's or container's node; ours then uses the private one. */
   const char *usual = default_state_directory();
-  return connect_in(private_folder(usual)) || (usual != NULL && connect_in(usual));
+  return is_in(private_folder(usual)) || (usual != NULL && is_in(usual));
 }
+
+bool connect_to_agent(void) { return find_agent(connect_in); }
 
 void use_as_agent(int fd) {
   agent = fd;
@@ -208,7 +210,8 @@ static char *real_folder_entry(void) {
   return entry;
 }
 
-static bool send_call(struct bytes *frame, const struct call *call, char *real_folder, char *utc_offset) {
+/* Adds the fields of a hello that precede the environment. */
+static bool put_call(struct bytes *frame, const struct call *call) {
   char *cwd = working_folder();
   if (cwd == NULL) return false; /* The directory was removed; the compiler will report that. */
   char *view = file_view();
@@ -225,7 +228,25 @@ static bool send_call(struct bytes *frame, const struct call *call, char *real_f
   put_string(frame, call->tool);
   put_string(frame, call->compiler);
   put_list(frame, call->args);
-  char *facts[] = {terminal_width(), real_folder, utc_offset, text("HG_LAUNCHER_PID=%ld", (long)getpid())};
+  free(view);
+  free(cwd);
+  return true;
+}
+
+bool describe_call(struct bytes *description, const struct call *call) {
+  if (!put_call(description, call)) return false;
+  char *facts[] = {terminal_width(), real_folder_entry(), call->is_relative ? call->called_path : NULL};
+  for (size_t at = 0; at < sizeof facts / sizeof *facts; at++) put_string(description, facts[at] == NULL ? "" : facts[at]);
+  return true;
+}
+
+static char *record_entry;
+
+void name_record_in_hello(char *entry) { record_entry = entry; }
+
+static bool send_call(struct bytes *frame, const struct call *call, char *real_folder, char *utc_offset) {
+  if (!put_call(frame, call)) return false;
+  char *facts[] = {terminal_width(), record_entry, real_folder, utc_offset, text("HG_LAUNCHER_PID=%ld", (long)getpid())};
   char *added[sizeof facts / sizeof *facts + 1] = {NULL};
   for (size_t at = 0, count = 0; at < sizeof facts / sizeof *facts; at++)
     if (facts[at] != NULL) added[count++] = facts[at];
@@ -234,8 +255,6 @@ static bool send_call(struct bytes *frame, const struct call *call, char *real_f
   end_frame(frame);
   bool sent = send_frame(frame);
   free(frame->at);
-  free(view);
-  free(cwd);
   return sent;
 }
 
@@ -275,6 +294,17 @@ bool receive_from_agent(void) {
   ssize_t received = recv(agent, at, room, 0);
   if (received > 0) note_received((size_t)received);
   return received > 0 || (received < 0 && (errno == EAGAIN || errno == EINTR));
+}
+
+bool await_frame(uint8_t *type, struct fields *fields, int timeout_ms) {
+  for (;;) {
+    enum frame_status received = next_frame(type, fields);
+    if (received == FRAME_INVALID) return false;
+    if (received == FRAME_READY && *type != KEEPALIVE) return true;
+    if (received == FRAME_READY) continue;
+    struct pollfd readable = {.fd = agent, .events = POLLIN};
+    if (wait_for(&readable, 1, timeout_ms) == 0 || !receive_from_agent()) return false;
+  }
 }
 
 void keep_agent_open(void) {

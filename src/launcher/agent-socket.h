@@ -23,6 +23,22 @@ void keep_agent_open(void);
 void disconnect_agent(void);
 
 #ifndef _WIN32
+#include <sys/types.h>
+
+/* Tries each directory that may hold this user's agent, until `is_in` accepts one. */
+bool find_agent(bool (*is_in)(const char *folder));
+
+uid_t user_id(void);
+
+/* Adds all that a hello says about a call, except for its variables, its process and the time zone. */
+bool describe_call(struct bytes *description, const struct call *call);
+
+/* Sets the entry by which the hello names the call's record. */
+void name_record_in_hello(char *entry);
+
+/* Receives the next frame other than a keepalive. Returns false if the connection is lost or times out. */
+bool await_frame(uint8_t *type, struct fields *fields, int timeout_ms);
+
 /* Takes an inherited socket for the connection. */
 void use_as_agent(int fd);
 

@@ -215,6 +215,18 @@ static bool handle(uint8_t type, struct fields *fields) {
   return false;
 }
 
+bool repeat_commands(struct fields commands) {
+  bool is_done = !commands.bad;
+  while (is_done && commands.at < commands.end) {
+    struct fields fields = take_fields(&commands);
+    uint8_t type = take_u8(&fields);
+    is_done = (type == WRITE || type == DATA || type == COPY || type == PRINT) && handle(type, &fields);
+  }
+  is_done = is_done && failure.error == 0 && file_bytes_remaining() == 0;
+  failure.error = 0;
+  return is_done;
+}
+
 bool handle_commands(void) {
   uint8_t type;
   struct fields fields;

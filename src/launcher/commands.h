@@ -3,6 +3,7 @@
 #define HG_COMMANDS_H
 
 #include "platform.h"
+#include "wire.h"
 
 /* Executes all commands received so far. Returns false on a protocol error. */
 bool handle_commands(void);
@@ -18,5 +19,8 @@ _Noreturn void handle_agent_loss(void);
  * it tells the agent that it gave up, and treats it as lost.
  */
 void handle_agent_silence(char *const *args);
+
+/* Carries out recorded commands that write and print. Nothing is committed or shown yet. Returns false on any error. */
+bool repeat_commands(struct fields commands);
 
 #endif

@@ -41,18 +41,6 @@ static void no_cleanup(void) {}
 /* After this timeout the build starts through Node, which is only slower. */
 enum { FIRST_ANSWER_MS = 1000 };
 
-/* Receives the next frame other than a keepalive. Returns false if the connection is lost or times out. */
-static bool receive_frame(uint8_t *type, struct fields *fields, int timeout_ms) {
-  for (;;) {
-    enum frame_status received = next_frame(type, fields);
-    if (received == FRAME_INVALID) return false;
-    if (received == FRAME_READY && *type != KEEPALIVE) return true;
-    if (received == FRAME_READY) continue;
-    struct pollfd agent = {.fd = agent_fd(), .events = POLLIN};
-    if (wait_for(&agent, 1, timeout_ms) == 0 || !receive_from_agent()) return false;
-  }
-}
-
 /* Not with `posix_spawn`: glibc's leaves two signals ignored, and an ignored SIGCHLD would be lost. */
 static bool start(const struct run *run) {
   pid_t pid = child_ended_fd() < 0 ? -1 : fork();
@@ -106,7 +94,7 @@ enum next { NEXT_EXIT, NEXT_RUN, AGENT_GONE };
 static enum next receive_next_step(struct run *run, int timeout_ms) {
   uint8_t type;
   struct fields fields;
-  while (receive_frame(&type, &fields, timeout_ms)) {
+  while (await_frame(&type, &fields, timeout_ms)) {
     if (type == EXIT) return NEXT_EXIT;
     if (type == RUN) return read_run(&fields, run) ? NEXT_RUN : AGENT_GONE;
     if (type != PRINT) continue;

@@ -1,6 +1,6 @@
 /*
  * The launcher runs in place of a compiler. It sends the call to the local node's agent and carries out the agent's
- * commands. On any failure it execs the real compiler. Overview: docs/protocols/launcher.md
+ * commands, unless it can repeat an earlier cache hit. On any failure it execs the real compiler. Overview: docs/protocols/launcher.md
  */
 #include "platform.h"
 
@@ -14,6 +14,7 @@
 #include "find-compiler.h"
 #include "known-build.h"
 #include "process-state.h"
+#include "records/call-record.h"
 #include "session.h"
 #include "shell-changes.h"
 #include "signals.h"
@@ -30,6 +31,7 @@ int main(int argc, char **argv) {
   prepare_ending(&call);
   bool is_nested = getenv(GUARD_VARIABLE) != NULL && !call.is_followed;
   if (is_nested || (call.called_path != NULL && !call.is_relative) || !can_print()) exec_compiler();
+  repeat_call(&call);
   bool connected = connect_to_agent();
   /* hgbuild.js starts a node and runs us again. */
   if (!connected && call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL) exec_node(argv + 1);

@@ -111,6 +111,24 @@ char **take_list(struct fields *fields) {
   return list;
 }
 
+const char *take_text(struct fields *fields) {
+  size_t left = (size_t)(fields->end - fields->at);
+  const unsigned char *text = take(fields, strnlen((const char *)fields->at, left) + 1);
+  return text == NULL ? "" : (const char *)text;
+}
+
+struct fields take_fields(struct fields *fields) {
+  size_t length = take_u32(fields);
+  const unsigned char *block = take(fields, length);
+  return block == NULL ? (struct fields){fields->end, fields->end, true} : (struct fields){block, block + length, false};
+}
+
+void take_into(struct fields *fields, void *to, size_t count) {
+  const unsigned char *bytes = take(fields, count);
+  if (bytes == NULL) memset(to, 0, count);
+  else memcpy(to, bytes, count);
+}
+
 const unsigned char *take_rest(struct fields *fields, size_t *count) {
   *count = (size_t)(fields->end - fields->at);
   return take(fields, *count);

@@ -42,6 +42,12 @@ uint64_t take_u64(struct fields *fields);
 char *take_string(struct fields *fields);
 /* Returns a NULL-terminated copy, never NULL. */
 char **take_list(struct fields *fields);
+/* A NUL-terminated string, without copying. Never NULL. */
+const char *take_text(struct fields *fields);
+/* A reader over a block that begins with its length. */
+struct fields take_fields(struct fields *fields);
+/* Copies `count` bytes, or zeroes. */
+void take_into(struct fields *fields, void *to, size_t count);
 /* Returns the remaining bytes without copying. */
 const unsigned char *take_rest(struct fields *fields, size_t *count);
 /* Whether all fields were valid and no bytes remain. */

@@ -48,6 +48,7 @@ import {
 } from './make-ahead.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Compilers } from './make-compilers.ts'
+import { makeRepeats } from './make-repeats.ts'
 import { startVerification, verificationAnswers } from './make-verification.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { peerAnswers } from './peer-answers.ts'
@@ -90,6 +91,8 @@ export interface AgentParts {
 export interface StartedAgent {
   readonly server: AgentServer
   readonly ahead: AheadPart | undefined
+  /** When a launcher last reported a hit, by `clock.now()`. */
+  readonly repeatedAt: () => number
   readonly sampling: Readonly<SamplingTotals>
   /** Drops the cached information about local files. */
   readonly forget: () => void
@@ -118,13 +121,15 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const { attention, cores } = parts
   const sources = startSourceRecords(basics, parts.jobs)
   const speculator = startSpeculator(basics, { ...components, sources, executor, attention, cores }, ahead)
-  const agent: AgentComponents = {
+  const served = {
     ...components,
     executor: speculator ?? executor,
     wrappers: tools.wrappers,
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
     describe: describeCall,
   }
+  const repeats = makeRepeats(basics, { ...served, attention, speculator })
+  const agent: AgentComponents = { ...served, recorder: repeats.recorder }
   const handlers = new Map([
     ...parts.answers(ahead, speculator, tools),
     ...peerAnswers(parts.shared.provenance, self),
@@ -134,16 +139,21 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ['record-failures', () => [...parts.privacy.checkRecords(), sources.check() ?? []].flat()],
     ['peer-failures', () => client.peerFailures.all()],
   ])
-  const answer = async (name: string, args: unknown) => handlers.get(name)?.(args)
+  const answer = async (name: string, args: unknown) => {
+    basics.reports.catchUp()
+    return handlers.get(name)?.(args)
+  }
   const server = new AgentServer(
     {
       clock,
       log,
       serveLauncher: (launcher) => {
+        basics.reports.catchUp()
         tools.noteCall(launcher.hello)
         return parts.attention.during(() => serveLauncher(agent, launcher))
       },
       serveBuild: (launcher) => parts.builds.serve(launcher, answer),
+      checkRecord: repeats.recorder.check,
       answer,
     },
     { stateDirectory },
@@ -151,11 +161,12 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   await tools.start()
   stops.add(() => server.stop())
   await server.start()
+  repeats.start(server.folder)
   const forget = () => {
     tools.forget()
     client.folderEvents?.clear()
   }
-  return { server, ahead, sampling: verification.totals, forget }
+  return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget }
 }
 
 /** A job's result is stored after its launcher has ended. This lets a flush of the cache wait for that. */
@@ -230,7 +241,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     runInNode: startSpawners(basics, parts),
     treeFiles: files,
     folderEvents: startFolderEvents(basics),
-    pendingOutputs: new PendingOutputs({ files }),
+    pendingOutputs: new PendingOutputs({ files, reports: basics.reports }),
     cache: shared.compiles,
     recentManifests: shared.recentManifests,
     cacheRules: shared.compiles,

@@ -50,10 +50,11 @@ export async function openCache({
   log,
   settings,
   stateDirectory,
+  nodeState,
   stops,
 }: NodeBasics): Promise<RuledCache> {
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: settings.cacheSize }
-  const rules = new ResultRules({ clock, log, file: stateFile(log, stateDirectory, RESULT_RULES_FILE) })
+  const rules = new ResultRules({ clock, log, nodeState, file: stateFile(log, stateDirectory, RESULT_RULES_FILE) })
   stops.add(() => rules.flush())
   const cache = createCache({ clock, random, log, disk: systemDisk, beforeClear: (keys) => rules.clear(keys) }, init)
   makeContentFolder(cache.blobs.folder)

@@ -12,14 +12,20 @@ import { nodeSafety } from './node-safety.ts'
 
 /** Creates the part that decides what may leave this machine. `whyUnsafe` tells why nothing may. */
 export function makePrivacy(
-  { clock, log, settings, stateDirectory, settingsDirectory, stops }: NodeBasics,
+  { clock, log, settings, stateDirectory, settingsDirectory, reports, stops }: NodeBasics,
   { provenance, destinations, resultFolders }: Pick<SharedCache, 'provenance' | 'destinations' | 'resultFolders'>,
   { meshKey }: Pick<Inviter, 'meshKey'>,
   history: Pick<History, 'build'>,
 ): { readonly privacy: Privacy; readonly whyUnsafe: () => string | undefined } {
   const keyFile = settings.meshKey ?? join(settingsDirectory, 'mesh.key')
   const whyUnsafe = nodeSafety(provenance.distrusted, { stateDirectory, keyFile, meshKey })
-  const outputs = new OutputRecords({ clock, log, open: recordsIn(stateDirectory, log), files: systemMarkerFiles })
+  const outputs = new OutputRecords({
+    clock,
+    log,
+    reports,
+    open: recordsIn(stateDirectory, log),
+    files: systemMarkerFiles,
+  })
   stops.add(() => outputs.stop())
   return {
     whyUnsafe,

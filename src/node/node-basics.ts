@@ -1,12 +1,15 @@
-import type { Clock } from '../base/clock.ts'
+import { type Clock, systemClock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
-import type { Random } from '../base/random.ts'
+import { type Random, systemRandom } from '../base/random.ts'
+import { settingsFolder } from '../base/settings-folder.ts'
 import { StatTrust } from '../base/stat-trust.ts'
 import { systemSyncFiles } from '../base/system-sync-files.ts'
+import { NodeState } from '../inputs/node-state.ts'
 import { PathTable } from '../inputs/path-table.ts'
+import { Reports } from '../scheduler/repeats/reports.ts'
 import type { Settings } from './settings/settings-table.ts'
-import type { Stops } from './stops.ts'
-import type { FolderWatcher } from './watch-folder.ts'
+import { Stops } from './stops.ts'
+import { FolderWatcher } from './watch-folder.ts'
 
 /** The dependencies that every component of a node receives. */
 export interface NodeBasics extends Readonly<ReturnType<typeof fileAccess>> {
@@ -23,6 +26,9 @@ export interface NodeBasics extends Readonly<ReturnType<typeof fileAccess>> {
   readonly version: string
   /** Shared, because all watches of a process fill one queue. */
   readonly folderWatcher: FolderWatcher
+  readonly nodeState: NodeState
+  /** The hits that launchers have served by themselves. */
+  readonly reports: Reports
   /** Each component registers its shutdown step here. */
   readonly stops: Stops
 }
@@ -32,4 +38,26 @@ export function fileAccess(clock: Clock) {
   const statTrust = new StatTrust({ clock })
   const treeFiles = systemSyncFiles(statTrust)
   return { statTrust, treeFiles, table: new PathTable({ files: treeFiles, clock }) }
+}
+
+export function makeBasics(
+  settings: Settings,
+  { stateDirectory, known, log, version }: Pick<NodeBasics, 'stateDirectory' | 'known' | 'log' | 'version'>,
+): NodeBasics {
+  const settingsDirectory = settingsFolder(stateDirectory)
+  return {
+    clock: systemClock,
+    random: systemRandom,
+    log,
+    settings,
+    stateDirectory,
+    known,
+    settingsDirectory,
+    version,
+    ...fileAccess(systemClock),
+    folderWatcher: new FolderWatcher({ clock: systemClock }),
+    nodeState: new NodeState(),
+    reports: new Reports({ stateDirectory }),
+    stops: new Stops(),
+  }
 }

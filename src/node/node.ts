@@ -1,12 +1,9 @@
 import { arch as machineArch, platform } from 'node:os'
 import { join } from 'node:path'
 import { ByteBudget } from '../base/byte-budget.ts'
-import { systemClock } from '../base/clock.ts'
 import { INPUTS_HELD_MEMORY_SHARE } from '../base/idle-limits.ts'
 import { LOCAL_SLOTS_EXTRA } from '../base/launcher-constants.ts'
 import { INPUTS_HELD_MAX_BYTES } from '../base/limits.ts'
-import { systemRandom } from '../base/random.ts'
-import { settingsFolder } from '../base/settings-folder.ts'
 import { Slots } from '../base/slots.ts'
 import { ABILITIES, type NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
@@ -40,17 +37,15 @@ import { makeCompilers } from './make-compilers.ts'
 import { shareActivity, startHistory } from './make-history.ts'
 import { makeInviter } from './make-inviter.ts'
 import { makePrivacy } from './make-privacy.ts'
+import { noteSettings } from './make-repeats.ts'
 import { makeRotation } from './make-rotation.ts'
 import { makeWorker } from './make-worker.ts'
-import type { NodeBasics } from './node-basics.ts'
-import { fileAccess } from './node-basics.ts'
+import { makeBasics, type NodeBasics } from './node-basics.ts'
 import type { NodeEnding, NodeInit, RunningNode } from './running-node.ts'
 import { servePages } from './serve-pages.ts'
 import type { Settings } from './settings/settings-table.ts'
-import { Stops } from './stops.ts'
 import { storageAnswers } from './storage-answers.ts'
 import { untilIdle } from './until-idle.ts'
-import { FolderWatcher } from './watch-folder.ts'
 
 /** Short local tasks (preprocessing) get an extra slot, because one of them seldom keeps a core busy. */
 const LIGHT_SLOTS_EXTRA = 1
@@ -60,26 +55,11 @@ const RENEWAL_IDLE_MS = 5_000
 
 /** Starts a node. If a component fails to start, those already started are stopped. */
 export async function startNode(settings: Settings, init: NodeInit): Promise<RunningNode> {
-  const { stateDirectory, known, log, version } = init
-  const stops = new Stops()
-  const settingsDirectory = settingsFolder(stateDirectory)
-  const basics = {
-    clock: systemClock,
-    random: systemRandom,
-    log,
-    settings,
-    stateDirectory,
-    known,
-    settingsDirectory,
-    version,
-    ...fileAccess(systemClock),
-    folderWatcher: new FolderWatcher({ clock: systemClock }),
-    stops,
-  }
+  const basics = makeBasics(settings, init)
   try {
     return await startParts(basics, init)
   } catch (error) {
-    await stops.stop().catch(() => undefined) // Report the startup error, not a cleanup error.
+    await basics.stops.stop().catch(() => undefined) // Report the startup error, not a cleanup error.
     throw error
   }
 }
@@ -253,7 +233,7 @@ async function startParts(
     schedulable: () => peers.schedulable().filter(isUsable),
     subscribe: (listener) => peers.subscribe(listener),
   }
-  const { server, ahead, sampling, forget } = await startAgent(basics, {
+  const { server, ahead, repeatedAt, sampling, forget } = await startAgent(basics, {
     mesh,
     sessions,
     peers,
@@ -371,7 +351,7 @@ async function startParts(
   stops.add(() => ending.resolve('done'))
   const endWhenIdle = (idleMs: number, how: NodeEnding) => {
     const idle = untilIdle(
-      { clock, busy, usedAt: () => Math.max(entriesUsedAt, inviter.issuedAt, ahead?.ahead.savedAt ?? 0) },
+      { clock, busy, usedAt: () => Math.max(entriesUsedAt, repeatedAt(), inviter.issuedAt, ahead?.ahead.savedAt ?? 0) },
       idleMs,
       stopping.signal,
     )
@@ -390,7 +370,10 @@ async function startParts(
     networks: () => trust?.list(),
     idle: ending.promise,
     rekeyed: rotation.rekeyed,
-    settingsChanged: () => availability.update(),
+    settingsChanged() {
+      availability.update()
+      noteSettings(basics)
+    },
     stop: () => stops.stop(),
   }
 }

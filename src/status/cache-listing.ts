@@ -1,4 +1,4 @@
-import { fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/shape.ts'
+import { added, fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/shape.ts'
 import type { CacheStats } from '../cache/cache.ts'
 import { MAINTENANCE_TASKS, type MaintenanceProgress } from '../cache/store/cache-maintenance.ts'
 import type { JobTotals } from '../scheduler/calls/job-log.ts'
@@ -10,6 +10,7 @@ export const isCacheStatus = fields({
   maxBytes: number,
   blobs: number,
   results: number,
+  records: added(number),
   hits: nullable(number),
   misses: nullable(number),
   evicted: nullable(number),

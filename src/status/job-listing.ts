@@ -71,6 +71,8 @@ export const isStats = fields({
   compiles: number,
   remote: number,
   cached: number,
+  /** The part of `cached` that launchers have served by themselves. Absent if there were none. */
+  repeated: added(number),
   /** Calls that only link, and those of them that are among `cached`. Absent if there were none. */
   links: added(number),
   linksCached: added(number),
@@ -151,6 +153,7 @@ export function stats(
     compiles,
     remote,
     cached,
+    ...(more.repeated && { repeated: more.repeated }),
     ...(links > 0 && { links, linksCached }),
     byMiss: Object.fromEntries(byMiss),
     byCache: Object.fromEntries(byCache),

@@ -6,6 +6,7 @@ import type { SyncFiles } from '../base/sync-files.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
+import type { NodeState } from '../inputs/node-state.ts'
 import type { Announcement } from '../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../protocols/mesh.ts'
 import type { ExecutorComponents } from '../scheduler/execution/components.ts'
@@ -31,7 +32,7 @@ interface Host {
 export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponents, 'costs' | 'compileOn'> {
   readonly self: PeerId
   readonly version: string
-  /** `hg config` changes some of them while the node runs. */
+  /** `hg config` changes some of them while the node runs. Add one that affects answers to `noteSettings` too. */
   readonly settings: {
     readonly cacheSize: number
     readonly compatible: boolean
@@ -39,6 +40,7 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
     readonly meshKey?: unknown
   }
   readonly treeFiles: SyncFiles
+  readonly nodeState: NodeState
   readonly cache: CompileCache
   readonly localStore: Pick<Cache, 'results' | 'blobs'>
   readonly dispatcher: Dispatcher

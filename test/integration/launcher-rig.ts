@@ -18,7 +18,7 @@ import { buildSync } from 'esbuild'
 import { type AgentSide, type FakeAgent, fakeAgent } from './launcher-fake-agent.ts'
 import { SILENCE_MS } from './launcher-patience.ts'
 
-const SOURCES = join(import.meta.dirname, '../../src/launcher/*.c')
+const SOURCES = join(import.meta.dirname, '../../src/launcher/{,records/}*.c')
 /** The JavaScript launcher, bundled as when installed. It starts several times more slowly from source. */
 const TWIN = join(mkdtempSync(join(tmpdir(), 'hg-launcher-twin-')), 'twin.mjs')
 buildSync({

@@ -79,7 +79,7 @@ const DARWIN = join(import.meta.dirname, 'mac')
 /** A copy of the built package that takes itself for a Mac's. */
 function installHybridgrid(folder: string, launcherFlags: readonly string[] = []): string {
   const dist = join(copyPackage(folder, join(DARWIN, 'darwin.js')), 'dist')
-  const sources = [...globSync(join(REPOSITORY, 'src/launcher/*.c')), join(DARWIN, 'darwin.c')]
+  const sources = [...globSync(join(REPOSITORY, 'src/launcher/{,records/}*.c')), join(DARWIN, 'darwin.c')]
   const asDarwin = ['-U__linux__', '-D__APPLE__', `-I${DARWIN}`, '-include', 'mach-o/dyld.h', '-Wl,--wrap=wait4']
   execFileSync('gcc', ['-std=c11', ...asDarwin, ...launcherFlags, ...sources, '-o', join(dist, 'launcher')])
   return folder

@@ -31,6 +31,8 @@ const VARIABLES = {
   NODE_COMPILE_CACHE: join(SHARED, 'code'),
   // Other tests slow a worker down. Its compiles would be repeated locally, although tests assert where they run.
   HG_OVERDUE_MARGIN_MS: '60000',
+  // The node plans every call that a launcher repeats from a record, and the call fails if the answers differ.
+  HG_LAUNCHER_HITS: 'check',
   HG_WORK_ON_BATTERY: 'on',
   // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
   HG_MDNS: 'off',

@@ -39,6 +39,7 @@ const SCHEDULER_LAYERS = [
   'speculation',
   'ahead',
   'verification',
+  'repeats',
 ].map((name) => `scheduler/${name}`)
 /** Folders beside the row, and what they may import. */
 const BESIDE: Readonly<Record<string, readonly string[]>> = {

@@ -2,8 +2,8 @@ import type { Sha256Hex } from '../../base/digest.ts'
 import type { DiskStat } from './disk.ts'
 import type { Used } from './use-order.ts'
 
-/** The two kinds of files that share the cache's size limit. */
-export const STORE_AREAS = ['blobs', 'results'] as const
+/** The kinds of files that share the cache's size limit. */
+export const STORE_AREAS = ['blobs', 'results', 'records'] as const
 export type StoreArea = (typeof STORE_AREAS)[number]
 
 /** A file's entry in the in-memory index. Only `CacheFiles` modifies it. */

@@ -7,7 +7,7 @@ export class CacheIndex {
   readonly #files = new Map<Sha256Hex, CacheFile>()
   readonly #order = new UseOrder<CacheFile>()
   readonly #holds = new Map<Sha256Hex, number>()
-  readonly #counts: Record<StoreArea, number> = { blobs: 0, results: 0 }
+  readonly #counts: Record<StoreArea, number> = { blobs: 0, results: 0, records: 0 }
   #bytes = 0
 
   /** Total disk usage. */

@@ -276,6 +276,16 @@ export const SETTINGS = {
     help: 'accept only preprocessed source from peers, not input trees',
     hidden: true,
   }),
+  launcherHits: setting({
+    flag: 'launcher-hits',
+    usage: '--launcher-hits WHEN',
+    shape: 'value',
+    variable: 'HG_LAUNCHER_HITS',
+    key: 'launcher-hits',
+    kind: oneOf('on', 'off', 'check'),
+    fallback: () => 'on' as const,
+    help: 'Whether [repeated cache hits](cache.md#repeated-hits) are served without waiting for the node. With `check`, the node confirms each of them first, and a call fails if the two answers differ.',
+  }),
   overdueMarginMs: setting({
     flag: 'overdue-margin-ms',
     usage: '--overdue-margin-ms MS',

@@ -13,6 +13,7 @@ import { encodeToLauncher, LauncherFrames, type ReceivedFromLauncher } from '../
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import { Arrivals } from './arrivals.ts'
 import type { BuildLauncher } from './build-launcher.ts'
+import type { CallRecorder } from './call-recorder.ts'
 import { SocketLauncher } from './socket-launcher.ts'
 
 export interface AgentServerComponents {
@@ -21,6 +22,8 @@ export interface AgentServerComponents {
   readonly serveLauncher: (launcher: LauncherConnection) => Promise<void>
   /** If this sends the launcher no command, the launcher starts the build through Node. */
   readonly serveBuild: (launcher: BuildLauncher) => Promise<void>
+  /** Resolves to what is wrong with the record that a launcher is about to use, if anything. */
+  readonly checkRecord?: CallRecorder['check']
   /** Answers a query of `hg`. Resolves to undefined for an unknown name. */
   readonly answer: (name: string, args: unknown) => Promise<unknown>
 }
@@ -42,10 +45,13 @@ export class AgentServer {
   readonly #stopping = new AbortController()
   #server: Promise<Server> | undefined
   #keepAlive: Promise<void> | undefined
+  /** The directory of the socket, once it listens. */
+  folder: string
 
   constructor(components: AgentServerComponents, init: AgentServerInit) {
     this.#components = components
     this.#init = init
+    this.folder = init.stateDirectory
     this.#arrivals = new Arrivals(components)
   }
 
@@ -56,7 +62,7 @@ export class AgentServer {
 
   async start(): Promise<void> {
     if (this.#server !== undefined) return
-    this.#server = listenForLaunchers(this.#init.stateDirectory, (socket) => this.#accept(socket))
+    this.#server = this.#listen()
     await this.#server
     this.#keepAlive = repeat(
       this.#components.clock,
@@ -73,6 +79,17 @@ export class AgentServer {
     const closed = new Promise<void>((resolve) => server.close(() => resolve()))
     for (const socket of this.#connections.keys()) socket.destroy() // Launchers compile locally then.
     await Promise.all([closed, this.#keepAlive])
+  }
+
+  /** Listens in the state directory, or in a private temporary directory if that file system has no sockets. */
+  #listen(): Promise<Server> {
+    const { stateDirectory } = this.#init
+    const accept = (socket: Socket) => this.#accept(socket)
+    return listenIn(stateDirectory, accept).catch((error: unknown) => {
+      this.folder = privateFolder(stateDirectory)
+      if (makePrivateFolder(this.folder)) return listenIn(this.folder, accept)
+      throw error
+    })
   }
 
   #accept(socket: Socket): void {
@@ -110,7 +127,11 @@ export class AgentServer {
         isBuild ? message : { hello: message, hasScreen: false },
       )
       this.#connections.set(socket, fresh)
-      const served = isBuild ? serveBuild(fresh) : this.#serve(fresh)
+      const served = isBuild
+        ? serveBuild(fresh)
+        : fresh.hello.record?.crc === undefined
+          ? this.#serve(fresh)
+          : this.#check(socket, fresh)
       served
         .catch((error: unknown) => {
           if (error !== fresh.closed.reason)
@@ -133,6 +154,11 @@ export class AgentServer {
   async #serve(launcher: SocketLauncher): Promise<void> {
     await untilAborted(this.#arrivals.batch(), launcher.closed).catch(() => undefined)
     await this.#components.serveLauncher(launcher)
+  }
+
+  async #check(socket: Socket, { hello }: SocketLauncher): Promise<void> {
+    const difference = await this.#components.checkRecord?.(hello)
+    if (difference !== undefined) socket.write(encodeToLauncher({ type: 'answer', json: JSON.stringify(difference) }))
   }
 
   /**
@@ -170,14 +196,6 @@ export class AgentServer {
     const stopped = await stoppedProcesses(lasting.flatMap(({ pid }) => pid ?? []))
     for (const { pid, suspension } of launchers) suspension.set(pid !== undefined && stopped.has(pid))
   }
-}
-
-/** Listens in the state directory, or in a private temporary directory if that file system has no sockets. */
-async function listenForLaunchers(stateDirectory: string, accept: (socket: Socket) => void): Promise<Server> {
-  return listenIn(stateDirectory, accept).catch((error: unknown) => {
-    if (makePrivateFolder(privateFolder(stateDirectory))) return listenIn(privateFolder(stateDirectory), accept)
-    throw error
-  })
 }
 
 async function listenIn(folder: string, accept: (socket: Socket) => void): Promise<Server> {

@@ -1,10 +1,9 @@
 import assert from 'node:assert'
-import { inFolder } from '../../base/file-name.ts'
-import { COMPILE_CPU_MAX_SECONDS } from '../../base/limits.ts'
 import type { StatTrust } from '../../base/stat-trust.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
+import { Dependencies } from '../../inputs/dependencies.ts'
 import { type Call, callOf, isTypedByUser, type LauncherCall } from '../calls/call.ts'
 import type { JobLog } from '../calls/job-log.ts'
 import { GAVE_UP, type LauncherConnection } from '../calls/launcher-connection.ts'
@@ -12,8 +11,10 @@ import { foldersIn, type NamedPaths } from '../calls/named-paths.ts'
 import type { Executor, Finished } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { runLocally } from '../execution/local-executor.ts'
+import { sparedMs } from '../planning/spared-time.ts'
 import type { Described, Planned, PlanningComponents, RunPart, Untouched } from '../planning/tool.ts'
 import type { BuildObserver } from './build-observer.ts'
+import type { CallRecorder } from './call-recorder.ts'
 
 export type AgentComponents = ExecutorComponents &
   PlanningComponents & {
@@ -23,6 +24,7 @@ export type AgentComponents = ExecutorComponents &
     readonly jobs: JobLog
     readonly wrappers?: WrapperFollower | undefined
     readonly buildObserver: BuildObserver
+    readonly recorder?: Pick<CallRecorder, 'served'> | undefined
     /** Describes a call by its command line alone. */
     readonly describe: (call: Call) => Described
   }
@@ -39,7 +41,9 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   const { clock, jobs, quiet, wrappers } = components
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
-  const call = { ...(wrappers?.arrived(given) ?? given), launcher }
+  const dependencies = new Dependencies()
+  const timeSlice = () => dependencies.pause(launcher.timeSlice?.())
+  const call = { ...(wrappers?.arrived(given) ?? given), launcher, timeSlice }
   const ended = components.statTrust?.enter(call.options.build)
   const tool = components.toolFor(call)
   // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
@@ -51,7 +55,12 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
       )
     launcher.closed.throwIfAborted()
     await launcher.timeSlice?.()
-    await serve(components, call, await untilAbandoned(call, tool.plan(call)))
+    const planned = await untilAbandoned(
+      call,
+      dependencies.during(() => tool.plan(call)),
+    )
+    const finished = await serve(components, { ...call, timeSlice: undefined }, planned)
+    if (finished !== undefined) components.recorder?.served({ call, planned, dependencies, finished })
   } catch (error) {
     if (launcher.abandoned?.reason === GAVE_UP) recordGivenUp(components, call)
     else if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
@@ -74,13 +83,18 @@ function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
   record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
 }
 
-async function serve(components: AgentComponents, call: LauncherCall, planned: Planned | Untouched): Promise<void> {
+/** Resolves to the call's outcome, if it was one job and not private. */
+async function serve(
+  components: AgentComponents,
+  call: LauncherCall,
+  planned: Planned | Untouched,
+): Promise<Finished | undefined> {
   const { split, reason } = planned.kind === 'untouched' ? planned : {}
-  if (split?.logsParts && (await untilAbandoned(call, split.serve(call, loggedParts(components))))) return
+  if (split?.logsParts && (await untilAbandoned(call, split.serve(call, loggedParts(components))))) return undefined
   // Only a whole call can be that of a wrapper, and parts have a limit.
   const mayBeWrapper = reason === 'unknown-compiler' && call.localLimit === undefined
   const followed = mayBeWrapper ? await components.wrappers?.follow(call, call.launcher) : undefined
-  if (followed !== 'handed-over') await runAndRecord(components, call, planned, followed)
+  return followed === 'handed-over' ? undefined : runAndRecord(components, call, planned, followed)
 }
 
 /** Serves each part as a call of its own. */
@@ -105,7 +119,7 @@ async function runAndRecord(
   call: LauncherCall,
   planned: Planned | Untouched,
   followed?: Finished,
-): Promise<void> {
+): Promise<Finished | undefined> {
   const { jobs, privacy, namedPaths } = components
   const outputsEnded = privacy.trackOutputs(call, outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned))
   const running = {
@@ -125,8 +139,9 @@ async function runAndRecord(
   const ended = jobs.begin(running)
   try {
     const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
-    const provedPrivate = outputsEnded()
-    record(components, call, { ...planned, isPrivate: running.isPrivate || provedPrivate }, finished)
+    const isPrivate = outputsEnded() || running.isPrivate
+    record(components, call, { ...planned, isPrivate }, finished)
+    return isPrivate ? undefined : finished
   } finally {
     outputsEnded()
     ended()
@@ -254,18 +269,4 @@ function record(
   })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
-}
-
-/** The CPU time that a call would have taken on this machine. Light calls are not measured, and count as free. */
-function sparedMs(
-  costs: AgentComponents['costs'],
-  { hello, times }: Call,
-  planned: Planned | Untouched,
-  at: 'peer' | 'cache',
-): number {
-  if (planned.kind === 'untouched' || planned.policy.light) return 0
-  if (at === 'cache' && times.resultCpuMs) return Math.min(times.resultCpuMs, 1000 * COMPILE_CPU_MAX_SECONDS)
-  return costs.estimate(
-    at === 'peer' ? planned.action.size : { source: inFolder(hello.cwd, planned.subject), bytes: 0 },
-  )
 }

@@ -14,6 +14,8 @@ export interface EndedCompile {
   readonly env: readonly string[] | undefined
   /** Every file that it may read, the source first. */
   readonly files: readonly TreeFile[]
+  /** Set if its launcher has repeated it. Reading `files` is then costly. */
+  readonly isRepeated?: boolean
   readonly hello: LauncherHello
   /** Whether it accepted the objects of compatible compilers. */
   readonly compatible: boolean

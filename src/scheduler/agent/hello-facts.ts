@@ -1,5 +1,7 @@
+import { isSha256 } from '../../base/digest.ts'
 import { isNormalPath } from '../../base/normal-path.ts'
 import { isProcessPath } from '../../base/process-path.ts'
+import { RECORD_ENTRY } from '../../base/record-constants.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 
 /** No time zone is a whole day away from UTC, but TZ allows up to 25 hours. */
@@ -12,6 +14,7 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
   const pid = take('HG_LAUNCHER_PID=')
   const offset = take('HG_UTC_OFFSET=') ?? ''
   const realCwd = take('HG_REAL_CWD=') ?? ''
+  const [name = '', crc] = take(RECORD_ENTRY)?.split(' ') ?? []
   const hasOffset = /^-?\d+$/.test(offset) && Math.abs(Number(offset)) <= UTC_OFFSET_MAX_SECONDS
   const hasRealCwd = realCwd === '/' || isNormalPath(realCwd)
   const hello = {
@@ -19,6 +22,7 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
     env,
     ...(hasOffset && { utcOffsetSeconds: Number(offset) }),
     ...(hasRealCwd && { realCwd }),
+    ...(isSha256(name) && { record: { name, crc: crc === undefined ? undefined : Number(crc) } }),
     // Such a path would lead the node to its own directory.
     ...(isProcessPath(sent.cwd) && (hasRealCwd ? { cwd: realCwd } : { fileView: `${sent.fileView} ${sent.cwd}` })),
   }

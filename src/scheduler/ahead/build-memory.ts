@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
 import { isBelowAny, isInstalled } from '../../action/shown-paths.ts'
+import { AgingMap } from '../../base/aging-map.ts'
 import {
   AHEAD_SKIPPED_BUILDS,
   RECIPE_ARGS_MAX_BYTES,
@@ -53,6 +54,10 @@ export class BuildMemory {
   readonly #folders = new Map<string, number>()
   /** Directories whose recipes could not be deleted yet. Until they are, nothing is compiled ahead. */
   readonly #toForget = new Set<string>()
+  /** By output, the key of its recipe and one file of each directory that it reads. */
+  readonly #latest = new AgingMap<string, { readonly key: string; readonly samples: readonly string[] }>(
+    RECIPES_MAX / 2,
+  )
   #hasNewCaller = false
   #unwritten: Ended[] = []
   #writing: Promise<void> | undefined
@@ -249,15 +254,17 @@ export class BuildMemory {
   }
 
   #insert(compile: EndedCompile, use: Use | undefined): void {
+    if (compile.isRepeated && this.#renew(compile, use)) return
     const { hello, invocation, toolchain, files, compatible, variables = [], place, startedAt, costMs } = compile
     // The time zone may have changed by the time that the compile is repeated.
-    const { cwd, args, fileView: _, realCwd: _realCwd, utcOffsetSeconds: _offset, ...caller } = hello
+    const { cwd, args, fileView: _, realCwd: _realCwd, utcOffsetSeconds: _offset, record: _record, ...caller } = hello
     const words = args.join('\0')
     const own = files.map(factsOf).filter(({ isOwn }) => isOwn)
-    if (words.length > RECIPE_ARGS_MAX_BYTES || own.length > RECIPE_READS_MAX) return
+    if (files.length === 0 || words.length > RECIPE_ARGS_MAX_BYTES || own.length > RECIPE_READS_MAX) return
     const reads = new Uint32Array(own.map(({ path }) => this.#numberOf(path)))
     const onePerFolder = new Map(own.map(({ folder, path }) => [folder, path]))
     for (const path of onePerFolder.values()) this.#noteFolder(path, startedAt)
+    this.#latest.set(placeOf(compile), { key: compile.key, samples: [...onePerFolder.values()] })
     const env = [...(compile.env ?? []), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
     if (this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts).changes > 0)
@@ -280,6 +287,17 @@ export class BuildMemory {
         costMs,
         startedAt,
       )
+  }
+
+  /** Updates only the time of a recipe that has the same inputs. */
+  #renew(compile: EndedCompile, use: Use | undefined): boolean {
+    const latest = this.#latest.get(placeOf(compile))
+    if (latest?.key !== compile.key) return false
+    for (const path of latest.samples) this.#noteFolder(path, compile.startedAt)
+    const update = this.#statements.get(
+      `UPDATE recipes SET built_at = ?, vain = ${VAIN[use ?? 'none']} WHERE place = ?`,
+    )
+    return update.run(compile.startedAt, placeOf(compile)).changes > 0
   }
 
   #numberOf(path: string): number {

@@ -15,6 +15,8 @@ export interface Call {
   readonly times: JobTimes
   /** Undefined when no build waits for it. Nothing is then written, printed or run locally. */
   readonly launcher: LauncherConnection | undefined
+  /** Waits for this call's turn on the main thread. It precedes long work that many calls may reach at once. */
+  readonly timeSlice?: (() => Promise<void>) | undefined
   /** Set for a guess at a call of this build or a later one, for which the node itself may run the preprocessor. */
   readonly guess?: GuessedCall | undefined
   /** Set for a part of a split call. */

@@ -127,6 +127,8 @@ export interface JobRecord {
   readonly uncached?: Uncached | undefined
   /** Whether its result had been compiled ahead. */
   readonly ahead?: boolean
+  /** Whether it is a hit that its launcher has served from a record. */
+  readonly repeated?: boolean
   /** Undefined if the launcher became the compiler. */
   readonly exitCode?: number | undefined
   readonly phases: JobPhases
@@ -160,6 +162,8 @@ export interface JobTotals {
   needsOptIn?: boolean
   needsRecipe?: boolean
   runsResults?: boolean
+  /** The part of `cached` that launchers have served by themselves. */
+  repeated?: number
   /** The part of `cached` that was made ahead. */
   ahead: number
   /** The part of `remote` and `cached` that compatible compilers made. */
@@ -301,7 +305,7 @@ function newTotals(): JobTotals {
 
 function count(
   totals: JobTotals,
-  { place, miss, compile, probe, link, serialLto, needsOptIn, runsResults, ahead, phases }: JobRecord,
+  { place, miss, compile, probe, link, serialLto, needsOptIn, runsResults, ahead, repeated, phases }: JobRecord,
 ): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
@@ -323,6 +327,7 @@ function count(
     if (probe) totals.probesCached += 1
     if (link) totals.linksCached += 1
     if (ahead) totals.ahead += 1
+    if (repeated) totals.repeated = (totals.repeated ?? 0) + 1
     increment(totals.byCache, nameIn(totals.byCache, place.name))
   } else {
     if (serialLto) totals.serialLtoMs = Math.max(totals.serialLtoMs ?? 0, phases.localMs ?? 0)

@@ -1,4 +1,5 @@
 import type { Content } from '../../base/content.ts'
+import type { Sha256Hex } from '../../base/digest.ts'
 import type { PathState } from '../../base/path-states.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
@@ -9,6 +10,8 @@ export type LauncherHello = Extract<FromLauncher, { type: 'hello' }> & {
   readonly realCwd?: string | undefined
   /** How far the launcher's local time is ahead of UTC. Undefined if it does not know, and for launchers up to 0.6.0. */
   readonly utcOffsetSeconds?: number | undefined
+  /** Set if the launcher can repeat hits. With `crc`, it only wants to know whether that version of the record is right. */
+  readonly record?: { readonly name: Sha256Hex; readonly crc: number | undefined } | undefined
 }
 
 export interface ChildRequest {
@@ -55,6 +58,8 @@ export interface LauncherConnection {
   readonly pid?: number | undefined
   /** Undefined if the launcher cannot be watched. */
   readonly suspension?: Suspension | undefined
+  /** Set if it only keeps its commands, and writes no file. */
+  readonly isRecording?: boolean
   /** Runs a child of the launcher. Undefined when it could not be started. */
   run(request: ChildRequest): Promise<ChildResult | undefined>
   /** Whether the launcher finds the same files at these paths as the node did. */

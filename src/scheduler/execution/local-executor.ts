@@ -149,12 +149,11 @@ async function runCaptured(
   const hasRoom =
     exitCode !== 0 ||
     (await reserveForOutputs({ files: treeFiles, memory }, cwd, action.localOutputs ?? files, launcher.closed))
-  const outputs =
-    writing.shared || !hasRoom
-      ? undefined
-      : exitCode === 0 || policy.cache?.isProbe
-        ? freshOutputs(exitCode)
-        : new Map<string, Uint8Array>()
+  const outputs = hasRoom
+    ? writing.unlessShared(() =>
+        exitCode === 0 || policy.cache?.isProbe ? freshOutputs(exitCode) : new Map<string, Uint8Array>(),
+      )
+    : undefined
   let uncached: Uncached | undefined = outputs === undefined ? { reason: 'outputs-unclear' } : undefined
   if (outputs !== undefined && exitCode !== undefined) {
     if (policy.cache?.isPrivate) privacy.noteOutputs(call, outputs)

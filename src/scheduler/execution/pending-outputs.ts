@@ -7,8 +7,8 @@ import type { ReserveMemory } from '../remote/remote-result.ts'
 
 /** A call's claim on its outputs, from before it writes them until it has ended. */
 export interface Writing {
-  /** Whether another call may have written one of them meanwhile, so that the file may not be this call's. */
-  readonly shared: boolean
+  /** Reads the outputs. Undefined if another call may have written one of them, so that the file may not be this call's. */
+  unlessShared<T>(read: () => T): T | undefined
   end(): void
 }
 
@@ -21,26 +21,37 @@ interface PendingOutput {
   readonly writer: Writer
 }
 
+export interface PendingOutputsComponents {
+  readonly files: Pick<SyncFiles, 'stat'>
+  /** Calls `begin` for the hits that launchers serve by themselves. */
+  readonly reports?: { catchUp(): void } | undefined
+}
+
 /**
  * Tracks which files the running calls write. Parallel builds sometimes make one object twice, with different options.
  */
 export class PendingOutputs {
   readonly #files: Pick<SyncFiles, 'stat'>
+  readonly #reports: PendingOutputsComponents['reports']
   /** By lower-case base name, because a directory can have several paths and a file system may ignore case. */
   readonly #outputs = new Map<string, Set<PendingOutput>>()
 
-  constructor({ files }: { readonly files: Pick<SyncFiles, 'stat'> }) {
+  constructor({ files, reports }: PendingOutputsComponents) {
     this.#files = files
+    this.#reports = reports
   }
 
   begin(cwd: string, outputs: Iterable<string>): Writing {
+    this.#reports?.catchUp() // A hit that has ended must not count as simultaneous.
     const writer: Writer = { shared: false }
     const files = [...outputs].filter((output) => output !== STDOUT_NAME)
     const paths = new Set(files.map((output) => resolve(cwd, output)))
     const leave = [...paths].map((path) => this.#enter(path, writer))
     return {
-      get shared() {
-        return writer.shared
+      unlessShared: (read) => {
+        const outputs = writer.shared ? undefined : read()
+        this.#reports?.catchUp()
+        return writer.shared ? undefined : outputs
       },
       end: () => {
         for (const left of leave) left()

@@ -27,7 +27,7 @@ export async function writeFiles(
     printAll(launcher, result, note)
     return launcher.exit(exitCode)
   }
-  const writing = pendingOutputs.begin(launcher.hello.cwd, outputs.keys())
+  const writing = pendingOutputs.begin(launcher.hello.cwd, launcher.isRecording ? [] : outputs.keys())
   try {
     if (await write(outputs, fileOf)) return true
     if (![...outputs].some(fileOf)) return false

@@ -59,6 +59,8 @@ export interface Planned extends Plan, Described {
   readonly ahead?: AheadPlan | undefined
   /** Set if the build probably repeats this call for other sources, so that those calls can be guessed. */
   readonly series?: Series | undefined
+  /** Whether running it leaves it unchanged, so that it can then deliver the stored result as a hit. */
+  readonly isStateless?: boolean
   /** Called after a cache miss. */
   readonly onMiss?: () => void
 }

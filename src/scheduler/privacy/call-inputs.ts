@@ -16,6 +16,16 @@ export interface CallInputsComponents {
   readonly outputs: Pick<OutputRecords, 'find' | 'findHeaders'>
 }
 
+/** What a call has read, as its record keeps it. */
+export interface RecordedInputs {
+  readonly folders: readonly string[]
+  readonly files: readonly string[]
+  /** Its arguments with those from response files, if it has any. */
+  readonly args?: readonly string[] | undefined
+}
+
+export type RepeatedInputs = RecordedInputs & { readonly headers: () => readonly string[] | undefined }
+
 /** Collects all that one call is known to read. Each input is examined once. */
 export class CallInputs {
   readonly #components: CallInputsComponents
@@ -24,6 +34,8 @@ export class CallInputs {
   readonly #inherited = new Set<RecordedLineage>()
   /** Paths, and lists of arguments or files. */
   readonly #seen = new Set<unknown>()
+  /** The real paths of the inputs that are not named like headers. */
+  readonly files: string[] = []
 
   constructor(components: CallInputsComponents, cwd: string) {
     this.#components = components
@@ -74,9 +86,21 @@ export class CallInputs {
     )
   }
 
+  /** Takes over what an earlier call with these arguments was found to read. Its headers are undefined if they are lost. */
+  restore(args: readonly (readonly string[])[], { folders, files, headers }: RepeatedInputs): void {
+    for (const each of args) this.#seen.add(each)
+    this.#lineage.addFolders(folders)
+    this.#inherit(files, () => {
+      const paths = headers()
+      this.#lineage.isPrivate ||= paths === undefined
+      return paths ?? []
+    })
+  }
+
   /** `headers` may list other files too. */
   #inherit(paths: readonly string[], headers: () => readonly string[]): void {
     const { outputs } = this.#components
+    for (const path of paths) this.files.push(path)
     for (const each of [...outputs.find(new Set(paths)), ...outputs.findHeaders(headers)]) this.#inherited.add(each)
   }
 

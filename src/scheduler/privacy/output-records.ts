@@ -29,6 +29,8 @@ const ARCHIVES_MAX = 1_024
 
 export interface OutputRecordsComponents extends RecordFileComponents {
   readonly files: MarkerFiles
+  /** Adds the outputs of the hits that launchers have served by themselves. */
+  readonly reports?: { catchUp(): void } | undefined
 }
 
 /** The outputs of a running call. */
@@ -60,6 +62,7 @@ interface Archive {
  */
 export class OutputRecords {
   readonly #files: MarkerFiles
+  readonly #reports: OutputRecordsComponents['reports']
   readonly #file: RecordFile<NotedOutput>
   readonly #running = new Map<Lineage, readonly string[]>()
   readonly #archives = new AgingMap<string, Archive>(ARCHIVES_MAX)
@@ -68,6 +71,7 @@ export class OutputRecords {
 
   constructor(components: OutputRecordsComponents) {
     this.#files = components.files
+    this.#reports = components.reports
     this.#file = new RecordFile(components, {
       kind: OUTPUT_TABLES,
       apply: (tables, outputs) => this.#insert(tables, outputs),
@@ -113,9 +117,17 @@ export class OutputRecords {
     }
   }
 
+  /** Records outputs that a launcher has written by itself, and that may have moved since. Only private ones have a digest. */
+  addFinished(lineage: Lineage, outputs: readonly Output[]): void {
+    for (const { path } of outputs) if (HEADER.test(path)) this.#headers?.add(path)
+    this.#add(lineage, outputs)
+    if (outputs.some(({ digest }) => digest !== undefined) && this.#file.isAvailable) this.#file.write()
+  }
+
   /** The lineages of the outputs that these files are or contain. That of a running call may still grow. */
   find(paths: ReadonlySet<string>): readonly RecordedLineage[] {
     if (paths.size === 0) return []
+    this.#reports?.catchUp()
     const names = new Set(Array.from(paths, (path) => basename(path)))
     const hasArchive = [...names].some(isArchiveName)
     const mayMatch = ({ path, digest }: Output) => hasArchive || digest || names.has(basename(path))
@@ -130,6 +142,7 @@ export class OutputRecords {
 
   /** The same for headers, which are many and seldom outputs. */
   findHeaders(paths: () => readonly string[]): readonly RecordedLineage[] {
+    this.#reports?.catchUp()
     const among = (headers: ReadonlySet<string>) =>
       headers.size === 0 ? [] : paths().filter((path) => headers.has(path))
     const headers = this.#headers ?? this.#file.read((tables) => this.#headersIn(tables))

@@ -6,7 +6,7 @@ import { getOrInsert } from '../../base/memoize.ts'
 import type { Call } from '../calls/call.ts'
 import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
-import { CallInputs } from './call-inputs.ts'
+import { CallInputs, type RecordedInputs, type RepeatedInputs } from './call-inputs.ts'
 import type { BuildDestinations, Destinations } from './destinations.ts'
 import type { Lineage } from './lineage.ts'
 import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
@@ -31,7 +31,7 @@ export interface PrivacyComponents {
   readonly namedPaths: NamedPathsOf
   readonly destinations: BuildDestinations
   readonly resultFolders: Pick<ResultFolders, 'note' | 'isAvailable' | 'check'>
-  readonly outputs: Pick<OutputRecords, 'begin' | 'find' | 'findHeaders' | 'isAvailable' | 'check'>
+  readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'findHeaders' | 'isAvailable' | 'check'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
   /** The directory of a build that began under an earlier node. */
@@ -53,6 +53,14 @@ interface ActionSources {
 export interface JobSources {
   readonly call: Call
   readonly action?: ActionSources | undefined
+  /** Directories that have just been found to have no marker. */
+  readonly unmarked?: ReadonlySet<string>
+}
+
+interface RepeatedOutput {
+  readonly name: string
+  readonly bytes: number
+  digest(): string | undefined
 }
 
 /** What `hgbuild` says about a build. Older versions name no destinations. */
@@ -144,6 +152,40 @@ export class Privacy {
       this.#outputsOfCalls.get(call.times)?.wrote(this.#outputPath(call, name), contents)
   }
 
+  /** What a call's record keeps for `noteRepeated`. Undefined if that would not tell all. */
+  inputsOf(job: JobSources & { readonly action: ActionSources }): RecordedInputs | undefined {
+    const { compiler, args } = job.call.hello
+    const lineage = this.#lineageOf(job)
+    if (lineage.isPrivate || lineage.deferred.size > 0) return undefined
+    const expanded = this.#namedPaths(compiler, args).responseFiles.length > 0 && { args: job.action.command.args }
+    return { folders: lineage.innermostFolders(), files: this.#inputsOf(job.call).files, ...expanded }
+  }
+
+  /** Like `destinationsOf` and `trackOutputs`, for a hit that a launcher has served by itself. It adds to `unmarked`. */
+  noteRepeated(
+    call: Call,
+    recorded: RepeatedInputs,
+    outputs: readonly RepeatedOutput[],
+    unmarked: Set<string>,
+  ): Destinations | PrivateReason {
+    const inputs = this.#inputsOf(call)
+    const { args = call.hello.args } = recorded
+    inputs.restore([call.hello.args, args], recorded)
+    const allowed = this.destinationsOf({ call, action: { command: { args }, inputs: undefined }, unmarked })
+    const isPrivate = typeof allowed === 'string'
+    const lineage = inputs.lineage()
+    if (!isPrivate) for (const folder of lineage.folders) unmarked.add(folder)
+    this.#outputs.addFinished(
+      lineage,
+      outputs.map(({ name, bytes, digest }) => ({
+        path: this.#outputPath(call, name),
+        bytes,
+        digest: isPrivate ? (digest() ?? '') : undefined,
+      })),
+    )
+    return allowed
+  }
+
   #outputPath({ hello }: Call, name: string): string {
     const path = inFolder(hello.cwd, name)
     return join(this.#files.realPath(dirname(path)), basename(path))
@@ -196,7 +238,12 @@ export class Privacy {
     )
       return 'remote-off'
     const { folders, isPrivate } = this.#lineageOf(job)
-    if (this.#markers.findsIn(folders, inputs?.kind === 'tree' ? inputs.lacked : undefined)) {
+    if (
+      this.#markers.findsIn(
+        folders,
+        inputs?.kind === 'tree' ? inputs.lacked : (folder) => job.unmarked?.has(folder) === true,
+      )
+    ) {
       if (named(command).hidesOrigins) this.#hasMarkedBitcode = true
       return 'local-only'
     }

@@ -100,7 +100,7 @@ export class BuildSpeculation {
 
   /** Records the beginning of a call, and returns the guess for its output. `ended` must follow. */
   begins(
-    { call }: Job,
+    { call }: Pick<Job, 'call'>,
     { output }: CallFiles,
   ): { readonly guess: Guess | undefined; readonly stored: StoredGuess | undefined } {
     const id = this.#forecast.pathOf(call.hello.cwd, output)

@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from 'node:util'
 import { RunningTasks } from '../../base/running-tasks.ts'
 import { GUESSED_BUILDS_MAX } from '../../base/speculation-limits.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
-import { hasOtherView } from '../calls/call.ts'
+import { type Call, hasOtherView } from '../calls/call.ts'
 import type { Attempt, Executor, Job, Outcome } from '../execution/action.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
-import type { Planned } from '../planning/tool.ts'
+import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import type { Guess, GuessTotals } from './guess.ts'
 import type { ObservedCommand } from './listings.ts'
@@ -46,6 +46,15 @@ export class Speculator implements Executor {
     build?.stop()
     this.#builds.delete(id)
     return build?.finding
+  }
+
+  /** A launcher has served this compile from the cache by itself, so a guess at it is of no use. */
+  noteRepeated(call: Call, files: CallFiles): void {
+    const build = this.#builds.get(call.options.build ?? '')
+    const { guess } = build?.begins({ call }, files) ?? {}
+    guess?.cancel()
+    build?.ended(undefined)
+    if (guess !== undefined) build?.guesses.discard(guess)
   }
 
   /** Cancels all guesses that no launcher has taken over. Safe to repeat. */

@@ -113,7 +113,7 @@ async function compileLocally(
     const { learnsInputs } = comparison
     const argv = [compiler, ...(learnsInputs ? [] : (reader.ownFormat?.args ?? [])), ...args]
     const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
-    const written = child?.exitCode === 0 && !writing.shared ? freshOutputs() : undefined
+    const written = child?.exitCode === 0 ? writing.unlessShared(freshOutputs) : undefined
     if (child === undefined || written === undefined) return undefined
     if (learnsInputs) return learnsInputs.storedForm({ ...child, outputs: written })
     const outputs = new Map([...written].map(([path, bytes]) => [names[paths.indexOf(path)] ?? path, bytes]))

@@ -60,7 +60,12 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   })
   stops.add(() => scanCache.stop())
   const drivers = new Drivers({ clock, processes })
-  const scannerChecks = new ScannerChecks({ clock, log, file: stateFile(log, stateDirectory, 'scanner-checks.cbor') })
+  const scannerChecks = new ScannerChecks({
+    clock,
+    log,
+    nodeState: host.nodeState,
+    file: stateFile(log, stateDirectory, 'scanner-checks.cbor'),
+  })
   stops.add(() => scannerChecks.stop())
   return {
     ...host,

@@ -141,7 +141,7 @@ async function store(
 ): Promise<Obstacle | undefined> {
   const { command, call } = crate
   const [depFile = ''] = outputPaths(command)
-  const outputs = writing.shared ? undefined : freshOutputs()
+  const outputs = writing.unlessShared(freshOutputs)
   const info = parseDepInfo(outputs?.get(depFile) ?? new Uint8Array())
   if (outputs?.size !== command.outputs.length) return { reason: 'extra-output' }
   const observed = readLog(components, crate, log)

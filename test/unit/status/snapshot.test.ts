@@ -159,7 +159,7 @@ suite('what a node shows of its jobs', () => {
   })
 
   test('the cache’s hits and misses are those of the calls', () => {
-    const sizes = { bytes: 0, maxBytes: 0, blobs: 0, results: 0, evicted: 0, dropped: 0, unwritten: 0 }
+    const sizes = { bytes: 0, maxBytes: 0, blobs: 0, results: 0, evicted: 0, dropped: 0, unwritten: 0, records: 0 }
     const { hits, misses } = cacheStatus({ ...sizes, folder: '/', loaded: true }, jobs.totals)
     assert.deepEqual({ hits, misses }, { hits: 1, misses: 1 })
   })

@@ -5,7 +5,6 @@ import { messageOf } from '../../../base/errors.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits.ts'
 import { pause } from '../../../base/repeat.ts'
 import { RunningTasks } from '../../../base/running-tasks.ts'
-import type { SavedStateComponents } from '../../../base/saved-state.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import { isClang, offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
@@ -15,9 +14,10 @@ import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompileNeeds } from './options.ts'
 import type { CompatibleClient, CompilerUse, QualifiedCompilers } from './qualified-compilers.ts'
 import type { Probe, ProbeFailure, RunProbe } from './run-probe.ts'
+import type { VerdictsComponents } from './verdicts.ts'
 import { type Subject, subjectKey, type Verdict, Verdicts } from './verdicts.ts'
 
-export interface QualificationsComponents extends SavedStateComponents {
+export interface QualificationsComponents extends VerdictsComponents {
   /** The peers that may get compiles. */
   readonly peers: { schedulable(): readonly Pick<KnownPeer, 'id' | 'announcement'>[] }
   readonly runProbe: RunProbe
@@ -115,6 +115,7 @@ export class Qualifications implements QualifiedCompilers {
     if (!this.#builds.get(build)?.has(key))
       this.#builds.set(build, new Set([key, ...(this.#builds.get(build) ?? [])].slice(0, REMEMBERED_MAX)))
 
+    this.#verdicts.noteUse()
     const question = [key, needs.language, needs.lto].join(' ')
     const at = this.#components.clock.now()
     const known = this.#answers.get(question)

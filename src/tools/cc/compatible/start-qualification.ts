@@ -31,7 +31,7 @@ export function startQualification(host: ClientHost): Qualifications {
     scratchParent: host.scratchFolder,
   })
   const file = stateFile(log, stateDirectory, 'compatible.cbor')
-  const qualifications = new Qualifications({ clock, log, file, peers, runProbe })
+  const qualifications = new Qualifications({ clock, log, nodeState: host.nodeState, file, peers, runProbe })
   const env = environmentOf({ hello: { env: Object.entries(process.env).map((variable) => variable.join('=')) } })
   const early = new EarlyProbes(
     {

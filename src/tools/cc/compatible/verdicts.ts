@@ -3,6 +3,7 @@ import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits.ts'
 import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
 import { count, fields, list, nullable, number, type Shaped, text, word } from '../../../base/shape.ts'
+import type { NodeState } from '../../../inputs/node-state.ts'
 import { decodeAs } from '../../../protocols/notices.ts'
 import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 
@@ -35,20 +36,32 @@ export function subjectKey({ client, theirs, language, lto }: Subject): string {
   return [client, theirs.id, language, lto].join(' ')
 }
 
+export type VerdictsComponents = SavedStateComponents & { readonly nodeState?: NodeState }
+
+const FAILURES = 'incompatible compilers'
+
 /** The results of probes, kept across restarts. A file that is damaged or has another format counts as empty. */
 export class Verdicts {
   readonly #saved: SavedState
+  readonly #nodeState: NodeState | undefined
   /** The latest last. */
   readonly #byKey = new Map<string, Verdict>()
 
-  constructor(components: SavedStateComponents) {
+  constructor(components: VerdictsComponents) {
+    this.#nodeState = components.nodeState
     this.#saved = new SavedState(components, () => encode({ format: FORMAT, verdicts: this.all() }))
     const stored = decodeAs(isFile, components.file.read())
     if (stored?.format === FORMAT) for (const verdict of stored.verdicts) this.#byKey.set(subjectKey(verdict), verdict)
+    for (const [key, { failure }] of this.#byKey) if (failure !== null) this.#nodeState?.add(FAILURES, key)
   }
 
   of(subject: Subject): Verdict | undefined {
     return this.#byKey.get(subjectKey(subject))
+  }
+
+  /** Makes the current answer depend on no further compiler failing its probe. */
+  noteUse(): void {
+    this.#nodeState?.note(FAILURES)
   }
 
   all(): readonly Verdict[] {
@@ -57,6 +70,7 @@ export class Verdicts {
 
   add({ failure, ...verdict }: Verdict): void {
     const key = subjectKey(verdict)
+    if (failure !== null && !this.#byKey.get(key)?.failure) this.#nodeState?.add(FAILURES, key)
     this.#byKey.delete(key)
     this.#byKey.set(key, { ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
     const [oldest] = this.#byKey.keys()

@@ -41,7 +41,7 @@ export async function planCompile(
   const isWholeCall = call.launcher !== undefined && call.localLimit === undefined
   const tree = await compile.scan({
     after: isWholeCall ? call.began.now : call.guess?.scannedAfter,
-    timeSlice: call.launcher?.timeSlice,
+    timeSlice: call.timeSlice,
   })
   if (tree === undefined && hasOtherView(components, call)) {
     return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
@@ -69,6 +69,7 @@ export async function planCompile(
     kind: 'action',
     subject: source,
     isCompile: true,
+    isStateless: true,
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },

@@ -31,7 +31,7 @@ export function splitCompiles(
       const claim = components.pendingOutputs.begin(launcher.hello.cwd, [link.prefix])
       try {
         // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
-        if (claim.shared) return false
+        if (claim.unlessShared(() => true) === undefined) return false
         for (const object of link.objects) launcher.temporary(object)
         const results = await runParts(whole, parts, COMPILES_AT_ONCE, run)
         // Drivers differ in what they do after a compile has failed.

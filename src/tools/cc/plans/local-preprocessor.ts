@@ -29,7 +29,7 @@ export async function runPreprocessor(
   const writing = pendingOutputs.begin(cwd, others)
   const freshOutputs = watchOutputs(treeFiles, cwd, others, call.began.wallTime)
   const child = await runCompiler(components, call, argsFor(invocation), INPUT_MAX_BYTES).finally(writing.end)
-  return child && { child, others: writing.shared ? undefined : freshOutputs(), unwritten: new Map() }
+  return child && { child, others: writing.unlessShared(freshOutputs), unwritten: new Map() }
 }
 
 async function runForGuess(

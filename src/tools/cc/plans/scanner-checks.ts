@@ -2,6 +2,7 @@ import { encode } from 'cborg'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
 import { count, fields, list, type Shaped, text } from '../../../base/shape.ts'
+import type { NodeState } from '../../../inputs/node-state.ts'
 import { decodeAs } from '../../../protocols/notices.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { SCAN_RULES_VERSION } from '../includes/directive-scan.ts'
@@ -20,9 +21,11 @@ export const isMismatchList = list(isMismatch, MISMATCHES_MAX)
 
 const isFile = fields({ rules: count, mismatches: isMismatchList })
 
+export type ScannerChecksComponents = SavedStateComponents & { readonly nodeState?: NodeState }
+
 /** Decides when the compiler is asked to check the include scanner, and remembers where the scanner was wrong. */
 export class ScannerChecks {
-  readonly #components: SavedStateComponents
+  readonly #components: ScannerChecksComponents
   readonly #saved: SavedState
   /** The missed file, by the source's path. */
   readonly #mismatches = new Map<string, string>()
@@ -31,13 +34,14 @@ export class ScannerChecks {
   readonly #unchecked = new AgingMap<string, number | 'suspect'>(OPTION_SETS_MAX / 2)
   readonly #stopping = new AbortController()
 
-  constructor(components: SavedStateComponents) {
+  constructor(components: ScannerChecksComponents) {
     this.#components = components
     this.#saved = new SavedState(components, () => encode({ rules: SCAN_RULES_VERSION, mismatches: this.all() }))
     const stored = decodeAs(isFile, components.file.read())
     // A scanner with other rules gets another chance.
     if (stored?.rules === SCAN_RULES_VERSION)
       for (const { source, file } of stored.mismatches) this.#mismatches.set(source, file)
+    for (const [source, file] of this.#mismatches) components.nodeState?.add(source, file)
   }
 
   /** Ends the checks that outlive their launchers. */
@@ -55,6 +59,7 @@ export class ScannerChecks {
 
   /** Why a source's input tree is not used, if so. */
   objectionTo(source: string): NoTree | undefined {
+    this.#components.nodeState?.note(source)
     const missed = this.#mismatches.get(source)
     if (missed !== undefined) return { reason: 'scanner-mismatch', cause: missed }
     const generated = this.#generated.get(source)
@@ -64,11 +69,13 @@ export class ScannerChecks {
   /** A header appeared during a compile that names it in a disabled `#if`. The next build will probably do the same. */
   noteGenerated(source: string, header: string): void {
     this.#generated.set(source, header)
+    this.#components.nodeState?.add(source, header)
   }
 
   noteMismatch(optionSet: string, { source, file }: Mismatch): void {
     this.#components.log.warn('the compiler read a file that the include scanner missed')
     this.#unchecked.set(optionSet, 'suspect')
+    this.#components.nodeState?.add(source, file)
     const [oldest = ''] = this.#mismatches.set(source, file).keys()
     if (this.#mismatches.size > MISMATCHES_MAX) this.#mismatches.delete(oldest)
     this.#saved.changed()

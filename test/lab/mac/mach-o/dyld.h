@@ -2,3 +2,4 @@
 int _NSGetExecutablePath(char *path, unsigned *size);
 int getpeereid(int socket, unsigned *user, unsigned *group);
 #define st_mtimespec st_mtim
+#define st_ctimespec st_ctim

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PendingOutputs } from '../../../../src/scheduler/execution/pending-outputs.ts'
+import { PendingOutputs, type Writing } from '../../../../src/scheduler/execution/pending-outputs.ts'
 import { gccStylePaths } from '../../../../src/tools/shared/named-paths.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 
@@ -21,10 +21,10 @@ for (const [what, cwd, output] of [
   test(`calls that write at once are both told so: ${what}`, () => {
     const work = inWork()
     const first = work.begin('/build/lib', ['a.d', 'a.o'])
-    assert.equal(first.shared, false)
+    assert.equal(isShared(first), false)
     const second = work.begin(cwd, [output])
     second.end()
-    assert.deepEqual([first.shared, second.shared], [true, true])
+    assert.deepEqual([isShared(first), isShared(second)], [true, true])
   })
 }
 
@@ -34,7 +34,7 @@ test('others share nothing: of another folder, or one after the other', () => {
   const beside = work.begin('/build/app', ['a.o'])
   first.end()
   const next = work.begin('/build/lib', ['a.o'])
-  assert.deepEqual([first.shared, beside.shared, next.shared], [false, false, false])
+  assert.deepEqual([isShared(first), isShared(beside), isShared(next)], [false, false, false])
 })
 
 for (const [line, outputs] of [
@@ -45,4 +45,8 @@ for (const [line, outputs] of [
   test(`by its arguments, \`gcc ${line}\` writes ${outputs.join(' ')}`, () => {
     assert.deepEqual(gccStylePaths(line.split(' ')).outputs, outputs)
   })
+}
+
+function isShared(writing: Writing): boolean {
+  return writing.unlessShared(() => 'outputs') === undefined
 }

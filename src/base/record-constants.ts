@@ -1,0 +1,33 @@
+// What the node and the native launcher agree on about call records. Every export appears in src/launcher/constants.h.
+
+/** Covers the records, the node's state and the reports. It is part of a record's name, so no version reads another's. */
+export const RECORD_FORMAT = 1
+/** Enough for the branches that a developer switches between. A miss checks them all. */
+export const RECORD_VERSIONS_MAX = 4
+/** A source of LLVM takes 100 KB. */
+export const RECORD_MAX_BYTES = 16 * 1024 * 1024
+/** The node hashes several times as fast as a launcher, so it gets the calls with more new input than this. */
+export const RECORD_HASHED_MAX_BYTES = 64 * 1024 * 1024
+
+/** In a hello, it precedes the name of the call's record and, if that is to be checked, the version's checksum. */
+export const RECORD_ENTRY = 'HG_CALL_RECORD='
+/** These variables count only if a plan reads them. */
+export const OWN_VARIABLES_PREFIX = 'HG_'
+
+/** The file beside the agent's socket in which the node publishes its state. */
+export const STATE_NAME = 'agent.state'
+/** Room for the longest path of a state directory. */
+export const STATE_HEAD_BYTES = 8192
+/** A change also affects whatever shares its slot: after 3,000 changes, that is 4 % of the records. */
+export const STATE_SLOTS = 65_536
+export const ENVIRONMENT_SLOTS = 4_096
+
+/** These are in the state directory. */
+export const RECORDS_FOLDER = 'cache/records'
+export const DIGESTS_NAME = 'file-digests'
+export const REPORTS_NAME = 'hit-reports'
+/** About 10,000 hits that a stopped node has not read. Further calls wait for it. */
+export const REPORTS_MAX_BYTES = 64 * 1024 * 1024
+
+export const PATH_CHECKS = { folder: 0, file: 1, type: 2, noFolder: 3, realPath: 4, replaceable: 5 } as const
+export const PATH_TYPES = { absent: 0, file: 1, folder: 2, other: 3, blocked: 4 } as const

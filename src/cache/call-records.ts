@@ -1,0 +1,54 @@
+import type { Sha256Hex } from '../base/digest.ts'
+import type { ActionResults } from './action-result.ts'
+import type { ActionKey } from './digest.ts'
+import { pathOf, type StoreArea } from './store/cache-file.ts'
+import type { CacheFiles, CacheFilesInit } from './store/cache-files.ts'
+
+export interface CallRecordsComponents {
+  readonly files: CacheFiles
+  readonly results: Pick<ActionResults, 'find'>
+}
+
+/** The files from which launchers repeat hits. They share the cache's size limit, and never leave this machine. */
+export class CallRecords {
+  readonly #files: CacheFiles
+  readonly #results: Pick<ActionResults, 'find'>
+  readonly #folder: string
+
+  constructor({ files, results }: CallRecordsComponents, { folder }: CacheFilesInit) {
+    this.#files = files
+    this.#results = results
+    this.#folder = folder
+  }
+
+  /** The bytes are not verified. */
+  read(name: Sha256Hex): Uint8Array | undefined {
+    const file = this.#files.get('records', name)
+    return file && this.#files.readNow(file)
+  }
+
+  /** Never rejects. */
+  async replace(name: Sha256Hex, bytes: Uint8Array): Promise<void> {
+    const file = this.#files.get('records', name)
+    if (file !== undefined) this.#files.discard(file)
+    await this.#files.write('records', name, bytes)
+  }
+
+  /** Marks a file that a launcher has used as the most recently used. */
+  use(area: StoreArea, name: Sha256Hex): void {
+    const file = this.#files.get(area, name)
+    if (file !== undefined) this.#files.use(file)
+  }
+
+  /** The same for a result and all its blobs. */
+  useResult(key: ActionKey): void {
+    for (const { digest } of this.#results.find(key)?.outputs ?? []) this.use('blobs', digest)
+  }
+
+  /** The paths of a key's result and its blobs or, if it has none on disk, the path that it would have. */
+  resultFiles(key: ActionKey): { readonly paths: readonly string[]; readonly exists: boolean } {
+    const result = this.#results.find(key)
+    const paths = [pathOf('results', key), ...(result?.outputs ?? []).map(({ digest }) => pathOf('blobs', digest))]
+    return { paths: paths.map((path) => `${this.#folder}/${path}`), exists: result !== undefined }
+  }
+}

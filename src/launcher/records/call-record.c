@@ -1,0 +1,136 @@
+#include "call-record.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../agent-socket.h"
+#include "../commands.h"
+#include "../crc32.h"
+#include "../descriptors.h"
+#include "../ending.h"
+#include "../fatal.h"
+#include "../files.h"
+#include "../monotonic.h"
+#include "../prints.h"
+#include "../received.h"
+#include "../signals.h"
+#include "../text.h"
+#include "node-state.h"
+#include "recorded-paths.h"
+#include "recorded-variables.h"
+#include "sha256.h"
+
+/* One version of a call's record. Spec: src/scheduler/repeats/record-format.ts. */
+struct record {
+  char name[2 * DIGEST_BYTES + 1];
+  uint32_t crc;
+  struct fields states, variables, paths, commands;
+  const char *summary;
+};
+
+static bool name_record(const struct call *call, struct record *record) {
+  struct bytes described = {0};
+  put_u32(&described, RECORD_FORMAT);
+  if (!describe_call(&described, call)) return false;
+  struct sha256 hash = begin_sha256();
+  unsigned char digest[DIGEST_BYTES];
+  add_to_sha256(&hash, described.at, described.length);
+  end_sha256(&hash, digest);
+  for (int i = 0; i < 2 * DIGEST_BYTES; i++) record->name[i] = "0123456789abcdef"[digest[i / 2] >> (i % 2 ? 0 : 4) & 15];
+  return true;
+}
+
+/* Reads the version at `offset`, and moves on to the next. False at the end, and if it is damaged. */
+static bool read_version(int fd, off_t *offset, struct record *record) {
+  static struct bytes body;
+  unsigned char head[12];
+  if (pread(fd, head, sizeof head, *offset) != sizeof head) return false;
+  struct fields fields = {head, head + sizeof head, false};
+  uint32_t length = take_u32(&fields), details_length = take_u32(&fields);
+  record->crc = take_u32(&fields);
+  if (length == 0 || length > RECORD_MAX_BYTES || details_length > RECORD_MAX_BYTES) return false;
+  if (pread(fd, make_room(&body, length), length, *offset + (off_t)sizeof head) != (ssize_t)length) return false;
+  *offset += (off_t)(sizeof head + length + details_length);
+  fields = (struct fields){body.at, body.at + length, false};
+  record->states = take_fields(&fields);
+  record->variables = take_fields(&fields);
+  record->paths = take_fields(&fields);
+  record->commands = take_fields(&fields);
+  record->summary = take_text(&fields);
+  uint32_t of_name = crc32_of(0, (const unsigned char *)record->name, strlen(record->name));
+  return well_formed(&fields) && crc32_of(of_name, body.at, length) == record->crc;
+}
+
+static bool holds(const struct record *record) {
+  for (struct fields states = record->states; states.at < states.end;) {
+    uint32_t slot = take_u32(&states), value = take_u32(&states);
+    if (states.bad || !slot_holds(slot, value)) return false;
+  }
+  return variables_are_as_recorded(record->variables) && paths_are_as_recorded(record->paths);
+}
+
+static bool find_version(struct record *record) {
+  int fd = open(in_state_directory(text(RECORDS_FOLDER "/%.2s/%s", record->name, record->name + 2)), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (fd < 0) return false;
+  bool is_found = false;
+  off_t offset = 0;
+  for (int read = 0; !is_found && read < RECORD_VERSIONS_MAX && read_version(fd, &offset, record); read++)
+    is_found = holds(record);
+  close(fd);
+  return is_found;
+}
+
+/* Has the node plan the call. If its answer differs although the record still holds, the record is wrong. */
+static bool is_confirmed(const struct call *call, const struct record *record) {
+  uint8_t type;
+  struct fields fields;
+  name_record_in_hello(text(RECORD_ENTRY "%s %u", record->name, (unsigned)record->crc));
+  bool is_sent = connect_to_agent() && send_hello(call);
+  bool differs = is_sent && await_frame(&type, &fields, LAUNCHER_SILENCE_MS) && type == ANSWER;
+  const char *difference = differs ? take_string(&fields) : NULL;
+  disconnect_agent();
+  discard_received();
+  if (differs && holds(record)) fatal(EXIT_NO_FALLBACK, NULL, "the node does not confirm a call record: %s", difference);
+  return !differs;
+}
+
+/* One write keeps the line in one piece. The first newline ends a line that a full disk has cut short. */
+static bool report(int fd, const char *line) {
+  const char *whole = text("\n%s\n", line);
+  return write(fd, whole, strlen(whole)) == (ssize_t)strlen(whole);
+}
+
+/* The node hears of the outputs before they appear, and again when they are in place. Spec: src/scheduler/repeats/reports.ts. */
+static void repeat(const struct record *record, double began_ms) {
+  const char *build = getenv("HG_BUILD");
+  if (build != NULL && strpbrk(build, "\t\n") != NULL) return;
+  int reports = private_descriptor(open(in_state_directory(REPORTS_NAME), O_WRONLY | O_APPEND | O_NONBLOCK | O_CLOEXEC));
+  if (reports < 0) return;
+  struct stat file;
+  const char *id = text("%lld\t%ld", (long long)(began_ms * 1000), (long)getpid());
+  const char *about = text("%s\t%s\t%u\t%s\t%s", id, record->name, (unsigned)record->crc, build ? build : "", record->summary);
+  if (fstat(reports, &file) == 0 && file.st_size < REPORTS_MAX_BYTES && repeat_commands(record->commands) && report(reports, about)) {
+    bool is_written = commit_files() == 0;
+    report(reports, text("%s\t%lld", id, is_written ? (long long)((wall_time_ms() - began_ms) * 1000) : -1));
+    if (is_written) exit_with_code(flush_prints() ? 0 : 1);
+  }
+  drop_files();
+  discard_prints();
+  close(reports);
+}
+
+void repeat_call(const struct call *call) {
+  static struct record record;
+  double began_ms = wall_time_ms();
+  if (call->is_followed || !find_agent(open_node_state) || !name_record(call, &record)) return;
+  if (find_version(&record)) {
+    install_signal_handlers(clean_up);
+    if (!node_checks_records() || is_confirmed(call, &record)) repeat(&record, began_ms);
+    restore_signals();
+  }
+  name_record_in_hello(text(RECORD_ENTRY "%s", record.name));
+}

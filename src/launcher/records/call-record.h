@@ -1,0 +1,10 @@
+/* Repeats a cache hit from the record that the node has left of it. Overview: docs/development/call-records.md */
+#ifndef HG_CALL_RECORD_H
+#define HG_CALL_RECORD_H
+
+#include "../call.h"
+
+/* Exits if the call has a record that still holds. Otherwise nothing is written or printed, and the hello asks for a record. */
+void repeat_call(const struct call *call);
+
+#endif

@@ -1,0 +1,95 @@
+#include "file-digests.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "../constants.h"
+#include "../crc32.h"
+#include "../monotonic.h"
+#include "node-state.h"
+#include "sha256.h"
+
+#ifdef __APPLE__
+#define MTIME st_mtimespec
+#define CTIME st_ctimespec
+#else
+#define MTIME st_mtim
+#define CTIME st_ctim
+#endif
+
+/* Nobody locks the table. The checksum reveals an entry that two launchers have written at once. */
+struct entry {
+  struct stamp stamp;
+  unsigned char digest[DIGEST_BYTES];
+  uint64_t crc;
+};
+
+/* Room for 65,536 files in 5 MB. */
+enum { BUCKETS = 16384, WAYS = 4 };
+
+static double in_ms(struct timespec time) { return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6; }
+
+struct stamp stamp_of(const struct stat *file) {
+  return (struct stamp){(double)file->st_dev, (double)file->st_ino, (double)file->st_size, in_ms(file->MTIME),
+                        in_ms(file->CTIME)};
+}
+
+/*
+ * Whether every change after `now_ms` will give the file another stamp. Mirrors src/base/settled.ts, and `isTimeOfKernel`
+ * in file-systems.ts: a round time may come from an image.
+ */
+static bool has_settled(const struct stat *file, double now_ms) {
+  struct stamp stamp = stamp_of(file);
+  if (file->CTIME.tv_nsec % 10000000 == 0) return false;
+  if (file->st_size >= LARGE_FILE_BYTES) return stamp.ctime_ms < now_ms - FINE_GRANULE_MS;
+  return stamp.ctime_ms < now_ms - TIMESTAMP_GRANULE_MS;
+}
+
+static uint64_t crc_of(const struct entry *entry) {
+  return crc32_of(1, (const unsigned char *)entry, offsetof(struct entry, crc));
+}
+
+/* Fills in the digest, unless the file no longer has the entry's stamp. Sets the checksum only if the entry may be kept. */
+static bool read_digest(int folder, const char *name, struct entry *entry) {
+  static unsigned char chunk[65536];
+  static double read_bytes;
+  read_bytes += entry->stamp.size;
+  double began_ms = wall_time_ms();
+  int fd = read_bytes > RECORD_HASHED_MAX_BYTES ? -1 : openat(folder, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (fd < 0) return false;
+  struct sha256 hash = begin_sha256();
+  for (ssize_t count; (double)hash.length < entry->stamp.size && (count = read(fd, chunk, sizeof chunk)) > 0;)
+    add_to_sha256(&hash, chunk, (size_t)count);
+  struct stat file;
+  bool is_whole = fstat(fd, &file) == 0 && (double)hash.length == entry->stamp.size;
+  close(fd);
+  if (!is_whole) return false;
+  end_sha256(&hash, entry->digest);
+  if (has_settled(&file, began_ms)) entry->crc = crc_of(entry);
+  struct stamp after = stamp_of(&file);
+  return memcmp(&after, &entry->stamp, sizeof after) == 0;
+}
+
+bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest) {
+  static int table = -1;
+  struct rlimit limit; /* A write beyond `ulimit -f` would end the launcher. */
+  if (table < 0 && getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY)
+    table = open(in_state_directory(DIGESTS_NAME), O_RDWR | O_CLOEXEC);
+  struct entry bucket[WAYS] = {0};
+  uint32_t place = crc32_of(0, (const unsigned char *)stamp, offsetof(struct stamp, size));
+  off_t offset = (off_t)(place % BUCKETS * sizeof bucket);
+  if (pread(table, bucket, sizeof bucket, offset) < 0) return false;
+  size_t way = (size_t)getpid() % WAYS;
+  for (size_t at = 0; at < WAYS; at++) {
+    if (memcmp(&bucket[at].stamp, stamp, sizeof *stamp) == 0 && bucket[at].crc == crc_of(&bucket[at]))
+      return memcmp(bucket[at].digest, digest, DIGEST_BYTES) == 0;
+    bool is_spent = bucket[at].crc == 0 || memcmp(&bucket[at].stamp, stamp, offsetof(struct stamp, size)) == 0;
+    if (is_spent) way = at;
+  }
+  struct entry entry = {.stamp = *stamp};
+  if (!read_digest(folder, name, &entry)) return false;
+  bool is_kept = entry.crc == 0 || pwrite(table, &entry, sizeof entry, offset + (off_t)(way * sizeof entry)) > 0;
+  return is_kept && memcmp(entry.digest, digest, DIGEST_BYTES) == 0;
+}

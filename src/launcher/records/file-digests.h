@@ -1,0 +1,19 @@
+/* The digests of files, which all launchers share through a table on disk, so that each version of a file is read once. */
+#ifndef HG_FILE_DIGESTS_H
+#define HG_FILE_DIGESTS_H
+
+#include "../platform.h"
+
+#include <sys/stat.h>
+
+/* What shows that a file is unchanged. The node has these numbers as doubles, so they are rounded in the same way here. */
+struct stamp {
+  double dev, ino, size, mtime_ms, ctime_ms;
+};
+
+struct stamp stamp_of(const struct stat *file);
+
+/* Whether the regular file that has just shown `stamp` has this SHA-256. False also if reading it would take too long. */
+bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest);
+
+#endif

@@ -1,0 +1,44 @@
+#include "node-state.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../agent-socket.h"
+#include "../constants.h"
+#include "../descriptors.h"
+#include "../text.h"
+#include "../wire.h"
+
+static int state = -1;
+static bool checks;
+static const char *state_directory;
+
+bool open_node_state(const char *folder) {
+  static unsigned char head[STATE_HEAD_BYTES];
+  state = private_descriptor(open(text("%s/" STATE_NAME, folder), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  if (state < 0) return false;
+  struct stat file;
+  /* Records make us write files, so nobody else may have chosen their directory. */
+  if (fstat(state, &file) == 0 && file.st_uid == user_id() && read(state, head, sizeof head) == sizeof head) {
+    struct fields fields = {head, head + sizeof head, false};
+    uint32_t format = take_u32(&fields), pid = take_u32(&fields);
+    checks = take_u8(&fields);
+    state_directory = take_text(&fields);
+    if (!fields.bad && format == RECORD_FORMAT && pid > 0 && pid <= INT_MAX && kill((pid_t)pid, 0) == 0) return true;
+  }
+  close(state);
+  return false;
+}
+
+bool node_checks_records(void) { return checks; }
+
+char *in_state_directory(const char *name) { return text("%s/%s", state_directory, name); }
+
+bool slot_holds(uint32_t slot, uint32_t value) {
+  unsigned char bytes[4];
+  struct fields fields = {bytes, bytes + sizeof bytes, false};
+  return pread(state, bytes, sizeof bytes, STATE_HEAD_BYTES + 4 * (off_t)slot) == sizeof bytes && take_u32(&fields) == value;
+}

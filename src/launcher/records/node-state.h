@@ -1,0 +1,17 @@
+/* Reads what a running node publishes for launchers. Spec: src/scheduler/repeats/published-state.ts. */
+#ifndef HG_NODE_STATE_H
+#define HG_NODE_STATE_H
+
+#include "../platform.h"
+
+/* Opens the state of the node whose socket is in `folder`. False unless that node runs as our user and keeps call records. */
+bool open_node_state(const char *folder);
+
+/* Whether the node wants to plan each call before a launcher repeats it. */
+bool node_checks_records(void);
+
+char *in_state_directory(const char *name);
+
+bool slot_holds(uint32_t slot, uint32_t value);
+
+#endif

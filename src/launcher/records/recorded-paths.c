@@ -1,0 +1,151 @@
+#include "recorded-paths.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "file-digests.h"
+#include "sha256.h"
+
+#ifndef O_PATH
+#define O_PATH O_RDONLY
+#endif
+
+/* Some property of a path, as it was recorded and as it is now. */
+struct pair {
+  double then[2], now[2];
+};
+
+struct comparison {
+  struct fields paths;
+  /* The directory of the names that follow. It is opened when the first of them is looked up. */
+  const char *folder;
+  int fd;
+  /* Compilers treat files as one if they have the same inode, or the same contents and time. */
+  struct bytes inodes, times;
+  bool has_changes;
+};
+
+static int folder_fd(struct comparison *comparison) {
+  if (comparison->fd < 0) comparison->fd = open(comparison->folder, O_PATH | O_DIRECTORY | O_CLOEXEC);
+  return comparison->fd;
+}
+
+static enum path_type type_at(int folder, const char *name) {
+  struct stat found;
+  if (fstatat(folder, name, &found, 0) < 0) return errno == ENOENT || errno == ENOTDIR ? TYPE_ABSENT : TYPE_BLOCKED;
+  return S_ISREG(found.st_mode) ? TYPE_FILE : S_ISDIR(found.st_mode) ? TYPE_FOLDER : TYPE_OTHER;
+}
+
+/* Like `stat`, but fails unless the name is a symlink to `link` or, if that is empty, no symlink. */
+static bool stat_through(int folder, const char *name, const char *link, struct stat *found) {
+  if (*link == '\0') return fstatat(folder, name, found, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISLNK(found->st_mode);
+  char target[PATH_MAX];
+  ssize_t length = readlinkat(folder, name, target, sizeof target);
+  return length == (ssize_t)strlen(link) && memcmp(target, link, (size_t)length) == 0 && fstatat(folder, name, found, 0) == 0;
+}
+
+/* Reads a stamp, and returns whether it proves that `found` is unchanged. */
+static bool compare_stamp(struct comparison *comparison, const struct stamp *now, struct stamp *then) {
+  bool is_proof = take_u8(&comparison->paths);
+  take_into(&comparison->paths, then, sizeof *then);
+  put(&comparison->inodes, &(struct pair){{then->dev, then->ino}, {now->dev, now->ino}}, sizeof(struct pair));
+  bool is_same = memcmp(then, now, sizeof *now) == 0;
+  comparison->has_changes |= !is_same;
+  return is_proof && is_same;
+}
+
+static bool check_folder(struct comparison *comparison) {
+  if (comparison->fd >= 0) close(comparison->fd);
+  comparison->fd = -1;
+  comparison->folder = take_text(&comparison->paths);
+  struct stat found;
+  if (!stat_through(AT_FDCWD, comparison->folder, take_text(&comparison->paths), &found)) return false;
+  struct stamp now = stamp_of(&found), then;
+  bool is_unchanged = compare_stamp(comparison, &now, &then);
+  struct fields unlisted = take_fields(&comparison->paths);
+  while (!is_unchanged && unlisted.at < unlisted.end && !unlisted.bad)
+    if (type_at(folder_fd(comparison), take_text(&unlisted)) != TYPE_ABSENT) return false;
+  return S_ISDIR(found.st_mode) && !unlisted.bad;
+}
+
+static bool check_file(struct comparison *comparison) {
+  const char *name = take_text(&comparison->paths), *link = take_text(&comparison->paths);
+  struct stat found;
+  if (!stat_through(folder_fd(comparison), name, link, &found)) return false;
+  struct stamp now = stamp_of(&found), then;
+  bool is_unchanged = compare_stamp(comparison, &now, &then);
+  if (!take_u8(&comparison->paths)) return is_unchanged;
+  unsigned char digest[DIGEST_BYTES];
+  take_into(&comparison->paths, digest, sizeof digest);
+  struct pair times = {{0, then.mtime_ms / 1000}, {0, now.mtime_ms / 1000}};
+  if (!(times.then[1] >= 0 && times.then[1] < 1e15 && times.now[1] >= 0)) return false;
+  times.then[1] = (double)(int64_t)times.then[1], times.now[1] = (double)(int64_t)times.now[1];
+  memcpy(times.then, digest, sizeof *times.then), memcpy(times.now, digest, sizeof *times.now);
+  put(&comparison->times, &times, sizeof times);
+  /* Only the node can tell whether a stamp proves anything on another device. */
+  bool may_be_equal = S_ISREG(found.st_mode) && now.dev == then.dev && now.size == then.size;
+  return is_unchanged || (may_be_equal && has_digest(comparison->fd, name, &now, digest));
+}
+
+static bool check_type(struct comparison *comparison) {
+  const char *name = take_text(&comparison->paths);
+  return type_at(folder_fd(comparison), name) == take_u8(&comparison->paths);
+}
+
+static bool check_no_folder(struct comparison *comparison) {
+  enum path_type type = type_at(AT_FDCWD, take_text(&comparison->paths));
+  return type != TYPE_FOLDER && type != TYPE_BLOCKED;
+}
+
+static bool check_real_path(struct comparison *comparison) {
+  char real[PATH_MAX];
+  const char *path = take_text(&comparison->paths), *recorded = take_text(&comparison->paths);
+  return realpath(path, real) != NULL && strcmp(real, recorded) == 0;
+}
+
+static bool check_replaceable(struct comparison *comparison) {
+  struct stat found;
+  if (lstat(take_text(&comparison->paths), &found) < 0) return errno == ENOENT;
+  return S_ISREG(found.st_mode) && found.st_nlink <= 1;
+}
+
+static bool (*const CHECKS[])(struct comparison *) = {
+    [CHECK_FOLDER] = check_folder,       [CHECK_FILE] = check_file,           [CHECK_TYPE] = check_type,
+    [CHECK_NO_FOLDER] = check_no_folder, [CHECK_REAL_PATH] = check_real_path, [CHECK_REPLACEABLE] = check_replaceable,
+};
+
+static int by_then(const void *a, const void *b) { return memcmp(a, b, offsetof(struct pair, now)); }
+
+static int by_now(const void *a, const void *b) {
+  return by_then(((const struct pair *)a)->now, ((const struct pair *)b)->now);
+}
+
+/* Whether the paths that were equal in this property are exactly those that are equal now. */
+static bool are_grouped_alike(struct bytes list) {
+  struct pair *pairs = (struct pair *)(void *)list.at;
+  size_t count = list.length / sizeof *pairs;
+  for (int pass = 0; pass < 2 && count > 1; pass++) {
+    qsort(pairs, count, sizeof *pairs, pass == 0 ? by_then : by_now);
+    for (size_t at = 1; at < count; at++)
+      if ((by_then(pairs + at - 1, pairs + at) == 0) != (by_now(pairs + at - 1, pairs + at) == 0)) return false;
+  }
+  return true;
+}
+
+bool paths_are_as_recorded(struct fields paths) {
+  struct comparison comparison = {.paths = paths, .folder = "/", .fd = -1};
+  bool holds = true;
+  while (holds && comparison.paths.at < paths.end) {
+    uint8_t check = take_u8(&comparison.paths);
+    holds = check < sizeof CHECKS / sizeof *CHECKS && CHECKS[check](&comparison) && !comparison.paths.bad;
+  }
+  if (comparison.fd >= 0) close(comparison.fd);
+  if (holds && comparison.has_changes) holds = are_grouped_alike(comparison.inodes) && are_grouped_alike(comparison.times);
+  free(comparison.inodes.at);
+  free(comparison.times.at);
+  return holds && !paths.bad;
+}

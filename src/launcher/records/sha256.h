@@ -1,0 +1,19 @@
+/* SHA-256, as FIPS 180-4 defines it. */
+#ifndef HG_SHA256_H
+#define HG_SHA256_H
+
+#include "../platform.h"
+
+enum { DIGEST_BYTES = 32 };
+
+struct sha256 {
+  uint32_t state[8];
+  unsigned char block[64];
+  uint64_t length;
+};
+
+struct sha256 begin_sha256(void);
+void add_to_sha256(struct sha256 *hash, const void *bytes, size_t count);
+void end_sha256(struct sha256 *hash, unsigned char digest[DIGEST_BYTES]);
+
+#endif

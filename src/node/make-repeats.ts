@@ -1,0 +1,98 @@
+import { statSync } from 'node:fs'
+import { messageOf } from '../base/errors.ts'
+import { ifThere } from '../base/if-there.ts'
+import { pause } from '../base/repeat.ts'
+import type { Cache } from '../cache/cache.ts'
+import type { CompileCache } from '../cache/compile-cache.ts'
+import type { AgentComponents } from '../scheduler/agent/agent.ts'
+import type { CallRecorder } from '../scheduler/agent/call-recorder.ts'
+import { checkRecord } from '../scheduler/repeats/check-record.ts'
+import { publishState, withdrawState } from '../scheduler/repeats/published-state.ts'
+import { Recorder, type RecorderComponents } from '../scheduler/repeats/recorder.ts'
+import { RepeatedHits, type RepeatedHitsComponents } from '../scheduler/repeats/repeated-hits.ts'
+import { SETTINGS_STATE } from '../scheduler/repeats/write-record.ts'
+import { cpuModel } from './machine/core-speed.ts'
+import type { NodeBasics } from './node-basics.ts'
+
+export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
+  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator'> &
+  Pick<RecorderComponents, 'quiet'> & {
+    readonly attention: RepeatedHitsComponents['attention'] & {
+      readonly isPaid: boolean
+      subscribe(listener: () => void): unknown
+    }
+    readonly localStore: Pick<Cache, 'records' | 'blobs'>
+    readonly cache: Pick<CompileCache, 'flush'>
+  }
+
+export interface Repeats {
+  readonly recorder: CallRecorder
+  /** When a launcher last reported a hit, by `clock.now()`. */
+  usedAt(): number
+  /** Lets launchers use their records. Call it when all parts of the node have added their state. */
+  start(socketFolder: string): void
+}
+
+/** While a build runs, reports are read often, so that few are left when it asks for its summary. */
+const READ_EVERY_MS = { busy: 100, idle: 2_000 } as const
+
+/** Creates the parts that let launchers repeat hits. */
+export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
+  const { clock, log, settings, stateDirectory, statTrust, nodeState, reports, stops } = basics
+  const { records, blobs } = parts.localStore
+  const components = { ...parts, records, blobs, nodeState, flushStores: () => parts.cache.flush() }
+  const recorder = new Recorder(components)
+  const hits = new RepeatedHits(components)
+  noteSettings(basics)
+  stops.add(() => recorder.stop())
+
+  function start(socketFolder: string): void {
+    withdrawState(socketFolder)
+    if (process.platform === 'win32') return
+    stops.add(() => reports.stop())
+    reports.start((lines) => hits.read(lines))
+    // Elsewhere, two launchers' reports may overwrite each other, and a change of the state may show late.
+    const isLocal = statTrust.kindOf(stateDirectory, statSync(stateDirectory).dev) !== 'unknown'
+    if (settings.launcherHits === 'off' || !isLocal) return
+    const stopping = new AbortController()
+    const reading = readReports(stopping.signal)
+    stops.add(() => reading)
+    stops.add(() => stopping.abort())
+    try {
+      stops.add(
+        publishState(nodeState, { socketFolder, stateDirectory, checksRecords: settings.launcherHits === 'check' }),
+      )
+    } catch (error) {
+      log.warn('all cache hits go through the node', { why: messageOf(error) })
+    }
+  }
+
+  async function readReports(stopping: AbortSignal): Promise<void> {
+    let wake = new AbortController()
+    parts.attention.subscribe(() => wake.abort(stopping.reason))
+    stopping.addEventListener('abort', () => wake.abort(stopping.reason))
+    for (let tidiedAt = clock.now(); !stopping.aborted; wake = new AbortController()) {
+      await pause(clock, parts.attention.isPaid ? READ_EVERY_MS.busy : READ_EVERY_MS.idle, wake.signal)
+      reports.catchUp()
+      if (clock.now() - tidiedAt < READ_EVERY_MS.idle) continue
+      tidiedAt = clock.now()
+      reports.tidy()
+    }
+  }
+
+  return {
+    recorder: { served: (served) => recorder.served(served), check: (hello) => checkRecord(components, hello) },
+    usedAt: () => hits.readAt,
+    start,
+  }
+}
+
+/** Adds what tools see of the settings to the node's state. The program's time tells two builds of one version apart. */
+export function noteSettings({ settings, version, nodeState }: NodeBasics): void {
+  const { cacheSize, compatible, sharedDebugInfo } = settings
+  const installed = ifThere(() => statSync(process.argv[1] ?? '').mtimeMs)
+  nodeState.add(
+    SETTINGS_STATE,
+    JSON.stringify([version, installed, cpuModel(), cacheSize, compatible, sharedDebugInfo]),
+  )
+}

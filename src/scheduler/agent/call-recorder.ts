@@ -1,0 +1,20 @@
+import type { Dependencies } from '../../inputs/dependencies.ts'
+import type { Call } from '../calls/call.ts'
+import type { LauncherHello } from '../calls/launcher-connection.ts'
+import type { Finished } from '../execution/action.ts'
+import type { Planned, Untouched } from '../planning/tool.ts'
+
+/** A call that is not private, after its launcher has exited. */
+export interface ServedCall {
+  readonly call: Call
+  readonly planned: Planned | Untouched
+  readonly dependencies: Dependencies
+  readonly finished: Finished
+}
+
+/** Leaves the records from which launchers repeat hits. */
+export interface CallRecorder {
+  served(served: ServedCall): void
+  /** Plans a call that its launcher is about to repeat. Resolves to what is wrong with the record, if anything. */
+  check(hello: LauncherHello): Promise<string | undefined>
+}

@@ -1,0 +1,76 @@
+/** Builds the parts of a call record. Numbers are little-endian, a text ends with a NUL, and a block begins with its length. */
+export class RecordWriter {
+  #bytes: Buffer
+  #view: DataView
+  #length = 0
+
+  constructor(expectedBytes: number) {
+    this.#bytes = Buffer.allocUnsafeSlow(expectedBytes)
+    this.#view = new DataView(this.#bytes.buffer)
+  }
+
+  get written(): Buffer {
+    return this.#bytes.subarray(0, this.#length)
+  }
+
+  u8(value: number): this {
+    const at = this.#reserve(1)
+    this.#bytes[at] = value
+    return this
+  }
+
+  u32(value: number): this {
+    const at = this.#reserve(4)
+    this.#view.setUint32(at, value, true)
+    return this
+  }
+
+  double(value: number): this {
+    const at = this.#reserve(8)
+    this.#view.setFloat64(at, value, true)
+    return this
+  }
+
+  text(value: string): this {
+    if (value === '') return this.u8(0)
+    const at = this.#reserve(3 * value.length)
+    this.#length = at + this.#bytes.write(value, at)
+    return this.u8(0)
+  }
+
+  hex(value: string): this {
+    const at = this.#reserve(value.length / 2)
+    this.#bytes.write(value, at, 'hex')
+    return this
+  }
+
+  bytes(value: Uint8Array): this {
+    const at = this.#reserve(value.length)
+    this.#bytes.set(value, at)
+    return this
+  }
+
+  block(write: () => unknown): this {
+    const at = this.#reserve(4)
+    write()
+    this.#view.setUint32(at, this.#length - at - 4, true)
+    return this
+  }
+
+  /** A block of texts. */
+  texts(values: readonly string[]): this {
+    return this.block(() => values.length > 0 && this.text(values.join('\0')))
+  }
+
+  #reserve(count: number): number {
+    const at = this.#length
+    this.#length += count
+    if (this.#length > this.#bytes.length) {
+      const larger = Buffer.allocUnsafeSlow(2 * this.#length)
+      larger.set(this.#bytes.subarray(0, at))
+      this.#bytes = larger
+      this.#view = new DataView(larger.buffer)
+    }
+    return at
+  }
+}

@@ -1,0 +1,146 @@
+import type { Sha256Hex } from '../../base/digest.ts'
+import { PATH_CHECKS, PATH_TYPES } from '../../base/record-constants.ts'
+import { isLargeSettled, isSettled } from '../../base/settled.ts'
+import type { FileStat } from '../../base/sync-files.ts'
+import type { Dependencies, NotedFile, NotedFolder, Observation } from '../../inputs/dependencies.ts'
+import type { RecordWriter } from './record-writer.ts'
+
+// The paths of a call record are a sequence of checks, which src/launcher/records/recorded-paths.c carries out. A name is
+// relative to the last directory. A link is the target of a symlink, or empty. A stamp has a flag that tells whether it proves
+// anything, and the device, inode, size, mtime and ctime.
+//
+//   folder       path, link, stamp, and the names that are absent as long as the stamp is unchanged
+//   file         name, link, stamp, a flag, and with that flag a digest that will do in place of the stamp
+//   type         name, and what it leads to
+//   noFolder     path
+//   realPath     path, and where it leads
+//   replaceable  path
+
+/** `unsettled`: a later attempt may succeed. */
+export type PathsObstacle = 'unsettled' | 'unprovable'
+
+/** A file that a record knows by its digest. */
+export interface RecordedFile {
+  readonly path: string
+  readonly digest: Sha256Hex
+  readonly bytes: number
+}
+
+/** Why a launcher could not check these paths, if so. `began` is a wall time from before they were read. */
+export function pathsObstacle(dependencies: Dependencies, began: number): PathsObstacle | undefined {
+  const { files, folders, observations, readsTimes } = dependencies
+  if (folders.some(({ state }) => state === 'blocked')) return 'unprovable'
+  const byStamp = observations.flatMap((each) => (each.kind === 'stat' ? each.stat : []))
+  for (const { state, stat, content } of files) {
+    if (state === 'blocked' || stat?.period !== undefined) return 'unprovable'
+    if (stat !== undefined && (content === undefined || readsTimes)) byStamp.push(stat)
+  }
+  if (byStamp.some(({ period }) => period !== undefined)) return 'unprovable'
+  return byStamp.every((stat) => isSettled(stat, began) || isLargeSettled(stat, began)) ? undefined : 'unsettled'
+}
+
+/** Writes the checks for paths without an obstacle. Returns the files that `recordedFiles` will find. */
+export function writePaths(writer: RecordWriter, dependencies: Dependencies): readonly NotedFile[] {
+  const { files, folders, observations, readsTimes } = dependencies
+  const written = new Set<string>()
+  for (const each of observations)
+    if (written.size < written.add(`${each.kind}${each.path}${resultOf(each)}`).size) writeObservation(writer, each)
+
+  const byFolder = new Map<NotedFolder, { readonly unlisted: string[]; readonly others: NotedFile[] }>()
+  const groupOf = (folder: NotedFolder) => {
+    let group = byFolder.get(folder)
+    if (group === undefined) {
+      group = { unlisted: [], others: [] }
+      byFolder.set(folder, group)
+    }
+    return group
+  }
+  for (const file of files) {
+    const { folder, state } = file
+    const { unlisted, others } = groupOf(folder)
+    const isUnlisted = folder.state === 'absent' || (folder.state !== 'blocked' && file.listedAt === folder.changes)
+    if (state === 'absent' && isUnlisted) unlisted.push(file.name)
+    else others.push(file)
+  }
+  for (const folder of folders) groupOf(folder)
+
+  const digested: NotedFile[] = []
+  for (const [{ path, state }, { unlisted, others }] of byFolder) {
+    const isThere = typeof state === 'object'
+    if (isThere) {
+      writeStamp(writer.u8(PATH_CHECKS.folder).text(path), state, state.period === undefined)
+      writer.texts(unlisted)
+    } else if (state === 'absent') writer.u8(PATH_CHECKS.noFolder).text(path)
+    for (const file of others) {
+      const { stat, content } = file
+      const name = isThere && file.name !== '' ? file.name : file.path
+      if (stat === undefined) writer.u8(PATH_CHECKS.type).text(name).u8(PATH_TYPES[file.state])
+      else if (content === undefined || readsTimes) writeFile(writer, name, stat)
+      else {
+        writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, file.settled)
+        writer.u8(1).hex(content.digest)
+        digested.push(file)
+      }
+    }
+  }
+  return digested
+}
+
+function resultOf(observation: Observation): string | number {
+  if (observation.kind === 'stat') return observation.stat.ctimeMs
+  return observation.kind === 'type' ? observation.found : observation.kind === 'real-path' ? observation.real : ''
+}
+
+function writeObservation(writer: RecordWriter, observation: Observation): void {
+  const { kind, path } = observation
+  if (kind === 'stat') writeFile(writer, path, observation.stat)
+  else if (kind === 'type') writer.u8(PATH_CHECKS.type).text(path).u8(PATH_TYPES[observation.found])
+  else if (kind === 'real-path') writer.u8(PATH_CHECKS.realPath).text(path).text(observation.real)
+  else writer.u8(PATH_CHECKS.replaceable).text(path)
+}
+
+function writeFile(writer: RecordWriter, name: string, stat: FileStat): void {
+  writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, true)
+  writer.u8(0)
+}
+
+function writeStamp(writer: RecordWriter, { link = '', dev, ino, size, mtimeMs, ctimeMs }: FileStat, isProof: boolean) {
+  writer.text(link).u8(Number(isProof)).double(dev).double(ino).double(size).double(mtimeMs).double(ctimeMs)
+}
+
+const STAMP_BYTES = 1 + 5 * 8
+const SIZE_OFFSET = 1 + 2 * 8
+const DIGEST_BYTES = 32
+
+/** The files that these checks know by their digests. Throws if the checks are malformed. */
+export function recordedFiles(checks: Buffer): readonly RecordedFile[] {
+  let at = 0
+  const skip = (count: number) => {
+    at += count
+    return at - count
+  }
+  const text = () => {
+    const end = checks.indexOf(0, at)
+    if (end < 0) throw new RangeError('a text has no end')
+    return checks.toString('utf8', skip(end + 1 - at), end)
+  }
+  const files: RecordedFile[] = []
+  let folder = '/'
+  while (at < checks.length) {
+    const check = checks.readUInt8(skip(1))
+    const name = text()
+    if (check === PATH_CHECKS.type) skip(1)
+    else if (check === PATH_CHECKS.realPath) text()
+    if (check !== PATH_CHECKS.folder && check !== PATH_CHECKS.file) continue
+    text()
+    const bytes = checks.readDoubleLE(skip(STAMP_BYTES) + SIZE_OFFSET)
+    if (check === PATH_CHECKS.folder) {
+      folder = name.endsWith('/') ? name : `${name}/`
+      skip(checks.readUInt32LE(skip(4)))
+    } else if (checks.readUInt8(skip(1)) !== 0) {
+      const digest = checks.toString('hex', skip(DIGEST_BYTES), at) as Sha256Hex
+      files.push({ path: name.startsWith('/') ? name : folder + name, digest, bytes })
+    }
+  }
+  return files
+}

@@ -1,0 +1,142 @@
+import { nextTurn } from '../../base/clock.ts'
+import type { Sha256Hex } from '../../base/digest.ts'
+import { messageOf } from '../../base/errors.ts'
+import { pause } from '../../base/repeat.ts'
+import { RunningTasks } from '../../base/running-tasks.ts'
+import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../base/settled.ts'
+import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import type { QuietTimes } from '../../cache/store/quiet-times.ts'
+import type { CallRecorder, ServedCall } from '../agent/call-recorder.ts'
+import { hasOtherView } from '../calls/call.ts'
+import type { LauncherHello } from '../calls/launcher-connection.ts'
+import { type NotedPlan, planAgain } from './local-answer.ts'
+import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
+
+export type RecorderComponents = WriteRecordComponents & {
+  readonly quiet: Pick<QuietTimes, 'wait'>
+  /** Resolves when the results so far are in the local store. */
+  readonly flushStores: CompileCache['flush']
+}
+
+interface Waiting {
+  readonly hello: LauncherHello
+  /** The call's own plan, if that will do. */
+  readonly plan: NotedPlan | undefined
+  /** By then, the files that it has read have settled. */
+  readonly settledAt: number
+}
+
+/** A call takes about 10 KB, and its plan ten times as much. */
+const WAITING_MAX = 4_096
+const PLANS_MAX = 256
+/** Storing a peer's result takes a few milliseconds. */
+const STORE_WAITS_MS = [5, 20, 100]
+const STOP_MAX_MS = 3_000
+
+/**
+ * Leaves a record of each call whose result is in the local store. Most are written as their calls end. The others wait until
+ * the build pauses: for their results to be stored, or to be planned again with warm caches and settled files.
+ */
+export class Recorder implements Pick<CallRecorder, 'served'> {
+  readonly #components: RecorderComponents
+  /** By the record's name, the oldest first. */
+  readonly #waiting = new Map<Sha256Hex, Waiting>()
+  readonly #tasks = new RunningTasks()
+  readonly #stopping = new AbortController()
+  #draining: Promise<void> | undefined
+  #stopBy = Number.POSITIVE_INFINITY
+
+  constructor(components: RecorderComponents) {
+    this.#components = components
+  }
+
+  served(served: ServedCall): void {
+    const { call, planned, finished } = served
+    const { cache, recache, verify, peer } = call.options
+    const name = call.hello.record?.name
+    if (name === undefined || !cache || recache || verify || peer || hasOtherView(this.#components, call)) return
+    // A configure test has new inputs for the same command line each time.
+    if (planned.kind !== 'action' || planned.isProbe || planned.noTree) return
+    if (finished.lookup === undefined || finished.exitCode || finished.uncached) return
+    void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
+  }
+
+  /** Writes the waiting records, as far as that takes little time. */
+  async stop(): Promise<void> {
+    this.#stopBy = this.#components.clock.now() + STOP_MAX_MS
+    this.#stopping.abort(new Error('the node is stopping'))
+    await this.#tasks.ended()
+    await this.#draining
+  }
+
+  async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, ...own }: ServedCall): Promise<void> {
+    const { clock } = this.#components
+    const settledAt = clock.now() + TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS
+    if (await finished.stored) return
+    await nextTurn()
+    const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
+    let plan = isReusable && own.dependencies.areComplete ? own : undefined
+    if (plan !== undefined && (await this.#isStored(key, finished))) {
+      if (isFinal(await this.#attempt(name, own.call.hello, plan))) return
+      plan = undefined
+    }
+    this.#waiting.delete(name)
+    if (this.#waiting.size >= WAITING_MAX) return
+    this.#waiting.set(name, {
+      hello: own.call.hello,
+      plan: this.#waiting.size < PLANS_MAX ? plan : undefined,
+      settledAt,
+    })
+    this.#draining ??= this.#drain()
+  }
+
+  async #isStored(key: ActionKey, { place }: ServedCall['finished']): Promise<boolean> {
+    const { clock, records } = this.#components
+    if (place.at === 'cache' && place.name === 'local') return true
+    for (const ms of place.at === 'cache' ? STORE_WAITS_MS : [])
+      if (!records.resultFiles(key).exists) await pause(clock, ms, this.#stopping.signal)
+    return records.resultFiles(key).exists
+  }
+
+  async #drain(): Promise<void> {
+    const { clock, quiet, flushStores } = this.#components
+    const { signal } = this.#stopping
+    await nextTurn()
+    for (const [name, { hello, plan, settledAt }] of this.#waiting) {
+      const whenQuiet = () => quiet.wait(signal, () => this.#waiting.size >= WAITING_MAX / 2).catch(() => undefined)
+      if (!signal.aborted) await whenQuiet()
+      if (clock.now() > this.#stopBy) break
+      this.#waiting.delete(name)
+      await flushStores()
+      if (plan !== undefined && isFinal(await this.#attempt(name, hello, plan))) continue
+      if (isFinal(await this.#attemptAnew(name, hello)) || clock.now() >= settledAt || signal.aborted) continue
+      await pause(clock, settledAt - clock.now(), signal)
+      await this.#attemptAnew(name, hello)
+    }
+    this.#draining = undefined
+  }
+
+  /** A plan that had to wait has filled the caches for the next one. */
+  async #attemptAnew(name: Sha256Hex, hello: LauncherHello): Promise<RecordOutcome> {
+    const outcome = await this.#attempt(name, hello)
+    return outcome === 'incomplete' ? this.#attempt(name, hello) : outcome
+  }
+
+  /** Never rejects. */
+  async #attempt(name: Sha256Hex, hello: LauncherHello, given?: NotedPlan): Promise<RecordOutcome> {
+    const components = this.#components
+    const write = async () => {
+      if (given === undefined) await nextTurn()
+      const plan = given ?? (await planAgain(components, hello))
+      return plan === undefined ? { obstacle: 'its plan needs a launcher' } : writeRecord(components, name, plan)
+    }
+    const outcome = await write().catch((error: unknown) => ({ obstacle: messageOf(error) }))
+    if (outcome !== 'written') components.log.debug('a call has no record', { name, outcome })
+    return outcome
+  }
+}
+
+function isFinal(outcome: RecordOutcome): boolean {
+  return outcome === 'written' || typeof outcome === 'object'
+}
