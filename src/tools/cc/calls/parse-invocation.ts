@@ -32,6 +32,7 @@ import { isSpecialFile, outputsCollide } from './named-files.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, refusedVariable } from './refused-environment.ts'
 import { expandResponseFiles, unreadArgs } from './response-file.ts'
+import { sharedOptions } from './shared-options.ts'
 import { isPreprocessed } from './source-language.ts'
 import { treeNeed } from './tree-needs.ts'
 
@@ -313,7 +314,7 @@ function readCompile({ call, files, args, line }: ParsedCall): CompileInvocation
     ...(modules && { modules }),
     ...treeNeed(call, files, line, language, told),
     dependency,
-    options,
+    options: sharedOptions(options),
     args,
   }
 }

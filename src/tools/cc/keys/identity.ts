@@ -1,5 +1,6 @@
 import type { SyncFiles } from '../../../base/sync-files.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
+import type { BuildStep } from '../../../cache/previous-actions.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { ActionIdentity } from '../../../scheduler/execution/action.ts'
 import type { WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
@@ -28,6 +29,7 @@ export function identityOf(description: ActionDescription, sharesDebugInfo = fal
 
 export interface CcIdentity extends ActionIdentity {
   readonly description: ActionDescription
+  readonly cure?: BuildStep['cure']
 }
 
 /** The key of a request that a worker runs. */

@@ -8,10 +8,13 @@ import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
 import { MANIFEST_MAX_BYTES, type Manifest, type Manifests, type RecentManifests } from '../../../cache/manifests.ts'
+import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
 import { decodeAs } from '../../../protocols/notices.ts'
+import { sharingCure } from '../sharing/cure.ts'
 import type { ActionDescription } from './action-key.ts'
 import { inLayout, type Layout, layoutOf } from './layout.ts'
 import { type DirectoriesQuestion, mappedFolders } from './movable.ts'
+import { compilePaths, examineDirectories } from './movable-directories.ts'
 import { formAt, siteOf } from './site.ts'
 
 const isKey = (value: unknown): value is ActionKey => isSha256(value)
@@ -35,8 +38,14 @@ export function layoutLookups(
   { key, description }: { readonly key: ActionKey; readonly description: ActionDescription },
   question: DirectoriesQuestion,
 ) {
+  const examined = () =>
+    Tree.of(description.tree).layout(key, () => {
+      const paths = compilePaths(question)
+      const { movable, obstacles } = examineDirectories(question, paths)
+      return { layout: layoutOf(description, question, paths, movable), obstacles }
+    })
   const own = lazy(() => {
-    const layout = Tree.of(description.tree).layout(key, () => layoutOf(description, question))
+    const { layout } = examined()
     return layout && { ...layout, key, site: siteOf(description) }
   })
   const isMapped = () => mappedFolders(question.invocation).length > 0
@@ -49,6 +58,8 @@ export function layoutLookups(
   let free = 0
 
   return {
+    cure: (found: FoundElsewhere) => sharingCure(question, description.root, found, examined().obstacles),
+
     async *lookups({ recent, find, expectsMiss }: Manifests): AsyncIterable<Lookup> {
       const layout = own()
       if (layout === undefined) return

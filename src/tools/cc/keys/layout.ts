@@ -12,7 +12,7 @@ import { movedOutputs, movedPath } from '../../shared/path-map.ts'
 import { type ActionDescription, actionKey } from './action-key.ts'
 import { movedList } from './include-lists.ts'
 import { type DirectoriesQuestion, prefixMap } from './movable.ts'
-import { type CompilePaths, compilePaths, movableDirectories, overlaps } from './movable-directories.ts'
+import { type CompilePaths, compilePaths, examineDirectories, overlaps } from './movable-directories.ts'
 import { movedCompile, type RecordedNames } from './moved-compile.ts'
 import { definedMacro, isUnused } from './unused-macros.ts'
 
@@ -28,9 +28,12 @@ export interface Layout {
 }
 
 /** Undefined if none of the action's directories may move. */
-export function layoutOf(action: ActionDescription, question: DirectoriesQuestion): Layout | undefined {
-  const paths = compilePaths(question)
-  const directories = movableDirectories(question, paths)
+export function layoutOf(
+  action: ActionDescription,
+  question: DirectoriesQuestion,
+  paths = compilePaths(question),
+  directories = examineDirectories(question, paths).movable,
+): Layout | undefined {
   if (directories.length === 0) return undefined
   const { compiler, cwd, args, env, tree, outputs = [] } = action
   const { map, hide } = placeholders(directories.join('\0'))
@@ -64,7 +67,7 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
       const [spelt, reached] = [hide(path), hide(posix.normalize(path))]
       return posix.normalize(spelt) === reached ? [] : [spelt, reached]
     }),
-    ...(args.some(prefixMap)
+    ...(args.some((arg) => arg.includes('-prefix-map=') && prefixMap(arg))
       ? [names(paths.inMacros, paths.macroNames), names(paths.inDebugInfo, paths.debugNames)]
       : []),
   ]
@@ -76,7 +79,7 @@ export function layoutOf(action: ActionDescription, question: DirectoriesQuestio
     root: undefined,
     compiler: hide(compiler),
     cwd: hide(cwd),
-    args: args.map(hideIn),
+    args: args.map((arg) => (arg.includes('/') ? hideIn(arg) : arg)),
     env: [...env, opened.join('\0\0')],
     tree: {
       files: [],

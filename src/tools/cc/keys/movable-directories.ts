@@ -2,9 +2,9 @@ import { posix } from 'node:path'
 import type { TreeLink } from '../../../action/input-tree.ts'
 import { isInstalled } from '../../../action/shown-paths.ts'
 import { Tree } from '../../../action/tree.ts'
-import { inFolder, isPrecompiledName, tidyPath } from '../../../base/file-name.ts'
+import { folderOf, inFolder, isPrecompiledName, tidyPath } from '../../../base/file-name.ts'
 import { isBelow } from '../../../base/is-below.ts'
-import { lazy } from '../../../base/memoize.ts'
+import { lazy, oncePerObject } from '../../../base/memoize.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { ClassifiedOption } from '../calls/invocation.ts'
@@ -48,33 +48,33 @@ export interface SharingObstacle {
   readonly detail?: string | undefined
 }
 
-/** All that may bind a compile's result to its directories, except to those of installed software. */
-export function sharingObstacles(question: DirectoriesQuestion): readonly SharingObstacle[] {
-  const paths = compilePaths(question)
-  const isOwn = (directory: string) =>
-    isBelow(question.cwd, directory) || !(isInstalled(`${directory}/`) || MEANINGFUL.test(directory))
-  const directories = candidates(question, paths).filter(isOwn)
-  return [
-    ...commonObstacles(question, paths),
-    ...directories.flatMap((directory) =>
-      [...obstaclesOf(directory, question, paths)].map((each) => ({ ...each, directory })),
-    ),
-  ]
+export interface ExaminedDirectories {
+  /**
+   * The directories that may each move by itself, such as those of the source, the build, a dependency and the compiler.
+   * One may contain another. Moving one changes only literal occurrences of its path, and the names that prefix maps give
+   * its files. A macro's value does not keep it in place: whether that is used is decided when a result is found.
+   */
+  readonly movable: readonly string[]
+  /** All that may bind the result to its directories, except to those of installed software. */
+  readonly obstacles: readonly SharingObstacle[]
 }
 
-/**
- * The directories of a compile that may each move by itself, such as those of the source, the build, a dependency and the
- * compiler. One may contain another. Moving one changes only literal occurrences of its path, and the names that prefix
- * maps give its files. A macro's value does not keep it in place: whether that is used is decided when a result is found.
- */
-export function movableDirectories(question: DirectoriesQuestion, paths = compilePaths(question)): readonly string[] {
+export function examineDirectories(question: DirectoriesQuestion, paths = compilePaths(question)): ExaminedDirectories {
   const isMacro = ({ cause, detail = '' }: SharingObstacle) =>
     cause === 'argument' && question.invocation.mode === 'object' && definedMacro(detail)
-  const directories = candidates(question, paths).filter((directory) => {
-    for (const obstacle of obstaclesOf(directory, question, paths)) if (!isMacro(obstacle)) return false
-    return true
+  const obstacles = [...commonObstacles(question, paths)]
+  const mayMove = obstacles.length === 0
+  const movable = candidates(question, paths).filter((directory) => {
+    const isOwn = isBelow(question.cwd, directory) || !(isInstalled(`${directory}/`) || MEANINGFUL.test(directory))
+    let isFree = mayMove
+    for (const obstacle of obstaclesOf(directory, question, paths)) {
+      isFree &&= Boolean(isMacro(obstacle))
+      if (isOwn) obstacles.push({ ...obstacle, directory })
+      else if (!isFree) break
+    }
+    return isFree
   })
-  return directories.length > 0 && commonObstacles(question, paths).next().done ? directories : []
+  return { movable, obstacles }
 }
 
 export type CompilePaths = ReturnType<typeof compilePaths>
@@ -88,7 +88,7 @@ export function compilePaths(question: DirectoriesQuestion) {
     outputs,
     layoutOf,
   } = question
-  const searched = options.flatMap((option) => pathOf(option) ?? [])
+  const { searched, hasDwarf } = pathOptions(options)
   const lists = includeLists(question, [source, ...searched])
   const named = [source, ...searched, ...lists.flatMap(({ paths }) => paths)]
   const opened = question.openedPaths()
@@ -104,8 +104,6 @@ export function compilePaths(question: DirectoriesQuestion) {
     withParents.map((path) => posix.resolve(path)),
     tree.links.length > 0 ? tree.files.map(({ path }) => path) : [],
   )
-  const hasDwarf =
-    hasDebugInfo(options) || options.some((option) => option.args[0]?.startsWith('-g') && isLiteral(option))
   const inDebugInfo = hasDwarf
     ? [
         cwd,
@@ -141,14 +139,14 @@ function candidates(
   paths: CompilePaths,
 ): readonly string[] {
   const mapped = mappedFolders(invocation).filter((folder) => posix.resolve(folder) === folder)
-  const source = posix.resolve(cwd, invocation.source)
+  const source = resolved(cwd, invocation.source)
   const isFile = (path: string) => !tree.folders.includes(path) && tree.files.some((file) => file.path === path)
   const all = [
     ...mapped,
     cwd,
-    ...[source, ...outputs, ...paths.lists.flatMap((list) => list.paths)].map((path) => posix.resolve(cwd, path, '..')),
-    ...paths.searched.map((path) => posix.resolve(cwd, path, isFile(path) ? '..' : '.')),
-    posix.resolve(cwd, compiler, '../..'),
+    ...[source, ...outputs, ...paths.lists.flatMap((list) => list.paths)].map((path) => folderOf(resolved(cwd, path))),
+    ...paths.searched.map((path) => (isFile(path) ? folderOf(resolved(cwd, path)) : resolved(cwd, path))),
+    folderOf(folderOf(resolved(cwd, compiler))),
     ...parentsReached(paths.withParents),
   ]
   const build = outermost(all.filter((directory) => isBelow(cwd, directory) && !isBelow(source, directory)))
@@ -158,10 +156,8 @@ function candidates(
 function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): Generator<SharingObstacle> {
   const { invocation, cwd, env, target = '', naming, layoutOf } = question
   const { options, mode, args, extraOutputs, extraInputs, precompiled } = invocation
-  const unproved = options.filter((option) =>
-    isLiteral(option)
-      ? !isProved(question, 'literalOptions')
-      : option.paths === undefined && prefixMap(option.args[0] ?? '')?.to.includes('=') !== false,
+  const unproved = pathOptions(options).doubtful.filter(
+    (each) => !(isLiteral(each) && isProved(question, 'literalOptions')),
   )
   for (const option of unproved) yield { cause: 'option', detail: option.args.join(' ') }
   const optimizes = (args.findLast((arg) => arg.startsWith('-O')) ?? '-O0') !== '-O0'
@@ -179,7 +175,7 @@ function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): G
   // CodeView records the command line, and hashes its records.
   if (!isMovableLanguage(question) || (paths.inDebugInfo.length > 0 && mayTargetMsvc(target, args)))
     yield { cause: 'language' }
-  if (posix.resolve(cwd) !== cwd || naming.computesLinePath) yield { cause: 'path' }
+  if (resolved(cwd, cwd) !== cwd || naming.computesLinePath) yield { cause: 'path' }
   for (const variable of env)
     if (variable.includes('PATH=')) yield { cause: 'variable', detail: variable.split('=')[0] }
   for (const file of paths.precompiled()) {
@@ -190,7 +186,6 @@ function* commonObstacles(question: DirectoriesQuestion, paths: CompilePaths): G
   }
 }
 
-/** The most common come first, because one is enough to keep a directory in place. */
 function* obstaclesOf(
   directory: string,
   question: DirectoriesQuestion,
@@ -216,9 +211,7 @@ function* obstaclesOf(
     directory,
   )
   if (target !== undefined) yield { cause: 'path', detail: target }
-  for (const option of options) {
-    const detail = option.args.join(' ')
-    const map = prefixMap(detail)
+  for (const { option, detail, map } of pathOptions(options).withSlash) {
     const isNamed = map ? map.to.startsWith(directory) : detail.includes(directory)
     if (isNamed && pathOf(option) === undefined) yield { cause: 'argument', detail }
     // Such a source names files in directives of its own, which the maps change too.
@@ -241,6 +234,19 @@ const LITERAL_OPTIONS = [
   /^-fpch-instantiate-templates$|^-include-pch |^-Xclang -(?:include|include-pch|emit-pch|fno-pch-timestamp)(?: |$)/,
 ]
 
+const pathOptions = oncePerObject((options: readonly ClassifiedOption[]) => ({
+  searched: options.flatMap((option) => pathOf(option) ?? []),
+  hasDwarf: hasDebugInfo(options) || options.some((option) => option.args[0]?.startsWith('-g') && isLiteral(option)),
+  /** Those that may hide a path in the result. */
+  doubtful: options.filter(
+    ({ paths, args }) => paths === undefined && prefixMap(args[0] ?? '')?.to.includes('=') !== false,
+  ),
+  /** Those that may name a directory or map one. */
+  withSlash: options
+    .map((option) => ({ option, detail: option.args.join(' '), map: prefixMap(option.args.join(' ')) }))
+    .filter(({ detail, map }) => map !== undefined || detail.includes('/')),
+}))
+
 function isLiteral({ args, paths }: ClassifiedOption): boolean {
   return paths === undefined && LITERAL_OPTIONS.some((pattern) => pattern.test(args.join(' ')))
 }
@@ -260,6 +266,12 @@ const MEANINGFUL = /^\/usr(?:\/|$)|\.(?:sdk|framework)/
 /** Whether one of two paths is, or lies in, the other. */
 export function overlaps(one: string, other: string): boolean {
   return belowRoot(one, other) !== undefined || belowRoot(other, one) !== undefined
+}
+
+/** `posix.resolve`, which is slow even for the usual path that needs no change. */
+function resolved(cwd: string, path: string): string {
+  const joined = path.startsWith('/') ? path : `${cwd}/${path}`
+  return /^[^/]|\/(?:[./]|$)/.test(joined) ? posix.resolve(cwd, path) : joined
 }
 
 function outermost(directories: readonly string[]): readonly string[] {

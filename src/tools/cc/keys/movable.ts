@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import type { InputTree, TreeFile } from '../../../action/input-tree.ts'
 import { inFolder } from '../../../base/file-name.ts'
+import { oncePerObject } from '../../../base/memoize.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
@@ -95,7 +96,7 @@ function isMovable(question: MovableQuestion, root: string): boolean {
 
   const isTold = paths.some((path) => path.startsWith(root))
   if (mayResolveRelativePaths(question)) return false
-  const maps = options.flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? [])
+  const maps = prefixMaps(options)
   if (maps.length > 0 && naming.linePaths?.some((path) => path.startsWith(root))) return false
   // Mapping a prefix of the root leaves the rest of the root's path in the output.
   if (maps.some(({ from }) => root.startsWith(from) && from !== root)) return false
@@ -147,8 +148,16 @@ const NO_PATH = '\0'
 
 /** Whether the source or a macro on the command line may expand a file's name. */
 export function namesFiles(options: readonly ClassifiedOption[], naming: FileNaming): boolean {
-  return naming.namesFiles || options.some(({ args }) => args.some((arg) => NAMES_FILES.test(arg)))
+  return naming.namesFiles || macrosNameFiles(options)
 }
+
+const macrosNameFiles = oncePerObject((options: readonly ClassifiedOption[]) =>
+  options.some(({ args }) => args.some((arg) => NAMES_FILES.test(arg))),
+)
+
+export const prefixMaps = oncePerObject((options: readonly ClassifiedOption[]) =>
+  options.flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? []),
+)
 
 /** Parses an option such as `-ffile-prefix-map=/home/ada/project=.`. */
 export function prefixMap(arg: string): { kind: string; from: string; to: string } | undefined {
@@ -158,10 +167,7 @@ export function prefixMap(arg: string): { kind: string; from: string; to: string
 
 /** The absolute directories that prefix map options rename. */
 export function mappedFolders({ options }: Pick<CompileInvocation, 'options'>): readonly string[] {
-  return options.flatMap(({ args: [arg = ''] }) => {
-    const from = prefixMap(arg)?.from
-    return from?.startsWith('/') ? (/^.+(?=\/$)/.exec(from)?.[0] ?? from) : []
-  })
+  return prefixMaps(options).flatMap(({ from }) => (from.startsWith('/') ? (/^.+(?=\/$)/.exec(from)?.[0] ?? from) : []))
 }
 
 const PREFIX_MAP = /^-f(file|debug|macro)-prefix-map=([^=]*)=(.*)$/s
@@ -190,9 +196,9 @@ export function isKnown({ args, paths, path }: ClassifiedOption, root: string): 
 }
 
 /** Whether the options ask for debug information. */
-export function hasDebugInfo(options: readonly ClassifiedOption[]): boolean {
+export const hasDebugInfo = oncePerObject((options: readonly ClassifiedOption[]): boolean => {
   const level = options.findLast(({ args: [arg = ''] }) => DEBUG_LEVEL.test(arg))?.args[0]
   return level !== undefined && !level.endsWith('0')
-}
+})
 
 const DEBUG_LEVEL = /^-g(?:gdb)?[0-3]?$|^-gdwarf(?:-[2-5])?$/

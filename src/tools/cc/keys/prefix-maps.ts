@@ -1,7 +1,7 @@
 import { isBelow } from '../../../base/is-below.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
-import { type DirectoriesQuestion, prefixMap } from './movable.ts'
+import { type DirectoriesQuestion, prefixMaps } from './movable.ts'
 
 /** Whether a compiler is recent enough for one of its family's `mapsSince`. An unknown version is not. */
 export function isProved(
@@ -33,10 +33,7 @@ export function mappedNames(
   question: DirectoriesQuestion,
   use: 'debug' | 'macro',
 ): (path: string) => readonly string[] {
-  const { options } = question.invocation
-  const maps = options
-    .flatMap(({ args: [arg = ''] }) => prefixMap(arg) ?? [])
-    .filter(({ kind }) => kind === use || kind === 'file')
+  const maps = prefixMaps(question.invocation.options).filter(({ kind }) => kind === use || kind === 'file')
   if (maps.length === 0) return () => NONE
   const innerWins = isProved(question, 'fileNames')
   const once = (path: string) => {

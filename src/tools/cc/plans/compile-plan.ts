@@ -72,7 +72,7 @@ export async function planCompile(
     isStateless: true,
     action: {
       ...action,
-      identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: tree?.cure } },
+      identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, cure: identity.cure } },
     },
     policy,
     causes: treeCauses(invocation),

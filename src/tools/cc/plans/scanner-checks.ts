@@ -1,5 +1,6 @@
 import { encode } from 'cborg'
 import { AgingMap } from '../../../base/aging-map.ts'
+import { oncePerObject } from '../../../base/memoize.ts'
 import { SavedState, type SavedStateComponents } from '../../../base/saved-state.ts'
 import { count, fields, list, type Shaped, text } from '../../../base/shape.ts'
 import type { NodeState } from '../../../inputs/node-state.ts'
@@ -93,6 +94,9 @@ export class ScannerChecks {
 
 /** Equal for compiles that search for headers alike. Many builds give each source its own values for some macros. */
 export function optionSetOf(toolchain: string, cwd: string, { language, options }: CompileInvocation): string {
-  const names = options.map(({ args, path }) => (path === undefined ? args.join(' ').split('=', 1)[0] : args.join(' ')))
-  return [toolchain, cwd, language, ...names].join('\0')
+  return [toolchain, cwd, language, withoutValues(options)].join('\0')
 }
+
+const withoutValues = oncePerObject((options: CompileInvocation['options']) =>
+  options.map(({ args, path }) => (path === undefined ? args.join(' ').split('=', 1)[0] : args.join(' '))).join('\0'),
+)

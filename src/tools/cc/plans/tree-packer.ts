@@ -6,7 +6,6 @@ import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../
 import type { PathState } from '../../../base/path-states.ts'
 import { type ClockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
-import type { BuildStep } from '../../../cache/previous-actions.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
@@ -22,7 +21,6 @@ import { type DirectoriesQuestion, type FileNaming, movableRoot, recordsNamesLit
 import type { PrecompiledHeaders } from '../keys/precompiled-headers.ts'
 import type { NoTree } from '../no-tree-reasons.ts'
 import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
-import { sharingCure } from '../sharing/cure.ts'
 import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { Frontend } from '../trees/frontend.ts'
@@ -56,7 +54,6 @@ export interface PackedTree extends Packed {
   readonly revision?: ActionDescription['revision']
   readonly facts?: ActionDescription['facts']
   readonly decision?: TargetDecision | undefined
-  readonly cure?: BuildStep['cure']
 }
 
 /** The name that input trees use for a driver, and when that was checked. */
@@ -184,7 +181,6 @@ export class TreePacker {
       revision: built.isRevised ? 2 : !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       clocks,
-      cure: movable && built.openedPaths ? (found) => sharingCure(question, root, found) : undefined,
       inputs: built.inputs,
       pathStates: built.pathStates,
       distributable,

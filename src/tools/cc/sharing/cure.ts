@@ -5,7 +5,7 @@ import type { SharingCure } from '../../../cache/miss-reason.ts'
 import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type DirectoriesQuestion, hasDebugInfo, mappedFolders, namesFiles } from '../keys/movable.ts'
-import { type SharingObstacle, sharingObstacles } from '../keys/movable-directories.ts'
+import type { SharingObstacle } from '../keys/movable-directories.ts'
 import { hasUnmappedFunctionNames, isProved, mappedNames } from '../keys/prefix-maps.ts'
 import { definedMacro } from '../keys/unused-macros.ts'
 
@@ -14,15 +14,15 @@ export function sharingCure(
   question: DirectoriesQuestion,
   root: string | undefined,
   found: FoundElsewhere,
+  all: readonly SharingObstacle[],
 ): SharingCure | undefined {
   const { options } = question.invocation
   const recordsPaths = (hasDebugInfo(options) && !question.sharesDebugInfo) || namesFiles(options, question.naming)
-  // The usual miss of a project that can move is spared a look at every header.
   const mayMove =
     root !== undefined && (!recordsPaths || unmappedArguments(question).every((path) => isBelow(path, root)))
   if (mayMove && found === 'nothing') return undefined
   // What lies in the root moves with it, but the target of a link does not.
-  const obstacles = sharingObstacles(question).filter(
+  const obstacles = all.filter(
     ({ cause, directory }) => root === undefined || cause === 'symlink' || !isBelow(directory ?? root, root),
   )
   const unmapped = unmappedPaths(question, obstacles, found)

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import type { TreeLink } from '../../../../../src/action/input-tree.ts'
 import { isStandardHeader } from '../../../../../src/tools/cc/includes/system-headers.ts'
 import type { DirectoriesQuestion } from '../../../../../src/tools/cc/keys/movable.ts'
-import { movableDirectories, sharingObstacles } from '../../../../../src/tools/cc/keys/movable-directories.ts'
+import { examineDirectories } from '../../../../../src/tools/cc/keys/movable-directories.ts'
 import { movedCompile, movedDiagnostics } from '../../../../../src/tools/cc/keys/moved-compile.ts'
 import { mappedNames } from '../../../../../src/tools/cc/keys/prefix-maps.ts'
 import { treeFile } from '../../../cache/actions.ts'
@@ -44,17 +44,18 @@ const CASES: readonly (readonly [string, Case, string])[] = [
 ]
 
 for (const [name, given, expected] of CASES) {
-  test(name, () => assert.equal(movableDirectories(questionOf(given)).join(' '), expected))
+  test(name, () => assert.equal(examineDirectories(questionOf(given)).movable.join(' '), expected))
 }
 
 test('gcc’s split DWARF moves only without optimization', () => {
   const of = (level: string) =>
-    sharingObstacles({ ...questionOf({ option: `${level} -g -gsplit-dwarf -ffile-prefix-map=/w=.` }), major: 12 })
+    examineDirectories({ ...questionOf({ option: `${level} -g -gsplit-dwarf -ffile-prefix-map=/w=.` }), major: 12 })
+      .obstacles
   assert.deepEqual([of('-O0'), of('-O2')], [[], [{ cause: 'option', detail: '-gsplit-dwarf' }]])
 })
 
 test('all obstacles are named, each with its directory', () => {
-  const of = (option: string) => sharingObstacles(questionOf({ option }))
+  const of = (option: string) => examineDirectories(questionOf({ option })).obstacles
   assert.deepEqual(of('-g -ffile-prefix-map=/w=.'), [])
   assert.deepEqual(of('-g -flto -DDATA=/w/src -ffile-prefix-map=/w/src=a -ffile-prefix-map=/w/build=b'), [
     { cause: 'option', detail: '-flto' },
