@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { RunTree } from '../src/action/runner.ts'
-import { type SandboxBench, sandboxBench } from '../test/integration/sandbox-rig.ts'
+import { type SandboxBench, sandboxBench, sourceOf } from '../test/integration/sandbox-rig.ts'
 
 const ROUNDS = 40
 const HELLO = '#include <stdio.h>\nint main(void)\n{\n  puts("hello");\n  return 0;\n}\n'
@@ -39,9 +39,10 @@ function syntheticTree(bench: SandboxBench, count: number, bytes: number): RunTr
   return {
     files: Array.from({ length: count }, (_, index) => ({
       path: `/home/peer/include/folder-${index % 12}/header-${index}.h`,
-      from: bench.keep(`${index}`.padEnd(Math.round(index % 5 === 0 ? 5 * unit : unit), ' ')),
+      ...bench.keep(`${index}`.padEnd(Math.round(index % 5 === 0 ? 5 * unit : unit), ' ')),
       mtimeSeconds: 1_700_000_000,
     })),
+    sourceOf,
     links: [],
     folders: [],
     view: 0,

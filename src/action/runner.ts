@@ -1,4 +1,5 @@
 import { HybridgridError } from '../base/errors.ts'
+import type { TreeFile } from './input-tree.ts'
 
 /** A compile to be run on this machine for a peer. Paths are the client's. */
 export interface RunRequest {
@@ -31,13 +32,19 @@ export type OnEarlyOutput = (bytes: Uint8Array) => Promise<void>
 
 /** The input tree to create in the sandbox before a compile. It must not contain paths for which `shows` is true. */
 export interface RunTree {
-  /** `from` is relative to the runner's `contentFolder`. `path` is absolute, normalized and crosses none of `links`. */
-  readonly files: readonly { readonly path: string; readonly from: string; readonly mtimeSeconds: number }[]
+  /** Each `path` is absolute, normalized and crosses none of `links`. */
+  readonly files: readonly RunFile[]
+  /** The verified content of a file, relative to the runner's `contentFolder`. Only files to be copied are asked for. */
+  sourceOf(file: RunFile): string
+  /** If set, directories without outputs may be read-only, and their files are kept for this client's later runs. */
+  readonly client?: string
   readonly links: readonly { readonly path: string; readonly target: string }[]
   readonly folders: readonly string[]
   /** The runner's `view` when the tree was checked. Files omitted because the sandbox exposes them rely on it. */
   readonly view: number
 }
+
+export type RunFile = Pick<TreeFile, 'path' | 'digest' | 'bytes' | 'mtimeSeconds'>
 
 /** The time and memory that a run used. */
 export interface RunUsage {

@@ -130,6 +130,16 @@ export const COMPILE_MEMORY_MAX_BYTES = 8 * 1024 * MIB
  */
 export const COMPILE_DISK_MAX_BYTES = 1024 * MIB
 export const COMPILE_FILES_MAX = 32_768
+/** The memory for the files that a worker keeps between one client's compiles. A full pool is replaced by an empty one. */
+export const POOL_MAX_BYTES = 256 * MIB
+/** Together, the pools may take as much as one compile's files. Further clients have their files copied each time. */
+export const POOLS_MAX = COMPILE_DISK_MAX_BYTES / POOL_MAX_BYTES
+/** The paths of a pool's files, which the node holds in memory: as many as one compile may have. */
+export const POOL_PATHS_MAX = COMPILE_FILES_MAX
+/** A pool's files, hard links and directories: enough for 128 slots with 2,000 headers each. */
+export const POOL_ENTRIES_MAX = 262_144
+/** How long an unused pool is kept. That bridges a build's links and generators, and filling a new one is cheap. */
+export const POOL_IDLE_MS = 30_000
 /**
  * Header directories under library paths that a worker permanently lets clients' trees replace. One is needed per
  * package that has such a directory, about twenty in all of Debian.

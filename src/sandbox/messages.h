@@ -11,7 +11,7 @@
 #define SANDBOXES 1024
 
 enum command {
-  /* Creates a sandbox. */
+  /* Creates a sandbox. With a pool, its body is the pool's mount options, the name of a view, and that view's list. */
   COMMAND_PREPARE = 1,
   /* Runs a compiler in a prepared sandbox. */
   COMMAND_RUN = 2,
@@ -20,6 +20,8 @@ enum command {
   COMMAND_EXPOSE = 4,
   /* One string: a directory to cede in future sandboxes (see expose.h). */
   COMMAND_CEDE = 5,
+  /* Frees a pool that no sandbox uses any more. */
+  COMMAND_CLOSE_POOL = 6,
 };
 
 /* The header of each frame from the node. `bytes` bytes follow, at most the supervisor's FRAME_BYTES argument. */
@@ -27,7 +29,8 @@ struct command_header {
   uint32_t bytes;
   uint32_t command;
   uint32_t sandbox;
-  uint32_t reserved;
+  /* The number of a pool (see pool.h), or 0. */
+  uint32_t pool;
 };
 
 /* The body of COMMAND_RUN, followed by NUL-terminated strings: working directory, `argc` arguments, `envc` variables. */
@@ -54,6 +57,12 @@ struct run_header {
  * followed by its path in the store and its mtime in seconds. L: a symlink's path, followed by its target.
  */
 enum { PLACE_FOLDER = 'D', PLACE_IN_FOLDER = 'I', PLACE_FILE = 'F', PLACE_LINK = 'L' };
+
+/*
+ * The same for the list of a view, whose entries all have an absolute path. A file's is followed by its name in the pool,
+ * its path in the store (empty if the pool has it) and its mtime. Mounts come last.
+ */
+enum { VIEW_UNLINK = 'U', VIEW_REMOVE_FOLDER = 'R', VIEW_FOLDER = 'D', VIEW_FILE = 'F', VIEW_MOUNT = 'M' };
 
 enum report { REPORT_READY = 1, REPORT_PREPARED = 2, REPORT_ENDED = 3 };
 
@@ -83,6 +92,7 @@ enum step {
   /* The host changed since the sandbox was prepared, so a new one is needed. */
   STEP_OUTDATED,
   STEP_RESTRICT_FILES,
+  STEP_POOL,
 };
 
 /* The supervisor's capabilities: placing input trees, ceding directories, and restricting files with Landlock. */

@@ -14,8 +14,7 @@
 /* Large enough to copy almost any header in one read. */
 #define COPY_BYTES (128 * 1024)
 
-/* The next NUL-terminated string, or NULL at the end of the list. */
-static char *next_string(char **next, const char *end) {
+char *next_string(char **next, const char *end) {
   char *string = *next, *stop = memchr(string, '\0', (size_t)(end - string));
   if (stop == NULL) return NULL;
   *next = stop + 1;
@@ -41,8 +40,7 @@ static int copy_content(int source, int target) {
   return (int)got;
 }
 
-/* Copies `from` in the store to `name` in the current directory. Neither follows a symlink nor overwrites a file. */
-static int place_file(int store, const char *from, const char *name, const char *seconds) {
+int place_file(int store, const char *from, const char *name, const char *seconds) {
   int source = openat(store, from, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
   if (source < 0) return -1;
   int target = open(name, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644);

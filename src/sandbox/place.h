@@ -7,6 +7,12 @@
 
 #include "platform.h"
 
+/* The next NUL-terminated string, or NULL at the end of the list. */
+char *next_string(char **next, const char *end);
+
+/* Copies `from` in the store to `name` in the current directory. Neither follows a symlink nor overwrites a file. */
+int place_file(int store, const char *from, const char *name, const char *seconds);
+
 /* Removes the list and creates everything in it. */
 int place_tree(int store, uint32_t *step);
 

@@ -9,6 +9,8 @@ import {
   COMPILE_WALL_MAX_MS,
   INPUT_MAX_BYTES,
   OUTPUT_MAX_BYTES,
+  POOL_IDLE_MS,
+  POOL_MAX_BYTES,
   PRINTED_MAX_BYTES,
 } from '../base/limits.ts'
 
@@ -29,6 +31,9 @@ export interface RunLimits {
   readonly outputBytes: number
   /** stdout and stderr, each. */
   readonly printedBytes: number
+  /** The size of the files kept for one client's later runs, and how long they outlast its last one. */
+  readonly poolBytes: number
+  readonly poolIdleMs: number
 }
 
 /** The limits for a peer's compile. */
@@ -45,4 +50,6 @@ export const RUN_LIMITS: RunLimits = {
   inputBytes: INPUT_MAX_BYTES,
   outputBytes: OUTPUT_MAX_BYTES,
   printedBytes: PRINTED_MAX_BYTES,
+  poolBytes: POOL_MAX_BYTES,
+  poolIdleMs: POOL_IDLE_MS,
 }

@@ -106,8 +106,8 @@ async function requestFor(
   const digest = sha256(bytes)
   const from = runner.takesTrees && (await contents?.write(digest, bytes)) ? contents?.file(digest) : undefined
   if (from === undefined) return { ...request, files: [{ path: probe.input, bytes }] }
-  const files = [{ path: `${FOLDER}/${probe.input}`, from, mtimeSeconds: 0 }]
-  return { ...request, files: [], tree: { files, links: [], folders: [], view: runner.view } }
+  const files = [{ path: `${FOLDER}/${probe.input}`, digest, bytes: bytes.length, mtimeSeconds: 0 }]
+  return { ...request, files: [], tree: { files, sourceOf: () => from, links: [], folders: [], view: runner.view } }
 }
 
 function firstLine(printed: Uint8Array): string {

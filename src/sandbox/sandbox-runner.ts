@@ -7,6 +7,7 @@ import {
   RunnerError,
   type RunRequest,
   type RunResult,
+  type RunTree,
 } from '../action/runner.ts'
 import {
   headerFolder,
@@ -29,6 +30,7 @@ import { collectFiles, placeFiles, placeList, withEarlyOutput } from './job-file
 import { isAbsolutePath, type JobPaths, jobPaths, pathRefused, plainJobPaths } from './job-paths.ts'
 import { confinedOnMac, confinesOnMac } from './mac-sandbox.ts'
 import { plainArguments } from './plain-arguments.ts'
+import { divideTree } from './pooled-part.ts'
 import { RUN_LIMITS, type RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxEnd, Sandboxes, ShippedRoot } from './sandboxes.ts'
 import { type Confinement, spawnedSandboxes } from './spawned-sandboxes.ts'
@@ -183,13 +185,26 @@ class SandboxRunner implements CompilerRunner {
     const inputBytes = request.files.reduce((total, { bytes }) => total + bytes.length, 0)
     if (inputBytes > limits.inputBytes) throw tooLarge('input')
     const paths = this.#paths(request)
-    const list = this.#list(request, paths)
+    if (request.tree !== undefined && !this.takesTrees) throw pathRefused('this sandbox does not support input trees')
+    const pooled = await this.#withPool(request, paths)
+    if (pooled !== undefined) return this.#runIn(pooled.sandbox, request, paths, pooled.list, signal)
+    const list = request.tree && this.#list(request.tree, paths)
     try {
       return await this.#runIn(await this.#sandboxes.take(), request, paths, list, signal)
     } catch (error) {
       if (!isOutdated(error)) throw error
       return this.#runIn(await this.#sandboxes.take('new'), request, paths, list, signal)
     }
+  }
+
+  /** A sandbox that has most of the tree from its client's pool, and the list of the rest. */
+  async #withPool({ tree }: RunRequest, paths: JobPaths): Promise<{ sandbox: Sandbox; list: Uint8Array } | undefined> {
+    if (tree?.client === undefined) return undefined
+    const divided = divideTree(tree, paths.folders, this.#shown)
+    if (divided === undefined) return undefined
+    const list = this.#list(divided.rest, paths)
+    const sandbox = await this.#sandboxes.takeWith?.(tree.client, divided.pooled)
+    return sandbox && { sandbox, list }
   }
 
   async #runIn(
@@ -248,9 +263,7 @@ class SandboxRunner implements CompilerRunner {
     this.#sandboxes.expose(folder)
   }
 
-  #list({ tree }: RunRequest, { folders }: JobPaths): Uint8Array | undefined {
-    if (tree === undefined) return undefined
-    if (!this.takesTrees) throw pathRefused('this sandbox does not support input trees')
+  #list(tree: RunTree, { folders }: JobPaths): Uint8Array {
     return encodeStrings(treeList(tree, folders, this.#shown))
   }
 

@@ -17,6 +17,7 @@
 #include "expose.h"
 #include "landlock.h"
 #include "place.h"
+#include "pool.h"
 
 #ifndef SYS_close_range
 #define SYS_close_range 436 /* The same on every architecture. */
@@ -65,6 +66,7 @@ static int enter_sandbox_root(const struct sandbox_init *init) {
   umask(0);
   if (mkdir("/cell/tmp", 01777) != 0 || expose_all("/cell") != 0) return -1;
   if (mount_ceded("/cell", init->disk_options) != 0) return -1;
+  TRY(STEP_POOL, init->pool != 0 && mount_view(init->pool, FILE_STORE, init->view, init->view_end, "/cell"));
   umask(022);
   if (chdir("/cell") != 0 || syscall(SYS_pivot_root, ".", ".") != 0 || umount2(".", MNT_DETACH) != 0) return -1;
   return chdir("/");

@@ -42,6 +42,9 @@ struct sandbox_init {
   int predecessor;
   /* The content-addressed store's directory, or -1. */
   int store;
+  /* The client's pool or 0, and the body of the command that names it. */
+  uint32_t pool;
+  char *view, *view_end;
   uint32_t number;
   struct shared *shared;
 };

@@ -1,4 +1,5 @@
 import type { RunResult, SandboxLevel } from '../action/runner.ts'
+import type { PooledPart } from './pooled-part.ts'
 
 /** The command to run in a sandbox. */
 export interface SandboxCommand {
@@ -44,6 +45,11 @@ export interface Sandboxes {
    * prepared. That never happens to a new one.
    */
   take(which?: 'any' | 'new'): Promise<Sandbox>
+  /**
+   * A new sandbox that already has `part`, read-only, from the files kept for `client`. Undefined if they cannot be used.
+   * Only sandboxes that take trees have this.
+   */
+  takeWith?(client: string, part: PooledPart): Promise<Sandbox | undefined>
   /** Exposes a host directory in all sandboxes taken from now on. */
   expose(folder: string): void
   /**

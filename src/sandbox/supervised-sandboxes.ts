@@ -5,11 +5,14 @@ import type { Clock } from '../base/clock.ts'
 import { CEDED_MAX } from '../base/limits.ts'
 import type { Logger } from '../base/log.ts'
 import { makeFolder } from '../base/make-folder.ts'
+import { getOrInsert } from '../base/memoize.ts'
+import { ClientPools } from './client-pools.ts'
+import type { PooledPart } from './pooled-part.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, Sandboxes, ShippedRoot } from './sandboxes.ts'
 import { lost, notStarted, supervisedSandbox } from './supervised-sandbox.ts'
 import { type Supervisor, startSupervisor } from './supervisor.ts'
-import { frameMaxBytes, SANDBOXES_MAX } from './supervisor-messages.ts'
+import { frameMaxBytes, SANDBOXES_MAX, type ViewCommand } from './supervisor-messages.ts'
 
 export interface SupervisedSandboxesInit {
   readonly program: string
@@ -44,10 +47,7 @@ export async function supervisedSandboxes(
   }
   const confined = await start()
   if (!('why' in confined)) {
-    const pool = new SupervisedSandboxes(
-      { start, supervisor: confined, clock: components.clock },
-      { limits, folder: undefined },
-    )
+    const pool = new SupervisedSandboxes({ ...components, start, supervisor: confined }, { limits, folder: undefined })
     const why = await pool.whyUnreachable()
     if (why === undefined) return pool
     await pool.stop()
@@ -66,11 +66,12 @@ async function plainSandboxes(
   const supervisor = await start()
   return 'why' in supervisor
     ? { why }
-    : new SupervisedSandboxes({ start, supervisor, clock: components.clock }, { limits, folder, why })
+    : new SupervisedSandboxes({ ...components, start, supervisor }, { limits, folder, why })
 }
 
 interface SupervisedSandboxesComponents {
   readonly clock: Clock
+  readonly log: Logger
   readonly supervisor: Supervisor
   readonly start: () => Promise<Supervisor | { readonly why: string }>
 }
@@ -108,6 +109,8 @@ class SupervisedSandboxes implements Sandboxes {
   #supervisor: Promise<Supervisor>
   /** Previous supervisors whose compiles may still be running. */
   readonly #retired = new Set<Supervisor>()
+  /** Pools end with their supervisor. */
+  readonly #pools = new WeakMap<Supervisor, ClientPools>()
   /** Incremented to invalidate all prepared sandboxes. */
   #generation = 0
   readonly #stopping = new AbortController()
@@ -178,6 +181,15 @@ class SupervisedSandboxes implements Sandboxes {
     return this.#sandbox(supervisor, await this.#make(), false)
   }
 
+  async takeWith(client: string, part: PooledPart): Promise<Sandbox | undefined> {
+    const supervisor = await this.#liveSupervisor()
+    const pools = getOrInsert(this.#pools, supervisor, () => {
+      const prepare = async (view: ViewCommand) => this.#sandbox(supervisor, await this.#make(supervisor, view), false)
+      return new ClientPools({ ...this.#components, supervisor, prepare }, this.#init.limits, this.#stopping.signal)
+    })
+    return pools.take(client, part)
+  }
+
   async renew(): Promise<void> {
     const old = await this.#supervisor.catch(() => undefined)
     if (this.#stopping.signal.aborted) return
@@ -217,14 +229,14 @@ class SupervisedSandboxes implements Sandboxes {
     return this.#supervisor
   }
 
-  async #make(): Promise<Waiting> {
+  async #make(maker: Supervisor | Promise<Supervisor> = this.#supervisor, view?: ViewCommand): Promise<Waiting> {
     const number = this.#free.pop()
     if (number === undefined) throw lost('all sandboxes are in use')
     const generation = this.#generation
     try {
-      const supervisor = await this.#supervisor
+      const supervisor = await maker
       if (this.#init.folder !== undefined) makeFolder(join(this.#init.folder, `${number}`))
-      const report = await supervisor.prepare(number)
+      const report = await supervisor.prepare(number, view)
       if (report?.report === 'failed') throw notStarted(report.failure)
       if (report?.report !== 'prepared') throw lost('the sandbox supervisor exited')
       return { number, pid: report.pid, generation }

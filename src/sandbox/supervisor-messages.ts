@@ -7,7 +7,7 @@ import type { SandboxCommand } from './sandboxes.ts'
  * The protocol between the node and the supervisor; mirrors messages.h. Integers are little-endian, like every platform
  * that Node supports except IBM Z, which gets no supervisor.
  */
-const COMMANDS = { prepare: 1, run: 2, kill: 3, expose: 4, cede: 5 } as const
+const COMMANDS = { prepare: 1, run: 2, kill: 3, expose: 4, cede: 5, closePool: 6 } as const
 
 export const SANDBOXES_MAX = 1024
 const READY_TREES = 1
@@ -23,6 +23,22 @@ export function encodeCommand(
   strings: readonly string[] = [],
 ): Buffer {
   return frame(command, sandbox, encodeStrings(strings))
+}
+
+/** What a new sandbox does with a pool: the body of COMMAND_PREPARE. */
+export interface ViewCommand {
+  readonly pool: number
+  readonly list: readonly string[]
+}
+
+export function encodePoolCommand(
+  command: 'prepare' | 'closePool',
+  sandbox: number,
+  { pool, list }: ViewCommand,
+): Buffer {
+  const encoded = encodeCommand(command, sandbox, list)
+  encoded.writeUInt32LE(pool, 12)
+  return encoded
 }
 
 /** Encodes NUL-terminated strings. */
@@ -83,6 +99,7 @@ const STEPS = [
   'making a link of a tree',
   'checking that the sandbox is up to date',
   'restricting access to files',
+  'reusing the files of earlier compiles',
 ] as const
 
 /** The step reported for a sandbox that was prepared before the host changed. */

@@ -30,6 +30,7 @@
 #include "filter.h"
 #include "landlock.h"
 #include "messages.h"
+#include "pool.h"
 #include "sandbox.h"
 #include "template.h"
 
@@ -49,6 +50,8 @@ struct sandbox {
   int timed_out;
   /* The number of the template that the sandbox was built from. */
   uint32_t template;
+  /* The pool that `mounts` keeps alive, or 0. */
+  uint32_t pool;
 };
 
 static struct sandbox sandboxes[SANDBOXES];
@@ -126,14 +129,16 @@ static int open_store(void) {
   return !runs_as_nobody || open_to_all ? folder : (close(folder), -1);
 }
 
-static struct failure prepare(uint32_t number) {
+static struct failure prepare(const struct command_header *header, char *text) {
+  uint32_t number = header->sandbox, pool = header->pool;
   struct sandbox *sandbox = &sandboxes[number];
   if (confined && !is_template_current() && make_template() != 0) return fail(STEP_EXPOSE);
+  if (pool != 0 && (!confined || header->bytes == 0 || open_pool(pool, text) != 0)) return fail(STEP_POOL);
   int commands[2], predecessor = sandbox->mounts;
   close_all(sandbox); /* A waiting sandbox sees end of file and exits. */
   sandbox->mounts = -1;
   if (pipe2(commands, O_CLOEXEC) != 0) return fail(STEP_MAKE_SANDBOX);
-  *sandbox = (struct sandbox){.state = PREPARING, .commands = commands[1], .mounts = -1, .template = template_number};
+  *sandbox = (struct sandbox){.state = PREPARING, .commands = commands[1], .mounts = -1, .template = template_number, .pool = pool};
   for (int stream = 0; stream < 2; stream += 1) sandbox->printed[stream] = bounded_file();
   char folder[PATH_MAX];
   snprintf(folder, sizeof folder, "%s/%u", work_folder == NULL ? "" : work_folder, number);
@@ -147,6 +152,9 @@ static struct failure prepare(uint32_t number) {
       .ready = ready[1],
       .predecessor = predecessor,
       .store = store,
+      .pool = pool,
+      .view = text,
+      .view_end = text + header->bytes,
       .number = number,
       .shared = &shared[number],
   };
@@ -171,6 +179,17 @@ static void end(const struct sandbox *sandbox) {
   if (sandbox->state == EMPTY) return;
   kill(sandbox->pid, SIGKILL);
   if (!confined) kill(-sandbox->pid, SIGKILL);
+}
+
+/* Also ends the namespaces that earlier sandboxes left, or the pool's memory would stay in use. */
+static void free_pool(uint32_t pool) {
+  for (struct sandbox *sandbox = sandboxes; sandbox < sandboxes + SANDBOXES; sandbox += 1) {
+    if (sandbox->pool != pool) continue;
+    close_all(sandbox);
+    if (sandbox->mounts >= 0) close(sandbox->mounts);
+    sandbox->mounts = -1;
+  }
+  close_pool(pool);
 }
 
 /* Rejects an invalid command, failing only the sandbox that it refers to. */
@@ -290,8 +309,9 @@ static void handle_command(const struct command_header *header, char *text) {
   /* Failures are not reported: a run that needs the directory will fail to find its compiler or to place its files. */
   if (header->command == COMMAND_EXPOSE) return (void)(header->bytes > 0 && request_exposure(text));
   if (header->command == COMMAND_CEDE) return (void)(confined && header->bytes > 0 && cede(text));
+  if (header->command == COMMAND_CLOSE_POOL && confined && header->pool != 0) return free_pool(header->pool);
   if (header->command != COMMAND_PREPARE) return;
-  struct failure failure = prepare(header->sandbox);
+  struct failure failure = prepare(header, text);
   if (failure.step != STEP_NONE) report_failure(REPORT_PREPARED, header->sandbox, failure);
 }
 

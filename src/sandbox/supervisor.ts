@@ -11,9 +11,11 @@ import {
   decodeReport,
   describeFailure,
   encodeCommand,
+  encodePoolCommand,
   encodeRun,
   type RunCommand,
   type SupervisorReport,
+  type ViewCommand,
 } from './supervisor-messages.ts'
 
 export type SandboxReport = Exclude<SupervisorReport, { report: 'ready' }>
@@ -22,11 +24,13 @@ export type SandboxReport = Exclude<SupervisorReport, { report: 'ready' }>
 export interface Supervisor extends Capabilities {
   readonly lost: boolean
   /** Resolves with the report, or undefined if the sandbox or the supervisor is lost. */
-  prepare(sandbox: number): Promise<SandboxReport | undefined>
+  prepare(sandbox: number, view?: ViewCommand): Promise<SandboxReport | undefined>
   run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined>
   kill(sandbox: number): void
   expose(folder: string): void
   cede(folder: string): void
+  /** Frees a pool, which no sandbox may be using. */
+  closePool(pool: number): void
   /** Stops the supervisor as soon as it is idle. */
   retire(): void
   /** Stops the supervisor and all its sandboxes, and resolves when it has exited. */
@@ -86,9 +90,9 @@ class SupervisorProcess implements Supervisor {
     })
   }
 
-  prepare(sandbox: number): Promise<SandboxReport | undefined> {
+  prepare(sandbox: number, view?: ViewCommand): Promise<SandboxReport | undefined> {
     this.#lostSandboxes.delete(sandbox)
-    return this.#ask(sandbox, encodeCommand('prepare', sandbox))
+    return this.#ask(sandbox, view ? encodePoolCommand('prepare', sandbox, view) : encodeCommand('prepare', sandbox))
   }
 
   run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined> {
@@ -106,6 +110,10 @@ class SupervisorProcess implements Supervisor {
 
   cede(folder: string): void {
     this.#child.stdin.write(encodeCommand('cede', 0, [folder]))
+  }
+
+  closePool(pool: number): void {
+    this.#child.stdin.write(encodePoolCommand('closePool', 0, { pool, list: [] }))
   }
 
   retire(): void {

@@ -1,9 +1,11 @@
 import { readlinkSync } from 'node:fs'
 import { posix } from 'node:path'
-import type { RunTree } from '../action/runner.ts'
+import type { RunFile, RunTree } from '../action/runner.ts'
 import { isGuarded, isShown, type ShownFolders } from '../action/shown-paths.ts'
+import { sharedPath } from '../action/tree-summary.ts'
 import { ifThere } from '../base/if-there.ts'
 import { PATH_MAX_BYTES } from '../base/limits.ts'
+import { getOrInsert, oncePerObject } from '../base/memoize.ts'
 import { pathRefused } from './job-paths.ts'
 
 /** The tree list's path in the sandbox; mirrors messages.h. */
@@ -16,33 +18,51 @@ export const TREE_LIST = '/.hybridgrid-tree'
  */
 export function treeList(tree: RunTree, folders: readonly string[], shown: ShownFolders): readonly string[] {
   const checker = new PathChecker(tree, shown)
-  const byFolder = new Map<string, string[]>()
-  for (const { path, from, mtimeSeconds } of tree.files) {
-    const slash = path.lastIndexOf('/')
-    const folder = slash === 0 ? '/' : path.slice(0, slash)
-    let entries = byFolder.get(folder)
-    if (entries === undefined) {
-      checker.checkFolder(folder)
-      entries = [`I${folder}`]
-      byFolder.set(folder, entries)
+  const list: string[] = []
+  for (const [folder, files] of filesByFolder(tree.files)) {
+    checker.checkFolder(folder)
+    list.push(`I${folder}`)
+    for (const file of files) {
+      checker.checkFile(file.path)
+      list.push(`F${posix.basename(file.path)}`, checkedSource(tree, file), `${file.mtimeSeconds}`)
     }
-    const name = path.slice(slash + 1)
-    checker.checkFile(path, name)
-    if (!IN_STORE.test(from) || !Number.isSafeInteger(mtimeSeconds)) throw pathRefused('a file is not in the store')
-    entries.push(`F${name}`, from, `${mtimeSeconds}`)
   }
   const links = tree.links.filter((link) => checker.takesLink(link))
   for (const folder of tree.folders) checker.checkFolder(folder)
   const more = new Set([...tree.folders, ...folders, ...links.map(({ path }) => posix.dirname(path))])
   return [
-    ...[...byFolder.values()].flat(),
+    ...list,
     ...Array.from(more, (folder) => `D${folder}`),
     ...links.flatMap(({ path, target }) => [`L${path}`, target]),
   ]
 }
 
+/** Groups files by their directories, which remain to be checked. Throws for an invalid name or mtime. */
+export function filesByFolder(files: readonly RunFile[]): ReadonlyMap<string, readonly RunFile[]> {
+  const byFolder = new Map<string, RunFile[]>()
+  for (const file of files) getOrInsert(byFolder, folderOf(file), () => []).push(file)
+  return byFolder
+}
+
+/** The trees of a build share nearly all their files. */
+const folderOf = oncePerObject(({ path, mtimeSeconds }: RunFile) => {
+  const slash = path.lastIndexOf('/')
+  const name = path.slice(slash + 1)
+  if (slash < 0 || name === '' || name === '.' || name === '..' || !fits(path) || path.startsWith('//'))
+    throw pathRefused('a file in the tree has an invalid path')
+  if (!Number.isSafeInteger(mtimeSeconds)) throw pathRefused('a file in the tree has an invalid mtime')
+  return slash === 0 ? '/' : sharedPath(path.slice(0, slash))
+})
+
+/** A file's path in the store. */
+export function checkedSource(tree: RunTree, file: RunFile): string {
+  const from = tree.sourceOf(file)
+  if (!IN_STORE.test(from)) throw pathRefused('a file is not in the store')
+  return from
+}
+
 /** Validates a tree's paths, once per directory where that is enough. */
-class PathChecker {
+export class PathChecker {
   readonly #shown: ShownFolders
   readonly #links: ReadonlySet<string>
 
@@ -58,10 +78,8 @@ class PathChecker {
     if (isGuarded(folder, this.#shown)) throw pathRefused('a directory in the tree has a protected path')
   }
 
-  /** Assumes that the file's directory has been checked. */
-  checkFile(path: string, name: string): void {
-    if (name === '' || name === '.' || name === '..' || !fits(path))
-      throw pathRefused('a file in the tree has an invalid path')
+  /** Assumes that the file's name and directory have been checked. */
+  checkFile(path: string): void {
     if (this.#links.has(path)) throw pathRefused('a path in the tree is both a file and a symlink')
     if (isGuarded(path, this.#shown)) throw pathRefused('a file in the tree has a protected path')
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { RunnerError, type RunnerFailure, type RunTree } from '../../src/action/runner.ts'
 import { appears, descendants } from './sandbox-processes.ts'
-import { type SandboxBench, sandboxBench, tooManyArguments } from './sandbox-rig.ts'
+import { type SandboxBench, sandboxBench, sourceOf, tooManyArguments } from './sandbox-rig.ts'
 
 /** A hostile compile stays within its sandbox and its limits, and the next compile still works. */
 const MIB = 1024 * 1024
@@ -78,8 +78,8 @@ const REFUSED_TREES: Readonly<Record<string, () => Partial<RunTree>>> = {
   }),
   'a folder behind its own link': () => ({ folders: ['/a/b'], links: [{ path: '/a', target: '/usr' }] }),
   'a file that is a link, too': () => ({ files: [fileAt('/a')], links: [{ path: '/a', target: '/usr' }] }),
-  'content from beside the store': () => ({ files: [{ ...fileAt('/a'), from: '../work/secret' }] }),
-  'content from anywhere': () => ({ files: [{ ...fileAt('/a'), from: '/etc/passwd' }] }),
+  'content from beside the store': () => ({ files: [fileAt('/a')], sourceOf: () => '../work/secret' }),
+  'content from anywhere': () => ({ files: [fileAt('/a')], sourceOf: () => '/etc/passwd' }),
 }
 
 for (const [what, tree] of Object.entries(REFUSED_TREES)) {
@@ -99,7 +99,7 @@ hostile('a file that is listed twice in a tree, or under another file, is not pl
 })
 
 hostile('a blob missing from the store is reported', async () => {
-  await notStarted('copying a file of a tree', { ...nothing, files: [{ ...fileAt('/a'), from: 'ab/cdef' }] })
+  await notStarted('copying a file of a tree', { ...nothing, files: [fileAt('/a')], sourceOf: () => 'ab/cdef' })
 })
 
 hostile('symlinks cannot escape the sandbox', async () => {
@@ -213,8 +213,8 @@ hostile('endless file writes fill only the sandbox', async () => {
 hostile('a tree that exceeds the sandbox’s limits is not placed', async () => {
   const many = Array.from({ length: LIMITS.files }, (_, index) => fileAt(`/home/peer/${index}`))
   await notStarted('copying a file of a tree', { ...nothing, files: many })
-  const from = bench.keep(Buffer.alloc(LIMITS.diskBytes + 1))
-  await notStarted('copying a file of a tree', { ...nothing, files: [{ ...fileAt('/home/peer/large'), from }] })
+  const large = bench.keep(Buffer.alloc(LIMITS.diskBytes + 1))
+  await notStarted('copying a file of a tree', { ...nothing, files: [{ ...fileAt('/home/peer/large'), ...large }] })
 })
 
 hostile('a flood on either stream is refused', async () => {
@@ -296,10 +296,10 @@ test('stopping leaves nothing behind, whatever was running', async () => {
   await other.stop()
 })
 
-const nothing: RunTree = { files: [], links: [], folders: [], view: 0 }
+const nothing: RunTree = { files: [], sourceOf, links: [], folders: [], view: 0 }
 
 function fileAt(path: string): RunTree['files'][number] {
-  return { path, from: bench.keep('some text'), mtimeSeconds: 1 }
+  return { path, ...bench.keep('some text'), mtimeSeconds: 1 }
 }
 
 async function refused(tree: RunTree): Promise<void> {

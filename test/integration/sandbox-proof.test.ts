@@ -39,7 +39,7 @@ async function provingBench(
   undo(t, () => bench.stop())
   const { runner, folder } = bench
   const contents = {
-    write: async (_digest: Sha256Hex, bytes: Uint8Array) => bench.keep(bytes) !== '',
+    write: async (_digest: Sha256Hex, bytes: Uint8Array) => bench.keep(bytes).bytes === bytes.length,
     file: (digest: Sha256Hex) => `${digest.slice(0, 2)}/${digest.slice(2)}`,
   }
   const toolchains = { partsOf: () => parts, libraryFoldersOf: async () => [] }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import type { CompilerRunner, RunRequest, RunResult, RunTree } from '../../src/action/runner.ts'
+import type { CompilerRunner, RunFile, RunRequest, RunResult, RunTree } from '../../src/action/runner.ts'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { COMPILE_HEADER_MAX_BYTES } from '../../src/base/limits.ts'
@@ -27,8 +27,8 @@ export interface SandboxBench {
   readonly runner: CompilerRunner
   /** The test's directory, which sandboxes must not see. */
   readonly folder: string
-  /** Stores bytes and returns the name to use as a tree file's `from`. */
-  keep(bytes: string | Uint8Array): string
+  /** Stores bytes and describes them as a tree's file does. */
+  keep(bytes: string | Uint8Array): Pick<RunFile, 'digest' | 'bytes'>
   /** Builds a tree from file contents by path. */
   treeOf(files: Readonly<Record<string, string>>): RunTree
   /** The input tree that a client would send for a real command line and directory. */
@@ -70,7 +70,8 @@ export async function sandboxBench({ limits, helper = HELPER }: SandboxBenchInit
     folder,
     keep,
     treeOf: (files) => ({
-      files: Object.entries(files).map(([path, text]) => ({ path, from: keep(text), mtimeSeconds: 1_700_000_000 })),
+      files: Object.entries(files).map(([path, text]) => ({ path, ...keep(text), mtimeSeconds: 1_700_000_000 })),
+      sourceOf,
       links: [],
       folders: [],
       view: runner.view,
@@ -101,14 +102,18 @@ export function tooManyArguments(): readonly (readonly string[])[] {
   return [[`${long}${long}`], times(Math.ceil((2 * COMPILE_HEADER_MAX_BYTES) / long.length))]
 }
 
-function keepIn(contentFolder: string, bytes: Buffer): string {
-  const digest = sha256(bytes)
-  const from = `${digest.slice(0, 2)}/${digest.slice(2)}`
-  const path = join(contentFolder, from)
-  if (existsSync(path)) return from
+function keepIn(contentFolder: string, bytes: Buffer): Pick<RunFile, 'digest' | 'bytes'> {
+  const content = { digest: sha256(bytes), bytes: bytes.length }
+  const path = join(contentFolder, sourceOf(content))
+  if (existsSync(path)) return content
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 })
   writeFileSync(path, bytes, { mode: 0o444 })
-  return from
+  return content
+}
+
+/** The path of kept bytes in the store. */
+export function sourceOf({ digest }: Pick<RunFile, 'digest'>): string {
+  return `${digest.slice(0, 2)}/${digest.slice(2)}`
 }
 
 interface TreeMakers {
@@ -141,8 +146,9 @@ async function treeFor(
     files: files.flatMap(({ path, mtimeSeconds }, index) => {
       const bytes = built.bytes(index)
       assert(bytes !== undefined)
-      return runner.shows(path) ? [] : [{ path, from: keep(bytes), mtimeSeconds }]
+      return runner.shows(path) ? [] : [{ path, ...keep(bytes), mtimeSeconds }]
     }),
+    sourceOf,
     links: links.filter(({ path }) => !runner.shows(path)),
     folders: folders.filter((folder) => !runner.shows(folder)),
     view: runner.view,

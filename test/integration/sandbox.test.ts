@@ -241,16 +241,14 @@ test('exactly the paths reported as exposed are visible', async (context) => {
 
 test('a tree of as many files as a closure may have is placed', async (context) => {
   if (!confined) return context.skip('no namespaces')
-  const from = bench.keep('x')
+  const content = bench.keep('x')
   const tree = {
+    ...bench.treeOf({}),
     files: Array.from({ length: 20_000 }, (_, index) => ({
       path: `/home/peer/${index % 50}/${'n'.repeat(100)}${index}`,
-      from,
+      ...content,
       mtimeSeconds: 1,
     })),
-    links: [],
-    folders: [],
-    view: 0,
   }
   const { stdout } = await bench.shell('for folder in /home/peer/*; do cat $folder/*; done | wc -c', { tree })
   assert.equal(Buffer.from(stdout).toString().trim(), '20000')

@@ -1,5 +1,5 @@
 import type { PlacedPart, TreeFile } from '../../action/input-tree.ts'
-import type { RunRequest, RunTree } from '../../action/runner.ts'
+import type { RunFile, RunRequest, RunTree } from '../../action/runner.ts'
 import type { ByteBudget } from '../../base/byte-budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../base/digest.ts'
@@ -59,7 +59,8 @@ export class TreeIntake {
     try {
       await this.#gather(session, requested, stored, signal)
       if (source !== undefined) this.#storeLater(source)
-      return { tree: this.#runTree(stored), files: source === undefined ? [] : [placed(source)], release }
+      const tree = { ...stored, sourceOf: (file: RunFile) => this.#sourceOf(file), client: session.peer }
+      return { tree, files: source === undefined ? [] : [placed(source)], release }
     } catch (error) {
       release()
       throw error
@@ -148,13 +149,10 @@ export class TreeIntake {
     }
   }
 
-  #runTree({ files, links, folders }: PlacedPart): Omit<RunTree, 'view'> {
-    const placed = files.map(({ path, digest, mtimeSeconds }) => {
-      const from = this.#components.contents.file(digest)
-      if (from === undefined) throw refused('tree-refused')
-      return { path, from, mtimeSeconds }
-    })
-    return { files: placed, links, folders }
+  #sourceOf({ digest }: RunFile): string {
+    const from = this.#components.contents.file(digest)
+    if (from === undefined) throw refused('tree-refused')
+    return from
   }
 }
 

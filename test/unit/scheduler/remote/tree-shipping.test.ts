@@ -30,10 +30,11 @@ test('a tree is compiled where the client has it, with the same arguments', asyn
     'a small source does not go over the disk',
   )
   assert.deepEqual(
-    run?.tree?.files.map(({ path, from }) => [path, from]),
+    run?.tree?.files.map((file) => [file.path, run.tree?.sourceOf(file)]),
     Object.entries(HEADER).map(([path, text]) => [path, sha256(text)]),
   )
   assert.deepEqual(run?.tree?.folders, ['/home/ada/project'])
+  assert.equal(run?.tree?.client, 'ada', 'its files are kept for this client alone')
   assert.equal(contents.held, 0, 'contents may be evicted again')
 })
 

@@ -1,0 +1,121 @@
+import type { Clock } from '../base/clock.ts'
+import { messageOf } from '../base/errors.ts'
+import { POOL_ENTRIES_MAX, POOL_PATHS_MAX, POOLS_MAX } from '../base/limits.ts'
+import type { Logger } from '../base/log.ts'
+import { pause } from '../base/repeat.ts'
+import { FilePool } from './file-pool.ts'
+import type { PooledPart } from './pooled-part.ts'
+import type { RunLimits } from './run-limits.ts'
+import type { Sandbox } from './sandboxes.ts'
+import type { Supervisor } from './supervisor.ts'
+import type { ViewCommand } from './supervisor-messages.ts'
+
+export interface ClientPoolsComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly supervisor: Pick<Supervisor, 'closePool'>
+  /** Prepares a new sandbox of that supervisor. */
+  readonly prepare: (view: ViewCommand) => Promise<Sandbox>
+}
+
+interface OpenPool {
+  readonly number: number
+  readonly client: string
+  readonly files: FilePool
+  /** Sandboxes that are being prepared or in use. */
+  users: number
+  leftAt: number
+  readonly closing: AbortController
+}
+
+/** Gives the clients of one supervisor a pool each, and closes those that are idle, full or in doubt. */
+export class ClientPools {
+  readonly #components: ClientPoolsComponents
+  readonly #limits: Pick<RunLimits, 'poolBytes' | 'poolIdleMs'>
+  readonly #stopping: AbortSignal
+  readonly #byClient = new Map<string, OpenPool>()
+  /** Includes pools that only wait for their last sandboxes. */
+  readonly #open = new Set<OpenPool>()
+  /** Numbers are never used twice, so no pool can begin with the files of another. */
+  #pools = 0
+
+  constructor(
+    components: ClientPoolsComponents,
+    limits: Pick<RunLimits, 'poolBytes' | 'poolIdleMs'>,
+    stopping: AbortSignal,
+  ) {
+    this.#components = components
+    this.#limits = limits
+    this.#stopping = stopping
+  }
+
+  /** A sandbox that already has `part`. Undefined if the caller must copy it instead. */
+  async take(client: string, part: PooledPart): Promise<Sandbox | undefined> {
+    const { poolBytes } = this.#limits
+    // A larger tree would fill one pool after another.
+    if (part.files.reduce((sum, { bytes }) => sum + bytes, 0) > poolBytes / 2) return undefined
+    const pool = this.#byClient.get(client) ?? this.#add(client)
+    if (pool === undefined) return undefined
+    pool.users += 1
+    try {
+      const update = pool.files.update(part)
+      if (pool.files.size > POOL_PATHS_MAX) this.#retire(pool)
+      const options = `mode=0700,size=${poolBytes},nr_inodes=${POOL_ENTRIES_MAX}`
+      const sandbox = await this.#components.prepare({ pool: pool.number, list: [options, ...update.list] })
+      update.applied()
+      const discard = () => {
+        sandbox.discard()
+        update.leave()
+        this.#leave(pool)
+      }
+      return { ...sandbox, discard }
+    } catch (error) {
+      // Usually the pool is full. Whatever the cause, nobody knows how much of the update was applied.
+      this.#components.log.debug('a pool of files was given up', { peer: client, why: messageOf(error) })
+      this.#retire(pool)
+      this.#leave(pool)
+      return undefined
+    }
+  }
+
+  #add(client: string): OpenPool | undefined {
+    if (this.#open.size === POOLS_MAX) return undefined
+    this.#pools += 1
+    const files = new FilePool()
+    const pool = { number: this.#pools, client, files, users: 0, leftAt: 0, closing: new AbortController() }
+    this.#byClient.set(client, pool)
+    this.#open.add(pool)
+    void this.#retireWhenIdle(pool)
+    return pool
+  }
+
+  async #retireWhenIdle(pool: OpenPool): Promise<void> {
+    const { clock } = this.#components
+    const { poolIdleMs } = this.#limits
+    const over = AbortSignal.any([this.#stopping, pool.closing.signal])
+    for (let leftMs = poolIdleMs; leftMs > 0; ) {
+      await pause(clock, leftMs, over)
+      if (over.aborted) return
+      leftMs = pool.users > 0 ? poolIdleMs : pool.leftAt + poolIdleMs - clock.now()
+    }
+    this.#retire(pool)
+  }
+
+  #leave(pool: OpenPool): void {
+    pool.users -= 1
+    pool.leftAt = this.#components.clock.now()
+    this.#closeIfUnused(pool)
+  }
+
+  /** The client's next compile gets a new pool. */
+  #retire(pool: OpenPool): void {
+    if (this.#byClient.get(pool.client) === pool) this.#byClient.delete(pool.client)
+    this.#closeIfUnused(pool)
+  }
+
+  #closeIfUnused(pool: OpenPool): void {
+    if (pool.users > 0 || this.#byClient.get(pool.client) === pool || !this.#open.delete(pool)) return
+    pool.closing.abort()
+    this.#components.supervisor.closePool(pool.number)
+  }
+}
