@@ -18,6 +18,7 @@ import { receiveBytes, sendBytes } from '../../protocols/transfer.ts'
 import { TreeDecoder, TreeEntryBudget } from '../../protocols/tree-dictionary.ts'
 import { OwnFiles } from './own-files.ts'
 import { findRunnable, type RunnableToolchainComponents } from './runnable-toolchain.ts'
+import { sharedEntries } from './shared-entries.ts'
 import { type Contents, TreeIntake } from './tree-intake.ts'
 import type { WorkerCache } from './worker-cache.ts'
 import type { RequestedTree, RunnableToolchain } from './worker-rules.ts'
@@ -40,6 +41,7 @@ export interface CompileRequestsComponents extends Omit<RunnableToolchainCompone
 export function compileRequests(components: CompileRequestsComponents): RequestHandler {
   const { clock, runner, contents, files, inputs: memory } = components
   const budget = new TreeEntryBudget()
+  let shared = sharedEntries()
   const own = new OwnFiles({ files, clock, runner })
   const trees = runner.takesTrees ? new TreeIntake({ clock, contents, own, memory }) : undefined
   const lookup = { ...components, own }
@@ -74,7 +76,8 @@ export function compileRequests(components: CompileRequestsComponents): RequestH
     input: TreeInput,
     decoder: TreeDecoder,
   ): WorkRequest => {
-    decoder.learn(input) // Later requests refer to these entries, whatever becomes of this one.
+    // Later requests refer to these entries, whatever becomes of this one.
+    decoder.learn({ restart: input.restart, defined: input.defined.map(shared) })
     if (trees === undefined) return { unaskedBytes: 0, validate: async () => 'tree-refused' }
     const received = { ...decoder.tree(input.used), source: input.source }
     return {
@@ -112,7 +115,11 @@ export function compileRequests(components: CompileRequestsComponents): RequestH
         const { input } = request
         return input.kind === 'text' ? ofText(session, request, input) : ofTree(session, request, input, decoder)
       }
-      return { read, close: () => decoder.forget() }
+      const close = () => {
+        decoder.forget()
+        if (budget.held === 0) shared = sharedEntries()
+      }
+      return { read, close }
     },
   }
 }
