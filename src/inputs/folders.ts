@@ -5,37 +5,7 @@ import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../base/limits.ts
 import { memoize } from '../base/memoize.ts'
 import { isSettled } from '../base/settled.ts'
 import { type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
-
-/** The cached state of the directory at a path. */
-export interface Folder {
-  readonly path: string
-  /** Whether the path leads through one of Apple's framework bundles. */
-  readonly isInFramework: boolean
-  /** `absent` if there is no such directory; `blocked` if it is inaccessible. */
-  state: FileStat | 'absent' | 'blocked'
-  /** Device and inode; undefined if there is no directory. */
-  identity: string | undefined
-  /** Incremented when the directory appears or disappears, or its symlink changes, so that its real path may differ. */
-  turns: number
-  /** Incremented in those cases, and whenever the directory is replaced or its entries change. */
-  changes: number
-  /** The last epoch in which the directory was checked. */
-  epoch: number
-  /** The cached listing, dropped when the directory changes. */
-  names: Listing | undefined
-  /** Lookups since the last change; a listing pays off only after several. */
-  lookups: number
-  /** The parent directory, if its listing can show that this one is absent. */
-  readonly parent: Folder | undefined
-  notedBy: number
-}
-
-interface Listing {
-  /** Whether the directory certainly has no such entry. */
-  lacks(name: string): boolean
-  /** The last list of which it has no name. */
-  lacking: readonly string[] | undefined
-}
+import type { Folder, Listing } from './entries.ts'
 
 /** A listing costs about 1 µs per name, as does a `stat` of an absent file, so it pays off after this many lookups. */
 const LIST_AFTER_LOOKUPS = 16
@@ -69,8 +39,11 @@ export class Folders {
       changes: 0,
       epoch: -1,
       names: undefined,
+      selected: undefined,
       lookups: 0,
       parent,
+      route: undefined,
+      routedIn: -1,
       notedBy: 0,
     }
     this.#folders.set(path, folder)

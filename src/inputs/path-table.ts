@@ -9,54 +9,12 @@ import { getOrInsert } from '../base/memoize.ts'
 import { FINE_GRANULE_MS, isLargeSettled, isSettled } from '../base/settled.ts'
 import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
 import { fromDrives } from '../base/windows-path.ts'
-import { type NotedFile, noting } from './dependencies.ts'
+import { noting } from './dependencies.ts'
 import { filesAmongDrives } from './drives.ts'
+import type { Entry, FileContent, FileEntry, FileState, Folder } from './entries.ts'
 import { Epochs } from './epochs.ts'
-import { type Folder, Folders } from './folders.ts'
+import { Folders } from './folders.ts'
 import { Reads, type ReadsComponents } from './reads.ts'
-
-/** The digest and size of a file when it was read. */
-export interface FileContent {
-  readonly digest: Sha256Hex
-  /** The number of bytes read, which may differ from the size that `stat` reported just before. */
-  readonly bytes: number
-}
-
-/** What is at a path. `blocked` means inaccessible or neither file nor directory, and stops a compiler's search. */
-export type FileState = 'file' | 'folder' | 'absent' | 'blocked'
-
-/** The cached state of a path. Only the table modifies it, except for `mark`. */
-export interface FileEntry {
-  /** Absolute, as a compiler would open it. */
-  readonly path: string
-  /** The directory that contains the path. */
-  readonly folder: Readonly<Folder>
-  readonly name: string
-  readonly state: FileState
-  /** Set when `state` is `file`. */
-  readonly stat: FileStat | undefined
-  /** Incremented whenever the state or the content is found to have changed. */
-  readonly version: number
-  /** The directory's `changes` when it last proved the path absent. That proof holds until the directory changes again. */
-  readonly listedAt: number
-  /** The last traversal that visited this entry, set by that traversal. This is cheaper than a visited set. */
-  mark: number
-}
-
-interface Entry extends FileEntry, NotedFile {
-  readonly folder: Folder
-  state: FileState
-  stat: FileStat | undefined
-  version: number
-  listedAt: number
-  /** The last epoch in which the path was checked. */
-  epoch: number
-  content: FileContent | undefined
-  /** What is or was computed from this version off the main thread, by the function that does it. */
-  tasks: Map<object, Promise<unknown>> | undefined
-  /** Whether any change since the content was read would show in `stat`. */
-  settled: boolean
-}
 
 /** A file's digest and scan with its `stat` at the time. The file had settled, so any later change shows in `stat`. */
 export interface SavedEntry<Scan> {
@@ -148,6 +106,8 @@ export class PathTable extends Reads {
       version: 0,
       listedAt: -1,
       mark: -1,
+      route: undefined,
+      described: undefined,
       notedBy: 0,
       epoch: -1,
       content: undefined,
@@ -214,6 +174,25 @@ export class PathTable extends Reads {
     if (folder.epoch < epoch) this.#folders.refresh(folder as Folder, epoch) // All are made by `folder`.
     noting()?.addFolder(folder)
     return folder
+  }
+
+  /** A directory's `changes`, for an answer that depends on its entries. */
+  changesOf(folder: Readonly<Folder>, epoch: number): number {
+    const { path, state, changes } = this.refreshFolder(folder, epoch)
+    if (typeof state === 'object') noting()?.add({ kind: 'stat', path, stat: state })
+    return changes
+  }
+
+  /** Costs one `stat` while the directory is unchanged. */
+  override namesEndingIn(path: string, suffix: string): readonly string[] {
+    const stat = this.stat(path)
+    if (typeof stat !== 'object') return []
+    const folder = this.#folders.folder(path)
+    if (folder.selected?.suffix === suffix && isSameFile(folder.selected.stat, stat)) return folder.selected.names
+    const isFinal = isSettled(stat, this.#clock.wallTime())
+    const names = super.namesEndingIn(path, suffix)
+    folder.selected = isFinal ? { suffix, stat, names } : undefined
+    return names
   }
 
   /** Returns an id that all paths to the same directory share, or undefined if `path` is not a directory. */

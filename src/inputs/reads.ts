@@ -1,7 +1,18 @@
-import { type Dirent, lstatSync, opendirSync, realpathSync } from 'node:fs'
+import {
+  accessSync,
+  type BigIntStats,
+  constants,
+  type Dirent,
+  lstatSync,
+  opendirSync,
+  realpathSync,
+  statSync,
+} from 'node:fs'
+import { dirname } from 'node:path'
 import { asBuffer } from '../base/bytes.ts'
 import { type Clock, systemClock } from '../base/clock.ts'
 import { sha256 } from '../base/digest.ts'
+import { headOf } from '../base/file-head.ts'
 import { folderOf, isDevice } from '../base/file-name.ts'
 import { ifThere } from '../base/if-there.ts'
 import { INCLUDE_FILE_MAX_BYTES } from '../base/limits.ts'
@@ -14,6 +25,12 @@ import { type NotedFile, noting } from './dependencies.ts'
 export interface ReadsComponents {
   readonly files: SyncFiles
   readonly clock: Clock
+}
+
+export interface FileIdentity {
+  /** The same for all names of one file. */
+  readonly id: string
+  readonly isRegular: boolean
 }
 
 /** Reads that keep no state. Each notes no more than it returns, so use the narrowest one. They follow symlinks. */
@@ -32,7 +49,8 @@ export class Reads {
 
   /** Undefined if nothing can be reached. */
   typeOf(path: string): FileStat['kind'] | undefined {
-    return noteType(path, this.#files.stat(path))
+    const stat = this.#files.stat(path)
+    return noteType(path, stat === 'blocked' ? undefined : stat)
   }
 
   /** The answer then depends on all of the result. */
@@ -51,12 +69,41 @@ export class Reads {
     return own
   }
 
+  /** Like `stat`, in the precision that stored stamps have. Undefined if nothing can be reached. */
+  exactStat(path: string): BigIntStats | undefined {
+    if (noting() !== undefined && this.exists(path)) this.stat(path)
+    return ifThere(() => statSync(path, { bigint: true, throwIfNoEntry: false }))
+  }
+
+  isExecutable(path: string): boolean {
+    if (this.typeOf(path) !== 'file' || this.stat(path) === undefined) return false
+    return ifThere(() => accessSync(path, constants.X_OK) === undefined) ?? false
+  }
+
   /** Undefined if nothing can be reached. */
   realPath(path: string): string | undefined {
     const real = ifThere(() => realpathSync.native(path))
     if (real !== undefined) noting()?.add({ kind: 'real-path', path, real })
     else if (this.exists(path)) noting()?.addObstacle(`${path} has no real path`)
     return real
+  }
+
+  /** Like `realPath`, but keeps the spelling of names and drives that are no symlinks. */
+  withoutLinks(path: string): string | undefined {
+    if (noting() !== undefined) this.realPath(path)
+    return ifThere(() => realpathSync(path))
+  }
+
+  /** What a path leads to. Outputs come and go between builds, so for those only their place is noted. */
+  identify(path: string, use: 'input' | 'output'): FileIdentity | undefined {
+    if (noting() !== undefined) {
+      this.realPath(use === 'input' ? path : dirname(path))
+      if (use === 'input' || isDevice(path) || ifThere(() => this.mayBeReplaced(path)) === undefined) this.typeOf(path)
+    }
+    const stat = ifThere(() => statSync(path, { bigint: true, throwIfNoEntry: false }))
+    // Some network drives on Windows give all files the number 0.
+    const id = stat?.ino === 0n ? this.realPath(path) : stat && `${stat.dev} ${stat.ino}`
+    return id === undefined ? undefined : { id, isRegular: stat?.isFile() === true }
   }
 
   /** The names in a directory; none if it cannot be read. */
@@ -82,6 +129,13 @@ export class Reads {
     return this.namesIn(folder).filter((name) => wanted.test(name) && !unwanted.test(name))
   }
 
+  /** In sorted order. */
+  namesEndingIn(folder: string, suffix: string): readonly string[] {
+    return this.namesIn(folder)
+      .filter((name) => name.endsWith(suffix))
+      .sort()
+  }
+
   /** Like `namesIn`, but undefined unless the directory's `stat` will show every change of its names. */
   list(folder: string): readonly string[] | undefined {
     const stat = this.stat(folder)
@@ -101,6 +155,12 @@ export class Reads {
     if (bytes === undefined) noting()?.add({ kind: 'stat', path, stat })
     else noting()?.addFile(this.#describe(path, stat, bytes, begun))
     return bytes && asBuffer(bytes)
+  }
+
+  /** The first bytes of a file; empty if it cannot be read. Any change of the file counts. */
+  head(path: string, bytes: number): Buffer {
+    if (noting() !== undefined) this.stat(path)
+    return headOf(path, bytes)
   }
 
   /** False for paths that compilers write through: directories, devices, pipes, symlinks and files with hard links. */

@@ -20,7 +20,7 @@ export interface CompilersInit {
 
 /** Sets up discovery and identification of the local compilers. Probes are cancelled when the node stops. */
 export function makeCompilers(
-  { clock, log, stateDirectory, statTrust, stops }: NodeBasics,
+  { clock, log, stateDirectory, statTrust, table, stops }: NodeBasics,
   { changed, isBusy, isGathering }: CompilersInit,
 ) {
   const probing = new AbortController()
@@ -34,7 +34,7 @@ export function makeCompilers(
     const latest = clock.now() + TOOLCHAIN_IDLE_WAIT_MAX_MS
     while (isBusy() && clock.now() < latest && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
   }
-  const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, statTrust, untilIdle }, init)
+  const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, statTrust, table, untilIdle }, init)
   const watch = new ToolchainWatch({ clock, log, toolchains, changed })
   stops.add(() => toolchains.stop())
   /** Cancels all running probes. */

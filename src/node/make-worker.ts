@@ -85,6 +85,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     },
     contents: cache.blobs,
     files,
+    table: basics.table,
     cache: new WorkerCache({ clock, self: mesh.self, members, claims, cache: shared.forWorker }),
     fitness,
     shipped: shipping.shipped,

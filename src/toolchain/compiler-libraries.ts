@@ -1,10 +1,10 @@
-import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { hasText } from '../base/large-files.ts'
-import { namesIn } from '../base/names-in.ts'
+import type { PathTable } from '../inputs/path-table.ts'
+import { disk } from '../inputs/reads.ts'
 import { type LoaderComponents, loadedLibraries } from './loaded-libraries.ts'
 import type { CompilerStart } from './registry-entries.ts'
-import { type FileStamp, isAbsent, type SamePrograms, stampFile } from './toolchain-files.ts'
+import { areSamePrograms, type FileStamp, isAbsent, stampFile } from './toolchain-files.ts'
 import { askToIdentify, broken } from './toolchain-question.ts'
 
 const SHARED_LIBRARY = /\.(?:so|dylib|dll)\b/
@@ -19,7 +19,7 @@ export async function compilerLibraries(
   names: RegExp,
   platform: NodeJS.Platform = process.platform,
 ): Promise<readonly string[]> {
-  const loaded = (await LISTINGS[platform]?.(components, realpathSync(program), names)) ?? []
+  const loaded = (await LISTINGS[platform]?.(components, disk.withoutLinks(program) ?? program, names)) ?? []
   const libraries = loaded.filter((path) => names.test(basename(path)))
   const missing = libraries.find((path) => stampFile(path) === undefined)
   if (missing !== undefined) throw broken(`its library ${missing} cannot be read`)
@@ -42,7 +42,7 @@ const LISTINGS: Readonly<Partial<Record<NodeJS.Platform, Listing>>> = {
   // Windows looks beside the program first, whatever PATH says. An import table has the names as plain text.
   async win32(_components, program, names) {
     const folder = dirname(program)
-    const beside = namesIn(folder).filter((name) => SHARED_LIBRARY.test(name) && names.test(name))
+    const beside = disk.namesIn(folder).filter((name) => SHARED_LIBRARY.test(name) && names.test(name))
     const loaded = new Set([program])
     for (const importer of loaded)
       for (const name of beside.toSorted()) if (await hasText(importer, name)) loaded.add(join(folder, name))
@@ -52,12 +52,14 @@ const LISTINGS: Readonly<Partial<Record<NodeJS.Platform, Listing>>> = {
 
 /** The missing paths in a program's own installation at which a new library would replace one that it loads. */
 export function preferredLibraries(program: string, libraries: readonly string[]): readonly string[] {
-  return libraries.map((path) => resolve(realpathSync(program), '../../lib', basename(path))).filter(isAbsent)
+  return libraries
+    .map((path) => resolve(disk.withoutLinks(program) ?? program, '../../lib', basename(path)))
+    .filter(isAbsent)
 }
 
 /** Whether a call's library path may lead to other compiler libraries than those among a toolchain's `files`. */
 export function selectsOtherLibraries(
-  same: Pick<SamePrograms, 'are'>,
+  table: PathTable,
   files: readonly FileStamp[],
   { cwd, env }: Pick<CompilerStart, 'cwd' | 'env'>,
 ): boolean {
@@ -69,7 +71,7 @@ export function selectsOtherLibraries(
   return libraries.some(({ path }) =>
     folders.some((folder) => {
       const found = stampFile(`${folder}/${basename(path)}`)
-      return found !== undefined && !libraries.some((library) => same.are(found, library))
+      return found !== undefined && !libraries.some((library) => areSamePrograms(table, found, library))
     }),
   )
 }
@@ -81,5 +83,5 @@ const EXPANDED_BY_LOADER = /\$\{?(?:ORIGIN|LIB|PLATFORM)\b|^@/
 /** glibc prefers builds of a library for the machine's processor. */
 function withVariants(folder: string): readonly string[] {
   const variants = `${folder}/glibc-hwcaps`
-  return [folder, ...(existsSync(variants) ? namesIn(variants).map((name) => `${variants}/${name}`) : [])]
+  return [folder, ...disk.namesIn(variants).map((name) => `${variants}/${name}`)]
 }

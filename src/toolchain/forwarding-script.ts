@@ -1,4 +1,4 @@
-import { headOf } from '../base/file-head.ts'
+import { disk } from '../inputs/reads.ts'
 import { isCxxDriver } from './compiler-names.ts'
 import { findDriver } from './toolchain-driver.ts'
 
@@ -23,6 +23,6 @@ const FORWARDS =
 const SCRIPT_MAX_BYTES = 4096
 
 function beginningOf(path: string): string {
-  const head = headOf(path, SCRIPT_MAX_BYTES)
+  const head = disk.head(path, SCRIPT_MAX_BYTES)
   return head.length < SCRIPT_MAX_BYTES ? head.toString('latin1') : ''
 }

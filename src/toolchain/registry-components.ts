@@ -1,6 +1,7 @@
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
 import type { StatTrust } from '../base/stat-trust.ts'
+import type { PathTable } from '../inputs/path-table.ts'
 import type { KindOf } from './toolchain-kind.ts'
 import type { ToolchainProcesses } from './toolchain-process.ts'
 
@@ -9,6 +10,7 @@ export interface ToolchainRegistryComponents {
   readonly log: Logger
   readonly kindOf: KindOf
   readonly statTrust?: StatTrust
+  readonly table?: PathTable
   readonly processes?: ToolchainProcesses
   /** Resolves when the machine has time for background work. */
   readonly untilIdle?: (stopping: AbortSignal | undefined) => Promise<void>

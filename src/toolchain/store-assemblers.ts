@@ -1,5 +1,5 @@
-import { realpathSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
+import { disk } from '../inputs/reads.ts'
 import { pathFolders } from './program-folders.ts'
 import { findInPath } from './toolchain-driver.ts'
 
@@ -45,10 +45,6 @@ const ASSEMBLER = 'as'
 /** Prefers the assembler's own package to a user's profile that links to it, which changes more often. */
 function realFolderOf(assembler: string | undefined): string | undefined {
   if (assembler === undefined) return undefined
-  try {
-    const real = realpathSync.native(assembler)
-    return basename(real) === ASSEMBLER ? dirname(real) : realpathSync.native(dirname(assembler))
-  } catch {
-    return undefined
-  }
+  const real = disk.realPath(assembler)
+  return real && (basename(real) === ASSEMBLER ? dirname(real) : disk.realPath(dirname(assembler)))
 }

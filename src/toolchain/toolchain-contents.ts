@@ -1,10 +1,10 @@
 import type { StatTrust } from '../base/stat-trust.ts'
-import type { FileDigests } from './toolchain-files.ts'
+import type { FileDigests, FileStamp } from './toolchain-files.ts'
 import type { ToolchainDependencies } from './toolchain-kind.ts'
 
 export interface ToolchainContentsComponents {
-  readonly statTrust: Pick<StatTrust, 'compilerPeriod'>
-  readonly digests: Pick<FileDigests, 'of' | 'isProof'>
+  readonly statTrust: Pick<StatTrust, 'compilerPeriod' | 'proves'>
+  readonly digests: FileDigests
 }
 
 type Entry = Pick<ToolchainDependencies, 'files'>
@@ -37,13 +37,17 @@ export class ToolchainContents {
   }
 
   #areProved({ files }: Entry): boolean {
-    return files.every((file) => this.#components.digests.isProof(file))
+    return files.every((file) => this.#isProof(file))
+  }
+
+  #isProof({ path, dev, ctimeNs }: FileStamp): boolean {
+    return this.#components.statTrust.proves(path, { dev: Number(dev), ctimeMs: Number(ctimeNs) / 1e6 })
   }
 
   /** Undefined if a file cannot be read. */
   #digestsOf({ files }: Entry): Promise<string | undefined> {
     const { digests } = this.#components
-    return Promise.all(files.map((file) => (digests.isProof(file) ? '' : digests.of(file)))).then(
+    return Promise.all(files.map((file) => (this.#isProof(file) ? '' : digests.of(file)))).then(
       (all) => all.join(),
       () => undefined,
     )

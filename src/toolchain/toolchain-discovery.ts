@@ -1,8 +1,8 @@
 import { basename, join, posix, win32 } from 'node:path'
 import { parseCompilerName } from '../base/compiler-name.ts'
 import { TOOLCHAIN_CANDIDATES_MAX } from '../base/limits.ts'
-import { namesIn } from '../base/names-in.ts'
 import { isOtherTool } from '../base/tool-names.ts'
+import { disk } from '../inputs/reads.ts'
 import { findBehindWrappers } from './toolchain-driver.ts'
 
 /** Common compiler locations, searched in addition to PATH because services start with a minimal one. */
@@ -52,7 +52,7 @@ function prefixOf(name: string): string | undefined {
 }
 
 function compilersIn(folder: string): readonly string[] {
-  const names = namesIn(folder).filter((name) => prefixOf(name) !== undefined || isOtherTool(name))
+  const names = disk.namesIn(folder).filter((name) => prefixOf(name) !== undefined || isOtherTool(name))
   const { plain = [], cross = [] } = Object.groupBy(names.sort(), (name) => (prefixOf(name) === '' ? 'plain' : 'cross'))
   return [...plain, ...cross].map((name) => join(folder, name))
 }

@@ -1,19 +1,7 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  lstatSync,
-  openSync,
-  readlinkSync,
-  readSync,
-  realpathSync,
-  statSync,
-} from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { ifThere } from '../base/if-there.ts'
 import { isNormalPath } from '../base/normal-path.ts'
 import { isOurWrapper } from '../base/wrapper-record.ts'
+import { disk } from '../inputs/reads.ts'
 import { COMPILER_WRAPPERS } from './compiler-wrappers.ts'
 
 /**
@@ -55,7 +43,7 @@ export function findInPath(name: string, pathFolders: readonly string[]): string
   for (const folder of pathFolders) {
     const joined = `${folder}/${file}`
     const path = !isWindows && folder !== '' && isNormalPath(joined) ? joined : join(folder, file)
-    if (isExecutable(path)) return path
+    if (disk.isExecutable(path)) return path
   }
   return undefined
 }
@@ -74,7 +62,7 @@ const LINKS_MAX = 40
  */
 function followLinks(path: string): string | undefined {
   // `resolve` alone would drop `link/..`, and so lead to another file.
-  const folder = path.includes('/../') ? ifThere(() => realpathSync.native(dirname(path))) : dirname(path)
+  const folder = path.includes('/../') ? disk.realPath(dirname(path)) : dirname(path)
   if (folder === undefined) return undefined
   let current = resolve(folder, basename(path))
   for (let count = 0; count < LINKS_MAX; count += 1) {
@@ -87,14 +75,15 @@ function followLinks(path: string): string | undefined {
 }
 
 function withRealParent(path: string): string | undefined {
-  return ifThere(() => (statSync(path).isFile() ? join(realpathSync(dirname(path)), basename(path)) : undefined))
+  const folder = disk.typeOf(path) === 'file' ? disk.withoutLinks(dirname(path)) : undefined
+  return folder && join(folder, basename(path))
 }
 
-/** Undefined if the path does not exist or is not a symlink. */
+/** Undefined if the path leads nowhere or is not a symlink. */
 function linkTarget(path: string): string | undefined {
-  return ifThere(() =>
-    lstatSync(path).isSymbolicLink() ? resolve(realpathSync(dirname(path)), readlinkSync(path)) : undefined,
-  )
+  const stat = disk.exists(path) ? disk.stat(path) : undefined
+  const link = typeof stat === 'object' ? stat.link : undefined
+  return link && resolve(disk.withoutLinks(dirname(path)) ?? dirname(path), link)
 }
 
 /** Whether a symlink's name selects C++ or a target triple that the name of its target does not. */
@@ -116,29 +105,11 @@ function isWrapper(path: string): boolean {
 }
 
 function leadsToWrapper(path: string): boolean {
-  return ifThere(() => isWrapper(path) || isWrapper(realpathSync(path))) ?? false
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    if (!existsSync(path) || !statSync(path).isFile()) return false // Most paths are absent, and this finds out soonest.
-    accessSync(path, constants.X_OK)
-    return true
-  } catch {
-    return false
-  }
+  return isWrapper(path) || isWrapper(disk.withoutLinks(path) ?? path)
 }
 
 /** Whether `path` is an executable other than a script. A script's content does not determine what it runs. */
 export function isBinary(path: string): boolean {
-  if (!isExecutable(path)) return false
-  const file = openSync(path, 'r')
-  try {
-    const start = Buffer.alloc(2)
-    return readSync(file, start, 0, 2, 0) === 2 && start.toString('latin1') !== '#!'
-  } catch {
-    return false
-  } finally {
-    closeSync(file)
-  }
+  const start = disk.isExecutable(path) ? disk.head(path, 2).toString('latin1') : ''
+  return start.length === 2 && start !== '#!'
 }

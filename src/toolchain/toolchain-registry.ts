@@ -13,9 +13,12 @@ import {
 import type { Logger } from '../base/log.ts'
 import type { PathState } from '../base/path-states.ts'
 import { StatTrust } from '../base/stat-trust.ts'
+import { systemSyncFiles } from '../base/system-sync-files.ts'
 import { isOtherTool } from '../base/tool-names.ts'
+import { noting } from '../inputs/dependencies.ts'
+import { PathTable } from '../inputs/path-table.ts'
 import { selectsOtherLibraries } from './compiler-libraries.ts'
-import { ConfigFolderWatch } from './config-folders.ts'
+import { haveSameConfigFiles } from './config-folders.ts'
 import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
 import { originFolders } from './loaded-libraries.ts'
 import { pathFolders, programFolders } from './program-folders.ts'
@@ -30,11 +33,12 @@ import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
 import { findBehindWrappers, findDriver, findInPath, isNameOf } from './toolchain-driver.ts'
 import {
   AsyncStatCache,
+  areSamePrograms,
   areUnchanged,
-  FileDigests,
+  type FileDigests,
   type FileStamp,
+  fileDigests,
   isAbsent,
-  SamePrograms,
   stampFile,
 } from './toolchain-files.ts'
 import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
@@ -50,9 +54,8 @@ export class ToolchainRegistry {
   readonly #untilIdle: NonNullable<ToolchainRegistryComponents['untilIdle']>
   /** The digests of toolchain files, each computed once. */
   readonly digests: FileDigests
-  readonly #configFolders: ConfigFolderWatch
+  readonly #table: PathTable
   readonly #contents: ToolchainContents
-  readonly #samePrograms: SamePrograms
   readonly #assemblers: StoreAssemblers
   readonly #init: ToolchainRegistryInit
   readonly #pathFolders: readonly string[]
@@ -76,6 +79,7 @@ export class ToolchainRegistry {
       kindOf,
       processes = toolchainProcesses,
       statTrust = new StatTrust({ clock }),
+      table = new PathTable({ files: systemSyncFiles(statTrust), clock }),
       untilIdle = async () => undefined,
     }: ToolchainRegistryComponents,
     init: ToolchainRegistryInit,
@@ -85,10 +89,9 @@ export class ToolchainRegistry {
     this.#kindOf = kindOf
     this.#processes = processes
     this.#untilIdle = untilIdle
-    this.digests = new FileDigests({ clock, statTrust })
+    this.digests = fileDigests(table)
     this.#contents = new ToolchainContents({ statTrust, digests: this.digests })
-    this.#samePrograms = new SamePrograms(this.digests)
-    this.#configFolders = new ConfigFolderWatch({ clock, statTrust })
+    this.#table = table
     this.#assemblers = new StoreAssemblers(init.stores ?? STORES)
     this.#init = init
     this.#pathFolders = init.pathFolders ?? (process.env['PATH'] ?? '').split(delimiter)
@@ -150,7 +153,9 @@ export class ToolchainRegistry {
     await this.#loaded
     if (call !== undefined && this.#assemblers.learn(path, call.cwd, call.env.get('PATH'))) this.#forgetBeside(path)
     const entry = this.#entries.get(path)
-    return entry !== undefined && (await this.#isCurrent(entry)) ? entry.toolchain : this.#identify(path).soon
+    if (entry !== undefined && (await this.#isCurrent(entry))) return entry.toolchain
+    noting()?.addObstacle('the compiler was identified') // Perhaps by another call, which has read its files.
+    return this.#identify(path).soon
   }
 
   /**
@@ -185,7 +190,7 @@ export class ToolchainRegistry {
       if (stopping?.aborted) return
       const isDue = entry.toolchain === undefined && (isNew || this.#clock.now() >= entry.retryAt)
       const isSame = !isDue && (await files.confirms(entry.files, entry.absent))
-      if (!isSame || !this.#configFolders.areUnchanged(entry.configFolders ?? [])) await this.#identify(entry.path).soon
+      if (!isSame || !haveSameConfigFiles(this.#table, entry.configFolders ?? [])) await this.#identify(entry.path).soon
     }
     // After a change, the next scan searches again: a compiler may have been added just after this listing.
     this.#discovered =
@@ -204,13 +209,15 @@ export class ToolchainRegistry {
   runsOtherPrograms({ compiler, args, cwd, env }: CompilerStart): boolean {
     const folders = pathFolders(env.get('PATH'), cwd)
     const entry = this.#entries.get(compiler)
-    if (selectsOtherLibraries(this.#samePrograms, entry?.files ?? [], { cwd, env })) return true
+    if (selectsOtherLibraries(this.#table, entry?.files ?? [], { cwd, env })) return true
     if (env.has(SHELL_START_VARIABLE) && startedByScript(compiler) !== undefined) return true
     if (this.#wrappers.has(compiler) && findDriver(compiler, folders) !== entry?.toolchain?.driver) return true
     return (entry?.fromPath ?? []).some(({ name, file }) => {
       if (name === 'objcopy' && !args.some((arg) => arg.startsWith('-gsplit-dwarf'))) return false
       const path = findInPath(name, folders)
-      return path !== file?.path && !this.#samePrograms.are(path === undefined ? undefined : stampFile(path), file)
+      return (
+        path !== file?.path && !areSamePrograms(this.#table, path === undefined ? undefined : stampFile(path), file)
+      )
     })
   }
 
@@ -359,7 +366,7 @@ export class ToolchainRegistry {
   }
 
   #isValid({ files, absent, configFolders = [] }: ToolchainDependencies): boolean {
-    return areUnchanged(files) && absent.every(isAbsent) && this.#configFolders.areUnchanged(configFolders)
+    return areUnchanged(files) && absent.every(isAbsent) && haveSameConfigFiles(this.#table, configFolders)
   }
 
   #save(): void {

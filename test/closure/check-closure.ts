@@ -4,11 +4,11 @@ import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../../src/tools/cc/calls/invocation.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { type BuiltTree, createTreeBuilder, type TreeContext } from '../../src/tools/cc/trees/tree-builder.ts'
 import { listedFiles } from './listed-files.ts'
@@ -85,7 +85,7 @@ export class ClosureCheck {
 function compileOf({ tool, args, cwd }: RecordedCall): CompileInvocation | string {
   const family = compilerFamily(tool === 'cc' ? 'gcc' : tool === 'c++' ? 'g++' : tool)
   if (family === undefined) return 'unknown compiler'
-  const invocation = parseInvocation({ family, tool, args, cwd, env: new Map() }, localFiles)
+  const invocation = parseInvocation({ family, tool, args, cwd, env: new Map() }, disk)
   return invocation.kind === 'local' ? invocation.reason : invocation
 }
 

@@ -6,10 +6,10 @@ import { INPUT_MAX_BYTES } from '../../src/base/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { Slots } from '../../src/base/slots.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import { Spawners } from '../../src/scheduler/agent/spawners.ts'
 import type { RunInNode } from '../../src/scheduler/planning/run-in-node.ts'
 import type { CompileInvocation } from '../../src/tools/cc/calls/invocation.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { preprocessArgs } from '../../src/tools/cc/compatible/commands.ts'
 import { sharedCommand } from '../../src/tools/cc/grouped/group-command.ts'
@@ -64,7 +64,7 @@ export function compareGroups({ compiler, mode }: ComparedPreprocessor, calls: r
     const path = join(folder, 'dependencies')
     const seen = new Set<string>()
     const compiles = calls.flatMap((call) => {
-      const parsed = parseInvocation({ ...call, family: 'clang', tool: 'clang', env: new Map() }, localFiles)
+      const parsed = parseInvocation({ ...call, family: 'clang', tool: 'clang', env: new Map() }, disk)
       if (parsed.kind !== 'compile' || seen.has(join(call.cwd, parsed.source))) return []
       seen.add(join(call.cwd, parsed.source))
       const args = parsed.dependency?.args.with(2, path) ?? ['-MD', '-MF', path, '-MQ', parsed.output]

@@ -8,9 +8,9 @@ import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { LinkInputs } from '../../src/tools/cc/links/link-inputs.ts'
 import { parseLink } from '../../src/tools/cc/links/link-invocation.ts'
 import { eventually } from '../lab/eventually.ts'
@@ -53,7 +53,7 @@ describe('the inputs of a link', () => {
   })
   const snapshotOf = async (cwd: string, [tool = '', ...args]: readonly string[]) => {
     const env = new Map([['PATH', machineEnvironment()['PATH'] ?? '']])
-    const link = parseLink({ family: tool.startsWith('clang') ? 'clang' : 'gcc', tool, args, cwd, env }, localFiles)
+    const link = parseLink({ family: tool.startsWith('clang') ? 'clang' : 'gcc', tool, args, cwd, env }, disk)
     assert.ok(link?.isUnderstood)
     const toolchain = sha256(tool) as ToolchainId
     const snapshot = await inputs.ofLink({ toolchain, compiler: tool, invocation: { args: link.args }, cwd, env })

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { after, suite, test } from 'node:test'
 import { systemClock as clock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import { decompress } from '../../src/protocols/compression.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
 import type { RemoteCompile } from '../../src/scheduler/remote/remote-compile.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses as processes } from '../../src/toolchain/toolchain-process.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { DriverQueries } from '../../src/tools/cc/compatible/driver-queries.ts'
 import type { CompileNeeds } from '../../src/tools/cc/compatible/options.ts'
 import { probeRunner } from '../../src/tools/cc/compatible/run-probe.ts'
@@ -57,7 +57,7 @@ suite('probes of a compatible compiler', { skip: programsMissing('clang-19') || 
       const runProbe = probeRunner({
         clock,
         processes,
-        files: localFiles,
+        files: disk,
         driverQueries: new DriverQueries(new Drivers({ clock, processes })),
         privacy: { marksFiles: () => false },
         compileOn: worker(mkdtempSync(join(folder, 'worker-')), CLANG, quirk),

@@ -8,6 +8,7 @@ import { systemClock as clock } from '../../src/base/clock.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import { compileInPlace } from '../../src/scheduler/planning/compile-in-place.ts'
 import { createRunInNode } from '../../src/scheduler/planning/run-in-node.ts'
 import { systemMarkerFiles } from '../../src/scheduler/privacy/marker.ts'
@@ -16,7 +17,6 @@ import { Guess, type GuessComponents } from '../../src/scheduler/speculation/gue
 import { canGuessLocally } from '../../src/scheduler/speculation/local-guess.ts'
 import { toolchainProcesses as processes } from '../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import type { CcComponents } from '../../src/tools/cc/components.ts'
 import { TreePacker } from '../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
@@ -79,7 +79,7 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
     ...rig,
     toolchains,
     treeFiles,
-    files: localFiles,
+    files: disk,
     buildFiles: systemMarkerFiles,
     temporaryFolder: root,
     runInNode: createRunInNode({ clock }),

@@ -10,9 +10,9 @@ import { sha256 } from '../../src/base/digest.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import type { CompileResult } from '../../src/cache/compile-result.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { actionKey } from '../../src/tools/cc/keys/action-key.ts'
 import { inLayout, layoutOf } from '../../src/tools/cc/keys/layout.ts'
@@ -260,7 +260,7 @@ async function scanned(folder: string, { tool, family }: Tool, { args }: Movable
   const cwd = join(folder, 'build')
   const words = args.map((word) => word.replaceAll('@', folder))
   const compiler = `/usr/bin/${tool}`
-  const invocation = parseInvocation({ family, tool, args: words, cwd, env: new Map() }, localFiles)
+  const invocation = parseInvocation({ family, tool, args: words, cwd, env: new Map() }, disk)
   if (invocation.kind === 'local') return undefined
   const toolchain = {
     id: sha256(tool) as ToolchainId,

@@ -7,6 +7,7 @@ import { RunnerError } from '../../src/action/runner.ts'
 import { systemClock } from '../../src/base/clock.ts'
 import { CEDED_MAX } from '../../src/base/limits.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { OwnFiles } from '../../src/scheduler/worker/own-files.ts'
 import { eventually } from '../lab/eventually.ts'
 import { descendants } from './sandbox-processes.ts'
@@ -147,7 +148,11 @@ test('a tree that was checked against an older view is not run', async (t) => {
 test('a directory among the libraries that a compile only searches is empty, and takes no files', async (t) => {
   const bench = await confinedBench(t)
   if (bench === undefined) return
-  const own = new OwnFiles({ files: systemSyncFiles(), clock: systemClock, runner: bench.runner })
+  const own = new OwnFiles({
+    table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
+    clock: systemClock,
+    runner: bench.runner,
+  })
   const folder = '/usr/lib/hybridgrid-test/mkspecs/linux-g++'
   const nothing = { files: [], links: [], folders: [] }
   const place = (tree: Partial<InputTree>) => own.partToPlace({ ...nothing, absent: [], ...tree }, '/usr/bin/gcc')

@@ -10,12 +10,12 @@ import { silentLog } from '../../src/base/log.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import { RUN_LIMITS, type RunLimits } from '../../src/sandbox/run-limits.ts'
 import { createSandboxRunner } from '../../src/sandbox/sandbox-runner.ts'
 import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { mayBeShown } from '../../src/tools/cc/trees/shown-folders.ts'
 import { createTreeBuilder, type TreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
@@ -130,7 +130,7 @@ async function treeFor(
 ): Promise<RunTree> {
   const family = compilerFamily(tool)
   assert(family !== undefined)
-  const invocation = parseInvocation({ family, tool, args, cwd, env: new Map() }, localFiles)
+  const invocation = parseInvocation({ family, tool, args, cwd, env: new Map() }, disk)
   assert(invocation.kind === 'compile', `stays local: ${JSON.stringify(invocation)}`)
   const built = await builder.build(invocation, {
     toolchain: { id: sha256(tool) as ToolchainId, family },

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
+import { disk } from '../../src/inputs/reads.ts'
 import { scratchCompiler } from '../../src/scheduler/verification/scratch-compile.ts'
 import { isWorkerList } from '../../src/status/snapshot.ts'
-import { localFiles } from '../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { isReproducible, mayBeRedirected, redirected } from '../../src/tools/cc/plans/comparison.ts'
 import { runCommand } from '../lab/command.ts'
@@ -47,7 +47,7 @@ for (const family of ['gcc', 'clang'] as const) {
     ]) {
       const args = line.split(' ')
       const variables = new Map(Object.entries(env))
-      const invocation = parseInvocation({ family, tool: family, args, cwd, env: variables }, localFiles)
+      const invocation = parseInvocation({ family, tool: family, args, cwd, env: variables }, disk)
       assert.ok(
         invocation.kind === 'compile' && isReproducible(invocation) && mayBeRedirected(invocation, 'linux'),
         line,
@@ -69,7 +69,7 @@ for (const family of ['gcc', 'clang'] as const) {
 test("gcc's optimized split DWARF is not compared, because two plain compiles of it differ", () => {
   const isCompared = (level: string) => {
     const args = [level, '-g', '-gsplit-dwarf', '-c', 'b.cpp']
-    const invocation = parseInvocation({ family: 'gcc', tool: 'g++', args, cwd: folder, env: new Map() }, localFiles)
+    const invocation = parseInvocation({ family: 'gcc', tool: 'g++', args, cwd: folder, env: new Map() }, disk)
     return invocation.kind === 'compile' && isReproducible(invocation)
   }
   assert.deepEqual(['-O0', '-O2'].map(isCompared), [true, false])

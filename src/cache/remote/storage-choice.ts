@@ -96,7 +96,8 @@ export function storageWithinBuild(
     url === build.url ? STORAGE_VARIABLES.some((name) => isChanged(name) && isSetting(name)) : url !== undefined
   if (!isOwn) return build
   const inherited = Object.entries(build.env).filter(([name]) => variables.get(name) && !isChanged(name))
-  return { url, env: storageEnvironment(Object.fromEntries([...variables, ...inherited]), cwd) }
+  const own = STORAGE_VARIABLES.map((name) => [name, variables.get(name)])
+  return { url, env: storageEnvironment(Object.fromEntries([...own, ...inherited]), cwd) }
 }
 
 /** It never repeats a value, which may contain a login. */

@@ -10,7 +10,7 @@ import type { Sharing } from '../../cache/sharing.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Call } from '../calls/call.ts'
 import { withAncestors } from './marker.ts'
-import { type NamedDestinations, namedDestinations, namedKey, withinBuild } from './named-destinations.ts'
+import { type NamedDestinations, namedByCall, namedKey, withinBuild } from './named-destinations.ts'
 import { hasLostSettings } from './sudo.ts'
 
 /** Where the sources, keys and results of a job that is not private may go. */
@@ -116,7 +116,7 @@ export class BuildDestinations {
     const { clock, storages } = this.#components
     const { env, hello, launcher } = call
     const build = this.#buildOf(call)
-    const named = build ? withinBuild(build, env, hello.cwd) : namedDestinations(Object.fromEntries(env), hello.cwd)
+    const named = build ? withinBuild(build, env, hello.cwd) : namedByCall(env, hello.cwd)
     if (!this.isInMesh(named) || (build === undefined && hasLostSettings((name) => env.get(name)))) return 'other-mesh'
     if (build === undefined && launcher !== undefined) this.#calledAt = clock.now()
     const isRecipe = call.guess !== undefined && call.options.build === undefined

@@ -5,7 +5,11 @@ import { ifThere } from '../../base/if-there.ts'
 import { added, fields, type Shaped, text } from '../../base/shape.ts'
 import { resolveUserPath } from '../../base/user-path.ts'
 import { storageWithinBuild } from '../../cache/remote/storage-choice.ts'
-import { type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
+import {
+  STORAGE_VARIABLES,
+  type StorageEnvironment,
+  storageEnvironment,
+} from '../../cache/remote/storage-environment.ts'
 
 const isEnvironment = (value: unknown): value is StorageEnvironment =>
   typeof value === 'object' && value !== null && Object.values(value).every(text)
@@ -35,6 +39,12 @@ export function namedDestinations(env: Environment, cwd: string): NamedDestinati
       env: storageEnvironment(env, cwd),
     },
   }
+}
+
+/** The same for a call, of which only these variables may be read. */
+export function namedByCall(env: ReadonlyMap<string, string>, cwd: string): NamedDestinations {
+  const names = [...Object.values(DESTINATION_VARIABLES), 'HG_PEERS', 'HG_CACHE_REMOTE', ...STORAGE_VARIABLES]
+  return namedDestinations(Object.fromEntries(names.map((name) => [name, env.get(name)])), cwd)
 }
 
 /** A call may name another key, peer or storage than its build, or be read-only. Clearing a variable changes nothing. */

@@ -3,6 +3,7 @@ import type { ByteBudget } from '../../base/byte-budget.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { SyncFiles } from '../../base/sync-files.ts'
 import { toolOf } from '../../base/tool-names.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import {
   COMPILE_PROTOCOL,
   type CompileRequest,
@@ -32,6 +33,7 @@ export interface CompileRequestsComponents extends Omit<RunnableToolchainCompone
   >
   readonly contents: Contents
   readonly files: SyncFiles
+  readonly table: PathTable
   readonly cache: Pick<WorkerCache, 'job'>
   /** Memory for inputs on their way. */
   readonly inputs: ByteBudget
@@ -39,10 +41,10 @@ export interface CompileRequestsComponents extends Omit<RunnableToolchainCompone
 
 /** Receives the requests of all tools, and applies each tool's rules. Spec: docs/protocols/compile.md */
 export function compileRequests(components: CompileRequestsComponents): RequestHandler {
-  const { clock, runner, contents, files, inputs: memory } = components
+  const { clock, runner, contents, table, inputs: memory } = components
   const budget = new TreeEntryBudget()
   let shared = sharedEntries()
-  const own = new OwnFiles({ files, clock, runner })
+  const own = new OwnFiles({ table, clock, runner })
   const trees = runner.takesTrees ? new TreeIntake({ clock, contents, own, memory }) : undefined
   const lookup = { ...components, own }
 

@@ -4,12 +4,11 @@ import { headerFolder } from '../../action/shown-paths.ts'
 import type { Clock } from '../../base/clock.ts'
 import { isBelow } from '../../base/is-below.ts'
 import { TOOLCHAIN_FRESH_MS } from '../../base/limits.ts'
-import type { SyncFiles } from '../../base/sync-files.ts'
-import { PathTable } from '../../inputs/path-table.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import { crossInstallation } from '../../toolchain/gcc-installation.ts'
 
 export interface OwnFilesComponents {
-  readonly files: SyncFiles
+  readonly table: PathTable
   readonly clock: Clock
   readonly runner: Pick<CompilerRunner, 'shows' | 'cede' | 'addEmptyFolder' | 'hasCeded'>
 }
@@ -25,7 +24,7 @@ export class OwnFiles {
 
   constructor(components: OwnFilesComponents) {
     this.#components = components
-    this.#view = new PathTable(components)
+    this.#view = components.table
   }
 
   /**
@@ -49,7 +48,7 @@ export class OwnFiles {
 
   /** Makes up for include directories from which a compile takes nothing, such as the `mkspecs` that qmake always names. */
   #addEmptyFolders(tree: InputTree, differing: readonly string[]): boolean {
-    const { runner, files } = this.#components
+    const { runner, table } = this.#components
     const unused = differing.filter(
       (path) =>
         path.startsWith('/usr/lib') &&
@@ -57,7 +56,7 @@ export class OwnFiles {
         !/\/gcc(?:-cross)?(?:\/|$)/.test(path) &&
         tree.folders.includes(path) &&
         !hasEntriesIn(tree, path) &&
-        typeof files.stat(path) !== 'object',
+        !table.exists(path),
     )
     const rest = differing.filter((path) => !unused.some((folder) => isBelow(folder, path)))
     if (unused.length === 0 || (rest.length > 0 && !runner.cede(rest))) return false
@@ -70,8 +69,8 @@ export class OwnFiles {
 
   /** The paths at which what the sandbox exposes differs from the tree. */
   #differing({ files, links, folders, absent }: InputTree, shows: (path: string) => boolean): readonly string[] {
-    const { clock, runner } = this.#components
-    const epoch = Math.floor(clock.now() / TOOLCHAIN_FRESH_MS)
+    const { runner } = this.#components
+    const epoch = this.#epoch()
     const at = (path: string) => this.#view.lookup(path, epoch)
     return [
       ...files.filter((file) => shows(file.path) && !this.#isSame(file, epoch)).map(({ path }) => path),
@@ -86,8 +85,11 @@ export class OwnFiles {
 
   /** The content of the worker's own file at the same path, if it is identical to the client's. */
   bytes(file: TreeFile): Uint8Array | undefined {
-    const epoch = Math.floor(this.#components.clock.now() / TOOLCHAIN_FRESH_MS)
-    return this.#isSame(file, epoch) ? this.#view.bytes(this.#view.entry(file.path)) : undefined
+    return this.#isSame(file, this.#epoch()) ? this.#view.bytes(this.#view.entry(file.path)) : undefined
+  }
+
+  #epoch(): number {
+    return this.#view.epochs.after(this.#components.clock.now() - TOOLCHAIN_FRESH_MS)
   }
 
   #isSame({ path, bytes, digest }: TreeFile, epoch: number): boolean {

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs'
 import { added, fields, text } from '../../base/shape.ts'
+import { disk } from '../../inputs/reads.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { Tool } from '../../scheduler/planning/tool.ts'
 import { isScanDeps } from '../../toolchain/compiler-names.ts'
@@ -22,7 +22,7 @@ export function ccClient(host: ClientHost): ToolClient {
   const components = ccComponents(host)
   const { fileView, scratchFolder, followLibrary: library = '' } = host
   // LD_PRELOAD splits at spaces and colons, and expands `$`.
-  const canFollow = process.platform === 'linux' && existsSync(library) && !/[\s:$]/.test(library)
+  const canFollow = process.platform === 'linux' && disk.exists(library) && !/[\s:$]/.test(library)
   const warmUp = new WarmUp(
     { ...host, tool: compilerTool(components) },
     { path: process.env['PATH'] ?? '', scratchParent: scratchFolder, fileView },

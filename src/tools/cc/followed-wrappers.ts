@@ -1,12 +1,12 @@
 import { basename, isAbsolute } from 'node:path'
 import { announcedReason } from '../../action/local-reason.ts'
 import type { Clock } from '../../base/clock.ts'
-import { headOf } from '../../base/file-head.ts'
 import { CALL_VARIABLE, LIBRARY_VARIABLE } from '../../base/launcher-constants.ts'
 import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import { isOtherTool, toolOf } from '../../base/tool-names.ts'
 import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
+import { disk } from '../../inputs/reads.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { LauncherConnection } from '../../scheduler/calls/launcher-connection.ts'
 import type { Finished } from '../../scheduler/execution/action.ts'
@@ -148,7 +148,7 @@ function wrapperCommand(
   pathFolders: readonly string[],
   library: string,
 ): readonly string[] | undefined {
-  const [, interpreter, arg = ''] = SHEBANG.exec(headOf(wrapper, SHEBANG_MAX_BYTES).toString()) ?? []
+  const [, interpreter, arg = ''] = SHEBANG.exec(disk.head(wrapper, SHEBANG_MAX_BYTES).toString()) ?? []
   if (interpreter === undefined) return canLoad(wrapper, library) ? [wrapper] : undefined
   if (!isAbsolute(interpreter)) return undefined
   if (basename(interpreter) !== 'env') return canLoad(interpreter, library) ? [wrapper] : undefined
@@ -164,10 +164,10 @@ const PLAIN_NAME = /^\w[\w.+-]*$/
 
 /** Whether a program is dynamically linked, for the library's processor, and has no sanitizer. */
 function canLoad(program: string, library: string): boolean {
-  const head = headOf(program, HEAD_BYTES)
+  const head = disk.head(program, HEAD_BYTES)
   // The path is empty if it lies beyond the head, where patchelf puts it.
   if (loaderOf(head) === undefined || SANITIZER_RUNTIME.test(head.toString('latin1'))) return false
-  const own = headOf(library, MACHINE_AT + 2)
+  const own = disk.head(library, MACHINE_AT + 2)
   return [CLASS_AT, BYTE_ORDER_AT, MACHINE_AT, MACHINE_AT + 1].every((at) => head[at] === own[at])
 }
 

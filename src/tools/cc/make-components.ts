@@ -2,10 +2,10 @@ import { join } from 'node:path'
 import { oncePerObject } from '../../base/memoize.ts'
 import { systemStateFile } from '../../base/saved-state.ts'
 import { stateFile } from '../../base/state-files.ts'
+import { disk } from '../../inputs/reads.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
 import type { ClientHost } from '../host.ts'
-import { localFiles } from './calls/local-files.ts'
 import { DriverQueries } from './compatible/driver-queries.ts'
 import { startQualification } from './compatible/start-qualification.ts'
 import type { GroupComponents, LinkComponents } from './components.ts'
@@ -59,7 +59,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     sharesDebugInfo: settings.sharedDebugInfo,
   })
   stops.add(() => scanCache.stop())
-  const drivers = new Drivers({ clock, processes })
+  const drivers = new Drivers({ clock, processes, table })
   const scannerChecks = new ScannerChecks({
     clock,
     log,
@@ -69,7 +69,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   stops.add(() => scannerChecks.stop())
   return {
     ...host,
-    files: localFiles,
+    files: disk,
     trees,
     scanCache,
     treePacker,
@@ -84,11 +84,11 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
       drivers: new DriverQueries(drivers),
       ledger: new CompatibleLedger({ clock }),
     },
-    ltoCompilers: new LtoCompilers({ clock, processes, digests: host.toolchains.digests }),
+    ltoCompilers: new LtoCompilers({ processes, digests: host.toolchains.digests }),
     linkedCompiles: new LinkedCompiles({ clock, processes }),
     driverDecisions: { of: (query: DecisionQuery) => driverDecision(drivers, query) },
-    nativeTuning: new NativeTuning({ drivers, files: localFiles }),
-    implicitOptions: new ImplicitOptions({ clock, drivers, files: localFiles }),
+    nativeTuning: new NativeTuning({ drivers, files: disk }),
+    implicitOptions: new ImplicitOptions({ clock, drivers, files: disk }),
     diagnosticsProbe: new DiagnosticsProbe({ clock }),
     programFiles: new ProgramFiles({ table }),
     localOnlyLookups: new LookupThrottle(),

@@ -9,10 +9,10 @@ import { silentLog } from '../../../src/base/log.ts'
 import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
 import { momentOf } from '../../../src/cache/cacheable.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
+import { disk } from '../../../src/inputs/reads.ts'
 import { callOf } from '../../../src/scheduler/calls/call.ts'
 import { toolchainProcesses as processes } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
-import { localFiles } from '../../../src/tools/cc/calls/local-files.ts'
 import { TreePacker } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../../src/tools/cc/trees/tree-builder.ts'
 import type { TidyComponents } from '../../../src/tools/clang-tidy/resolve-source.ts'
@@ -32,7 +32,7 @@ const toolchains = new ToolchainRegistry(
 const components = {
   clock,
   table,
-  files: localFiles,
+  files: disk,
   toolchains,
   peers: () => [{ id: 'container', announcement: {} }],
   tidyQueries: new TidyQueries({ clock, table, processes, temporaryFolder: root }),

@@ -5,10 +5,10 @@ import { systemClock } from '../../../src/base/clock.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
+import { disk } from '../../../src/inputs/reads.ts'
 import { findInPath } from '../../../src/toolchain/toolchain-driver.ts'
 import { toolchainProcesses } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
-import { localFiles } from '../../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../../src/tools/cc/calls/parse-invocation.ts'
 import { Drivers } from '../../../src/tools/cc/toolchain/drivers.ts'
 import { ImplicitOptions } from '../../../src/tools/cc/toolchain/implicit-options.ts'
@@ -21,7 +21,7 @@ import { type TracedCall, type TracedFile, tracedFiles, withoutLinks } from './t
 
 /** Holds what compilers really touch against what a node knows of their calls. */
 export class InputAudit {
-  readonly #components = { clock: systemClock, processes: toolchainProcesses, files: localFiles }
+  readonly #components = { clock: systemClock, processes: toolchainProcesses, files: disk }
   readonly #drivers = new Drivers(this.#components)
   readonly #nativeTuning = new NativeTuning({ ...this.#components, drivers: this.#drivers })
   readonly #implicitOptions = new ImplicitOptions({ ...this.#components, drivers: this.#drivers })
@@ -54,7 +54,7 @@ export class InputAudit {
     const call = { family: toolchain.family, toolchain, compiler, tool, cwd, env }
     const tuned = await this.#nativeTuning.concrete({ ...call, args: given })
     const args = await this.#implicitOptions.plain({ ...call, args: tuned })
-    const parsed = parseInvocation({ ...call, args }, localFiles)
+    const parsed = parseInvocation({ ...call, args }, disk)
     const compile = parsed.kind === 'compile' ? parsed : parsed.localOnly
     const invocation = compile && (await this.#implicitOptions.withInputs({ ...call, args }, compile))
     if (invocation?.kind !== 'compile' || this.#toolchains.runsOtherPrograms({ ...call, args })) return undefined

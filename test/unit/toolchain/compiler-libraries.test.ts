@@ -3,8 +3,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
+import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
 import { compilerLibraries, selectsOtherLibraries } from '../../../src/toolchain/compiler-libraries.ts'
-import { SamePrograms, stampFile } from '../../../src/toolchain/toolchain-files.ts'
+import { stampFile } from '../../../src/toolchain/toolchain-files.ts'
 import { LLVM_LIBRARIES } from '../../../src/tools/cc/toolchain/toolchain-parts.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg libraries-')))
@@ -47,7 +50,7 @@ test('a library path matters only if it may lead to another build of a compiler 
   for (const folder of ['.', 'other', 'tuned/glibc-hwcaps/x86-64-v3']) write(`${folder}/${name}`, 'two')
   for (const variable of ['LD_LIBRARY_PATH', 'DYLD_LIBRARY_PATH']) {
     const selects = (path: string) =>
-      selectsOtherLibraries(new SamePrograms({ versionOf: JSON.stringify }), files, {
+      selectsOtherLibraries(new PathTable({ files: systemSyncFiles(), clock: systemClock }), files, {
         cwd: root,
         env: new Map([[variable, path]]),
       })

@@ -7,19 +7,23 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { hasText } from '../../../src/base/large-files.ts'
 import { TOOLCHAIN_PATIENCE_MS, TOOLCHAIN_RETRY_MAX_MS, TOOLCHAIN_RETRY_MIN_MS } from '../../../src/base/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../../src/base/settled.ts'
 import { StatTrust } from '../../../src/base/stat-trust.ts'
+import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
 import { readToolchainCache } from '../../../src/toolchain/toolchain-cache.ts'
-import { absentPart, areUnchanged, FileDigests, stampFile } from '../../../src/toolchain/toolchain-files.ts'
+import { absentPart, areUnchanged, fileDigests, stampFile } from '../../../src/toolchain/toolchain-files.ts'
 import type { ToolchainKind } from '../../../src/toolchain/toolchain-kind.ts'
 import type { ToolchainProcesses } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
@@ -626,13 +630,14 @@ describe('the digest of a file', () => {
     const machine = new FakeMachine(context)
     const path = machine.program('lib/cc1', undefined, 'one')
     let now = Date.now() + 2 * TIMESTAMP_GRANULE_MS
-    const digests = new FileDigests({ clock: { now: () => 0, wallTime: () => now } })
+    const files = systemSyncFiles()
+    const digests = fileDigests(new PathTable({ files, clock: { ...systemClock, wallTime: () => now } }))
     const digest = async () => {
       const stamp = stampFile(path)
       assert.ok(stamp !== undefined)
       return { stamp, sha256: await digests.of(stamp) }
     }
-    return { path, digests, digest, setClock: (to: number) => (now = to) }
+    return { path, files, digests, digest, setClock: (to: number) => (now = to) }
   }
 
   test('is that of its content, and another when it changes', async (context) => {
@@ -643,10 +648,12 @@ describe('the digest of a file', () => {
   })
 
   test('is cached, so the file is not read again', async (context) => {
-    const { path, digests, digest } = oldFile(context)
+    const { path, files, digests, digest } = oldFile(context)
     const { stamp } = await digest()
-    renameSync(path, `${path}.away`)
-    assert.equal(await digests.of({ ...stamp, path: `${path}.gone` }), sha256('one'), 'under any of its names')
+    symlinkSync(path, `${path}.link`)
+    const read = context.mock.method(files, 'read')
+    assert.equal(await digests.of({ ...stamp, path: `${path}.link` }), sha256('one'))
+    assert.equal(read.mock.callCount(), 0, 'not under another name either')
   })
 
   test('is made anew while the file was changed a moment ago', async (context) => {

@@ -66,7 +66,8 @@ export const STARTING_VARIABLES: readonly string[] = ['SYSTEMROOT', 'TMPDIR', 'T
 
 /** The variables that a worker would not get, and whose effect only the driver can tell. */
 export function comparedVariables(env: ReadonlyMap<string, string>): readonly Variable[] {
-  return [...env].filter(([name]) => !UNCOMPARED_VARIABLES.has(name) && !name.startsWith('HG_'))
+  const names = [...env.keys()].filter((name) => !UNCOMPARED_VARIABLES.has(name) && !name.startsWith('HG_'))
+  return names.map((name) => [name, env.get(name) ?? ''])
 }
 
 /** A worker sets its own `PWD`, a shell changes the next two with each command, and preloads are judged by their names. */

@@ -10,12 +10,13 @@ export function outputsCollide(
   cwd: string,
   { inputs, outputs }: { readonly inputs: readonly string[]; readonly outputs: readonly string[] },
 ): boolean {
-  const idOf = (name: string) => files.identify?.(inFolder(cwd, name))?.id ?? resolve(cwd, name)
-  const written = new Set(outputs.map(idOf))
-  return written.size < outputs.length || inputs.some((name) => written.has(idOf(name)))
+  const idOf = (name: string, use: 'input' | 'output') =>
+    files.identify?.(inFolder(cwd, name), use)?.id ?? resolve(cwd, name)
+  const written = new Set(outputs.map((name) => idOf(name, 'output')))
+  return written.size < outputs.length || inputs.some((name) => written.has(idOf(name, 'input')))
 }
 
 /** Whether a name leads to something other than a regular file. A pipe, for one, can be read only once. */
 export function isSpecialFile(files: Files, cwd: string, name: string): boolean {
-  return isDevice(name) || files.identify?.(inFolder(cwd, name))?.isRegular === false
+  return isDevice(name) || files.identify?.(inFolder(cwd, name), 'input')?.isRegular === false
 }

@@ -1,13 +1,13 @@
 import { STORES } from '../../../action/shown-paths.ts'
 import { fields, text } from '../../../base/shape.ts'
 import { stateFile } from '../../../base/state-files.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { environmentOf } from '../../../scheduler/calls/call.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findBehindWrappers, findInPath } from '../../../toolchain/toolchain-driver.ts'
 import { toolchainProcessesUntil } from '../../../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 import type { ClientHost } from '../../host.ts'
-import { localFiles } from '../calls/local-files.ts'
 import { Drivers } from '../toolchain/drivers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { DriverQueries } from './driver-queries.ts'
@@ -25,7 +25,7 @@ export function startQualification(host: ClientHost): Qualifications {
   const processes = toolchainProcessesUntil(stopping.signal)
   const runProbe = probeRunner({
     ...host,
-    files: localFiles,
+    files: disk,
     processes,
     driverQueries: new DriverQueries(new Drivers({ clock, processes })),
     scratchParent: host.scratchFolder,

@@ -1,6 +1,7 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
+import { noting } from '../../../inputs/dependencies.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 import { FIRST_WITH_LINKS, manualIn } from './gcc-links.ts'
 import { localeByName, type MessageLocale } from './message-locale.ts'
@@ -45,6 +46,7 @@ export class DiagnosticsProbe {
   /** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
   async hear(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<ProbedFormat | undefined> {
     const key = localeKey(toolchain, env)
+    noting()?.addObstacle('the installed locales may change')
     await this.#listening.get(key)
     const known = this.#heard.get(key)
     const now = this.#clock.now()
@@ -69,6 +71,7 @@ export class DiagnosticsProbe {
   async askColours(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<boolean | undefined> {
     const expected = expectedColours(toolchain, env)
     if (expected.sure) return expected.colours
+    noting()?.addObstacle('the installed terminal descriptions may change')
     const key = terminalKey(toolchain, env)
     const known = this.#colours.get(key)
     const now = this.#clock.now()

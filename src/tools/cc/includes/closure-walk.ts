@@ -1,6 +1,7 @@
 import { absolutePath } from '../../../base/file-name.ts'
 import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'
 import type { ComputedRequest, DirectiveScan, IncludeRequest, WatchedMacro } from './directive-scan.ts'

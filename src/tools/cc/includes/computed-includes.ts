@@ -1,5 +1,6 @@
 import { INCLUDE_DEFINITIONS_MAX, INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
-import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import type { ComputedRequest, IncludeRequest } from './directive-scan.ts'
 import { decodeName } from './header-name.ts'
 import {

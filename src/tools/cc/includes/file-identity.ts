@@ -1,4 +1,4 @@
-import type { FileEntry } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
 
 /** Equal for all paths of one file, whether symlinks or hard links lead to it. */
 export function fileIdentity({ stat }: FileEntry): string {

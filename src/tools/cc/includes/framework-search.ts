@@ -1,4 +1,4 @@
-import type { FileEntry } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
 import type { IncludeRequest } from './directive-scan.ts'
 import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
 import type { ClosureRequest, SearchComponents } from './include-closure.ts'

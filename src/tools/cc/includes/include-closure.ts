@@ -1,4 +1,5 @@
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Language } from '../calls/invocation.ts'
 import type { IncludePurpose, OpaqueReason } from './directive-scan.ts'

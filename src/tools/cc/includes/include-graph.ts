@@ -1,6 +1,7 @@
 import { tidyPath } from '../../../base/file-name.ts'
 import { PairMap } from '../../../base/pair-map.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { candidatesFor, type Includer, includerKey, searchedName } from './candidates.ts'

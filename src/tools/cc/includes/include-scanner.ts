@@ -8,7 +8,8 @@ import {
   INCLUDE_SCANS_MAX,
   SEARCH_ANSWERS_MAX,
 } from '../../../base/limits.ts'
-import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
 import { mayComposeInclusion } from './composed-directives.ts'

@@ -1,4 +1,4 @@
-import type { FileEntry } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
 import { searchedName } from './candidates.ts'
 import type { IncludeRequest } from './directive-scan.ts'
 import { joinedPath } from './header-name.ts'

@@ -1,5 +1,6 @@
 import { INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
-import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { purposeAt } from './directive-line.ts'
 import { ownString } from './header-name.ts'
 import { ScanFindings } from './scan-findings.ts'

@@ -1,8 +1,7 @@
-import { AgingMap } from '../../../base/aging-map.ts'
 import { asBuffer } from '../../../base/bytes.ts'
-import type { Sha256Hex } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { type BitstreamRecord, bitstreamRecords } from '../../../toolchain/formats/bitstream-records.ts'
 import { isWholeInterface } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation, ModuleUse } from '../calls/invocation.ts'
@@ -11,7 +10,7 @@ import type { DirectiveScan } from './directive-scan.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 
 export interface ModuleInputsComponents {
-  readonly files: Pick<PathTable, 'lookup' | 'content' | 'bytes' | 'fact'>
+  readonly files: Pick<PathTable, 'lookup' | 'bytes' | 'fact'>
 }
 
 export interface ModuleQuery {
@@ -40,12 +39,13 @@ const INTERFACES_KNOWN_MAX = 8192
 /** Where gcc looks for header units if it has no module map. */
 const DEFAULT_REPOSITORY = 'gcm.cache'
 
-type Paths = readonly string[] | undefined
+type Paths = Fact<readonly string[] | null>
+const IMPORTS: Paths = { of: (bytes) => directImports(bytes) ?? null, keptMax: INTERFACES_KNOWN_MAX }
+const SOURCES: Paths = { of: (bytes) => interfaceSources(bytes) ?? null, keptMax: INTERFACES_KNOWN_MAX }
 
 /** Finds the compiled module interfaces (CMIs) that a compiler may read, and the header units that it must not find. */
 export class ModuleInputs {
   readonly #files: ModuleInputsComponents['files']
-  readonly #references = new AgingMap<Sha256Hex, { readonly paths: Paths }>(INTERFACES_KNOWN_MAX / 2)
 
   constructor({ files }: ModuleInputsComponents) {
     this.#files = files
@@ -69,8 +69,8 @@ export class ModuleInputs {
     if (named === undefined || named.exported !== query.outputs.find(isModuleInterface)) return undefined
     const names = new Set(named.importable)
     for (const name of names) {
-      const imported = name === named.exported ? undefined : this.#referencesOf(lookup(name), directImports)
-      if (imported === undefined) return undefined
+      const imported = name === named.exported ? undefined : this.#files.fact(lookup(name), IMPORTS)
+      if (!imported) return undefined
       for (const path of imported) names.add(path)
     }
     return [...names].map(lookup)
@@ -81,9 +81,8 @@ export class ModuleInputs {
     const interfaces = imports.map((name) => this.#lookup(name, query))
     const paths = new Set<string>()
     for (const entry of interfaces) {
-      const sources = this.#referencesOf(entry, interfaceSources)
-      if (sources === undefined || query.outputs.some((name) => absolutePath(query.cwd, name) === entry.path))
-        return undefined
+      const sources = this.#files.fact(entry, SOURCES)
+      if (!sources || query.outputs.some((name) => absolutePath(query.cwd, name) === entry.path)) return undefined
       for (const path of sources) paths.add(path)
     }
     const sources = [...paths].map((path) => this.#lookup(path, query))
@@ -94,18 +93,6 @@ export class ModuleInputs {
 
   #lookup(name: string, { cwd, epoch }: ModuleQuery): FileEntry {
     return this.#files.lookup(absolutePath(cwd, name), epoch)
-  }
-
-  #referencesOf(entry: FileEntry, read: (bytes: Uint8Array) => Paths): Paths {
-    const digest = this.#files.content(entry)?.digest
-    if (digest === undefined) return undefined
-    const known = this.#references.get(digest)
-    if (known !== undefined) return known.paths
-    const bytes = this.#files.bytes(entry)
-    if (bytes === undefined) return undefined
-    const paths = read(bytes)
-    this.#references.set(digest, { paths })
-    return paths
   }
 }
 

@@ -1,4 +1,5 @@
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ClosureRequest, IncludeClosure, SearchComponents } from './include-closure.ts'
 import type { Resolution } from './include-graph.ts'

@@ -1,7 +1,8 @@
 import { posix } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
 import { PRECOMPILED_KNOWN_MAX } from '../../../base/cache-limits.ts'
-import type { Fact, FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import type { Language } from '../calls/invocation.ts'
 
 /** What a precompiled header was made from. */

@@ -1,9 +1,9 @@
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
-import type { Folder } from '../../../inputs/folders.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry, Folder } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 
-type Files = Pick<PathTable, 'folder' | 'refreshFolder' | 'lookup'>
+type Files = Pick<PathTable, 'folder' | 'refreshFolder' | 'changesOf' | 'lookup'>
 
 /**
  * The directories and files from which a driver derived its default search path. A driver reports neither the
@@ -30,7 +30,7 @@ export class SearchPathDependencies {
     this.#folders = [
       ...watched.map(refreshed).filter(({ identity }) => identity !== undefined),
       ...(defaults.decision?.gcc?.watched ?? []).map(refreshed),
-    ].map((folder) => ({ folder, changes: folder.changes }))
+    ].map((folder) => ({ folder, changes: files.changesOf(folder, epoch) }))
     this.#lists = choiceFiles(defaults)
       .map((path) => files.lookup(absolutePath(cwd, path), epoch))
       .map((entry) => ({ entry, version: entry.version }))
@@ -39,7 +39,7 @@ export class SearchPathDependencies {
   /** Whether all watched directories and files are unchanged in `epoch`. */
   areUnchanged(epoch: number): boolean {
     return (
-      this.#folders.every(({ folder, changes }) => this.#files.refreshFolder(folder, epoch).changes === changes) &&
+      this.#folders.every(({ folder, changes }) => this.#files.changesOf(folder, epoch) === changes) &&
       this.#lists.every(
         ({ entry, version }) => this.#files.lookup(entry.path, epoch) === entry && entry.version === version,
       )

@@ -2,7 +2,8 @@ import type { TreeFile } from '../../../action/input-tree.ts'
 import { absolutePath, isDevice } from '../../../base/file-name.ts'
 import { amongDrives, isOnDrive } from '../../../base/windows-path.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
-import type { FileEntry, FileState, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry, FileState } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 
 /** Collects the files of one key by the names that a compiler has for them. */
 export interface NamedInputs {

@@ -1,5 +1,6 @@
 import { absolutePath, folderOf, isDevice } from '../../../base/file-name.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import { joinedPath } from '../includes/header-name.ts'
 import type { LinkPart } from './link-part.ts'
 import type { LinkerAnswer } from './linker-answers.ts'

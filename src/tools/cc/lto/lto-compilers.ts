@@ -1,17 +1,15 @@
 import { isAbsolute } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
-import type { Clock } from '../../../base/clock.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { TOOLCHAIN_PATHS_MAX, TOOLCHAIN_SLOW_QUESTION_MS } from '../../../base/limits.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'
-import { FileDigests, stampFile } from '../../../toolchain/toolchain-files.ts'
+import { type FileDigests, stampFile } from '../../../toolchain/toolchain-files.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 
 export interface LtoCompilersComponents {
-  readonly clock: Pick<Clock, 'now' | 'wallTime'>
   readonly processes: ToolchainProcesses
-  readonly digests?: FileDigests
+  readonly digests: FileDigests
 }
 
 /** Identifies lto1, which compiles gcc's partitions. It is not part of a toolchain's ID, which older nodes compare too. */
@@ -21,9 +19,9 @@ export class LtoCompilers {
   readonly #paths = new AgingMap<string, string>(TOOLCHAIN_PATHS_MAX / 2)
   readonly #prepared = new AgingMap<string, true>(TOOLCHAIN_PATHS_MAX / 2)
 
-  constructor({ clock, processes, digests }: LtoCompilersComponents) {
+  constructor({ processes, digests }: LtoCompilersComponents) {
     this.#processes = processes
-    this.#digests = digests ?? new FileDigests({ clock })
+    this.#digests = digests
   }
 
   /** The digest of a toolchain's lto1 as it is now. Undefined if it has none. Never rejects. */

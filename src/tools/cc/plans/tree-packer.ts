@@ -1,16 +1,15 @@
 import { type DiagnosticsFormat, formatName } from '../../../action/diagnostic-format.ts'
 import { isOfMachine } from '../../../action/shown-paths.ts'
 import { Tree } from '../../../action/tree.ts'
-import { AgingMap } from '../../../base/aging-map.ts'
-import { TOOLCHAIN_FRESH_MS, TOOLCHAIN_PATHS_MAX, TREE_REFUSED_MS } from '../../../base/limits.ts'
+import { TREE_REFUSED_MS } from '../../../base/limits.ts'
 import type { PathState } from '../../../base/path-states.ts'
 import { type ClockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import { disk } from '../../../inputs/reads.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../scheduler/remote/shipment.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
-import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
@@ -56,13 +55,6 @@ export interface PackedTree extends Packed {
   readonly decision?: TargetDecision | undefined
 }
 
-/** The name that input trees use for a driver, and when that was checked. */
-interface CompilerName {
-  readonly driver: string
-  readonly name: string
-  readonly at: number
-}
-
 /** What an input tree is built from. */
 export interface TreeJob {
   readonly hello: Pick<LauncherHello, 'compiler' | 'calledAs' | 'cwd' | 'utcOffsetSeconds'>
@@ -91,8 +83,6 @@ export class TreePacker {
   readonly #components: TreePackerComponents
   /** Until when a peer gets no input trees for a toolchain, by peer and toolchain. */
   readonly #refused = new Map<string, number>()
-  /** By the path that was called. */
-  readonly #names = new AgingMap<string, CompilerName>(TOOLCHAIN_PATHS_MAX / 2)
 
   constructor(components: TreePackerComponents) {
     this.#components = components
@@ -126,7 +116,7 @@ export class TreePacker {
     const { cwd, calledAs } = hello
     const localOnly = extent === 'whole'
     const linked = localOnly && invocation.mode === 'link'
-    const compiler = this.#nameOf(toolchain.driver, hello.compiler)
+    const compiler = nameOf(toolchain.driver, hello.compiler)
     const built = await this.#components.trees.build(invocation, {
       toolchain,
       compiler,
@@ -187,16 +177,6 @@ export class TreePacker {
     }
   }
 
-  /** The path that was called, unless that is a wrapper: then the driver's. Rechecked as often as compilers are. */
-  #nameOf(driver: string, called: string): string {
-    const now = this.#components.clock.now()
-    const known = this.#names.get(called)
-    if (known?.driver === driver && now - known.at < TOOLCHAIN_FRESH_MS) return known.name
-    const name = isNameOf(called, driver) ? called : driver
-    this.#names.set(called, { driver, name, at: now })
-    return name
-  }
-
   mayGoTo(peer: PeerId, { id }: Toolchain): boolean {
     const until = this.#refused.get(`${peer} ${id}`)
     if (until !== undefined && this.#components.clock.now() >= until) this.#refused.delete(`${peer} ${id}`)
@@ -207,6 +187,12 @@ export class TreePacker {
   refusedBy(peer: PeerId, { id }: Pick<Toolchain, 'id'>): void {
     this.#refused.set(`${peer} ${id}`, this.#components.clock.now() + TREE_REFUSED_MS)
   }
+}
+
+/** The path that was called, unless that is a wrapper: then the driver's. */
+function nameOf(driver: string, called: string): string {
+  const real = called === driver ? undefined : disk.realPath(called)
+  return real !== undefined && (real === driver || real === disk.realPath(driver)) ? called : driver
 }
 
 /** Whether a configure test's result is of use under other random names. */

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { ifThere } from '../../../base/if-there.ts'
 import { CONFIGURATION_FILES_MAX } from '../../../base/limits.ts'
+import { disk } from '../../../inputs/reads.ts'
 
 /** The configuration files that clang has read, from its output for `-v`. */
 export function reportedConfigFiles(printed: string): readonly string[] {
@@ -30,7 +29,7 @@ export function readConfiguration(given: readonly string[]): Configuration {
     files.add(file)
     const folder = dirname(file)
     // clang fails on an unreadable file, so nothing gets compiled.
-    return configArguments(ifThere(() => readFileSync(file, 'utf8')) ?? '')
+    return configArguments(disk.read(file)?.toString() ?? '')
       .map((arg) => arg.replaceAll('<CFGDIR>', () => folder))
       .flatMap((arg) => (arg.startsWith('@') ? read(resolve(folder, arg.slice(1)), [...includers, file]) : arg))
   }

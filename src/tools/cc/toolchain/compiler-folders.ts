@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { CONDA_ENVIRONMENTS_MAX } from '../../../base/limits.ts'
-import { namesIn } from '../../../base/names-in.ts'
+import { disk } from '../../../inputs/reads.ts'
 
 /**
  * The `bin` directories of the conda environments registered in the given home directories. An environment is in PATH
@@ -14,13 +13,8 @@ export function condaFolders(homes: readonly string[]): readonly string[] {
 }
 
 function environmentsOf(home: string): readonly string[] {
-  try {
-    return readFileSync(join(home, '.conda/environments.txt'), 'utf8')
-      .split('\n')
-      .map((line) => line.trim())
-  } catch {
-    return [] // This user has no conda environments.
-  }
+  const listed = disk.read(join(home, '.conda/environments.txt'))?.toString() ?? ''
+  return listed.split('\n').map((line) => line.trim())
 }
 
 /** Where Homebrew and Arch Linux install other versions of LLVM than their current one. */
@@ -31,6 +25,6 @@ const VERSIONED = /^llvm@?\d+$/
 /** The `bin` directories of versions of LLVM that are installed outside PATH, such as `llvm@21`. */
 export function versionedLlvmFolders(parents: readonly string[] = PARENTS): readonly string[] {
   return parents.flatMap((parent) =>
-    namesIn(parent).flatMap((name) => (VERSIONED.test(name) ? join(parent, name, 'bin') : [])),
+    disk.namesIn(parent).flatMap((name) => (VERSIONED.test(name) ? join(parent, name, 'bin') : [])),
   )
 }

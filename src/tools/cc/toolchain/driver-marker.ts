@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs'
-import { ifThere } from '../../../base/if-there.ts'
 import { hasText } from '../../../base/large-files.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { FAMILY_NAMES } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 
@@ -12,7 +11,7 @@ export async function hasDriverMarker(file: string): Promise<boolean> {
 
 /** Like `hasDriverMarker`, but reads the whole file at once. False if it cannot be read. */
 export function hasDriverMarkerSync(file: string): boolean {
-  const bytes = ifThere(() => readFileSync(file))
+  const bytes = disk.read(file)
   return markers().some((marker) => bytes?.includes(marker))
 }
 

@@ -1,7 +1,9 @@
 import { delimiter, dirname, isAbsolute } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
 import { DRIVER_RUNS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
-import { type ConfigFolder, ConfigFolderWatch, listConfigFolder } from '../../../toolchain/config-folders.ts'
+import { noting } from '../../../inputs/dependencies.ts'
+import { disk, type Reads } from '../../../inputs/reads.ts'
+import { type ConfigFolder, haveSameConfigFiles, listConfigFolder } from '../../../toolchain/config-folders.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
@@ -15,6 +17,7 @@ import { areSpecsUnchanged, mentionsSpecs, reportedSpecs, type SpecsState, specs
 export interface DriversComponents {
   readonly clock: Pick<Clock, 'now' | 'wallTime'>
   readonly processes: ToolchainProcesses
+  readonly table?: Reads
 }
 
 /** The call on whose behalf a driver is asked. */
@@ -62,12 +65,10 @@ export function dryRunOf(options: readonly string[], language: string): readonly
 /** Runs compiler drivers to learn what they would do, and caches their answers. */
 export class Drivers {
   readonly #components: DriversComponents
-  readonly #folders: ConfigFolderWatch
   readonly #runs: QueryCache<{ readonly cwd: string; readonly run: DriverRun | undefined }>
 
   constructor(components: DriversComponents) {
     this.#components = components
-    this.#folders = new ConfigFolderWatch(components)
     this.#runs = new QueryCache(components.clock, DRIVER_RUNS_MAX)
   }
 
@@ -84,6 +85,7 @@ export class Drivers {
       if (ageMs >= freshMs || (run?.exitCode !== 0 && (ageMs >= QUERY_RETRY_MS || cwd !== call.cwd))) return false
       return run === undefined || (this.#isCurrent(run) && (cwd === call.cwd || !readsFromWorkingDirectory(run)))
     })
+    if (cached.run?.exitCode !== 0 || query.freshMs !== undefined) noting()?.addObstacle("the driver's answer expires")
     return cached.run
   }
 
@@ -116,7 +118,11 @@ export class Drivers {
 
   #isCurrent({ files, configFolders, diagnostics }: DriverRun): boolean {
     // gcc does not say where it has looked for a specs file that it misses.
-    return areSpecsUnchanged(files) && this.#folders.areUnchanged(configFolders) && !/error: .*spec/.test(diagnostics)
+    return (
+      areSpecsUnchanged(files) &&
+      haveSameConfigFiles(this.#components.table ?? disk, configFolders) &&
+      !/error: .*spec/.test(diagnostics)
+    )
   }
 }
 

@@ -10,6 +10,8 @@ import {
   SEARCH_ANSWERS_MAX,
 } from '../../../base/limits.ts'
 import { getOrInsert } from '../../../base/memoize.ts'
+import { noting } from '../../../inputs/dependencies.ts'
+import { Variables } from '../../../inputs/variables.ts'
 import { comparedVariables, type Variable } from '../calls/environment.ts'
 import type { CompileInvocation, EnvironmentEffect } from '../calls/invocation.ts'
 import { includeOptions } from '../includes/include-options.ts'
@@ -65,7 +67,7 @@ export class EnvironmentEffects {
     const where = namesRelativePath(args) ? call.cwd : ''
     const query = [call.toolchain.id, call.compiler, where, invocation.specs?.state, ...args].join('\0')
     const seen = getOrInsert(this.#observations, query, () => ({ harmless: new Map(), suspects: [] }))
-    const variables = comparedVariables(call.env)
+    const variables = comparedVariables(Variables.unnoted(call.env))
     const counted = variables.map((variable) => (isIgnored(variable, seen) ? variable[0] : variable.join('=')))
     const ask = async () => {
       const effect = await this.#compare(call, args, variables, seen.suspects)
@@ -75,7 +77,16 @@ export class EnvironmentEffects {
     // An effect may also depend on the files that a variable leads to.
     const isValid = (effect: Effect, ageMs: number) =>
       effect === undefined || (ageMs < QUERY_RETRY_MS && isFound(effect))
-    return this.#effects.get(sha256([query, '', ...counted].join('\0')), ask, isValid)
+    const noted = (effect: Effect) => {
+      const dependencies = noting()
+      if (effect !== undefined) dependencies?.addObstacle('the effect of the environment expires')
+      dependencies?.harmlessEnvironment.questions.push(query)
+      for (const [at, [name]] of variables.entries())
+        if (counted[at] !== name) dependencies?.harmlessEnvironment.variables.add(name)
+      return effect
+    }
+    const effect = this.#effects.get(sha256([query, '', ...counted].join('\0')), ask, isValid)
+    return effect instanceof Promise ? effect.then(noted) : noted(effect)
   }
 
   async #compare(

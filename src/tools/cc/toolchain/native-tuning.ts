@@ -1,3 +1,4 @@
+import { noting } from '../../../inputs/dependencies.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
@@ -103,6 +104,7 @@ export class NativeTuning {
 
   async #dryRun(call: NativeCall, args: readonly string[]): Promise<DriverRun | undefined> {
     const { toolchain, compiler, cwd } = call
+    noting()?.addObstacle('the processor may be another after a restart')
     const run = await this.#components.drivers.run({ toolchain, compiler, cwd }, { args })
     return run?.exitCode === 0 ? run : undefined
   }

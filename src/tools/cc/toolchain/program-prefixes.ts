@@ -1,7 +1,6 @@
-import { realpathSync } from 'node:fs'
 import { delimiter, isAbsolute } from 'node:path'
-import { ifThere } from '../../../base/if-there.ts'
 import { QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
 import { isAbsent } from '../../../toolchain/toolchain-files.ts'
@@ -72,10 +71,7 @@ export function searchedPaths(prefix: string, target: string): readonly string[]
 
 function isSameProgram(one: string, other: string, folders: readonly string[]): boolean {
   if (one === other) return true
-  const [first, second] = [one, other].map((name) => (isAbsolute(name) ? name : findInPath(name, folders)))
-  return (
-    ifThere(
-      () => first !== undefined && second !== undefined && realpathSync.native(first) === realpathSync.native(second),
-    ) ?? false
-  )
+  const paths = [one, other].map((name) => (isAbsolute(name) ? name : findInPath(name, folders)))
+  const [first, second] = paths.map((path) => path && disk.realPath(path))
+  return first !== undefined && first === second
 }

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { inFolder } from '../../../base/file-name.ts'
-import { ifThere } from '../../../base/if-there.ts'
 import { isSettled } from '../../../base/settled.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { driverFolders } from '../../../toolchain/program-folders.ts'
 import { areUnchanged, type FileStamp, isAbsent, stampContent, stampTimes } from '../../../toolchain/toolchain-files.ts'
 
@@ -57,7 +56,7 @@ export function reportedSpecs(printed: string, searched: string, cwd: string): R
  * takes absolute ones: https://gcc.gnu.org/onlinedocs/gcc/Spec-Files.html
  */
 function testedPaths(file: string): readonly string[] {
-  const specs = ifThere(() => readFileSync(file, 'utf8')) ?? '' // `specsState` notices a file that is gone.
+  const specs = disk.read(file)?.toString() ?? '' // `specsState` notices a file that is gone.
   const tests = specs.matchAll(/%:if-exists[\w-]*\(\s*([^\s%)]+)[\s)]/g)
   return Array.from(tests, ([, path = '']) => path).filter((path) => isAbsolute(path))
 }

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
+import { disk } from '../../../inputs/reads.ts'
 import type { ToolchainFile, ToolchainManifest } from '../../../toolchain/shipping/manifest.ts'
 import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -11,7 +11,7 @@ export function shippedWithCompiler({ family }: AnyToolchain, parts: readonly st
   const paths = (name: string) => parts.map((part) => `${posix.dirname(part)}/${name}`)
   const beside = [shipping.ltoCompiler ?? [], shipping.expectedFiles]
     .flat()
-    .flatMap((name) => paths(name).find(existsSync) ?? [])
+    .flatMap((name) => paths(name).find((path) => disk.exists(path)) ?? [])
   return [...beside, ...(diagnostics.dependsOnLocale ? localeFiles() : [])]
 }
 
@@ -19,8 +19,8 @@ export function shippedWithCompiler({ family }: AnyToolchain, parts: readonly st
 function localeFiles(): readonly string[] {
   const categories = ['LC_CTYPE', 'LC_MESSAGES/SYS_LC_MESSAGES']
   const files = ['C.utf8', 'C.UTF-8'].flatMap((name) => categories.map((file) => `${LOCALES}/${name}/${file}`))
-  const present = files.filter((file) => existsSync(file))
-  return present.length > 0 ? present : [`${LOCALES}/locale-archive`].filter((file) => existsSync(file))
+  const present = files.filter((file) => disk.exists(file))
+  return present.length > 0 ? present : [`${LOCALES}/locale-archive`].filter((file) => disk.exists(file))
 }
 
 const LOCALES = '/usr/lib/locale'

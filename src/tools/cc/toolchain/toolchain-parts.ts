@@ -1,6 +1,6 @@
-import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { tidyPath } from '../../../base/file-name.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { compilerLibraries, preferredLibraries } from '../../../toolchain/compiler-libraries.ts'
 import { type ConfigFolder, listConfigFolder } from '../../../toolchain/config-folders.ts'
 import { driverFolders } from '../../../toolchain/program-folders.ts'
@@ -122,7 +122,7 @@ function specsCandidates(searched: string): readonly string[] {
  * Otherwise a worker with a file for some target would match a client without one.
  */
 function findConfiguration({ driver, cxx, text }: DriverReport) {
-  const searched = new Map([...reportedConfigFolders(text), ['Driver', dirname(realpathSync(driver))]])
+  const searched = new Map([...reportedConfigFolders(text), ['Driver', dirname(disk.withoutLinks(driver) ?? driver)]])
   const listed = [...searched].map(([kind, path]) => ({ kind, folder: listConfigFolder(path) }))
   const byDefault = readConfiguration(reportedConfigFiles(text)).files
   const configFiles = new Map(byDefault.map((file, index) => [`Configuration file:${index === 0 ? '' : index}`, file]))

@@ -1,12 +1,11 @@
 import type { InputTree } from '../../../action/input-tree.ts'
 import { sharedPath } from '../../../action/tree-files.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
-import type { Folder } from '../../../inputs/folders.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry, FileRoute, Folder, FolderRoute } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import { fileRoute, folderRoute, inside } from '../../../inputs/routes.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
 import type { SearchPath } from '../includes/search-path.ts'
-import { type FileRoute, FileRoutes } from './file-routes.ts'
-import { type FolderRoute, FolderRoutes, inside } from './folder-routes.ts'
 import { GatheredTree } from './gathered-tree.ts'
 
 /** The inputs from which a tree is built. */
@@ -54,23 +53,20 @@ interface MissedFolder {
 /** Converts include closures, which hold paths as the compiler opens them, into trees with symlinks resolved. */
 export class ClosureTrees {
   readonly #mayBeShown: ClosureTreesComponents['mayBeShown']
-  readonly #folders: FolderRoutes
-  readonly #files: FileRoutes
-  #mark = 0
+  readonly #table: PathTable
 
   constructor({ files, mayBeShown }: ClosureTreesComponents) {
     this.#mayBeShown = mayBeShown
-    this.#folders = new FolderRoutes({ files })
-    this.#files = new FileRoutes({ files, folders: this.#folders })
+    this.#table = files
   }
 
   /** Builds the input tree. Undefined if a file has disappeared since the scan. */
   tree({ closure, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch }: TreeParts): FoundTree | undefined {
-    this.#mark += 1
-    const gathered = new GatheredTree(this.#mark)
+    const routeTo = (path: string) => folderRoute(this.#table, this.#table.folder(path), epoch)
+    const gathered = new GatheredTree(this.#table.newMark())
     const entries: FileEntry[] = []
     for (const entry of closure.files) {
-      const route = this.#files.route(entry, epoch)
+      const route = fileRoute(this.#table, entry, epoch)
       if (route === undefined) return undefined
       for (let step: FileRoute | undefined = route; step !== undefined; step = step.next) {
         entries.push(step.entry)
@@ -81,17 +77,17 @@ export class ClosureTrees {
       gathered.addFile(route.file)
     }
     for (const folder of [cwd, ...outputs.map((path) => folderOf(absolutePath(cwd, path)))]) {
-      gathered.enter(this.#folders.route(folder, epoch))
+      gathered.enter(routeTo(folder))
     }
-    for (const { path } of searchPath.folders) gathered.enter(this.#folders.route(path, epoch))
-    if (gcc !== undefined) gathered.enter(this.#folders.route(gcc, epoch))
+    for (const { path } of searchPath.folders) gathered.enter(routeTo(path))
+    if (gcc !== undefined) gathered.enter(routeTo(gcc))
     const root = sysroot === undefined ? undefined : absolutePath(cwd, sysroot)
     if (root !== undefined && !searchPath.folders.some(({ path }) => path.startsWith(root.replace(/\/?$/, '/')))) {
-      gathered.enter(this.#folders.route(root, epoch))
+      gathered.enter(routeTo(root))
     }
-    for (const path of searchPath.embedFolders) gathered.enter(this.#folders.route(absolutePath(cwd, path), epoch))
+    for (const path of searchPath.embedFolders) gathered.enter(routeTo(absolutePath(cwd, path)))
     for (const path of searchPath.absent) {
-      const route = this.#folders.route(path, epoch)
+      const route = routeTo(path)
       gathered.lookInto(route)
       if (this.#mayBeShown(route.real, compiler)) gathered.addAbsent(route.real)
     }
@@ -105,7 +101,7 @@ export class ClosureTrees {
 
   /** A file's path with symlinks resolved. */
   realPath(entry: FileEntry, epoch: number): string | undefined {
-    return this.#files.route(entry, epoch)?.file.path
+    return fileRoute(this.#table, entry, epoch)?.file.path
   }
 
   #addMissing(gathered: GatheredTree, missing: readonly FileEntry[], compiler: string, epoch: number): void {
@@ -127,7 +123,7 @@ export class ClosureTrees {
   }
 
   #missedFolder(folder: Readonly<Folder>, compiler: string, epoch: number): MissedFolder {
-    const route = this.#folders.routeTo(folder, epoch)
+    const route = folderRoute(this.#table, folder, epoch)
     const { real, end } = route
     return { route, isChecked: this.#mayBeShown(end === 'nowhere' ? real : inside(real, ''), compiler) }
   }

@@ -1,6 +1,5 @@
 import type { InputTree, TreeFile, TreeLink } from '../../../action/input-tree.ts'
-import type { Folder } from '../../../inputs/folders.ts'
-import type { FolderRoute } from './folder-routes.ts'
+import type { Folder, FolderRoute } from '../../../inputs/entries.ts'
 
 /** Collects the parts of one tree, without duplicates. */
 export class GatheredTree {

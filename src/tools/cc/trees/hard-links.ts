@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
-import type { FileEntry } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
 import { fileIdentity } from '../includes/file-identity.ts'
 
 /** A later name of a file in a tree. Both paths are free of symlinks. */

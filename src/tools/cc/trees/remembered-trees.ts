@@ -15,33 +15,35 @@ interface CacheEntry<T> {
  * long as their directories are unchanged.
  */
 export class RememberedTrees<T> {
-  readonly #files: Pick<PathTable, 'refresh' | 'refreshFolder'>
+  readonly #files: PathTable
   readonly #cache = new AgingMap<string, CacheEntry<T>>(TREES_REMEMBERED_MAX_BYTES / 2, bytesOf)
 
-  constructor({ files }: { readonly files: Pick<PathTable, 'refresh' | 'refreshFolder'> }) {
+  constructor({ files }: { readonly files: PathTable }) {
     this.#files = files
   }
 
   /** The value cached for `key`, if it is still valid in `epoch`. */
   find(key: string, epoch: number): T | undefined {
     const cached = this.#cache.get(key)
-    if (cached === undefined || this.#versions(cached.examined, epoch) === cached.versions) return cached?.value
+    if (cached === undefined || versionsOf(this.#files, cached.examined, epoch) === cached.versions)
+      return cached?.value
     this.#cache.delete(key)
     return undefined
   }
 
   /** Caches a value that has just been derived from `examined`. */
   remember(key: string, examined: ExaminedPaths, value: T): void {
-    this.#cache.set(key, { value, examined, versions: this.#versions(examined, AS_LAST_SEEN) })
+    this.#cache.set(key, { value, examined, versions: versionsOf(this.#files, examined, AS_LAST_SEEN) })
   }
+}
 
-  #versions({ files, probed, folders }: ExaminedPaths, epoch: number): number {
-    let sum = 0
-    for (const folder of folders) sum += this.#files.refreshFolder(folder, epoch).turns
-    for (const entry of files) sum += this.#files.refresh(entry, epoch).version
-    for (const entry of probed) sum += this.#files.refresh(entry, epoch).version
-    return sum
-  }
+/** Revalidates and notes all paths. */
+export function versionsOf(table: PathTable, { files, probed, folders }: ExaminedPaths, epoch: number): number {
+  let sum = 0
+  for (const folder of folders) sum += table.refreshFolder(folder, epoch).turns
+  for (const entry of files) sum += table.refresh(entry, epoch).version
+  for (const entry of probed) sum += table.refresh(entry, epoch).version
+  return sum
 }
 
 /** An estimate. Files and paths are shared between trees, so a tree is mostly lists of pointers. */

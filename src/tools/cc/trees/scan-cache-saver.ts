@@ -4,7 +4,7 @@ import { SAVE_MEMORY_INTERVAL_MS, SAVED_MEMORY_MAX_BYTES } from '../../../base/l
 import type { Logger } from '../../../base/log.ts'
 import { repeat } from '../../../base/repeat.ts'
 import { replaceFile } from '../../../base/replace-file.ts'
-import { localFiles } from '../calls/local-files.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { decodeMemory, encodeMemory, NOTHING_SAVED, type SavedMemory } from '../includes/saved-memory.ts'
 import type { TreeMemory } from './tree-builder.ts'
 
@@ -23,7 +23,7 @@ export interface ScanCacheSaverComponents {
 
 /** Loads the scan cache that an earlier run saved. Empty if the file is missing or corrupt. */
 export function readMemory({ file, version }: MemoryFile): SavedMemory {
-  const bytes = localFiles.read(file, SAVED_MEMORY_MAX_BYTES)
+  const bytes = disk.read(file, SAVED_MEMORY_MAX_BYTES)
   return (bytes && decodeMemory(bytes, version)) ?? NOTHING_SAVED
 }
 

@@ -8,8 +8,7 @@ import {
   unclear,
 } from '../../../base/path-states.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
-import type { Folder } from '../../../inputs/folders.ts'
-import type { FileEntry } from '../../../inputs/path-table.ts'
+import type { FileEntry, Folder } from '../../../inputs/entries.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
 import type { ExaminedPaths, FoundTree } from './closure-tree.ts'

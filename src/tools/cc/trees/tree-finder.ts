@@ -1,6 +1,7 @@
 import { Tree } from '../../../action/tree.ts'
 import { absolutePath } from '../../../base/file-name.ts'
-import type { FileEntry, PathTable } from '../../../inputs/path-table.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
@@ -16,6 +17,7 @@ import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths, type TreeParts } from './closure-tree.ts'
 import { type Frontend, pathsAbove } from './frontend.ts'
 import { differsInCase, hardLinksAmong, withSymlinks } from './hard-links.ts'
+import { versionsOf } from './remembered-trees.ts'
 import { treeAccessors, usesOf } from './tree-accessors.ts'
 
 export interface TreeFinderComponents extends ClosureTreesComponents {
@@ -113,6 +115,8 @@ export class TreeFinder {
     const accessors = treeAccessors(this.#view, { tree, examined, searched, included })
     const isRevised = included.isRevised || told !== undefined
     const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision, isRevised } as const
+    // The graph and the routes skip what another call has checked in this epoch, so they have not noted that.
+    if (closure.listsFolder) versionsOf(this.#view, examined, epoch)
     return closure.listsFolder ? { built } : { built, examined, reported: included.reported }
   }
 

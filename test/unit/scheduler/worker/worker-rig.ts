@@ -7,6 +7,7 @@ import { INPUTS_HELD_MAX_BYTES } from '../../../../src/base/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { Slots } from '../../../../src/base/slots.ts'
 import { toolOf } from '../../../../src/base/tool-names.ts'
+import { PathTable } from '../../../../src/inputs/path-table.ts'
 import type { MeshSession, PeerId } from '../../../../src/protocols/mesh.ts'
 import { RecentClients } from '../../../../src/scheduler/peers/recent-clients.ts'
 import { createRemoteCompile, type RemoteCompile } from '../../../../src/scheduler/remote/remote-compile.ts'
@@ -156,6 +157,7 @@ export function workerBench({
     toolchains: { byId: async (id) => (id === toolchain.id ? toolchain : undefined), libraryFoldersOf: async () => [] },
     contents,
     files,
+    table: new PathTable({ files, clock }),
     cache,
     fitness,
   })

@@ -4,7 +4,7 @@ import { linkSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, suite, test } from 'node:test'
-import { localFiles } from '../../../../../src/tools/cc/calls/local-files.ts'
+import { disk } from '../../../../../src/inputs/reads.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 import { parseLink } from '../../../../../src/tools/cc/links/link-invocation.ts'
 
@@ -18,9 +18,9 @@ suite('a call runs untouched', { skip: process.platform === 'win32' && 'it needs
   execFileSync('mkfifo', [join(cwd, 'pipe.c')])
   const callOf = (line: string) => ({ family: 'gcc', tool: 'gcc', args: line.split(' '), cwd, env: new Map() }) as const
   const isServed = (line: string) => {
-    const parsed = parseInvocation(callOf(line), localFiles)
+    const parsed = parseInvocation(callOf(line), disk)
     if (parsed.kind === 'compile' || (parsed.separate ?? parsed.localOnly ?? parsed.lists)) return true
-    return parseLink(callOf(line), localFiles)?.isUnderstood === true
+    return parseLink(callOf(line), disk)?.isUnderstood === true
   }
 
   test('if an output is another name for an input', () => {

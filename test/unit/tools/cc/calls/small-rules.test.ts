@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { baseName, inFolder, isDevice, withSuffix } from '../../../../../src/base/file-name.ts'
+import { disk } from '../../../../../src/inputs/reads.ts'
 import { compilerFamily, isCxxDriver } from '../../../../../src/toolchain/compiler-names.ts'
 import { isConfigureTest } from '../../../../../src/tools/cc/calls/configure-test.ts'
 import { isShippedVariable, shippedEnvironment } from '../../../../../src/tools/cc/calls/environment.ts'
-import { localFiles } from '../../../../../src/tools/cc/calls/local-files.ts'
 import { isRefusedEnvironment } from '../../../../../src/tools/cc/calls/refused-environment.ts'
 import { printsAlikeElsewhere } from '../../../../../src/tools/cc/diagnostics/plain-locale.ts'
 
@@ -171,19 +171,17 @@ test('files of this machine are read whole, plainly, and without waiting', (cont
   writeFileSync(path('twin'), '')
   linkSync(path('twin'), path('other twin'))
   execFileSync('mkfifo', [path('pipe')])
-  const read = (name: string, maxBytes = 100) => localFiles.read(path(name), maxBytes)
+  const read = (name: string, maxBytes = 100) => disk.read(path(name), maxBytes)
   assert.equal(Buffer.from(read('file') ?? []).toString(), 'text')
   assert.equal(Buffer.from(read('link') ?? []).toString(), 'text')
   for (const name of ['folder', 'pipe', 'missing']) assert.equal(read(name), undefined, name)
   assert.equal(read('file', 3), undefined, 'too large')
-  assert.equal(localFiles.read('/dev/null', 100), undefined)
+  assert.equal(disk.read('/dev/null', 100), undefined)
 
-  const plain = ['file', 'missing', 'folder', 'link', 'pipe', 'twin'].map((name) =>
-    localFiles.mayBeReplaced(path(name)),
-  )
+  const plain = ['file', 'missing', 'folder', 'link', 'pipe', 'twin'].map((name) => disk.mayBeReplaced(path(name)))
   assert.deepEqual(plain, [true, true, false, false, false, false])
   assert.deepEqual(
-    ['file', 'folder', 'missing'].map((name) => localFiles.exists(path(name))),
+    ['file', 'folder', 'missing'].map((name) => disk.exists(path(name))),
     [true, true, false],
   )
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { plainArguments } from '../../../../../src/sandbox/plain-arguments.ts'
 import { withDeploymentTarget } from '../../../../../src/tools/cc/calls/deployment-target.ts'
-import { localFiles } from '../../../../../src/tools/cc/calls/local-files.ts'
+import { NO_FILES } from '../../../../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 import { preprocessArgs, workerCommand } from '../../../../../src/tools/cc/compatible/commands.ts'
 import { compatibleText } from '../../../../../src/tools/cc/compatible/compatible-text.ts'
@@ -13,7 +13,7 @@ import { checkRemoteArguments } from '../../../../../src/tools/cc/preprocessed/t
 
 const CWD = '/Users/ada/project'
 const MAC = { family: 'clang', tool: 'cc', toolchain: { target: 'arm64-apple-darwin24.0.0' }, cwd: CWD } as const
-const FILES = { ...localFiles, mayBeReplaced: () => true }
+const FILES = NO_FILES
 
 /** The options that Apple's clang 16 gives its compiler proper, without paths and most features. */
 const APPLE_CC1 =
