@@ -67,9 +67,11 @@ export function firstUnknown(
 ): string | undefined {
   if (names.length === 0) return undefined
   const paths = new Set(known.map(({ path }) => path))
+  const isUnknown = (name: string) => !paths.has(name) && !paths.has(pathsIn(cwd, [name])[0]?.path ?? '')
+  const unknown = names.filter(isUnknown)
+  if (unknown.length === 0) return undefined
   for (const { path } of known) if (path.includes('\\')) paths.add(asClangLists(path))
-  const spelledOtherwise = names.filter((name) => !paths.has(name) && !paths.has(pathsIn(cwd, [name])[0]?.path ?? ''))
-  if (spelledOtherwise.length === 0) return undefined
+  const spelledOtherwise = unknown.filter(isUnknown)
   if (hasUnspellableName(known)) return undefined
   const identities = new Set(known.map(({ stat }) => `${stat?.dev} ${stat?.ino}`))
   return spelledOtherwise.find((name) => {
