@@ -82,6 +82,8 @@ export class PathTable extends Reads {
     const entry = this.entry(path) as Entry
     const { version } = entry
     entry.listedAt = -1
+    // An entry is noted with its directory, which must not pass for missing.
+    if (typeof entry.folder.state !== 'object') this.#folders.refresh(entry.folder, this.epochs.begin())
     this.#examine(entry)
     if (entry.version !== version && entry.epoch >= 0) this.#changedIn = this.epochs.begin()
     noting()?.addFile(entry)

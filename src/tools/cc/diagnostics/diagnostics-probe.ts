@@ -46,7 +46,7 @@ export class DiagnosticsProbe {
   /** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
   async hear(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<ProbedFormat | undefined> {
     const key = localeKey(toolchain, env)
-    noting()?.addObstacle('the installed locales may change')
+    if (!localeByName(env, toolchain).sure) noting()?.addObstacle('the installed locales may change')
     await this.#listening.get(key)
     const known = this.#heard.get(key)
     const now = this.#clock.now()
