@@ -1,5 +1,5 @@
 import { AgingMap } from '../../base/aging-map.ts'
-import { TREE_FILES_KNOWN_MAX } from '../../base/limits.ts'
+import { TREE_ENTRIES_MAX } from '../../base/limits.ts'
 import type { TreeEntry } from '../../protocols/compile.ts'
 
 /**
@@ -7,7 +7,7 @@ import type { TreeEntry } from '../../protocols/compile.ts'
  * in each of its sessions, and what follows from a file, such as its part of a key, is cached by object identity.
  */
 export function sharedEntries(): (entry: TreeEntry) => TreeEntry {
-  const byPath = new AgingMap<string, Extract<TreeEntry, { kind: 'file' }>>(TREE_FILES_KNOWN_MAX / 2)
+  const byPath = new AgingMap<string, Extract<TreeEntry, { kind: 'file' }>>(TREE_ENTRIES_MAX / 2)
   return (entry) => {
     if (entry.kind !== 'file') return entry
     const { path, digest, bytes, mtimeSeconds } = entry.file
