@@ -1,14 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ifThere } from '../../src/base/if-there.ts'
+import { TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
 import { sum } from '../statistics.ts'
 import type { Machine } from './machine.ts'
 
 const TICK_MS = 10
 
-/** Longer than a node waits before the work that it has deferred. */
-const QUIET_MS = 2000
 const QUIET_STEP_MS = 250
+/** A node defers work at most until the files that it has read have settled. */
+const QUIET_MS = TIMESTAMP_GRANULE_MS + QUIET_STEP_MS
 /** Of a core. An idle node's heartbeats take about a tenth of this. */
 const QUIET_SHARE = 0.05
 const QUIET_WAIT_MAX_MS = 60_000
