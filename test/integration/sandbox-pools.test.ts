@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { RunnerError, type RunRequest, type RunTree } from '../../src/action/runner.ts'
 import { ifThere } from '../../src/base/if-there.ts'
@@ -128,6 +128,29 @@ pooled('the compiler finds no header of an earlier compile, and tells equal head
   assert.equal(await printed(compile, of('ada', { ...twins, [`${INCLUDE}/old.h`]: '' })), 'found\n')
   assert.equal(await printed(compile, of('ada', twins)), 'missing\n')
   assert.equal(await printed(`stat -c %d:%i ${INCLUDE}/*/* | sort -u | wc -l`, of('ada', twins)), '70\n')
+})
+
+pooled('C++ compiles to the same objects as locally', async ({ of, folder, treeFor, run, copied }, t) => {
+  if (!existsSync('/usr/bin/g++')) return t.skip('needs g++')
+  const args = ['-g', '-c', 'a.cpp', '-o', 'a.o']
+  const env = { PATH: '/usr/bin:/bin', PWD: folder }
+  for (const [index, source] of ['#include <string>\nstd::string a;\n', '#include <string>\nint b;\n'].entries()) {
+    writeFileSync(join(folder, 'a.cpp'), source)
+    const { files, links, folders } = await treeFor('g++', args, folder)
+    const tree = of('ada', {}, { files, links, folders })
+    const variables = Object.entries(env).map((entry) => entry.join('='))
+    const { outputs } = await run({
+      compiler: '/usr/bin/g++',
+      args,
+      cwd: folder,
+      env: variables,
+      outputs: ['a.o'],
+      tree,
+    })
+    execFileSync('/usr/bin/g++', args, { cwd: folder, env })
+    assert(readFileSync(join(folder, 'a.o')).equals(outputs[0]?.bytes ?? new Uint8Array()))
+    assert.equal(copied().length, index === 0 ? files.length : 1)
+  }
 })
 
 pooled('a compile cannot change what the next one sees', async ({ of, printed, seen, copied }) => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
-import type { CompilerRunner } from '../../../src/action/runner.ts'
+import { after, before, mock, suite, test } from 'node:test'
+import type { CompilerRunner, RunRequest } from '../../../src/action/runner.ts'
 import { systemClock } from '../../../src/base/clock.ts'
+import { sha256 } from '../../../src/base/digest.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemRandom } from '../../../src/base/random.ts'
 import { createShippedRunner } from '../../../src/sandbox/sandbox-runner.ts'
@@ -42,8 +43,8 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     const folders = { workFolder: join(folder, 'work'), contentFolder: join(folder, 'content') }
     return createShippedRunner(components, { helper, ...folders, root })
   }
-  const shell = async (command: string) => {
-    const request = { compiler: '/bin/sh', args: ['-c', command], cwd: '/home/peer', files: [], outputs: [] }
+  const shell = async (command: string, more: Partial<RunRequest> = {}) => {
+    const request = { compiler: '/bin/sh', args: ['-c', command], cwd: '/home/peer', files: [], outputs: [], ...more }
     return Buffer.from((await runner.run({ ...request, env: ['PATH=/usr/bin:/bin'] }, signal)).stdout).toString()
   }
 
@@ -105,6 +106,20 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     await shell(`rm -f ${manifest.links.map(({ path }) => path).join(' ')}`)
     assert.notEqual(await store.verify(manifest), undefined)
     assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbe, signal), undefined)
+  })
+
+  test('keeps a client’s headers, also beside its own files', async () => {
+    writeFileSync(join(folder, 'content/blob'), 'kept\n', { mode: 0o444 })
+    const paths = ['/usr/include', '/usr/lib/include'].flatMap((top) =>
+      Array.from({ length: 40 }, (_, index) => `${top}/${index}.h`),
+    )
+    const files = paths.map((path) => ({ path, digest: sha256('kept\n'), bytes: 5, mtimeSeconds: 1 }))
+    for (const copies of [paths.length, 0]) {
+      const sourceOf = mock.fn(() => 'blob')
+      const tree = { files, links: [], folders: [], view: 0, client: 'desk', sourceOf }
+      assert.equal(await shell('read text </usr/lib/include/7.h; echo $text', { tree }), 'kept\n')
+      assert.equal(sourceOf.mock.callCount(), copies)
+    }
   })
 
   test('is never replaced by an unconfined process', async () => {
