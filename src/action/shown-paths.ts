@@ -23,7 +23,7 @@ export function isShown(path: string, { toolchains, ceded, shipped }: ShownFolde
 }
 
 function isUsuallyShown(path: string): boolean {
-  if (path.startsWith('/usr/include/')) return false // A shortcut for most files of every input tree.
+  if (path.startsWith('/usr/include/') || !AT_SYSTEM_TOP.test(path)) return false // Most files of every input tree.
   // Called for every file and failed lookup of every tree, so it inspects only the first components.
   const [, top = '', child, next, below] = path.split('/', 5)
   if (SHOWN_AT_TOP.has(top)) return true
@@ -92,6 +92,7 @@ export function holdsMore(installation: string, privateFolders: readonly string[
 }
 
 const SHOWN_AT_TOP: ReadonlySet<string> = new Set(['bin', 'sbin', 'lib', 'lib32', 'lib64', 'libx32'])
+const AT_SYSTEM_TOP = new RegExp(`^[^/]*/(?:usr|etc|${[...SHOWN_AT_TOP].join('|')})(?:/|$)`)
 const SHOWN_OF_ETC: ReadonlySet<string> = new Set(['alternatives', 'ld.so.cache'])
 const NOT_OF_USR: ReadonlySet<string> = new Set(['include', 'src', 'obj', 'games'])
 /** Excludes `/dev/shm`: people build there, and in a sandbox it is an ordinary directory. */

@@ -2,6 +2,7 @@ import type { InputTree, PlacedPart, TreeFile } from '../../action/input-tree.ts
 import type { CompilerRunner } from '../../action/runner.ts'
 import { headerFolder } from '../../action/shown-paths.ts'
 import type { Clock } from '../../base/clock.ts'
+import { sha256 } from '../../base/digest.ts'
 import { isBelow } from '../../base/is-below.ts'
 import { TOOLCHAIN_FRESH_MS } from '../../base/limits.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
@@ -85,7 +86,9 @@ export class OwnFiles {
 
   /** The content of the worker's own file at the same path, if it is identical to the client's. */
   bytes(file: TreeFile): Uint8Array | undefined {
-    return this.#isSame(file, this.#epoch()) ? this.#view.bytes(this.#view.entry(file.path)) : undefined
+    const entry = this.#view.lookup(file.path, this.#epoch())
+    const bytes = entry.stat?.size === file.bytes ? this.#view.bytes(entry) : undefined
+    return bytes && sha256(bytes) === file.digest ? bytes : undefined
   }
 
   #epoch(): number {
