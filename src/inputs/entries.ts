@@ -44,6 +44,8 @@ export interface Entry extends FileEntry, NotedFile {
   content: FileContent | undefined
   /** What is or was computed from this version off the main thread, by the function that does it. */
   tasks: Map<object, Promise<unknown>> | undefined
+  /** Set when another thread could not read a settled version. A file that keeps changing must hold nobody up. */
+  skipsThreads: boolean
   /** Whether any change since the content was read would show in `stat`. */
   settled: boolean
 }

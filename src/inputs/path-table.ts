@@ -114,6 +114,7 @@ export class PathTable extends Reads {
       epoch: -1,
       content: undefined,
       tasks: undefined,
+      skipsThreads: false,
       settled: true,
     }
     this.#entries.set(path, entry)
@@ -148,7 +149,7 @@ export class PathTable extends Reads {
     if (typeof stat !== 'object') change(entry, stat ?? 'absent', undefined)
     else if (stat.kind !== 'file') change(entry, stat.kind === 'folder' ? 'folder' : 'blocked', undefined)
     else if (entry.stat === undefined || !isSameFile(entry.stat, stat)) change(entry, 'file', stat)
-    else if (!entry.settled && stat.size >= LARGE_SCAN_MIN_BYTES) change(entry, 'file', stat)
+    else if (!entry.settled && stat.size >= LARGE_SCAN_MIN_BYTES && !entry.skipsThreads) change(entry, 'file', stat)
     else if (!entry.settled) this.#read(entry)
   }
 
@@ -237,6 +238,7 @@ export class PathTable extends Reads {
     const bytes = this.bytes(entry)
     if (bytes === undefined || entry.content === undefined) return undefined
     const value = known() ?? fact.of(asBuffer(bytes), argument)
+    entry.skipsThreads &&= !entry.settled
     if (value !== undefined) values.set(entry.content.digest + argument, value)
     return value
   }
@@ -244,15 +246,14 @@ export class PathTable extends Reads {
   /** If `fact` would take long, has `scanLarge` do its work and returns what to wait for. That is tried only once. */
   pendingFact<T>(given: FileEntry, fact: Fact<T>, scanLarge: ScanLarge<T>): Promise<unknown> | undefined {
     const entry = given as Entry
-    if ((entry.stat?.size ?? 0) < LARGE_SCAN_MIN_BYTES || entry.tasks?.get(fact) === FAILED) return undefined
+    if ((entry.stat?.size ?? 0) < LARGE_SCAN_MIN_BYTES || entry.skipsThreads) return undefined
     const content = this.#cachedContent(entry)
     if (content !== undefined && this.#valuesOf(fact).get(content.digest) !== undefined) return undefined
     return this.#once(entry, fact, async () => {
       const scanned = await this.#readLarge(entry, () => scanLarge(entry.path))
       if (scanned !== undefined) this.#valuesOf(fact).set(scanned.digest, scanned.scan)
-      // A file that keeps changing must hold nobody up.
-      if (scanned === undefined || !entry.settled) entry.tasks = (entry.tasks ?? new Map()).set(fact, FAILED)
-      else entry.tasks?.delete(fact)
+      entry.skipsThreads = scanned === undefined || !entry.settled
+      entry.tasks?.delete(fact)
     })
   }
 
@@ -370,7 +371,6 @@ function hasSettled(stat: FileStat, now: number): boolean {
   return isSettled(stat, now) || isLargeSettled(stat, now)
 }
 
-const FAILED = Promise.resolve()
 /** A smaller file is hashed in a few milliseconds. */
 const LARGE_DIGEST_MIN_BYTES = 4 * 1024 * 1024
 /** A smaller file is scanned in about the time that a thread takes to start. */

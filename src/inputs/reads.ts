@@ -55,10 +55,7 @@ export class Reads {
 
   /** The answer then depends on all of the result. */
   stat(path: string): FileStat | 'blocked' | undefined {
-    const stat = this.#files.stat(path)
-    if (typeof stat === 'object') noting()?.add({ kind: 'stat', path, stat })
-    else noteType(path, stat)
-    return stat
+    return noteStat(path, this.#files.stat(path))
   }
 
   /** Like `stat`, but describes a symlink itself. */
@@ -69,14 +66,20 @@ export class Reads {
     return own
   }
 
-  /** Like `stat`, in the precision that stored stamps have. Undefined if nothing can be reached. */
+  /** Like `stat`, for a search that passes over what it cannot reach. */
+  reachable(path: string): FileStat | undefined {
+    const stat = this.#files.stat(path)
+    return noteStat(path, stat === 'blocked' ? undefined : stat)
+  }
+
+  /** Like `reachable`, in the precision that stored stamps have. */
   exactStat(path: string): BigIntStats | undefined {
-    if (noting() !== undefined && this.exists(path)) this.stat(path)
+    if (noting() !== undefined) this.reachable(path)
     return ifThere(() => statSync(path, { bigint: true, throwIfNoEntry: false }))
   }
 
   isExecutable(path: string): boolean {
-    if (this.typeOf(path) !== 'file' || this.stat(path) === undefined) return false
+    if (this.reachable(path)?.kind !== 'file') return false
     return ifThere(() => accessSync(path, constants.X_OK) === undefined) ?? false
   }
 
@@ -194,6 +197,12 @@ export const disk = new Reads({ files: systemSyncFiles(), clock: systemClock })
 
 function globExpression(pattern: string): RegExp {
   return new RegExp(`^${pattern.replaceAll('.', '\\.').replaceAll('*', '.*')}$`, 's')
+}
+
+function noteStat<T extends FileStat | 'blocked' | undefined>(path: string, stat: T): T {
+  if (typeof stat === 'object') noting()?.add({ kind: 'stat', path, stat })
+  else noteType(path, stat)
+  return stat
 }
 
 function noteType(path: string, stat: FileStat | 'blocked' | undefined): FileStat['kind'] | undefined {

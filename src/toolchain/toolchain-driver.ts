@@ -81,8 +81,7 @@ function withRealParent(path: string): string | undefined {
 
 /** Undefined if the path leads nowhere or is not a symlink. */
 function linkTarget(path: string): string | undefined {
-  const stat = disk.exists(path) ? disk.stat(path) : undefined
-  const link = typeof stat === 'object' ? stat.link : undefined
+  const link = disk.reachable(path)?.link
   return link && resolve(disk.withoutLinks(dirname(path)) ?? dirname(path), link)
 }
 

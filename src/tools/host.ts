@@ -2,7 +2,6 @@ import type { ByteBudget } from '../base/byte-budget.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
 import type { Random } from '../base/random.ts'
-import type { SyncFiles } from '../base/sync-files.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
@@ -39,7 +38,6 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
     readonly sharedDebugInfo: boolean
     readonly meshKey?: unknown
   }
-  readonly treeFiles: SyncFiles
   readonly nodeState: NodeState
   readonly cache: CompileCache
   readonly localStore: Pick<Cache, 'results' | 'blobs'>

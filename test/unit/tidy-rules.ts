@@ -146,6 +146,38 @@ export const optionsOnlyInTools: Rule = ({ path, text }) =>
     ? [`${path}: knows an option of gcc; ask the tool`]
     : []
 
+/** The code that plans calls. Workers and shipping serve peers. */
+const PLANNING = /^src\/(?:action|toolchain|tools|scheduler\/planning)\/(?!(?:.*\/)?(?:worker|shipping)\/)/
+/** `node:fs/promises` is left to scratch files and probes: a plan that waits for it is never recorded. */
+const UNNOTED_READ =
+  /\b(?:(?:access|exists|[fl]?stat|glob|open|opendir|read|readdir|readFile|readlink|realpath)Sync|systemSyncFiles|treeFiles|process\.env)\b|\/(?:file-head|names-in)\.ts|(?:\* as \w+|import \w+) from 'node:fs'/
+
+/** Files and directories there that may read in other ways, and why no plan depends on that. */
+export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
+  'src/scheduler/planning/tool.ts': 'passes the file system on to the checks after a run',
+  'src/toolchain/toolchain-registry.ts': "searches the node's own PATH, and makes a table where there is no node",
+  'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
+  'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",
+  'src/tools/cc/includes/scan-thread.ts': 'reads for the table, in another thread',
+  'src/tools/cc/make-components.ts': "compares the node's drives with each call's",
+  'src/tools/cc/sharing/': 'gives advice',
+  'src/tools/rustc/build-script.ts': 'finds directories for privacy, which a record leaves to the node',
+  'src/tools/rustc/observer-check.ts': 'reads its own scratch files',
+  'src/tools/rustc/rustc-identity.ts': "finds the toolchains in the node's own RUSTUP_HOME",
+  'src/tools/rustc/sharing-recipe.ts': 'gives advice',
+}
+
+/** Whether code reads a file or a variable in a way that no plan would note. */
+export function readsUnnoted(text: string): boolean {
+  return UNNOTED_READ.test(withoutComments(text))
+}
+
+/** A read that is not noted lets a launcher repeat an outdated answer. */
+export const planningReadsThroughTable: Rule = ({ path, text }) =>
+  PLANNING.test(path) && readsUnnoted(text) && !Object.keys(READ_EXCEPTIONS).some((each) => path.startsWith(each))
+    ? [`${path}: reads without a note; use the path table, \`disk\` or the call's variables`]
+    : []
+
 /** Circles of imports, each as its files. */
 export function circlesOfImports(files: readonly SourceFile[]): readonly string[] {
   const imports = new Map(

@@ -18,7 +18,10 @@ import {
   namesFamilies,
   noEscapes,
   optionsOnlyInTools,
+  planningReadsThroughTable,
+  READ_EXCEPTIONS,
   type Rule,
+  readsUnnoted,
   type SourceFile,
   shortFiles,
   strangersStayApart,
@@ -49,6 +52,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   'child processes open no console window on Windows': childWindowsHidden,
   'gcc and clang are told apart by traits': familiesByTraits,
   'only tools know the options of compilers': optionsOnlyInTools,
+  'planning reads through the path table': planningReadsThroughTable,
   'files are short': shortFiles,
 }
 
@@ -98,6 +102,11 @@ describe('the source is tidy', () => {
   test('there is source to look at', () => assert.ok(FILES.length > 20))
 
   test('every exception is still needed', () => {
+    for (const each of Object.keys(READ_EXCEPTIONS))
+      assert.ok(
+        FILES.some(({ path, text }) => path.startsWith(each) && readsUnnoted(text)),
+        each,
+      )
     for (const path of Object.keys(FAMILY_EXCEPTIONS)) {
       assert.ok(namesFamilies(FILES.find((file) => file.path === path)?.text ?? ''), path)
     }
@@ -130,6 +139,20 @@ describe('the rules bite', () => {
     spares(importsLeftwards, 'src/launcher/launcher.ts', "import { LIMIT } from '../base/limits.ts'")
     spares(importsLeftwards, 'src/node/node.ts', "import { a } from './deep/a.ts'\nimport b from 'node:fs'")
     spares(importsLeftwards, 'src/base/log.ts', "// import { a } from '../node/node.ts'")
+  })
+
+  test('on reads that a plan would not note', () => {
+    for (const text of [
+      "import { existsSync } from 'node:fs'",
+      "import fs from 'node:fs'",
+      "import { namesIn } from '../../base/names-in.ts'",
+      'const { treeFiles } = components',
+      'process.env.CPATH',
+    ]) {
+      bites(planningReadsThroughTable, 'src/tools/cc/a.ts', text)
+      spares(planningReadsThroughTable, 'src/tools/cc/worker/a.ts', text)
+    }
+    spares(planningReadsThroughTable, 'src/toolchain/a.ts', 'disk.namesIn(folder)')
   })
 
   test('on imports to the right within the scheduler', () => {

@@ -108,7 +108,7 @@ function groupComponents(host: ClientHost): GroupComponents {
 }
 
 function linkComponents(host: ClientHost): LinkComponents {
-  const { clock, log, stateDirectory, temporaryFolder, processes, treeFiles: files } = host
+  const { clock, log, stateDirectory, temporaryFolder, processes, table: files } = host
   const inputs = new LinkInputs(host)
   const verdicts = new LinkerVerdicts({
     clock,

@@ -1,8 +1,8 @@
 import { asBuffer } from '../../base/bytes.ts'
 import { messageOf } from '../../base/errors.ts'
-import { headOf } from '../../base/file-head.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { disk } from '../../inputs/reads.ts'
 import type { ChildResult } from '../../scheduler/calls/launcher-connection.ts'
 import type { CapturedEnd, CapturedRun } from '../../scheduler/execution/action.ts'
 import { watchOutputs } from '../../scheduler/execution/pending-outputs.ts'
@@ -192,7 +192,7 @@ function inferredInputs(
   if (![...outputs].some(([path, bytes]) => path.endsWith('.rlib') && bundlesLibrary(bytes))) return []
   const folders = command.nativeFolders.map((folder) => inFolder(cwd, folder))
   const files = folders.flatMap((folder) => components.table.namesIn(folder).map((name) => `${folder}/${name}`))
-  const kinds = Map.groupBy(files, (path) => headOf(path, '!<arch>'.length).toString())
+  const kinds = Map.groupBy(files, (path) => disk.head(path, '!<arch>'.length).toString())
   if (kinds.has('!<thin>') || !kinds.has('!<arch>')) return { reason: 'unobserved', cause: 'a static library' }
   const libraries = new Set([...(kinds.get('!<arch>') ?? []), ...files.filter((path) => path.endsWith('.a'))])
   return [

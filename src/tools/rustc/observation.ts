@@ -1,4 +1,3 @@
-import { realpathSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { isAtOrBelow } from '../../action/shown-paths.ts'
 import { inFolder } from '../../base/file-name.ts'
@@ -108,7 +107,7 @@ function fileInputs(
   ofMacros: ReadonlySet<Access>,
 ): readonly CrateInput[] | Obstacle {
   const searched = new Set(pathFolders(call.env.get('PATH'), cwd))
-  const realOutDir = realpathSync.native(command.outDir)
+  const realOutDir = table.realPath(command.outDir) ?? command.outDir
   // These exist wherever the same call is made. rustc looks at them to resolve links.
   const given = [command.outDir, ...command.dependencyFolders, dirname(toolchain.driver)]
   const implied = new Set(withAncestors(given.flatMap(withRealPath)))

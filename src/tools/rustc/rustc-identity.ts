@@ -1,6 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
-import { headOf } from '../../base/file-head.ts'
 import { hasText } from '../../base/large-files.ts'
 import { allHomes } from '../../base/user-home.ts'
 import { disk } from '../../inputs/reads.ts'
@@ -107,7 +106,7 @@ const SCRIPT_MAX_BYTES = 4096
 /** The program that such a script starts, if it sets only what the script for cargo has set already. */
 function forwardedTo(script: string, env: ReadonlyMap<string, string>): string | undefined {
   if (disk.stat(script) === undefined) return undefined
-  const [, assignments = '', program] = PROXY_SCRIPT.exec(headOf(script, SCRIPT_MAX_BYTES).toString()) ?? []
+  const [, assignments = '', program] = PROXY_SCRIPT.exec(disk.head(script, SCRIPT_MAX_BYTES).toString()) ?? []
   const settings = [...assignments.matchAll(/(\w+)=("?)(.*?)\2 /gs)]
   const changesNothing = settings.every(([, name = '', , value]) => env.get(name) === value)
   return changesNothing && !env.has(SHELL_START_VARIABLE) ? program : undefined

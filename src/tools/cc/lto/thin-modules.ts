@@ -1,11 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
-import { headOf } from '../../../base/file-head.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { statStamp } from '../../../base/file-stamp.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { readBitcodeModule } from '../thin-lto/bitcode-module.ts'
 import { type ArchiveFiles, type LinkedModule, THIN_ARCHIVE_MAGIC } from '../thin-lto/module-order.ts'
 
@@ -42,7 +41,7 @@ export class ThinModule {
 
   /** Undefined if the file no longer has this digest. */
   read(digest: Sha256Hex): Uint8Array | undefined {
-    const bytes = existsSync(this.path) ? readFileSync(this.path) : undefined
+    const bytes = disk.read(this.path)
     return bytes !== undefined && sha256(bytes) === digest ? bytes : undefined
   }
 
@@ -70,10 +69,10 @@ async function stampOf(path: string): Promise<string | undefined> {
 /** The archives of a link that runs in `cwd`. */
 export function archiveFiles(cwd: string): ArchiveFiles {
   return {
-    exists: (path) => existsSync(inFolder(cwd, path)),
+    exists: (path) => disk.exists(inFolder(cwd, path)),
     thinArchive(given) {
       const path = inFolder(cwd, given)
-      return headOf(path, THIN_ARCHIVE_MAGIC.length).toString() === THIN_ARCHIVE_MAGIC ? readFileSync(path) : undefined
+      return disk.head(path, THIN_ARCHIVE_MAGIC.length).toString() === THIN_ARCHIVE_MAGIC ? disk.read(path) : undefined
     },
   }
 }

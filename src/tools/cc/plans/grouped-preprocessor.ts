@@ -61,10 +61,10 @@ export async function runInGroup(
 }
 
 /** Whether a file of these texts may have changed between the two runs, which then says nothing about the compiler. */
-function wasEdited({ treeFiles }: CcComponents, { hello, began }: Call, texts: readonly Uint8Array[]): boolean {
+function wasEdited({ table }: CcComponents, { hello, began }: Call, texts: readonly Uint8Array[]): boolean {
   const [first = [], second = []] = texts.map(preprocessedFiles)
   return [...first, ...second].some((name) => {
-    const stat = treeFiles.stat(inFolder(hello.cwd, name))
+    const stat = table.stat(inFolder(hello.cwd, name))
     // `#line` can name a file that never existed.
     if (typeof stat !== 'object') return first.includes(name) !== second.includes(name)
     return stat.ctimeMs >= began.wallTime - TIMESTAMP_GRANULE_MS

@@ -23,11 +23,11 @@ export async function runPreprocessor(
   init: PreprocessorInit,
 ): Promise<PreprocessorRun | undefined> {
   if (call.launcher === undefined) return call.guess && runForGuess(components, call, init)
-  const { treeFiles, pendingOutputs } = components
+  const { table, pendingOutputs } = components
   const { invocation, argsFor, others } = init
   const { cwd } = call.hello
   const writing = pendingOutputs.begin(cwd, others)
-  const freshOutputs = watchOutputs(treeFiles, cwd, others, call.began.wallTime)
+  const freshOutputs = watchOutputs(table, cwd, others, call.began.wallTime)
   const child = await runCompiler(components, call, argsFor(invocation), INPUT_MAX_BYTES).finally(writing.end)
   return child && { child, others: writing.unlessShared(freshOutputs), unwritten: new Map() }
 }

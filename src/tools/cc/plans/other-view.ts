@@ -7,13 +7,13 @@ import type { PackedTree } from './tree-packer.ts'
 
 /** Whether the launcher finds the very files that the node found: its compiler, and all that `tree` was built from. */
 export async function seesTheSame(
-  { toolchains, treeFiles }: CcComponents,
+  { toolchains, table }: CcComponents,
   { hello, env, launcher }: Call,
   tree: PackedTree,
 ): Promise<boolean> {
   const compilers = toolchains.pathStatesOf({ compiler: hello.compiler, cwd: hello.cwd, env })
   if (compilers === undefined || launcher === undefined) return false
-  const languages = CATALOGUES.map((path) => stateOf(path, treeFiles))
+  const languages = CATALOGUES.map((path) => stateOf(path, table))
   return launcher.sees([...compilers, ...languages, ...tree.pathStates()])
 }
 

@@ -144,12 +144,12 @@ export class ResultCheck {
     result: Pick<CompileResult, 'outputs'>,
     listed: readonly string[] = [],
   ): Promise<Uncached | undefined> {
-    const { treeFiles, scannerChecks, cacheRules, privacy } = this.#components
+    const { table, scannerChecks, cacheRules, privacy } = this.#components
     const { call, invocation } = this.#init
     this.listInputsIfDue()
     const { files } = (this.#compile.tree ?? this.#compile.keyed)?.inputs() ?? NO_PATHS
     const reported = reportedIn(invocation, result).concat(listed, (await this.#listed) ?? [])
-    const file = firstUnknown(treeFiles, call.hello.cwd, reported, files)
+    const file = firstUnknown(table, call.hello.cwd, reported, files)
     if (file === undefined) return undefined
     const change = await this.#change(undefined)
     if (change !== undefined) return change

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
 import { Tree } from '../../../action/tree.ts'
@@ -8,6 +7,7 @@ import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import type { Logger } from '../../../base/log.ts'
 import { nulSeparated, type Tables } from '../../../base/tables.ts'
 import { openTables, type TablesKind } from '../../../base/tables-file.ts'
+import { disk } from '../../../inputs/reads.ts'
 import type { ReportedInclude } from '../includes/reported-includes.ts'
 
 /** What a compiler added to the scanner's own findings for one command. */
@@ -54,7 +54,7 @@ export class StoredIncludeReports implements IncludeReports {
   constructor({ log }: { readonly log: Logger }, { stateDirectory }: { readonly stateDirectory: string }) {
     this.#log = log
     this.#file = join(stateDirectory, FILE)
-    if (existsSync(this.#file)) this.#open()
+    if (disk.exists(this.#file)) this.#open()
   }
 
   get(command: string): IncludeReport | undefined {

@@ -9,7 +9,7 @@ const textOf = (body: string) => Buffer.from(`# 1 "a.c"\n${body}\n`)
 async function rejections(changes: object, ctimeMs = 0) {
   const reasons: string[] = []
   const components = {
-    treeFiles: { stat: () => ({ ctimeMs }) },
+    table: { stat: () => ({ ctimeMs }) },
     groups: {
       verdicts: { allows: () => true, reject: (_: unknown, why: string) => reasons.push(why) },
       processes: { preprocess: async () => ({ text: textOf('int a;'), isSample: true }) },

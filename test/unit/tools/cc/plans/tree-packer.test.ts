@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import type { InputTree } from '../../../../../src/action/input-tree.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
-import { TOOLCHAIN_FRESH_MS } from '../../../../../src/base/limits.ts'
 import { NO_PATHS } from '../../../../../src/cache/inputs/input-paths.ts'
 import type { Toolchain, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { actionOf, TreePacker } from '../../../../../src/tools/cc/plans/tree-packer.ts'
@@ -13,7 +12,7 @@ import type { BuiltTree } from '../../../../../src/tools/cc/trees/tree-builder.t
 import { SimClock } from '../../../../sim/clock.ts'
 import { compileOf } from '../trees/tree-rig.ts'
 
-test('a tree calls a compiler by the name it was called by, as long as that leads to it; looked at once a second', async (t) => {
+test('a tree calls a compiler by the name it was called by, as long as that leads to it', async (t) => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-names-')))
   t.after(() => rmSync(folder, { recursive: true, force: true }))
   const [driver, other, called] = ['driver', 'other', 'called'].map((name) => join(folder, name))
@@ -39,9 +38,7 @@ test('a tree calls a compiler by the name it was called by, as long as that lead
   symlinkSync(other, `${called}.new`)
   renameSync(`${called}.new`, called)
   await pack()
-  await clock.run(TOOLCHAIN_FRESH_MS)
-  await pack()
-  assert.deepEqual(names, [called, called, driver])
+  assert.deepEqual(names, [called, driver])
 })
 
 const UNMARKED = {
