@@ -29,5 +29,5 @@ export const REPORTS_NAME = 'hit-reports'
 /** About 10,000 hits that a stopped node has not read. Further calls wait for it. */
 export const REPORTS_MAX_BYTES = 64 * 1024 * 1024
 
-export const PATH_CHECKS = { folder: 0, file: 1, type: 2, noFolder: 3, realPath: 4, replaceable: 5 } as const
+export const PATH_CHECKS = { folder: 0, file: 1, type: 2, noFolder: 3, realPath: 4, replaceable: 5, noName: 6 } as const
 export const PATH_TYPES = { absent: 0, file: 1, folder: 2, other: 3, blocked: 4 } as const

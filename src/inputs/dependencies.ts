@@ -33,8 +33,10 @@ export type Observation = { readonly path: string } & (
   /** Any change counts. For a directory, that includes its entries, so take it before listing them. */
   | { readonly kind: 'stat'; readonly stat: FileStat }
   | { readonly kind: 'real-path'; readonly real: string }
-  /** There is nothing, or a regular file without another name. */
+  /** There is nothing, or a regular file without another name. A launcher leaves an empty one to the node. */
   | { readonly kind: 'replaceable' }
+  /** Every entry of this directory that matches the shell pattern `pattern` also matches `except`. */
+  | { readonly kind: 'no-name'; readonly pattern: string; readonly except: string }
 )
 
 let current: Dependencies | undefined

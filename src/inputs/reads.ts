@@ -129,7 +129,11 @@ export class Reads {
   /** The names that match `pattern` but not `except`. Both may use `*` and ranges such as `[a-f]`. */
   namesLike(folder: string, pattern: string, except = ''): readonly string[] {
     const [wanted, unwanted] = [globExpression(pattern), globExpression(except)]
-    return this.namesIn(folder).filter((name) => wanted.test(name) && !unwanted.test(name))
+    const matching = (names: readonly string[]) => names.filter((name) => wanted.test(name) && !unwanted.test(name))
+    if (matching(namesIn(folder)).length > 0) return matching(this.namesIn(folder))
+    // Other entries may then come and go, as they do in a build directory.
+    noting()?.add({ kind: 'no-name', path: folder, pattern, except })
+    return []
   }
 
   /** In sorted order. */

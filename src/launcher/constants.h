@@ -74,7 +74,7 @@
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7 };
 enum agent_frame { RUN = 65, EXEC = 66, WRITE = 67, DATA = 68, COMMIT = 69, TEMPORARY = 70, PRINT = 71, EXIT = 72, KILL = 73, KEEPALIVE = 74, ANSWER = 75, COPY = 76, COMPARE = 77, SHOW = 78, FLUSH = 79 };
-enum path_check { CHECK_FOLDER = 0, CHECK_FILE = 1, CHECK_TYPE = 2, CHECK_NO_FOLDER = 3, CHECK_REAL_PATH = 4, CHECK_REPLACEABLE = 5 };
+enum path_check { CHECK_FOLDER = 0, CHECK_FILE = 1, CHECK_TYPE = 2, CHECK_NO_FOLDER = 3, CHECK_REAL_PATH = 4, CHECK_REPLACEABLE = 5, CHECK_NO_NAME = 6 };
 enum path_type { TYPE_ABSENT = 0, TYPE_FILE = 1, TYPE_FOLDER = 2, TYPE_OTHER = 3, TYPE_BLOCKED = 4 };
 enum operation { FAILED_RUN = 1, FAILED_WRITE = 2, FAILED_COMMIT = 3 };
 

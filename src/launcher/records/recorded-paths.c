@@ -1,7 +1,9 @@
 #include "recorded-paths.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -110,12 +112,27 @@ static bool check_real_path(struct comparison *comparison) {
 static bool check_replaceable(struct comparison *comparison) {
   struct stat found;
   if (lstat(take_text(&comparison->paths), &found) < 0) return errno == ENOENT;
-  return S_ISREG(found.st_mode) && found.st_nlink <= 1;
+  /* Some linkers write into an empty file, which then keeps its permissions. */
+  return S_ISREG(found.st_mode) && found.st_nlink <= 1 && found.st_size > 0;
+}
+
+static bool check_no_name(struct comparison *comparison) {
+  const char *path = take_text(&comparison->paths), *pattern = take_text(&comparison->paths);
+  const char *except = take_text(&comparison->paths);
+  DIR *folder = opendir(path);
+  if (folder == NULL) return errno == ENOENT;
+  struct dirent *entry;
+  do errno = 0, entry = readdir(folder);
+  while (entry != NULL && (fnmatch(pattern, entry->d_name, 0) == FNM_NOMATCH || fnmatch(except, entry->d_name, 0) == 0));
+  bool holds = entry == NULL && errno == 0;
+  closedir(folder);
+  return holds;
 }
 
 static bool (*const CHECKS[])(struct comparison *) = {
     [CHECK_FOLDER] = check_folder,       [CHECK_FILE] = check_file,           [CHECK_TYPE] = check_type,
     [CHECK_NO_FOLDER] = check_no_folder, [CHECK_REAL_PATH] = check_real_path, [CHECK_REPLACEABLE] = check_replaceable,
+    [CHECK_NO_NAME] = check_no_name,
 };
 
 static int by_then(const void *a, const void *b) { return memcmp(a, b, offsetof(struct pair, now)); }

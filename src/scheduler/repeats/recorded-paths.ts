@@ -15,6 +15,7 @@ import type { RecordWriter } from './record-writer.ts'
 //   noFolder     path
 //   realPath     path, and where it leads
 //   replaceable  path
+//   noName       path of a directory, a shell pattern for names that it lacks, and one for exceptions
 
 /** `unsettled`: a later attempt may succeed. */
 export type PathsObstacle = 'unsettled' | 'unprovable'
@@ -30,6 +31,8 @@ export interface RecordedFile {
 export function pathsObstacle(dependencies: Dependencies, began: number): PathsObstacle | undefined {
   const { files, folders, observations, readsTimes } = dependencies
   if (folders.some(({ state }) => state === 'blocked')) return 'unprovable'
+  // A launcher would start from another directory than the node.
+  if (observations.some(({ path }) => !path.startsWith('/'))) return 'unprovable'
   const byStamp = observations.flatMap((each) => (each.kind === 'stat' ? each.stat : []))
   for (const { state, stat, content } of files) {
     if (state === 'blocked' || stat?.period !== undefined) return 'unprovable'
@@ -88,6 +91,7 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
 
 function resultOf(observation: Observation): string | number {
   if (observation.kind === 'stat') return observation.stat.ctimeMs
+  if (observation.kind === 'no-name') return `/${observation.pattern}/${observation.except}`
   return observation.kind === 'type' ? observation.found : observation.kind === 'real-path' ? observation.real : ''
 }
 
@@ -96,6 +100,8 @@ function writeObservation(writer: RecordWriter, observation: Observation): void 
   if (kind === 'stat') writeFile(writer, path, observation.stat)
   else if (kind === 'type') writer.u8(PATH_CHECKS.type).text(path).u8(PATH_TYPES[observation.found])
   else if (kind === 'real-path') writer.u8(PATH_CHECKS.realPath).text(path).text(observation.real)
+  else if (kind === 'no-name')
+    writer.u8(PATH_CHECKS.noName).text(path).text(observation.pattern).text(observation.except)
   else writer.u8(PATH_CHECKS.replaceable).text(path)
 }
 
@@ -130,7 +136,8 @@ export function recordedFiles(checks: Buffer): readonly RecordedFile[] {
     const check = checks.readUInt8(skip(1))
     const name = text()
     if (check === PATH_CHECKS.type) skip(1)
-    else if (check === PATH_CHECKS.realPath) text()
+    if (check === PATH_CHECKS.realPath || check === PATH_CHECKS.noName) text()
+    if (check === PATH_CHECKS.noName) text()
     if (check !== PATH_CHECKS.folder && check !== PATH_CHECKS.file) continue
     text()
     const bytes = checks.readDoubleLE(skip(STAMP_BYTES) + SIZE_OFFSET)
