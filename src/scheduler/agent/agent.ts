@@ -90,18 +90,21 @@ async function serve(
   planned: Planned | Untouched,
 ): Promise<Finished | undefined> {
   const { split, reason } = planned.kind === 'untouched' ? planned : {}
-  if (split?.logsParts && (await untilAbandoned(call, split.serve(call, loggedParts(components))))) return undefined
+  const runPart = loggedParts(components, split?.isOneAction ? call : undefined)
+  if (split?.logsParts && (await untilAbandoned(call, split.serve(call, runPart)))) return undefined
   // Only a whole call can be that of a wrapper, and parts have a limit.
   const mayBeWrapper = reason === 'unknown-compiler' && call.localLimit === undefined
   const followed = mayBeWrapper ? await components.wrappers?.follow(call, call.launcher) : undefined
   return followed === 'handed-over' ? undefined : runAndRecord(components, call, planned, followed)
 }
 
-/** Serves each part as a call of its own. */
-function loggedParts(components: AgentComponents): RunPart {
+/** Serves each part as a call of its own. `whole` is the call that gets a record for it, if any. */
+function loggedParts(components: AgentComponents, whole: Call | undefined): RunPart {
   return async (part, plan) => {
     const call = { ...part, hello: part.launcher.hello, began: momentOf(components.clock), times: {} }
-    await serve(components, call, await (plan?.(call) ?? components.toolFor(call).plan(call)))
+    const planned = await (plan?.(call) ?? components.toolFor(call).plan(call))
+    const finished = await serve(components, call, planned)
+    if (whole !== undefined && finished !== undefined) components.recorder?.served({ call: whole, planned, finished })
   }
 }
 

@@ -8,7 +8,8 @@ import type { Planned, Untouched } from '../planning/tool.ts'
 export interface ServedCall {
   readonly call: Call
   readonly planned: Planned | Untouched
-  readonly dependencies: Dependencies
+  /** Undefined if `planned` is the plan of its only part. */
+  readonly dependencies?: Dependencies
   readonly finished: Finished
 }
 

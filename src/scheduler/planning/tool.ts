@@ -104,6 +104,8 @@ export interface Split {
    * not rely on files that were read earlier. Otherwise the parts begin with the call, which counts as one local job.
    */
   readonly logsParts: boolean
+  /** Whether it has one part, and the tool plans the whole call as that action if its launcher is recording. */
+  readonly isOneAction?: boolean
   /** Runs the parts and ends the launcher. False if the call has to run as one after all; nothing was printed then. */
   serve(call: LauncherCall, run: RunPart): Promise<boolean>
 }

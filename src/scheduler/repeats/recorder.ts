@@ -70,13 +70,13 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     await this.#draining
   }
 
-  async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, ...own }: ServedCall): Promise<void> {
+  async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, dependencies, ...own }: ServedCall): Promise<void> {
     const { clock } = this.#components
     const settledAt = clock.now() + TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS
     if (await finished.stored) return
     await nextTurn()
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
-    let plan = isReusable && own.dependencies.areComplete ? own : undefined
+    let plan = isReusable && dependencies?.areComplete ? { ...own, dependencies } : undefined
     if (plan !== undefined && (await this.#isStored(key, finished))) {
       if (isFinal(await this.#attempt(name, own.call.hello, plan))) return
       plan = undefined

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, isAbsolute, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
@@ -98,7 +98,9 @@ export class TidyQueries {
     const reported = await this.#configFolders.get([program.id, compiler, home].join('\0'), ask, isValid)
     if (reported === undefined) return undefined
     // A search path is refused if one of clang's `.cfg` files was read, so it is queried again when there is a new one.
-    const configFolders = [...reported, dirname(compiler ?? program.driver)].map(listConfigFolder)
+    const configFolders = [...reported, ...[dirname(compiler ?? program.driver)].filter(isAbsolute)].map(
+      listConfigFolder,
+    )
     return { state: JSON.stringify([compiler, configFolders]), processes, configName: CONFIG_NAME }
   }
 

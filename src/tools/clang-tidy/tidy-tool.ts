@@ -1,5 +1,6 @@
 import { basename, isAbsolute } from 'node:path'
-import { inFolder, isDevice, isFileName } from '../../base/file-name.ts'
+import { bytesOf } from '../../base/content.ts'
+import { inFolder, isDevice, isFileName, STDOUT_NAME } from '../../base/file-name.ts'
 import { isProcessPath } from '../../base/process-path.ts'
 import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
 import { type BufferedResult, replay } from '../../scheduler/calls/buffered-launcher.ts'
@@ -29,7 +30,7 @@ export function tidyTool(components: TidyComponents): Tool {
   }
 }
 
-async function plan(components: TidyComponents, call: Call): Promise<Untouched> {
+async function plan(components: TidyComponents, call: Call): Promise<Planned | Untouched> {
   const { hello, env } = call
   const command = parseTidyCommand(hello.args)
   if (typeof command === 'string') return untouchedTidy(call, command)
@@ -68,7 +69,15 @@ async function plan(components: TidyComponents, call: Call): Promise<Untouched> 
   }))
   const combine = (launcher: LauncherConnection, results: readonly BufferedResult[]) =>
     endAsTidy(launcher, results, merge, command.exportFixes)
-  const split = splitInto(parts, { logsParts: true, atOnce: SOURCES_AT_ONCE, combine })
+  if (!isSeveral && call.launcher?.isRecording) {
+    const planned = await planSource(components, { ...call, hello: { ...hello, args: parts[0]?.args ?? [] } })
+    const deliver: Planned['deliver'] = (launcher, { result, exitCode }) =>
+      combine(launcher, [
+        { ...result, files: [], exitCode, stdout: bytesOf(result.outputs.get(STDOUT_NAME)) ?? result.stdout },
+      ])
+    return planned.kind === 'action' ? { ...planned, deliver } : planned
+  }
+  const split = { ...splitInto(parts, { logsParts: true, atOnce: SOURCES_AT_ONCE, combine }), isOneAction: !isSeveral }
   return { ...untouchedTidy(call, isSeveral ? 'several-sources' : 'no-report'), isCompile: false, split }
 }
 

@@ -11,7 +11,7 @@ import { plainForm } from '../../cache/lookup.ts'
 import type { Manifest } from '../../cache/manifests.ts'
 import { findManifest } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
-import { unnoted, waitUnnoted } from '../../inputs/dependencies.ts'
+import { noting, unnoted, waitUnnoted } from '../../inputs/dependencies.ts'
 import type { ActionIdentity } from '../../scheduler/execution/action.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { movedPath } from '../shared/path-map.ts'
@@ -147,6 +147,7 @@ export async function findKey(components: RustcComponents, crate: Crate, signal:
     // A list only leads to a key, which then covers all that it names.
     const inputs = decodeInputs(await waitUnnoted(() => findList(components, crate, found, signal)))
     if (inputs === undefined) break
+    noting()?.results.set(listAt(found).key, true) // The result is of no use to others without it.
     found = await keyOf(components, crate, inputs)
   }
   return found

@@ -61,7 +61,9 @@ export async function planLink(
     return typeof stat === 'object' ? stat.size : 0
   }
   const inputBytes = link.inputs.reduce((sum, name) => sum + sizeOf(name), 0)
-  const isWorthCaching = () => link.optimizes || links.costs.isWorthCaching(step, inputBytes)
+  // Costs only choose between equal outputs, and a result that is stored is worth a record.
+  const isRecorded = call.launcher?.isRecording === true
+  const isWorthCaching = () => isRecorded || link.optimizes || links.costs.isWorthCaching(step, inputBytes)
   const planned = isWorthCaching() && (await planCached(components, links, { call, toolchain, link, isWorthCaching }))
   if (planned) return { ...planned, ...described }
   const onOutcome = () => times.atSince !== undefined && links.costs.note(step, clock.wallTime() - times.atSince)
