@@ -31,6 +31,7 @@
 #include "landlock.h"
 #include "messages.h"
 #include "pool.h"
+#include "reports.h"
 #include "sandbox.h"
 #include "template.h"
 
@@ -59,7 +60,6 @@ static struct shared *shared;
 static int confined;
 static const char *work_folder;
 static char disk_options[128];
-static off_t printed_max;
 static int dev_null;
 /* The content-addressed store that input trees are copied from, or NULL. */
 static const char *store_folder;
@@ -77,35 +77,6 @@ static uint64_t now_micros(void) {
 static uint64_t micros_since(struct timeval time, struct timeval earlier) {
   int64_t micros = ((int64_t)time.tv_sec - earlier.tv_sec) * 1000000 + time.tv_usec - earlier.tv_usec;
   return micros > 0 ? (uint64_t)micros : 0;
-}
-
-static int write_all(int file, const void *bytes, size_t count) {
-  for (size_t sent = 0; sent < count;) {
-    ssize_t written = write(file, (const char *)bytes + sent, count - sent);
-    if (written < 0 && errno != EINTR) return -1;
-    if (written > 0) sent += (size_t)written;
-  }
-  return 0;
-}
-
-/* If the write fails, the node is gone, so exit, which kills all sandboxes. */
-static void send_bytes(const void *bytes, size_t count) {
-  if (write_all(STDOUT_FILENO, bytes, count) != 0) exit(1);
-}
-
-static void send_report(struct report_frame report) { send_bytes(&report, sizeof report); }
-
-static void report_failure(uint32_t report, uint32_t number, struct failure failure) {
-  send_report((struct report_frame){
-      .report = report, .sandbox = number, .outcome = OUTCOME_FAILED, .step = failure.step, .value = (uint32_t)failure.error});
-}
-
-/* A memory file that rejects writes beyond the output limit. Its offset is the number of bytes written. */
-static int bounded_file(void) {
-  int file = memfd_create("printed", MFD_CLOEXEC | MFD_ALLOW_SEALING);
-  if (file < 0) return -1;
-  if (ftruncate(file, printed_max) == 0 && fcntl(file, F_ADD_SEALS, F_SEAL_GROW | F_SEAL_SHRINK) == 0) return file;
-  return close(file), -1;
 }
 
 static void close_all(struct sandbox *sandbox) {
@@ -223,21 +194,6 @@ static void start(const struct command_header *header, const char *text) {
  */
 static void end_all(void) {
   for (uint32_t number = 0; number < SANDBOXES; number += 1) end(&sandboxes[number]);
-}
-
-static uint32_t printed_bytes(int file) {
-  off_t offset = lseek(file, 0, SEEK_CUR);
-  return offset <= 0 ? 0 : (uint32_t)(offset > printed_max ? printed_max : offset);
-}
-
-static void send_output(int file, uint32_t bytes) {
-  char buffer[16384];
-  for (uint32_t sent = 0; sent < bytes;) {
-    ssize_t got = pread(file, buffer, bytes - sent < sizeof buffer ? bytes - sent : sizeof buffer, sent);
-    if (got <= 0) exit(1);
-    send_bytes(buffer, (size_t)got);
-    sent += (uint32_t)got;
-  }
 }
 
 static void report_exit(uint32_t number, int status, const struct rusage *usage) {
