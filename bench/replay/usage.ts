@@ -46,7 +46,8 @@ export function usageOf(clients: readonly Machine[], workers: readonly Machine[]
 export async function untilQuiet(machines: readonly Machine[]): Promise<void> {
   const pids = machines.flatMap(({ daemon }) => daemon?.pid ?? [])
   const threadsOf = (pid: number) => ifThere(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? []
-  const usedMs = (pid: number) => sum(threadsOf(pid).map((thread) => threadMs(pid, thread)))
+  const usedMs = (pid: number) =>
+    sum(threadsOf(pid).map((thread) => (isProfiler(pid, thread) ? 0 : threadMs(pid, thread))))
   for (let waitedMs = 0, quietMs = 0; pids.length > 0 && quietMs < QUIET_MS; waitedMs += QUIET_STEP_MS) {
     if (waitedMs > QUIET_WAIT_MAX_MS) throw new Error('a daemon is still busy a minute after the build')
     const before = pids.map((pid) => ({ pid, ms: usedMs(pid) }))
@@ -54,6 +55,11 @@ export async function untilQuiet(machines: readonly Machine[]): Promise<void> {
     const isQuiet = before.every(({ pid, ms }) => usedMs(pid) - ms < QUIET_SHARE * QUIET_STEP_MS)
     quietMs = isQuiet ? quietMs + QUIET_STEP_MS : 0
   }
+}
+
+/** V8's sampling thread never rests. */
+function isProfiler(pid: number, thread: number): boolean {
+  return ifThere(() => readFileSync(`/proc/${pid}/task/${thread}/comm`, 'utf8')) === 'v8:ProfEvntProc\n'
 }
 
 /** The peak resident memory of a machine's daemon; 0 if it has none. */
