@@ -39,6 +39,8 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
     readonly meshKey?: unknown
   }
   readonly nodeState: NodeState
+  /** Of the hits that launchers have served by themselves. */
+  readonly reports: { hasAny(): boolean }
   readonly cache: CompileCache
   readonly localStore: Pick<Cache, 'results' | 'blobs'>
   readonly dispatcher: Dispatcher

@@ -29,6 +29,7 @@ export class Reports {
   #previous: ReportFile | undefined
   #listener: ((lines: readonly string[]) => void) | undefined
   #isReading = false
+  #hasRead = false
 
   constructor({ stateDirectory }: { readonly stateDirectory: string }) {
     this.#path = join(stateDirectory, REPORTS_NAME)
@@ -49,6 +50,13 @@ export class Reports {
       this.#current = { fd, offset: Number.isSafeInteger(offset) && offset > 0 ? offset : 0 }
     }
     this.#replace()
+    this.#hasRead = false
+  }
+
+  /** Whether a launcher has reported a hit since the start. */
+  hasAny(): boolean {
+    this.catchUp()
+    return this.#hasRead
   }
 
   /** Handles all reports so far. Call this before anything that depends on which calls have ended. */
@@ -102,6 +110,7 @@ export class Reports {
       const end = length === 0 ? 0 : chunk.lastIndexOf(NEWLINE, length - 1) + 1
       if (end > 0) {
         file.offset += end
+        this.#hasRead = true
         this.#listener?.(chunk.toString('utf8', 0, end).split('\n'))
       }
       if (length < chunk.length) break

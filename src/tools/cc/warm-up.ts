@@ -19,6 +19,7 @@ export interface WarmUpComponents {
   readonly log: Logger
   readonly tool: Pick<Tool, 'plan'>
   readonly toolchains: Pick<ToolchainRegistry, 'knows'>
+  readonly reports: { hasAny(): boolean }
 }
 
 export interface WarmUpInit {
@@ -71,19 +72,23 @@ export class WarmUp {
     await this.#done
   }
 
+  /** A compile that its launcher serves reaches the node only as a report. */
+  #isOver(): boolean {
+    return this.#ending.signal.aborted || this.#components.reports.hasAny()
+  }
+
   async #run(chosen: ChosenCompilers): Promise<void> {
     const { clock, tool, toolchains } = this.#components
     const { path, scratchParent, fileView } = this.#init
-    const { signal } = this.#ending
-    await pause(clock, FIRST_CALL_MS, signal)
-    if (signal.aborted) return
+    await pause(clock, FIRST_CALL_MS, this.#ending.signal)
+    if (this.#isOver()) return
     await inScratchFolder(scratchParent, async (cwd) => {
       // A compiler in a package store gets its assembler from the first call's PATH, which must be a build's.
       const folders = pathFolders(path, cwd).filter((folder) => !STORES.some((store) => folder.startsWith(store)))
       for (const { name, args, input } of samples(chosen)) {
         const compiler = findInPath(name, folders)
         await writeFile(join(cwd, args[0]), input)
-        if (signal.aborted) return
+        if (this.#isOver()) return
         if (compiler === undefined || !toolchains.knows(findDriver(compiler, []) ?? compiler)) continue
         const hello = { ...HELLO, tool: name, compiler, args, cwd, env: [`PATH=${path}`], fileView }
         await tool.plan(callOf(hello, momentOf(clock)))

@@ -28,8 +28,9 @@ function rig(t: TestContext, onPlan: (warmUp: WarmUp) => void = () => undefined)
   const clock = { ...systemClock, sleep: async () => undefined }
   const toolchains = { knows: (path: string) => basename(path) !== 'unknown-gcc' }
   const init = { path: folder, scratchParent: folder, fileView: '' }
-  const warmUp: WarmUp = new WarmUp({ clock, log: silentLog, tool: { plan }, toolchains }, init)
-  return { warmUp, planned, files: () => readdirSync(folder).sort() }
+  const reports = { hasAny: () => false }
+  const warmUp: WarmUp = new WarmUp({ clock, log: silentLog, tool: { plan }, toolchains, reports }, init)
+  return { warmUp, planned, reports, files: () => readdirSync(folder).sort() }
 }
 
 test('only the first build has sample calls planned, and no file is left', { skip }, async (t) => {
@@ -51,6 +52,13 @@ test('the first compile of a build ends the warm-up', { skip }, async (t) => {
   const { warmUp, planned } = rig(t, (running) => running.noteCall({ args: ['-c', 'main.c'] }))
   await warmUp.buildBegins({})
   assert.deepEqual(planned, ['gcc conftest.c'])
+})
+
+test('nothing is planned once a launcher has served a hit by itself', { skip }, async (t) => {
+  const { warmUp, planned, reports } = rig(t)
+  reports.hasAny = () => true
+  await warmUp.buildBegins({})
+  assert.deepEqual(planned, [])
 })
 
 test('a failure ends the warm-up quietly', { skip }, async (t) => {
