@@ -37,9 +37,10 @@ const toolchains = new ToolchainRegistry(
   { cacheFile: join(root, 'toolchains.json') },
 )
 const treeFiles = systemSyncFiles()
+const table = new PathTable({ files: treeFiles, clock })
 const trees = createTreeBuilder({
   clock,
-  table: new PathTable({ files: treeFiles, clock }),
+  table,
   processes,
   mayBeShown: () => true,
 })
@@ -79,6 +80,7 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
     ...rig,
     toolchains,
     treeFiles,
+    table,
     files: disk,
     buildFiles: systemMarkerFiles,
     temporaryFolder: root,
