@@ -51,6 +51,8 @@ export class PathTable extends Reads {
   /** By digest and argument. */
   readonly #facts = new Map<Fact<unknown>, AgingMap<string, unknown>>()
   #reads = 0
+  /** How often `fact` has had to do its work. */
+  factsComputed = 0
   #marks = 0
   #changedIn = 0
 
@@ -237,6 +239,7 @@ export class PathTable extends Reads {
     if (cached !== undefined) return cached
     const bytes = this.bytes(entry)
     if (bytes === undefined || entry.content === undefined) return undefined
+    if (known() === undefined) this.factsComputed += 1
     const value = known() ?? fact.of(asBuffer(bytes), argument)
     entry.skipsThreads &&= !entry.settled
     if (value !== undefined) values.set(entry.content.digest + argument, value)
@@ -309,8 +312,22 @@ export class PathTable extends Reads {
 
   /** Takes the entries that an earlier run saved. Each is valid while the file's `stat` is unchanged. */
   restore<T>(fact: Fact<T>, saved: ReadonlyMap<string, SavedEntry<T>>): void {
-    this.#saved = new Map(saved)
-    for (const { digest, scan } of saved.values()) if (scan !== undefined) this.#valuesOf(fact).set(digest, scan)
+    this.#saved.clear()
+    this.adopt(fact, saved.values())
+  }
+
+  /** Adds such entries, which another thread may have made too. */
+  adopt<T>(fact: Fact<T>, saved: Iterable<SavedEntry<T>>): void {
+    for (const entry of saved) {
+      if (this.#entries.get(entry.path)?.content !== undefined || this.#saved.size >= INCLUDE_PATHS_MAX) continue
+      this.#reads += 1
+      this.#saved.set(entry.path, entry)
+      if (entry.scan !== undefined) this.#valuesOf(fact).set(entry.digest, entry.scan)
+    }
+  }
+
+  isRead(entry: FileEntry): boolean {
+    return this.#cachedContent(entry as Entry) !== undefined
   }
 
   /** Returns the cached content, or the saved content if this epoch's `stat` shows that the file is unchanged. */

@@ -13,7 +13,8 @@ import { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
 import { GroupVerdicts } from './grouped/group-verdicts.ts'
 import { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import { probeGroups } from './grouped/probe.ts'
-import { scansInThreads } from './includes/large-scans.ts'
+import { scansInThreads, startCrawlThread } from './includes/large-scans.ts'
+import { ScanAhead } from './includes/scan-ahead.ts'
 import { NamedInputDigests } from './keys/named-inputs.ts'
 import { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import { LinkInputs } from './links/link-inputs.ts'
@@ -45,10 +46,12 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   const reports = new StoredIncludeReports({ log }, { stateDirectory })
   stops.add(() => reports.close())
   const seen = { clock, table, processes, saved, reports, scanLarge: scansInThreads() }
+  const scanAhead = new ScanAhead({ clock, table, startThread: startCrawlThread })
+  stops.add(() => scanAhead.stop())
   const isWindows = process.platform === 'win32'
   const trees = isWindows
     ? treesOnWindows({ ...seen, drives: process.env['HG_DRIVES'] })
-    : createTreeBuilder({ ...seen, mayBeShown })
+    : createTreeBuilder({ ...seen, mayBeShown, scanAhead })
   const scanCache = new ScanCacheSaver({ clock, log, trees }, memoryFile)
   const precompiled = new PrecompiledHeaders({ cache: host.cache })
   const treePacker = new TreePacker({

@@ -11,6 +11,7 @@ import type { IncludeGraph, IncludeNode, RelativeName, Resolution } from './incl
 import { IncluderSearch } from './includer-search.ts'
 import type { ScanLarge } from './large-scans.ts'
 import { PrecompiledSearch } from './precompiled-search.ts'
+import type { ScanAhead } from './scan-ahead.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
@@ -20,6 +21,7 @@ export interface ClosureWalkComponents {
   readonly files: PathTable
   readonly graph: IncludeGraph
   readonly scanLarge: ScanLarge | undefined
+  readonly scanAhead: ScanAhead | undefined
   /** The first directories of the search path, which the graph leaves out. They must hold no header that is searched for. */
   readonly skipped: readonly string[]
 }
@@ -36,6 +38,7 @@ export class ClosureWalk {
   readonly #files: PathTable
   readonly #graph: IncludeGraph
   readonly #scanLarge: ScanLarge | undefined
+  readonly #scanAhead: ScanAhead | undefined
   readonly #skipped: readonly string[]
   readonly #request: ClosureRequest
   /** Marks the objects that this traversal has visited, which is cheaper than a visited set. */
@@ -69,10 +72,15 @@ export class ClosureWalk {
   readonly #naming = { namesFiles: false, namesFunctions: false, marksSystem: false, includesByPath: false }
   readonly #lines = { linePaths: [] as string[], computesLinePath: false }
 
-  constructor({ files, graph, scanLarge, skipped }: ClosureWalkComponents, request: ClosureRequest, mark: number) {
+  constructor(
+    { files, graph, scanLarge, scanAhead, skipped }: ClosureWalkComponents,
+    request: ClosureRequest,
+    mark: number,
+  ) {
     this.#files = files
     this.#graph = graph
     this.#scanLarge = scanLarge
+    this.#scanAhead = scanAhead
     this.#skipped = skipped
     this.#request = request
     this.#mark = mark
@@ -192,6 +200,7 @@ export class ClosureWalk {
       if (location.mark === this.#mark) continue
       location.mark = this.#mark
       this.#pending = this.#scanLarge && this.#files.pendingFact(node.entry, DIRECTIVES, this.#scanLarge)
+      if (node.scan === undefined) this.#pending ??= this.#scannedAhead(node)
       if (this.#pending !== undefined) {
         this.giveUp('unreadable', node.entry.path)
         continue
@@ -221,6 +230,12 @@ export class ClosureWalk {
         this.#noteAbsolute(resolution)
       }
     }
+  }
+
+  #scannedAhead(node: IncludeNode): Promise<void> | undefined {
+    const { cwd, source, searchPath } = this.#request
+    const request = () => ({ paths: [...this.#stack, node].map(({ entry }) => entry.path), cwd, searchPath })
+    return this.#scanAhead?.pending(node.entry, this.#found[0]?.path ?? source, request)
   }
 
   /** Follows a symlinked header's includes from its target too, if the compiler may look there. */

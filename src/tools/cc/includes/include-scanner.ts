@@ -11,7 +11,7 @@ import {
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
-import { ClosureWalk, type PendingInclude } from './closure-walk.ts'
+import { ClosureWalk, type ClosureWalkComponents, type PendingInclude } from './closure-walk.ts'
 import { mayComposeInclusion } from './composed-directives.ts'
 import { ComputedIncludes } from './computed-includes.ts'
 import { fileIdentity } from './file-identity.ts'
@@ -21,6 +21,7 @@ import { inertRanges } from './inert-text.ts'
 import type { ScanLarge } from './large-scans.ts'
 import { MacroUses } from './macro-uses.ts'
 import type { ReportedInclude } from './reported-includes.ts'
+import type { ScanAhead } from './scan-ahead.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 import { ScanFindings } from './scan-findings.ts'
@@ -41,17 +42,25 @@ const LOOKS_UP = /=.*(?:__has_(?:include|embed)|\.inc(?:bin|lude)(?:[ \t"\\]|$))
 export class IncludeScanner {
   readonly #files: PathTable
   readonly #computed: ComputedIncludes
-  readonly #scanLarge: ScanLarge | undefined
+  readonly #threads: Pick<ClosureWalkComponents, 'scanLarge' | 'scanAhead'>
   readonly #uses: MacroUses
   #shared = new SharedTables()
   #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
   /** How many leading directories each search path can skip, if that has proved to be fewer than at first. */
   readonly #skippable = new AgingMap<string, number>(SEARCH_ANSWERS_MAX)
 
-  constructor({ files, scanLarge }: { readonly files: PathTable; readonly scanLarge?: ScanLarge | undefined }) {
+  constructor({
+    files,
+    scanLarge,
+    scanAhead,
+  }: {
+    readonly files: PathTable
+    readonly scanLarge?: ScanLarge | undefined
+    readonly scanAhead?: ScanAhead | undefined
+  }) {
     this.#files = files
     this.#computed = new ComputedIncludes({ files })
-    this.#scanLarge = scanLarge
+    this.#threads = { scanLarge, scanAhead }
     this.#uses = new MacroUses({ files })
   }
 
@@ -62,7 +71,7 @@ export class IncludeScanner {
     const skipped = leading.some(({ framework }) => framework) ? [] : leading.map(({ path }) => path)
     const graph = this.#graph(request.family, withoutLeading(request.searchPath, skipped.length))
     const walk = new ClosureWalk(
-      { files: this.#files, graph, skipped, scanLarge: this.#scanLarge },
+      { files: this.#files, graph, skipped, ...this.#threads },
       request,
       this.#files.newMark(),
     )

@@ -2,6 +2,8 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import type { DirectiveScan } from './directive-scan.ts'
+import type { SavedFile } from './saved-memory.ts'
+import type { CrawlThread } from './scan-ahead.ts'
 
 export interface ScannedFile {
   readonly digest: Sha256Hex
@@ -31,4 +33,32 @@ function scanInThread(path: string): ReturnType<ScanLarge> {
       .on('error', reject)
       .on('exit', () => resolve(undefined))
   })
+}
+
+/** Starts a thread for `headerCrawl`. If that fails, it finds nothing, and callers scan the files themselves. */
+export function startCrawlThread(known: readonly string[]): CrawlThread {
+  const waiting: ((files: readonly SavedFile[]) => void)[] = []
+  let worker: Worker | undefined
+  const onEnd = () => {
+    worker = undefined
+    for (const resolve of waiting.splice(0)) resolve([])
+  }
+  try {
+    worker = new Worker(PROGRAM, { workerData: known, resourceLimits: { maxYoungGenerationSizeMb: 2 } })
+    worker
+      .on('message', (files) => waiting.shift()?.(files))
+      .on('error', onEnd)
+      .on('exit', onEnd)
+  } catch {
+    // A process may be denied another thread.
+  }
+  return {
+    crawl: (request) =>
+      new Promise((resolve) => {
+        waiting.push(resolve)
+        if (worker === undefined) onEnd()
+        else worker.postMessage(request)
+      }),
+    end: () => void worker?.terminate(),
+  }
 }

@@ -1,14 +1,24 @@
 import { parentPort, workerData } from 'node:worker_threads'
+import { systemClock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { INCLUDE_FILE_MAX_BYTES } from '../../../base/limits.ts'
 import { systemSyncFiles } from '../../../base/system-sync-files.ts'
+import { headerCrawl } from './header-crawl.ts'
 import type { ScannedFile } from './large-scans.ts'
 import { scanDirectives } from './scan-directives.ts'
 
-// The program of a thread that reads, hashes and scans one file.
+// The program of a thread that reads, hashes and scans one file, or all that it is asked for except those in a list.
 
-const bytes = systemSyncFiles().read(String(workerData), INCLUDE_FILE_MAX_BYTES)
-if (bytes !== undefined) {
-  const scanned: ScannedFile = { digest: sha256(bytes), bytes: bytes.length, scan: scanDirectives(bytes) }
+const files = systemSyncFiles()
+if (typeof workerData === 'string') {
+  const bytes = files.read(workerData, INCLUDE_FILE_MAX_BYTES)
+  const scanned: ScannedFile | undefined = bytes && {
+    digest: sha256(bytes),
+    bytes: bytes.length,
+    scan: scanDirectives(bytes),
+  }
   parentPort?.postMessage(scanned)
+} else {
+  const crawl = headerCrawl({ files, clock: systemClock }, workerData)
+  parentPort?.on('message', (request) => parentPort?.postMessage(crawl(request)))
 }

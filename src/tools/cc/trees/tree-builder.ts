@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { isUnchangedSince } from '../../../base/settled.ts'
+import { waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -13,6 +14,7 @@ import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../includes/saved-memory.ts'
+import type { ScanAhead } from '../includes/scan-ahead.ts'
 import { DIRECTIVES } from '../includes/scan-directives.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { LinkClosures } from '../links/link-closure.ts'
@@ -33,6 +35,7 @@ export interface TreeBuilderComponents {
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
   readonly scanLarge?: ScanLarge | undefined
+  readonly scanAhead?: ScanAhead | undefined
   readonly reports?: IncludeReports | undefined
 }
 
@@ -123,6 +126,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     mayBeShown,
     reports,
     scanLarge,
+    scanAhead,
     saved = NOTHING_SAVED,
   }: TreeBuilderComponents) {
     this.#clock = clock
@@ -138,6 +142,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       files: this.#view,
       mayBeShown,
       scanLarge,
+      scanAhead,
       precompiledSources: this.#precompiledSources,
     })
     this.#remembered = new RememberedTrees({ files: this.#view })
@@ -204,7 +209,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
         const first =
           this.#findAsReported(key, invocation, context, asked, epoch) ??
           this.#finder.find(invocation, context, asked, epoch)
-        if (first.pending !== undefined) return first.pending.then(() => this.build(invocation, context))
+        const { pending } = first
+        // The next walk reads all that the tree depends on.
+        if (pending !== undefined) return waitUnnoted(() => pending).then(() => this.build(invocation, context))
         if (first.orphan !== undefined)
           return this.#learnSource(first.orphan, context).then((known) =>
             known ? this.build(invocation, context) : first.built,

@@ -11,6 +11,7 @@ import { IncludeScanner } from '../includes/include-scanner.ts'
 import type { ScanLarge } from '../includes/large-scans.ts'
 import { ModuleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
+import type { ScanAhead } from '../includes/scan-ahead.ts'
 import type { SearchPathAnswer } from '../includes/search-paths.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
@@ -22,6 +23,7 @@ import { treeAccessors, usesOf } from './tree-accessors.ts'
 
 export interface TreeFinderComponents extends ClosureTreesComponents {
   readonly scanLarge: ScanLarge | undefined
+  readonly scanAhead: ScanAhead | undefined
   readonly precompiledSources: PrecompiledSources
 }
 
@@ -33,9 +35,9 @@ export class TreeFinder {
   readonly #trees: ClosureTrees
   readonly #precompiledSources: PrecompiledSources
 
-  constructor({ files, scanLarge, mayBeShown, precompiledSources }: TreeFinderComponents) {
+  constructor({ files, scanLarge, scanAhead, mayBeShown, precompiledSources }: TreeFinderComponents) {
     this.#view = files
-    this.#scanner = new IncludeScanner({ files, scanLarge })
+    this.#scanner = new IncludeScanner({ files, scanLarge, scanAhead })
     this.#modules = new ModuleInputs({ files })
     this.#trees = new ClosureTrees({ files, mayBeShown })
     this.#precompiledSources = precompiledSources

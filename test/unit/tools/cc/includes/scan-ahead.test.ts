@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { sha256 } from '../../../../../src/base/digest.ts'
+import { Dependencies } from '../../../../../src/inputs/dependencies.ts'
+import { PathTable } from '../../../../../src/inputs/path-table.ts'
+import { headerCrawl } from '../../../../../src/tools/cc/includes/header-crawl.ts'
+import { startCrawlThread } from '../../../../../src/tools/cc/includes/large-scans.ts'
+import { decodeMemory, encodeMemory } from '../../../../../src/tools/cc/includes/saved-memory.ts'
+import { BURST_MS, SCANS_BEFORE_THREAD, ScanAhead } from '../../../../../src/tools/cc/includes/scan-ahead.ts'
+import { keyedSearchPath } from '../../../../../src/tools/cc/includes/search-path.ts'
+import { SimClock } from '../../../../sim/clock.ts'
+import { treeBench, treeBenchOver } from '../trees/tree-rig.ts'
+
+const NAMES = Array.from({ length: 2 * SCANS_BEFORE_THREAD }, (_, at) => `h${at}.h`)
+const LAST = `/ws/${NAMES.at(-1)}`
+
+/** A source with a long chain of headers. `meanwhile` runs before each answer of the thread arrives. */
+function project(meanwhile = () => {}) {
+  const chain = NAMES.map((name, at) => [`/ws/${name}`, `#include "h${at + 1}.h"\n`])
+  const { files } = treeBench({
+    ...Object.fromEntries(chain),
+    '/ws/a.c': '#include "h0.h"\n',
+    '/ws/small.c': '',
+    '/ws/other.h': '',
+  })
+  const clock = new SimClock()
+  const fileClock = { now: () => files.now, wallTime: () => files.now, sleep: async () => {} }
+  const table = new PathTable({ files, clock: fileClock })
+  const thread = { started: 0, ended: 0, scanned: 0 }
+  const scanAhead = new ScanAhead({
+    table,
+    clock,
+    startThread(known) {
+      thread.started += 1
+      const crawl = headerCrawl({ files, clock: fileClock }, known)
+      return {
+        async crawl(request) {
+          const found = crawl(request)
+          thread.scanned += found.length
+          await new Promise(setImmediate)
+          meanwhile()
+          return found
+        },
+        end: () => void (thread.ended += 1),
+      }
+    },
+  })
+  return { ...treeBenchOver(files, undefined, { table, scanAhead }), table, clock, thread }
+}
+
+test('a thread takes over a long run of new headers, gives the same tree, and ends when it is idle', async () => {
+  const { tree, files, builder, table, clock, thread } = project()
+  assert.deepEqual((await tree('-c', 'a.c')).tree, (await treeBenchOver(files).tree('-c', 'a.c')).tree)
+  assert.deepEqual([table.factsComputed, thread.scanned], [SCANS_BEFORE_THREAD, SCANS_BEFORE_THREAD + 1])
+  assert.equal(decodeMemory(encodeMemory(builder.memory(), '1'), '1')?.files.size, NAMES.length + 1)
+  await clock.run(3 * BURST_MS)
+  assert.deepEqual([thread.started, thread.ended], [1, 1])
+})
+
+test('a few new files start no thread', async () => {
+  const { tree, thread } = project()
+  await tree('-c', 'small.c')
+  assert.equal(thread.started, 0)
+})
+
+test('a header that changed after the thread read it is read again', async () => {
+  const { tree, files } = project(() => files.write(LAST, '#include "other.h"\n'))
+  assert.equal((await tree('-c', 'a.c')).tree.files.at(-1)?.path, '/ws/other.h')
+})
+
+test('a header that has not settled is left to the main thread', async () => {
+  const { tree, files, thread } = project()
+  files.write(LAST, '#include "other.h"\n')
+  assert.equal((await tree('-c', 'a.c')).tree.files.at(-1)?.path, '/ws/other.h')
+  assert.equal(thread.scanned, SCANS_BEFORE_THREAD)
+})
+
+test('a plan that waits for the thread still notes every header', async () => {
+  const { tree, thread } = project()
+  await tree('-c', 'small.c')
+  const dependencies = new Dependencies()
+  await dependencies.during(() => tree('-c', 'a.c'))
+  const read = dependencies.files.filter(({ content }) => content !== undefined)
+  assert.deepEqual([thread.started, dependencies.areComplete, read.length], [1, true, NAMES.length + 1])
+})
+
+test('a real thread answers, and gives nothing once it has ended', {
+  skip: process.platform === 'win32' && 'Windows has no such thread',
+}, async () => {
+  const [source, known] = [import.meta.filename, join(import.meta.dirname, 'scan-of.ts')]
+  const searchPath = keyedSearchPath({ folders: [], bracketStart: 0, systemStart: 0, embedFolders: [], absent: [] })
+  const request = { paths: [source, known], cwd: '/', searchPath }
+  const thread = startCrawlThread([known])
+  const found = await thread.crawl(request).finally(thread.end)
+  assert.deepEqual(
+    found.map(({ digest }) => digest),
+    [sha256(readFileSync(source))],
+  )
+  assert.deepEqual(await thread.crawl(request), [])
+})
