@@ -9,7 +9,7 @@ import {
   QUERY_RETRY_MS,
   SEARCH_ANSWERS_MAX,
 } from '../../../base/limits.ts'
-import { getOrInsert } from '../../../base/memoize.ts'
+import { getOrInsert, memoize, oncePerObject } from '../../../base/memoize.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { Variables } from '../../../inputs/variables.ts'
 import { comparedVariables, type Variable } from '../calls/environment.ts'
@@ -63,7 +63,7 @@ export class EnvironmentEffects {
 
   /** Undefined if the environment has no effect. */
   of(call: Required<DriverCall>, invocation: CompileInvocation): Effect | Promise<Effect> {
-    const args = dryRunOf(interpretedOptions(invocation), invocation.language)
+    const args = dryRunOf(interpretedOptions(invocation.options)(invocation.family), invocation.language)
     const where = namesRelativePath(args) ? call.cwd : ''
     const query = [call.toolchain.id, call.compiler, where, invocation.specs?.state, ...args].join('\0')
     const seen = getOrInsert(this.#observations, query, () => ({ harmless: new Map(), suspects: [] }))
@@ -120,15 +120,20 @@ function isFound({ variables }: NonNullable<Effect>): boolean {
 }
 
 /** The options that may decide which variables a driver reads. `native` is left out: cores of one processor can differ. */
-function interpretedOptions({ family, options }: CompileInvocation): readonly string[] {
-  return options.flatMap((option) => {
-    const [name = ''] = option.args
-    if (SELECTS_INSTALLATION.test(name)) return option.args
-    if (NAMES_INPUT.test(name) || name.endsWith('=native')) return []
-    const isInterpreted = decidingOptions(family, option.args).length + includeOptions([option]).targetArgs.length > 0
-    return isInterpreted ? option.args : []
-  })
-}
+const interpretedOptions = oncePerObject((options: CompileInvocation['options']) =>
+  memoize(
+    (family: CompileInvocation['family']) =>
+      options.flatMap((option) => {
+        const [name = ''] = option.args
+        if (SELECTS_INSTALLATION.test(name)) return option.args
+        if (NAMES_INPUT.test(name) || name.endsWith('=native')) return []
+        const isInterpreted =
+          decidingOptions(family, option.args).length + includeOptions([option]).targetArgs.length > 0
+        return isInterpreted ? option.args : []
+      }),
+    1,
+  ),
+)
 
 /**
  * Whether a variable has had so many values without effect that a new one is not tried. Builds change some from call to

@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
+import { oncePerObject } from '../../../base/memoize.ts'
 import { isAppleTarget, targetOf } from '../calls/call-target.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
@@ -69,7 +70,7 @@ export class ImplicitOptions {
    */
   async #withSelectedSpecs(call: OptionsCall, invocation: CompileInvocation): Promise<CompileInvocation | undefined> {
     const { drivers, clock } = this.#components
-    const options = invocation.options.flatMap(({ args }) => (NAMES_INPUT.test(args[0] ?? '') ? [] : args))
+    const options = withoutInputs(invocation.options)
     const variables = { LIBRARY_PATH: call.env.get('LIBRARY_PATH') }
     const run = await drivers.run(call, { args: dryRunOf(options, invocation.language), variables })
     if (run === undefined) return undefined
@@ -87,6 +88,10 @@ export class ImplicitOptions {
     return { ...invocation, specs: { paths, state }, needsTree: invocation.needsTree ?? 'extra-input' }
   }
 }
+
+const withoutInputs = oncePerObject((options: CompileInvocation['options']) =>
+  options.flatMap(({ args }) => (NAMES_INPUT.test(args[0] ?? '') ? [] : args)),
+)
 
 function readsSpecs({ family }: OptionsCall): boolean {
   return FAMILIES[family].driver.implicitOptions === 'specs-files'
