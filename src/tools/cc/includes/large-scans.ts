@@ -44,7 +44,7 @@ export function startCrawlThread(known: readonly string[]): CrawlThread {
     for (const resolve of waiting.splice(0)) resolve([])
   }
   try {
-    worker = new Worker(PROGRAM, { workerData: known, resourceLimits: { maxYoungGenerationSizeMb: 2 } })
+    worker = new Worker(PROGRAM, { workerData: known })
     worker
       .on('message', (files) => waiting.shift()?.(files))
       .on('error', onEnd)

@@ -43,7 +43,9 @@ function project(meanwhile = () => {}) {
           meanwhile()
           return found
         },
-        end: () => void (thread.ended += 1),
+        end() {
+          thread.ended += 1
+        },
       }
     },
   })
