@@ -312,11 +312,11 @@ export class PathTable extends Reads {
 
   /** Takes the entries that an earlier run saved. Each is valid while the file's `stat` is unchanged. */
   restore<T>(fact: Fact<T>, saved: ReadonlyMap<string, SavedEntry<T>>): void {
-    this.#saved.clear()
-    this.adopt(fact, saved.values())
+    this.#saved = new Map(saved)
+    for (const { digest, scan } of saved.values()) if (scan !== undefined) this.#valuesOf(fact).set(digest, scan)
   }
 
-  /** Adds such entries, which another thread may have made too. */
+  /** Adds such entries that another thread has made. */
   adopt<T>(fact: Fact<T>, saved: Iterable<SavedEntry<T>>): void {
     for (const entry of saved) {
       if (this.#entries.get(entry.path)?.content !== undefined || this.#saved.size >= INCLUDE_PATHS_MAX) continue
