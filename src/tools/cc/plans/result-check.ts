@@ -121,12 +121,18 @@ export class ResultCheck {
       if (spellsRandomName(tree)) return UNPROVEN
       if (readFrom === 'copies') return undefined // `unlistedInput` has passed it before it was accepted.
     }
-    const listed = filesOfRule(inputList)
-    if (inputList !== undefined && (listed.length === 0 || hasUnspellableName(inputs().files))) return UNPROVEN
+    if (inputList !== undefined && !this.#listsOnly(inputList, inputs().files)) return UNPROVEN
     const change = await this.#change(readUntil)
     if (change?.cause !== undefined && this.#isUnreadHeader(change.cause, result))
       this.#components.scannerChecks.noteGenerated(this.#compile.sourcePath, change.cause)
-    return change ?? this.unlistedInput(result, listed)
+    return change ?? this.unlistedInput(result)
+  }
+
+  /** Another file is no fault of the scanner here: a header may have come and gone while a guess ran. */
+  #listsOnly(rule: Uint8Array, files: readonly InputPath[]): boolean {
+    const listed = filesOfRule(rule)
+    if (listed.length === 0 || hasUnspellableName(files)) return false
+    return firstUnknown(this.#components.table, this.#init.call.hello.cwd, listed, files) === undefined
   }
 
   /** Whether the tree has this path as a header that was not found, and the dependency file shows that it was not read. */
@@ -140,15 +146,12 @@ export class ResultCheck {
    * Checks that the compiler reports no file beyond those that the action has. Otherwise the scanner was wrong, unless the
    * files have changed, and the source is keyed by its preprocessed text from now on. Never rejects.
    */
-  async unlistedInput(
-    result: Pick<CompileResult, 'outputs'>,
-    listed: readonly string[] = [],
-  ): Promise<Uncached | undefined> {
+  async unlistedInput(result: Pick<CompileResult, 'outputs'>): Promise<Uncached | undefined> {
     const { table, scannerChecks, cacheRules, privacy } = this.#components
     const { call, invocation } = this.#init
     this.listInputsIfDue()
     const { files } = (this.#compile.tree ?? this.#compile.keyed)?.inputs() ?? NO_PATHS
-    const reported = reportedIn(invocation, result).concat(listed, (await this.#listed) ?? [])
+    const reported = reportedIn(invocation, result).concat((await this.#listed) ?? [])
     const file = firstUnknown(table, call.hello.cwd, reported, files)
     if (file === undefined) return undefined
     const change = await this.#change(undefined)
