@@ -30,6 +30,8 @@ const SUITES: readonly (readonly [string, ...string[]])[] = [
   ['launcher', '--test-skip-pattern=twin'],
   ['launcher-slots', '--test-skip-pattern=twin'],
   ['known-builds'],
+  ['repeats/changed-inputs'],
+  ['repeats/damaged-records'],
   ['sandbox'],
   ['sandbox-changes'],
   ['sandbox-hostile'],
