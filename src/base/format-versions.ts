@@ -39,7 +39,7 @@ export const FORMAT_VERSIONS = {
   // SQLite's `user_version`, which is the number of migrations.
   'history.sqlite': 4,
   'includes.sqlite': 1,
-  'recipes.sqlite': 1,
+  'recipes.sqlite': 2,
   'sources.sqlite': 1,
   'result-folders.sqlite': 1,
   'outputs.sqlite': 1,

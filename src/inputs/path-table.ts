@@ -295,6 +295,12 @@ export class PathTable extends Reads {
     return found
   }
 
+  /** A file as it was when it was last read, without disk access. */
+  lastRead(path: string): Pick<SavedEntry<unknown>, 'mark' | 'digest'> | undefined {
+    const { stat: mark, content } = this.#entries.get(path) ?? {}
+    return mark && content ? { mark, digest: content.digest } : this.#saved.get(path)
+  }
+
   /** Incremented by each read that changes what `saved` yields. */
   get reads(): number {
     return this.#reads

@@ -8,13 +8,15 @@ import { allowsRemote } from '../base/switches.ts'
 import { FROM_LATER_VERSION, openTables } from '../base/tables-file.ts'
 import { inProcessSessions } from '../protocols/in-process-sessions.ts'
 import { Ahead, type AheadComponents } from '../scheduler/ahead/ahead.ts'
-import { BuildMemory, RECIPE_TABLES } from '../scheduler/ahead/build-memory.ts'
+import { BuildMemory } from '../scheduler/ahead/build-memory.ts'
 import { BuildsUnderWay } from '../scheduler/ahead/builds-under-way.ts'
 import { createCompileAhead, peersFor } from '../scheduler/ahead/compile-ahead.ts'
 import { IdleSlots, type IdleSlotsComponents, type OwnSlots } from '../scheduler/ahead/idle-slots.ts'
 import { type InPlaceComponents, inPlaceExecutor } from '../scheduler/ahead/in-place-executor.ts'
 import { AheadNews } from '../scheduler/ahead/news.ts'
 import { ProjectFolders } from '../scheduler/ahead/project-folders.ts'
+import { RECIPE_TABLES } from '../scheduler/ahead/recipe-tables.ts'
+import { beforeSave } from '../scheduler/ahead/unchanged-saves.ts'
 import { Watches } from '../scheduler/ahead/watches.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
 import type { Executor } from '../scheduler/execution/action.ts'
@@ -107,6 +109,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     clock,
     log,
     memory,
+    beforeSave: (path) => beforeSave(basics.table, path),
     projectOf,
     slots,
     peersFor: (recipe) => peersFor(client, recipe),

@@ -15,7 +15,7 @@ import { cpuModel } from './machine/core-speed.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
-  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator'> &
+  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator' | 'noteCall'> &
   Pick<RecorderComponents, 'quiet'> & {
     readonly attention: RepeatedHitsComponents['attention'] & {
       readonly isPaid: boolean
@@ -34,7 +34,7 @@ export interface Repeats {
 }
 
 /** While a build runs, reports are read often, so that few are left when it asks for its summary. */
-const READ_EVERY_MS = { busy: 100, idle: 2_000 } as const
+const READ_EVERY_MS = { busy: 250, idle: 2_000 } as const
 
 /** Creates the parts that let launchers repeat hits. */
 export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {

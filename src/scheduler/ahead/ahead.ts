@@ -24,6 +24,8 @@ export interface AheadComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly memory: Pick<BuildMemory, 'add' | 'reads' | 'affected' | 'recipe' | 'forget'>
+  /** Call it when a file is saved. Its result later tells whether the file has the contents that it had before. */
+  readonly beforeSave?: (path: string) => () => boolean
   /** The directory that stands for the whole project of a directory. */
   readonly projectOf: (folder: string) => string
   readonly slots: Pick<IdleSlots, 'any' | 'anyFor' | 'wait'>
@@ -59,6 +61,8 @@ export class Ahead implements BuildObserver {
   readonly #made: MadeResults
   /** Saved files whose dependents are not all compiled yet, with the time of the save. */
   readonly #open = new Map<string, number>()
+  /** For the files that have joined `#open` since the last round, whether they were only written again, as by a checkout. */
+  readonly #isUnchanged = new Map<string, () => boolean>()
   /** When each file was last saved outside a build. */
   readonly #saved = new AgingMap<string, number>(SAVES_MAX / 2)
   /** When each compile last started, if it then ran to its end. */
@@ -114,8 +118,9 @@ export class Ahead implements BuildObserver {
 
   /** Reports a change to a file in a project's directory. `at` is in milliseconds since 1970. */
   saved(path: string, at = this.#components.clock.wallTime()): void {
-    const { clock, memory, builds } = this.#components
+    const { clock, memory, builds, beforeSave } = this.#components
     if (!memory.reads(path)) return
+    if (beforeSave !== undefined && !this.#open.has(path)) this.#isUnchanged.set(path, beforeSave(path))
     this.#open.set(path, at)
     if (this.#open.size > SAVES_MAX) this.#open.clear() // This is no edit, and the next build will compile everything anyway.
     if (!builds.any) this.#saved.set(path, at)
@@ -189,6 +194,9 @@ export class Ahead implements BuildObserver {
   /** Resolves to false if a newer save or a build interrupted it. */
   async #compileAffected(signal: AbortSignal): Promise<boolean> {
     const { memory, news, slots, onBattery } = this.#components
+    for (const [path, isUnchanged] of this.#isUnchanged)
+      if (this.#open.has(path) && isUnchanged()) this.#open.delete(path)
+    this.#isUnchanged.clear()
     const affected = this.#withoutBroken(memory.affected(this.#open).filter((each) => !this.#isDone(each)))
     if (affected.length === 0) return true
     if (!news.watched && (await onBattery())) {

@@ -1,7 +1,6 @@
 import { posix } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
 import { isBelowAny, isInstalled } from '../../action/shown-paths.ts'
-import { AgingMap } from '../../base/aging-map.ts'
 import {
   AHEAD_SKIPPED_BUILDS,
   RECIPE_ARGS_MAX_BYTES,
@@ -16,11 +15,9 @@ import {
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import { oncePerObject } from '../../base/memoize.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
-import type { TablesKind } from '../../base/tables-file.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { EndedCompile } from '../agent/build-observer.ts'
@@ -54,10 +51,8 @@ export class BuildMemory {
   readonly #folders = new Map<string, number>()
   /** Directories whose recipes could not be deleted yet. Until they are, nothing is compiled ahead. */
   readonly #toForget = new Set<string>()
-  /** By output, the key of its recipe and one file of each directory that it reads. */
-  readonly #latest = new AgingMap<string, { readonly key: string; readonly samples: readonly string[] }>(
-    RECIPES_MAX / 2,
-  )
+  /** When renewed recipes last read each file, by its id, until that has been passed on to `#folders`. */
+  readonly #renewed = new Map<number, number>()
   #hasNewCaller = false
   #unwritten: Ended[] = []
   #writing: Promise<void> | undefined
@@ -250,7 +245,13 @@ export class BuildMemory {
       for (const { compile, use } of compiles) this.#insert(compile, use)
       if (this.#unwritten.length === 0) this.#prune()
     })
-    if (this.#unwritten.length === 0) this.#components.built()
+    if (this.#unwritten.length > 0) return
+    for (const [path, id] of this.#renewed.size > 0 ? this.#files : []) {
+      const readAt = this.#renewed.get(id)
+      if (readAt !== undefined) this.#noteFolder(path, readAt)
+    }
+    this.#renewed.clear()
+    this.#components.built()
   }
 
   #insert(compile: EndedCompile, use: Use | undefined): void {
@@ -264,18 +265,17 @@ export class BuildMemory {
     const reads = new Uint32Array(own.map(({ path }) => this.#numberOf(path)))
     const onePerFolder = new Map(own.map(({ folder, path }) => [folder, path]))
     for (const path of onePerFolder.values()) this.#noteFolder(path, startedAt)
-    this.#latest.set(placeOf(compile), { key: compile.key, samples: [...onePerFolder.values()] })
     const env = [...(compile.env ?? []), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
     if (this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts).changes > 0)
       this.#hasNewCaller = true
     // A new command line resets the count of unused results. A cache hit says nothing about the cost of a compile.
     this.#statements
-      .get(`INSERT INTO recipes (place, source, toolchain, caller, cwd, words, reads, cost_ms, built_at, vain)
-      VALUES (?, ?, ?, (SELECT id FROM callers WHERE facts = ?), ?, ?, ?, ?, ?, 0)
+      .get(`INSERT INTO recipes (place, source, toolchain, caller, cwd, words, reads, cost_ms, built_at, key, vain)
+      VALUES (?, ?, ?, (SELECT id FROM callers WHERE facts = ?), ?, ?, ?, ?, ?, ?, 0)
       ON CONFLICT (place) DO UPDATE SET source = excluded.source, toolchain = excluded.toolchain,
         caller = excluded.caller, vain = iif(words = excluded.words, ${VAIN[use ?? 'none']}, 0), words = excluded.words,
-        reads = excluded.reads, cost_ms = ${place.at === 'cache' ? 'cost_ms' : 'excluded.cost_ms'}, built_at = excluded.built_at`)
+        key = excluded.key, reads = excluded.reads, cost_ms = ${place.at === 'cache' ? 'cost_ms' : 'excluded.cost_ms'}, built_at = excluded.built_at`)
       .run(
         placeOf({ hello, invocation }),
         inFolder(cwd, invocation.source),
@@ -286,18 +286,18 @@ export class BuildMemory {
         new Uint8Array(reads.buffer),
         costMs,
         startedAt,
+        compile.key,
       )
   }
 
   /** Updates only the time of a recipe that has the same inputs. */
   #renew(compile: EndedCompile, use: Use | undefined): boolean {
-    const latest = this.#latest.get(placeOf(compile))
-    if (latest?.key !== compile.key) return false
-    for (const path of latest.samples) this.#noteFolder(path, compile.startedAt)
-    const update = this.#statements.get(
-      `UPDATE recipes SET built_at = ?, vain = ${VAIN[use ?? 'none']} WHERE place = ?`,
-    )
-    return update.run(compile.startedAt, placeOf(compile)).changes > 0
+    const { key, startedAt } = compile
+    const row = this.#statements
+      .get(`UPDATE recipes SET built_at = ?, vain = ${VAIN[use ?? 'none']} WHERE place = ? AND key = ? RETURNING reads`)
+      .get(startedAt, placeOf(compile), key)
+    for (const id of numbersIn(row?.['reads'])) this.#renewed.set(id, startedAt)
+    return row !== undefined
   }
 
   #numberOf(path: string): number {
@@ -370,19 +370,4 @@ const FEW = 16
 
 function numbersIn(bytes: SQLOutputValue | undefined): Uint32Array {
   return bytes instanceof Uint8Array ? new Uint32Array(bytes.slice().buffer, 0, bytes.length >> 2) : new Uint32Array()
-}
-
-export const RECIPE_TABLES: TablesKind = {
-  name: 'memory of compiles',
-  format: FORMAT_VERSIONS['recipes.sqlite'],
-  migrations: [
-    // `callers` holds what the calls of one build share. `reads` holds file ids of four bytes each.
-    `CREATE TABLE files (id INTEGER PRIMARY KEY, path TEXT NOT NULL UNIQUE) STRICT;
-  CREATE TABLE callers (id INTEGER PRIMARY KEY, facts TEXT NOT NULL UNIQUE) STRICT;
-  CREATE TABLE recipes (
-    id INTEGER PRIMARY KEY, place TEXT NOT NULL UNIQUE, source TEXT NOT NULL, toolchain TEXT NOT NULL,
-    caller INTEGER NOT NULL, cwd TEXT NOT NULL, words TEXT NOT NULL, reads BLOB NOT NULL, cost_ms REAL NOT NULL,
-    built_at REAL NOT NULL, vain INTEGER NOT NULL) STRICT;
-  CREATE INDEX recipes_by_time ON recipes (built_at);`,
-  ],
 }

@@ -53,8 +53,14 @@ interface ActionSources {
 export interface JobSources {
   readonly call: Call
   readonly action?: ActionSources | undefined
-  /** Directories that have just been found to have no marker. */
-  readonly unmarked?: ReadonlySet<string>
+  readonly batch?: RepeatedBatch
+}
+
+/** What was found for earlier hits, after the launchers of all of them had reported. */
+export class RepeatedBatch {
+  readonly unmarked = new Set<string>()
+  isNodeSafe = false
+  readonly realFolders = new Map<string, string>()
 }
 
 interface RepeatedOutput {
@@ -161,24 +167,25 @@ export class Privacy {
     return { folders: lineage.innermostFolders(), files: this.#inputsOf(job.call).files, ...expanded }
   }
 
-  /** Like `destinationsOf` and `trackOutputs`, for a hit that a launcher has served by itself. It adds to `unmarked`. */
+  /** Like `destinationsOf` and `trackOutputs`, for a hit that a launcher has served by itself. */
   noteRepeated(
     call: Call,
     recorded: RepeatedInputs,
     outputs: readonly RepeatedOutput[],
-    unmarked: Set<string>,
+    batch: RepeatedBatch,
   ): Destinations | PrivateReason {
     const inputs = this.#inputsOf(call)
     const { args = call.hello.args } = recorded
     inputs.restore([call.hello.args, args], recorded)
-    const allowed = this.destinationsOf({ call, action: { command: { args }, inputs: undefined }, unmarked })
+    const allowed = this.destinationsOf({ call, action: { command: { args }, inputs: undefined }, batch })
     const isPrivate = typeof allowed === 'string'
     const lineage = inputs.lineage()
-    if (!isPrivate) for (const folder of lineage.folders) unmarked.add(folder)
+    if (!isPrivate) for (const folder of lineage.folders) batch.unmarked.add(folder)
+    batch.isNodeSafe ||= !isPrivate
     this.#outputs.addFinished(
       lineage,
       outputs.map(({ name, bytes, digest }) => ({
-        path: this.#outputPath(call, name),
+        path: this.#outputPath(call, name, batch.realFolders),
         bytes,
         digest: isPrivate ? (digest() ?? '') : undefined,
       })),
@@ -186,9 +193,9 @@ export class Privacy {
     return allowed
   }
 
-  #outputPath({ hello }: Call, name: string): string {
+  #outputPath({ hello }: Call, name: string, realFolders = new Map<string, string>()): string {
     const path = inFolder(hello.cwd, name)
-    return join(this.#files.realPath(dirname(path)), basename(path))
+    return join(getOrInsert(realFolders, dirname(path), this.#files.realPath), basename(path))
   }
 
   /** Where a job may go, or why it is private. Inputs that an earlier question about its call has named still count. */
@@ -241,14 +248,14 @@ export class Privacy {
     if (
       this.#markers.findsIn(
         folders,
-        inputs?.kind === 'tree' ? inputs.lacked : (folder) => job.unmarked?.has(folder) === true,
+        inputs?.kind === 'tree' ? inputs.lacked : (folder) => job.batch?.unmarked.has(folder) === true,
       )
     ) {
       if (named(command).hidesOrigins) this.#hasMarkedBitcode = true
       return 'local-only'
     }
     if (isPrivate) return 'private-input'
-    return this.#isNodeUnsafe() ? 'node-unsafe' : undefined
+    return !job.batch?.isNodeSafe && this.#isNodeUnsafe() ? 'node-unsafe' : undefined
   }
 
   #areRecordsAvailable(): boolean {

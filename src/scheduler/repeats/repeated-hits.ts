@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { isSha256, type Sha256Hex } from '../../base/digest.ts'
 import { parseJson } from '../../base/json.ts'
 import { LAUNCHERS_MAX } from '../../base/limits.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
 import type { ActionFacts } from '../../cache/miss-reason.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
@@ -11,6 +12,7 @@ import type { Writing } from '../execution/pending-outputs.ts'
 import type { Attention } from '../peers/attention.ts'
 import type { Destinations } from '../privacy/destinations.ts'
 import { headDigest, wholeFile } from '../privacy/file-parts.ts'
+import { RepeatedBatch } from '../privacy/privacy.ts'
 import type { Speculator } from '../speculation/speculator.ts'
 import { isReportedSummary, type ReportedSummary } from './hit-summary.ts'
 import { decodeDetails } from './record-details.ts'
@@ -22,7 +24,24 @@ export interface RepeatedHitsComponents
   readonly records: Pick<CallRecords, 'read' | 'use' | 'useResult'>
   readonly previousActions: Pick<PreviousActions, 'rememberLazily'>
   readonly attention: Pick<Attention, 'pay'>
+  /** Tells the tools that a build has made a call. */
+  readonly noteCall: (hello: Call['hello']) => void
   readonly speculator: Pick<Speculator, 'noteRepeated'> | undefined
+}
+
+interface Report {
+  readonly startUs: number
+  readonly name: string
+  readonly crc: number
+  readonly build: string | undefined
+  readonly summary: string
+}
+
+/** What the reports of one read share. */
+interface Batch {
+  readonly privacy: RepeatedBatch
+  /** One call for each build and directory, so that its destinations are chosen once. */
+  readonly calls: Map<string, Call>
 }
 
 /** A hit whose launcher is putting the outputs in place. */
@@ -54,13 +73,13 @@ export class RepeatedHits {
   /** Takes lines that were all written before this call. Damaged ones are skipped. */
   read(lines: readonly string[]): void {
     const { clock, quiet, attention } = this.#components
-    const unmarked = new Set<string>()
+    const batch: Batch = { privacy: new RepeatedBatch(), calls: new Map() }
     this.readAt = clock.now()
     for (const line of lines) {
       const [start = '', pid, first = '', crc, build, summary] = line.split('\t')
       const id = `${start} ${pid}`
       if (summary !== undefined)
-        this.#begin(id, { startUs: Number(start), name: first, crc: Number(crc), build, summary }, unmarked)
+        this.#begin(id, { startUs: Number(start), name: first, crc: Number(crc), build, summary }, batch)
       else if (first !== '') this.#end(id, Number(first) / 1000)
     }
     for (const [id, { call }] of this.#begun)
@@ -69,16 +88,16 @@ export class RepeatedHits {
     attention.pay()
   }
 
-  #begin(
-    id: string,
-    report: { startUs: number; name: string; crc: number; build: string | undefined; summary: string },
-    unmarked: Set<string>,
-  ): void {
+  #begin(id: string, report: Report, batch: Batch): void {
     const { privacy, pendingOutputs, records } = this.#components
     const { startUs, name, crc, build } = report
     const summary = parseJson(report.summary)
     if (!isReportedSummary(summary) || !isSha256(name) || !Number.isSafeInteger(startUs) || this.#begun.has(id)) return
-    const call = reportedCall(summary, build, { now: this.readAt, wallTime: Math.floor(startUs / 1000) })
+    const began = { now: this.readAt, wallTime: Math.floor(startUs / 1000) }
+    const alike = [build, summary.hello.cwd, ...summary.destinations].join('\0')
+    const first = getOrInsert(batch.calls, alike, () => reportedCall(summary, build, began))
+    const call = { ...first, hello: { ...summary.hello, fileView: '', env: first.hello.env }, began, times: {} }
+    this.#components.noteCall(call.hello)
     const facts = factsOfVersion(records, name, crc)
     const outputs = summary.outputs.map(({ name, bytes, file, head }) => ({
       name,
@@ -86,7 +105,7 @@ export class RepeatedHits {
       digest: () => head ?? headDigest(wholeFile(file ?? '', bytes)),
     }))
     const headers = () => facts()?.tree.files.map(({ path }) => path)
-    const allowed = privacy.noteRepeated(call, { ...summary.inputs, headers }, outputs, unmarked)
+    const allowed = privacy.noteRepeated(call, { ...summary.inputs, headers }, outputs, batch.privacy)
     const writing = pendingOutputs.begin(
       call.hello.cwd,
       outputs.map((output) => output.name),

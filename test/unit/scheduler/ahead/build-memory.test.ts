@@ -7,7 +7,8 @@ import { AHEAD_SKIPPED_BUILDS, RECIPES_KEPT_MS, WATCHED_FOR_MS } from '../../../
 import { silentLog } from '../../../../src/base/log.ts'
 import { openTables, tablesInMemory } from '../../../../src/base/tables-file.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
-import { BuildMemory, RECIPE_TABLES } from '../../../../src/scheduler/ahead/build-memory.ts'
+import { BuildMemory } from '../../../../src/scheduler/ahead/build-memory.ts'
+import { RECIPE_TABLES } from '../../../../src/scheduler/ahead/recipe-tables.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { endedCompile, PROJECT } from './ahead-rig.ts'
 
