@@ -11,8 +11,6 @@ export const RECORD_HASHED_MAX_BYTES = 64 * 1024 * 1024
 
 /** In a hello, it precedes the name of the call's record and, if that is to be checked, the version's checksum. */
 export const RECORD_ENTRY = 'HG_CALL_RECORD='
-/** These variables count only if a plan reads them. */
-export const OWN_VARIABLES_PREFIX = 'HG_'
 
 /** The file beside the agent's socket in which the node publishes its state. */
 export const STATE_NAME = 'agent.state'

@@ -38,5 +38,9 @@ export function unclearRemote(env: Variables): string | undefined {
 
 /** An empty variable counts as unset. */
 function isAboutRemote(name: string, value: string | undefined): boolean {
-  return Boolean(value) && /^HG_?(?:NO_?)?REMOTE?S?$/i.test(name)
+  return Boolean(value) && isNamedLikeRemote(name)
+}
+
+export function isNamedLikeRemote(name: string): boolean {
+  return /^HG_?(?:NO_?)?REMOTE?S?$/i.test(name)
 }

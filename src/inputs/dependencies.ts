@@ -84,6 +84,8 @@ export class Dependencies {
   readonly results = new Map<string, boolean>()
   /** Whether it counts which other variables are set. */
   readsVariableNames = false
+  /** Whether it rests on something that the node finds out once after each start, such as the processor's features. */
+  endsWithNode = false
   /** Whether the modification times of all `files` count. */
   readsTimes = false
   /** The questions on which the environment as a whole was found to have no effect, and the values that this covered. */
@@ -153,4 +155,9 @@ export class Dependencies {
     this.#wasInterrupted ||= how !== undefined || current !== this
     if (current === this) current = undefined
   }
+}
+
+/** Makes the current answer invalid when the node stops. */
+export function noteUntilRestart(): void {
+  if (current !== undefined) current.endsWithNode = true
 }

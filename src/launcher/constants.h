@@ -43,7 +43,6 @@
 #define STREAMS_ARE_SEPARATE 8
 #define DIGESTS_NAME "file-digests"
 #define ENVIRONMENT_SLOTS 4096
-#define OWN_VARIABLES_PREFIX "HG_"
 #define RECORDS_FOLDER "cache/records"
 #define RECORD_ENTRY "HG_CALL_RECORD="
 #define RECORD_FORMAT 1

@@ -10,12 +10,11 @@ import { checkRecord } from '../scheduler/repeats/check-record.ts'
 import { publishState, withdrawState } from '../scheduler/repeats/published-state.ts'
 import { Recorder, type RecorderComponents } from '../scheduler/repeats/recorder.ts'
 import { RepeatedHits, type RepeatedHitsComponents } from '../scheduler/repeats/repeated-hits.ts'
-import { SETTINGS_STATE } from '../scheduler/repeats/write-record.ts'
-import { cpuModel } from './machine/core-speed.ts'
+import { SETTINGS_STATE, START_STATE } from '../scheduler/repeats/write-record.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
-  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator' | 'noteCall'> &
+  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator'> &
   Pick<RecorderComponents, 'quiet'> & {
     readonly attention: RepeatedHitsComponents['attention'] & {
       readonly isPaid: boolean
@@ -44,6 +43,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
   const recorder = new Recorder(components)
   const hits = new RepeatedHits(components)
   noteSettings(basics)
+  nodeState.add(START_STATE, basics.random.hex(8))
   stops.add(() => recorder.stop())
 
   function start(socketFolder: string): void {
@@ -91,8 +91,5 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
 export function noteSettings({ settings, version, nodeState }: NodeBasics): void {
   const { cacheSize, compatible, sharedDebugInfo } = settings
   const installed = ifThere(() => statSync(process.argv[1] ?? '').mtimeMs)
-  nodeState.add(
-    SETTINGS_STATE,
-    JSON.stringify([version, installed, cpuModel(), cacheSize, compatible, sharedDebugInfo]),
-  )
+  nodeState.add(SETTINGS_STATE, JSON.stringify([version, installed, cacheSize, compatible, sharedDebugInfo]))
 }

@@ -25,7 +25,7 @@ static void add_values(struct sha256 *hash, struct fields names) {
 
 static int by_text(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
 
-/* Adds the sorted environment, without our own variables, and without the values of those in the sorted list `unread`. */
+/* Adds the sorted environment, without the values of those in the sorted list `unread`. */
 static void add_environment(struct sha256 *hash, struct fields unread) {
   size_t count = 0;
   while (environ[count] != NULL) count++;
@@ -33,7 +33,6 @@ static void add_environment(struct sha256 *hash, struct fields unread) {
   qsort(sorted, count, sizeof *sorted, by_text);
   const char *next = take_text(&unread);
   for (char **entry = sorted; *entry != NULL; entry++) {
-    if (strncmp(*entry, OWN_VARIABLES_PREFIX, strlen(OWN_VARIABLES_PREFIX)) == 0) continue;
     bool is_unread = *next != '\0' && strncmp(*entry, next, strlen(next)) == 0;
     const char *counted = is_unread ? next : *entry;
     add_to_sha256(hash, counted, strlen(counted) + 1);

@@ -13,6 +13,6 @@ export const RECIPE_TABLES: TablesKind = {
     caller INTEGER NOT NULL, cwd TEXT NOT NULL, words TEXT NOT NULL, reads BLOB NOT NULL, cost_ms REAL NOT NULL,
     built_at REAL NOT NULL, vain INTEGER NOT NULL) STRICT;
   CREATE INDEX recipes_by_time ON recipes (built_at);`,
-    'ALTER TABLE recipes ADD COLUMN key TEXT',
+    'ALTER TABLE recipes ADD COLUMN key TEXT;',
   ],
 }

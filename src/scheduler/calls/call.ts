@@ -1,4 +1,4 @@
-import { allowsRemote, isOff, parseSwitch } from '../../base/switches.ts'
+import { allowsRemote, isNamedLikeRemote, isOff, parseSwitch } from '../../base/switches.ts'
 import type { Moment } from '../../cache/cacheable.ts'
 import { Variables } from '../../inputs/variables.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -76,7 +76,7 @@ export function callOf(hello: LauncherHello, began: Moment, launcher?: LauncherC
   const env = new Variables(environmentOf({ hello }))
   const options = {
     build: env.get('HG_BUILD'),
-    remote: allowsRemote(env),
+    remote: allowsRemote([...env.keys()].filter(isNamedLikeRemote).map((name) => [name, env.get(name)])),
     cache: !isOff(env.get('HG_CACHE')) && env.get('HG_CACHE') !== 'replace',
     recache: env.get('HG_CACHE') === 'replace',
     fallback: !isOff(env.get('HG_FALLBACK')),

@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto'
-import { OWN_VARIABLES_PREFIX } from '../../base/record-constants.ts'
 import type { Dependencies } from '../../inputs/dependencies.ts'
 import type { RecordWriter } from './record-writer.ts'
 
-/** The build's ID only tells where a call is counted. The terminal's width is no variable, and is part of a record's name. */
-const UNRECORDED: ReadonlySet<string> = new Set(['HG_BUILD', 'HG_TERMINAL_COLUMNS'])
+/** The launcher adds this to its environment in the hello. It is part of a record's name. */
+const TERMINAL_WIDTH = 'HG_TERMINAL_COLUMNS'
+/** A build's ID only tells where a call is counted. */
+const UNRECORDED: ReadonlySet<string> = new Set(['HG_BUILD', TERMINAL_WIDTH])
 
 /** What a call record says about the environment. It has names and digests, because values may be secret. */
 export interface RecordedVariables {
@@ -28,7 +29,7 @@ export function recordedVariables(
   if (env.size !== entries.length) return undefined // `getenv` takes the first of two, and the node the last.
   const read = [...variables].filter((name) => name !== '' && !UNRECORDED.has(name)).sort()
   const values = digestOf(read.map((name) => env.get(name)?.slice(name.length) ?? ''))
-  const others = [...env].filter(([name]) => !name.startsWith(OWN_VARIABLES_PREFIX))
+  const others = [...env].filter(([name]) => name !== TERMINAL_WIDTH)
   const isCovered = (name: string) => harmlessEnvironment.variables.has(name)
   const names = readsVariableNames || harmlessEnvironment.questions.length === 0 ? others.map(([name]) => name) : []
   const question = digestOf([...new Set(harmlessEnvironment.questions), '', ...names])

@@ -24,8 +24,6 @@ export interface RepeatedHitsComponents
   readonly records: Pick<CallRecords, 'read' | 'use' | 'useResult'>
   readonly previousActions: Pick<PreviousActions, 'rememberLazily'>
   readonly attention: Pick<Attention, 'pay'>
-  /** Tells the tools that a build has made a call. */
-  readonly noteCall: (hello: Call['hello']) => void
   readonly speculator: Pick<Speculator, 'noteRepeated'> | undefined
 }
 
@@ -97,7 +95,6 @@ export class RepeatedHits {
     const alike = [build, summary.hello.cwd, ...summary.destinations].join('\0')
     const first = getOrInsert(batch.calls, alike, () => reportedCall(summary, build, began))
     const call = { ...first, hello: { ...summary.hello, fileView: '', env: first.hello.env }, began, times: {} }
-    this.#components.noteCall(call.hello)
     const facts = factsOfVersion(records, name, crc)
     const outputs = summary.outputs.map(({ name, bytes, file, head }) => ({
       name,

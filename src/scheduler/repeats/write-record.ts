@@ -28,6 +28,8 @@ export type RecordOutcome = 'written' | 'incomplete' | 'miss' | 'unsettled' | { 
 
 /** Stands for all that the node was started or configured with. */
 export const SETTINGS_STATE = 'settings'
+/** Has another value after each start. */
+export const START_STATE = 'start'
 
 /** Enough for a source of LLVM. */
 const EXPECTED_BYTES = 128 * 1024
@@ -71,6 +73,7 @@ export async function writeRecord(
     destinations,
   }
   nodeState.note(SETTINGS_STATE, dependencies)
+  if (dependencies.endsWithNode) nodeState.note(START_STATE, dependencies)
   const writer = new RecordWriter(EXPECTED_BYTES)
   let digested: ReturnType<typeof writePaths> = []
   writer

@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
-import { noting, unnoted } from '../../inputs/dependencies.ts'
+import { noteUntilRestart, unnoted } from '../../inputs/dependencies.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { JobSources } from '../../scheduler/privacy/privacy.ts'
@@ -69,7 +69,7 @@ export async function findCrate(
   if ('reason' in dependencies) return dependencies
   const macros = readMacros(components, dependencies)
   if ('reason' in macros) return macros
-  if (command.isForThisProcessor) noting()?.addObstacle('the processor')
+  if (command.isForThisProcessor) noteUntilRestart()
   const processor = command.isForThisProcessor ? await table.computed(table.file(toolchain.driver), askProcessor) : ''
   if (processor === undefined) return { reason: 'host-specific' }
   const { target = toolchain.target } = command

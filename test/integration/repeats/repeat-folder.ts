@@ -13,7 +13,7 @@ import { BuildFolder } from '../build-folder.ts'
 
 const BIN = join(import.meta.dirname, '../../../bin')
 export const HGBUILD = join(BIN, 'hgbuild')
-const RECORDED_MAX_MS = 15_000
+const RECORDED_MAX_MS = 8_000
 
 /** A project with a node of its own, for tests of the hits that launchers serve by themselves. */
 export class RepeatFolder extends BuildFolder {

@@ -47,11 +47,11 @@ async function assertBuildsWithoutNode(folder: RepeatFolder): Promise<void> {
 }
 
 test('hits do not wait for the node', { skip }, async (t) => {
-  const folder = new RepeatFolder(t, PROJECT, UNCHECKED)
+  const folder = new RepeatFolder(t, PROJECT, { ...UNCHECKED, LC_ALL: 'en_US.UTF-8' })
 
   await t.test('in the second build', async () => {
     assert.match((await folder.shell(BUILD)).stderr, /unused/)
-    await eventually('the calls have records', 15_000, () => folder.records().length === 3)
+    await eventually('the calls have records', 8_000, () => folder.records().length === 3)
     await assertBuildsWithoutNode(folder)
     assert.match(await folder.hg('jobs'), /cache local.* a\.c/)
   })
@@ -111,6 +111,11 @@ test('commands take effect at the next call', { skip }, async (t) => {
       assert.equal(await folder.repeatedBy(`(${command}) && ${ONE}`), 0)
     })
   }
+
+  await t.test('a variable that may mean --no-remote', async () => {
+    await folder.untilRepeated(ONE, 1)
+    assert.equal(await folder.repeatedBy(ONE, { HG_NO_REMOTE: '1' }), 0)
+  })
 
   await t.test('stopping the node', async () => {
     await folder.untilRepeated(ONE, 1)

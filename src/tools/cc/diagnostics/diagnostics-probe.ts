@@ -2,9 +2,10 @@ import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 import { FIRST_WITH_LINKS, manualIn } from './gcc-links.ts'
-import { localeByName, type MessageLocale } from './message-locale.ts'
+import { isEnglishLocale, localeByName, type MessageLocale } from './message-locale.ts'
 import { COLOURS_QUERY, expectedColours, TERMINAL_VARIABLES, usesColours } from './terminal-colours.ts'
 
 /** The diagnostics format that a probe of a local compiler found. */
@@ -26,7 +27,9 @@ export type Ask = (args: readonly string[], env: readonly string[]) => Promise<s
  */
 export class DiagnosticsProbe {
   readonly #clock: Pick<Clock, 'now'>
-  readonly #heard = new AgingMap<string, ProbedFormat & { readonly at: number }>(DIAGNOSTICS_PROBES_MAX / 2)
+  readonly #heard = new AgingMap<string, ProbedFormat & { readonly installed: string; readonly at: number }>(
+    DIAGNOSTICS_PROBES_MAX / 2,
+  )
   /** The probes in progress; each promise settles when its probe ends. */
   readonly #listening = new Map<string, Promise<unknown>>()
   readonly #colours = new AgingMap<string, { readonly colours: boolean; readonly at: number }>(
@@ -46,13 +49,13 @@ export class DiagnosticsProbe {
   /** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
   async hear(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<ProbedFormat | undefined> {
     const key = localeKey(toolchain, env)
-    if (!localeByName(env, toolchain).sure) noting()?.addObstacle('the installed locales may change')
+    const installed = localeByName(env, toolchain).sure ? '' : installedLocales(env)
     await this.#listening.get(key)
     const known = this.#heard.get(key)
     const now = this.#clock.now()
-    if (known !== undefined && now - known.at < DIAGNOSTICS_PROBE_FRESH_MS) return known
+    if (known?.installed === installed && now - known.at < DIAGNOSTICS_PROBE_FRESH_MS) return known
     const listening = listen(toolchain, env, ask).then((probed) => {
-      if (probed !== undefined) this.#heard.set(key, { ...probed, at: now })
+      if (probed !== undefined) this.#heard.set(key, { ...probed, installed, at: now })
       return probed
     })
     const over = () => this.#listening.delete(key)
@@ -100,6 +103,13 @@ async function listen(
 /** Makes gcc print a compiler warning, a preprocessor warning and quoted text, without writing any file. */
 const SPEAK = ['-x', 'c', '-fsyntax-only', '/dev/null', '-Wpedantic', '-Wno-such-warning', '-DA=1', '-DA=2']
 const IN_UTF8 = ['LC_ALL=C.UTF-8', 'LANGUAGE']
+
+/** Changes when a locale is installed or removed. Translations, and locales in other places, are not tracked. */
+function installedLocales(env: ReadonlyMap<string, string>): string {
+  if (!isEnglishLocale(env) || ['LOCPATH', 'NLSPATH', 'LOCALE_ARCHIVE'].some((name) => env.has(name)))
+    noting()?.addObstacle('the installed translations may change')
+  return JSON.stringify(['/usr/lib/locale', '/usr/lib/locale/locale-archive'].map((path) => disk.stat(path)))
+}
 
 function localeKey({ id }: Toolchain, env: ReadonlyMap<string, string>): string {
   return [id, ...LOCALE_VARIABLES.map((name) => env.get(name) ?? '')].join('\n')

@@ -1,4 +1,4 @@
-import { noting } from '../../../inputs/dependencies.ts'
+import { noteUntilRestart } from '../../../inputs/dependencies.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
@@ -104,7 +104,7 @@ export class NativeTuning {
 
   async #dryRun(call: NativeCall, args: readonly string[]): Promise<DriverRun | undefined> {
     const { toolchain, compiler, cwd } = call
-    noting()?.addObstacle('the processor may be another after a restart')
+    noteUntilRestart() // The processor may be another by then.
     const run = await this.#components.drivers.run({ toolchain, compiler, cwd }, { args })
     return run?.exitCode === 0 ? run : undefined
   }
