@@ -83,57 +83,38 @@ type Files = Pick<InputTree, 'files' | 'links'>
  * answer, so a new marker holds from the next question on.
  */
 export class Privacy {
-  readonly #files: MarkerFiles
-  readonly #namedPaths: NamedPathsOf
-  readonly #destinations: BuildDestinations
-  readonly #resultFolders: PrivacyComponents['resultFolders']
-  readonly #outputs: PrivacyComponents['outputs']
+  readonly #components: PrivacyComponents
   /** A call is known by its `times`, which all copies of it share. */
   readonly #inputsOfCalls = new WeakMap<Call['times'], CallInputs>()
   readonly #outputsOfCalls = new WeakMap<Call['times'], RunningOutputs>()
   /** The directory in which each build has started. */
   readonly #buildFolders = new AgingMap<string, string>(BUILDS_MAX)
-  readonly #folderOfBuild: PrivacyComponents['folderOfBuild']
-  readonly #isNodeUnsafe: () => boolean
   /** The directories of each running build with `--no-remote`. */
   readonly #privateBuilds = new AgingMap<string, readonly string[]>(BUILDS_MAX)
   #markers: MarkerSearch
   #hasMarkedBitcode = false
 
-  constructor({
-    files,
-    namedPaths,
-    destinations,
-    resultFolders,
-    outputs,
-    folderOfBuild,
-    isNodeUnsafe = () => false,
-  }: PrivacyComponents) {
-    this.#files = files
-    this.#namedPaths = namedPaths
-    this.#destinations = destinations
-    this.#resultFolders = resultFolders
-    this.#outputs = outputs
-    this.#markers = new MarkerSearch(files)
-    this.#folderOfBuild = folderOfBuild
-    this.#isNodeUnsafe = isNodeUnsafe
+  constructor(components: PrivacyComponents) {
+    this.#components = components
+    this.#markers = new MarkerSearch(components.files)
   }
 
   /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
   buildBegins(build: string, keptLocal: readonly string[], facts?: BuildFacts): void {
-    this.#markers = new MarkerSearch(this.#files)
+    this.#markers = new MarkerSearch(this.#components.files)
     if (facts?.cwd) this.#buildFolders.set(build, facts.cwd)
     // An argument such as `--prefix=/usr` names the root, which would take in every other build.
-    const folders = keptLocal.map(this.#files.realPath).filter((folder) => dirname(folder) !== folder)
+    const folders = keptLocal.map(this.#components.files.realPath).filter((folder) => dirname(folder) !== folder)
     if (folders.length > 0) this.#privateBuilds.set(build, folders)
     if (facts?.named === undefined) return
-    this.#destinations.buildBegins(build, facts.cwd, facts.named)
-    if (keptLocal.length === 0 && !this.marksFolders([facts.cwd])) this.#destinations.storageOf(facts.named)?.prepare()
+    this.#components.destinations.buildBegins(build, facts.cwd, facts.named)
+    if (keptLocal.length === 0 && !this.marksFolders([facts.cwd]))
+      this.#components.destinations.storageOf(facts.named)?.prepare()
   }
 
   buildEnded(build: string): void {
     this.#privateBuilds.delete(build)
-    this.#destinations.buildEnded(build)
+    this.#components.destinations.buildEnded(build)
   }
 
   /** Whether a marked project has used ThinLTO. Its headers may then be in any bitcode, which does not name them. */
@@ -144,7 +125,7 @@ export class Privacy {
   /** Gives the files that a call may write its lineage. The returned function ends that, and tells whether they are private. */
   trackOutputs(call: Call, names: readonly string[]): () => boolean {
     const inputs = this.#inputsOf(call)
-    const outputs = this.#outputs.begin(
+    const outputs = this.#components.outputs.begin(
       inputs.lineage(),
       names.map((name) => this.#outputPath(call, name)),
     )
@@ -163,7 +144,9 @@ export class Privacy {
     const { compiler, args } = job.call.hello
     const lineage = this.#lineageOf(job)
     if (lineage.isPrivate || lineage.deferred.size > 0) return undefined
-    const expanded = this.#namedPaths(compiler, args).responseFiles.length > 0 && { args: job.action.command.args }
+    const expanded = this.#components.namedPaths(compiler, args).responseFiles.length > 0 && {
+      args: job.action.command.args,
+    }
     return { folders: lineage.innermostFolders(), files: this.#inputsOf(job.call).files, ...expanded }
   }
 
@@ -182,7 +165,7 @@ export class Privacy {
     const lineage = inputs.lineage()
     if (!isPrivate) for (const folder of lineage.folders) batch.unmarked.add(folder)
     batch.isNodeSafe ||= !isPrivate
-    this.#outputs.addFinished(
+    this.#components.outputs.addFinished(
       lineage,
       outputs.map(({ name, bytes, digest }) => ({
         path: this.#outputPath(call, name, batch.realFolders),
@@ -195,12 +178,12 @@ export class Privacy {
 
   #outputPath({ hello }: Call, name: string, realFolders = new Map<string, string>()): string {
     const path = inFolder(hello.cwd, name)
-    return join(getOrInsert(realFolders, dirname(path), this.#files.realPath), basename(path))
+    return join(getOrInsert(realFolders, dirname(path), this.#components.files.realPath), basename(path))
   }
 
   /** Where a job may go, or why it is private. Inputs that an earlier question about its call has named still count. */
   destinationsOf(job: JobSources): Destinations | PrivateReason {
-    const allowed = this.#whyPrivate(job) ?? this.#destinations.ofCall(job.call)
+    const allowed = this.#whyPrivate(job) ?? this.#components.destinations.ofCall(job.call)
     if (allowed === 'node-unsafe') return allowed
     if (typeof allowed !== 'string') {
       const isComplete = this.#inputsOf(job.call).lineage().deferred.size === 0
@@ -225,20 +208,20 @@ export class Privacy {
 
   /** The variables that a call's recipe needs to keep its destinations. Undefined if it must not be compiled ahead. */
   recipeVariables(call: Call): readonly string[] | undefined {
-    const allowed = this.#destinations.ofCall(call)
+    const allowed = this.#components.destinations.ofCall(call)
     return typeof allowed === 'string' || allowed.peer !== undefined ? undefined : allowed.variables
   }
 
   /** Gives the results under these keys a job's lineage, which is checked again whenever one is about to leave. */
   noteResults(keys: readonly string[], job: JobSources): void {
     const folders = this.#lineageOf(job).innermostFolders()
-    for (const key of keys) this.#resultFolders.note(key, folders)
+    for (const key of keys) this.#components.resultFolders.note(key, folders)
   }
 
   #whyPrivate(job: JobSources): PrivateReason | undefined {
     const { options, hello } = job.call
     const { inputs, command = hello } = job.action ?? {}
-    const named = ({ args }: typeof command) => this.#namedPaths(hello.compiler, args)
+    const named = ({ args }: typeof command) => this.#components.namedPaths(hello.compiler, args)
     if (
       !options.remote ||
       this.#isInPrivateBuild(() => [hello, command].flatMap((each) => foldersIn(hello.cwd, named(each))))
@@ -255,16 +238,16 @@ export class Privacy {
       return 'local-only'
     }
     if (isPrivate) return 'private-input'
-    return !job.batch?.isNodeSafe && this.#isNodeUnsafe() ? 'node-unsafe' : undefined
+    return !job.batch?.isNodeSafe && this.#components.isNodeUnsafe?.() ? 'node-unsafe' : undefined
   }
 
   #areRecordsAvailable(): boolean {
-    return this.#outputs.isAvailable && this.#resultFolders.isAvailable
+    return this.#components.outputs.isAvailable && this.#components.resultFolders.isAvailable
   }
 
   /** Tries the records without which nothing may leave, and lists those that fail. */
   checkRecords(): readonly RecordFailure[] {
-    return [this.#outputs, this.#resultFolders].flatMap((record) => record.check() ?? [])
+    return [this.#components.outputs, this.#components.resultFolders].flatMap((record) => record.check() ?? [])
   }
 
   #lineageOf({ call, action }: JobSources): Lineage {
@@ -281,12 +264,10 @@ export class Privacy {
   #inputsOf({ times, hello, options, env }: Call): CallInputs {
     const known = this.#inputsOfCalls.get(times)
     if (known !== undefined) return known
-    const inputs = new CallInputs(
-      { files: this.#files, namedPaths: this.#namedPaths, outputs: this.#outputs },
-      hello.cwd,
-    )
+    const inputs = new CallInputs(this.#components, hello.cwd)
     const start =
-      options.build && getOrInsert(this.#buildFolders, options.build, (id) => this.#folderOfBuild?.(id) ?? '')
+      options.build &&
+      getOrInsert(this.#buildFolders, options.build, (id) => this.#components.folderOfBuild?.(id) ?? '')
     inputs.addFolders([start, env.get(MARKED_BUILD)].flatMap((folder) => folder || []))
     this.#inputsOfCalls.set(times, inputs)
     return inputs
@@ -294,13 +275,13 @@ export class Privacy {
 
   /** Whether the node may send work of its own accord for the project in this absolute directory. */
   allowsSendingFrom(folder: string): boolean {
-    if (this.#isNodeUnsafe() || !this.#areRecordsAvailable()) return false
+    if (this.#components.isNodeUnsafe?.() || !this.#areRecordsAvailable()) return false
     return !this.#isInPrivateBuild(() => [folder]) && !this.marksFolders([folder])
   }
 
   /** Why a call is private, now that it has turned out to read these files. Those of `checked` are known already. */
   ofFilesRead(call: Call, names: readonly string[], checked?: Files): PrivateReason | undefined {
-    const find = checked && fileFinder(checked, { cwd: call.hello.cwd, realPath: this.#files.realPath })
+    const find = checked && fileFinder(checked, { cwd: call.hello.cwd, realPath: this.#components.files.realPath })
     const unknown = names.filter((name) => !PSEUDO_FILES.has(name) && find?.(name) === undefined)
     if (checked !== undefined && unknown.length === 0) return undefined // `beforeSending` looks for new markers.
     this.#inputsOf(call).addFiles(unknown)
@@ -309,7 +290,7 @@ export class Privacy {
 
   /** Whether one of these files is private, or may be. For work that belongs to no call. */
   marksFiles(cwd: string, names: readonly string[]): boolean {
-    const inputs = new CallInputs({ files: this.#files, namedPaths: this.#namedPaths, outputs: this.#outputs }, cwd)
+    const inputs = new CallInputs(this.#components, cwd)
     inputs.addFiles(names)
     const { folders, isPrivate, deferred } = inputs.lineage()
     return isPrivate || deferred.size > 0 || this.#markers.findsIn(folders)
@@ -317,13 +298,13 @@ export class Privacy {
 
   /** Whether one of these absolute directories, or what it links to, belongs to a marked project. */
   marksFolders(folders: readonly string[]): boolean {
-    const around = withAncestors(folders.flatMap((folder) => [folder, this.#files.realPath(folder)]))
+    const around = withAncestors(folders.flatMap((folder) => [folder, this.#components.files.realPath(folder)]))
     return this.#markers.findsIn(around)
   }
 
   /** The directory that stands for the whole project of an absolute directory. */
   projectOf(folder: string): string {
-    return projectRoot(this.#files, folder)
+    return projectRoot(this.#components.files, folder)
   }
 
   #isInPrivateBuild(folders: () => readonly string[]): boolean {
