@@ -26,6 +26,7 @@ import type { Frontend } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { RememberedTrees } from './remembered-trees.ts'
 import { type Asked, type Found, NOTHING_LINKED, TreeFinder } from './tree-finder.ts'
+import { type TreeQuestion, treeQuestion } from './tree-question.ts'
 
 export interface TreeBuilderComponents {
   readonly table: PathTable
@@ -191,13 +192,13 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     epoch: number,
   ): BuiltTree | Promise<BuiltTree> {
     if (answer === undefined) return unfit('search-path', unsupportedOption(invocation))
-    // The search path's own key is included too, because its directories may have changed.
-    const precompiles = invocation.mode === 'precompile' ? 'precompiles' : ''
-    const modules = invocation.modules && JSON.stringify(invocation.modules)
-    const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
-    const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
-    const ofDriver = [answer.decision?.digest, answer.decision?.gcc?.installation, ...answer.implicitInputs]
-    const key = sha256([answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0'))
+    const question = treeQuestion(invocation, context, answer)
+    // What programs have told about a call may depend on any of its options.
+    const isPlain = !context.linked && invocation.precompiled.length === 0
+    const plainKey = isPlain ? sha256(JSON.stringify(question)) : undefined
+    const plain = plainKey && this.#remembered.find(plainKey, epoch)
+    if (plain !== undefined) return plain
+    const key = callKey(invocation, context, answer)
     const cached = this.#remembered.find(key, epoch)
     if (cached !== undefined) return cached
     return after(this.#precompiledInputs(invocation, context, epoch), (precompiled) => {
@@ -205,10 +206,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       const linked = context.linked ? this.#linked(invocation, context, epoch) : NOTHING_LINKED
       return after(linked, (links) => {
         if (links === undefined) return unfit('link')
-        const asked = { answer, precompiled, linked: links, told: undefined }
-        const first =
-          this.#findAsReported(key, invocation, context, asked, epoch) ??
-          this.#finder.find(invocation, context, asked, epoch)
+        const asked = { precompiled, linked: links, told: undefined, onBlocked: context.onBlocked }
+        const reported = this.#findAsReported(key, question, asked, epoch)
+        const first = reported ?? this.#finder.find(question, asked, epoch)
         const { pending } = first
         // The next walk reads all that the tree depends on.
         if (pending !== undefined) return waitUnnoted(() => pending).then(() => this.build(invocation, context))
@@ -217,8 +217,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
             known ? this.build(invocation, context) : first.built,
           )
         const needsCompiler = first.built.kind === 'unfit' && first.built.why === 'computed-include'
-        if (!needsCompiler || context.frontend !== undefined) return this.#remember(key, first)
-        return this.#askCompiler(key, invocation, context, asked).then((built) => built ?? first.built)
+        if (!needsCompiler || context.frontend !== undefined)
+          return this.#remember(reported ? key : (plainKey ?? key), first)
+        return this.#askCompiler(key, invocation, context, question, asked).then((built) => built ?? first.built)
       })
     })
   }
@@ -229,20 +230,26 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   /** Uses the compiler's earlier answer, if that leads to the very files that the compiler read then. */
-  #findAsReported(key: string, invocation: CompileInvocation, context: TreeContext, asked: Asked, epoch: number) {
+  #findAsReported(key: string, question: TreeQuestion, asked: Asked, epoch: number) {
     const report = this.#reports?.get(key)
     if (report === undefined) return undefined
-    const found = this.#finder.find(invocation, context, { ...asked, told: report.includes }, epoch)
+    const found = this.#finder.find(question, { ...asked, told: report.includes }, epoch)
     if (found.pending !== undefined) return found
     return found.built.kind === 'tree' && reportDigest(found.built.tree) === report.digest ? found : undefined
   }
 
-  async #askCompiler(key: string, invocation: CompileInvocation, context: TreeContext, asked: Asked) {
+  async #askCompiler(
+    key: string,
+    invocation: CompileInvocation,
+    context: TreeContext,
+    question: TreeQuestion,
+    asked: Asked,
+  ) {
     const began = this.#clock.wallTime()
     const told = await this.#reportedIncludes.find({ invocation, ...context })
     if (told === undefined) return undefined
     const epoch = this.#view.epochs.begin() // Files may have changed while the compiler read them. Its answer is then not kept.
-    const found = this.#finder.find(invocation, context, { ...asked, told }, epoch)
+    const found = this.#finder.find(question, { ...asked, told }, epoch)
     if (found.pending !== undefined) return found.pending.then(() => this.build(invocation, context))
     const { built, examined, reported = [] } = found
     if (built.kind === 'unfit' || !examined?.files.every(({ stat }) => stat && isUnchangedSince(stat, began)))
@@ -267,6 +274,17 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   #linked(invocation: CompileInvocation, { toolchain, compiler, cwd, env }: TreeContext, epoch: number) {
     return this.#links.find({ toolchain: toolchain.id, compiler, invocation, cwd, env, epoch })
   }
+}
+
+/** Identifies a call with all its options. */
+function callKey(invocation: CompileInvocation, context: TreeContext, answer: SearchPathAnswer): string {
+  // The search path's own key is included too, because its directories may have changed.
+  const precompiles = invocation.mode === 'precompile' ? 'precompiles' : ''
+  const modules = invocation.modules && JSON.stringify(invocation.modules)
+  const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
+  const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
+  const ofDriver = [answer.decision?.digest, answer.decision?.gcc?.installation, ...answer.implicitInputs]
+  return sha256([answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0'))
 }
 
 /** The option that leaves the search path unknown, with its value. */

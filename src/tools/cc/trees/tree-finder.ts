@@ -2,8 +2,6 @@ import { Tree } from '../../../action/tree.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
-import { mayTargetMsvc } from '../../../toolchain/targets.ts'
-import type { CompileInvocation } from '../calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ClosureRequest, IncludeClosure } from '../includes/include-closure.ts'
@@ -12,14 +10,14 @@ import type { ScanLarge } from '../includes/large-scans.ts'
 import { ModuleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
 import type { ScanAhead } from '../includes/scan-ahead.ts'
-import type { SearchPathAnswer } from '../includes/search-paths.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
-import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths, type TreeParts } from './closure-tree.ts'
-import { type Frontend, pathsAbove } from './frontend.ts'
+import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths } from './closure-tree.ts'
+import { pathsAbove } from './frontend.ts'
 import { differsInCase, hardLinksAmong, withSymlinks } from './hard-links.ts'
 import { versionsOf } from './remembered-trees.ts'
 import { treeAccessors, usesOf } from './tree-accessors.ts'
+import type { TreeQuestion } from './tree-question.ts'
 
 export interface TreeFinderComponents extends ClosureTreesComponents {
   readonly scanLarge: ScanLarge | undefined
@@ -43,18 +41,14 @@ export class TreeFinder {
     this.#precompiledSources = precompiledSources
   }
 
-  find(
-    { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
-    { toolchain, compiler, cwd, outputs, frontend, onBlocked }: CompileSite,
-    { answer: { searchPath, options, looked, implicitInputs, decision }, precompiled, linked, told }: Asked,
-    since: number,
-  ): Found {
+  find(question: TreeQuestion, { precompiled, linked, told, onBlocked }: Asked, since: number): Found {
+    const { family, mode, source, language, modules, compiler, cwd, outputs } = question
+    const { searchPath, looked, defines, configName, decision } = question
     // A later check may have seen a change. What was derived before that must not be remembered with the new state.
     const epoch = Math.max(since, this.#view.changedIn)
-    const { defines } = options
     // The sources of precompiled headers define macros that affect includes, even if the command line does not include
     // them.
-    const forcedIncludes = [...options.forcedIncludes, ...precompiled]
+    const forcedIncludes = [...question.forcedIncludes, ...precompiled]
     const notThere = searchPath.absent.map((path) => this.#view.lookup(path, epoch))
     // The compiler warns about a search path entry that exists but is not a directory.
     const nonFolder = notThere.find(({ state }) => state !== 'absent')
@@ -69,26 +63,21 @@ export class TreeFinder {
         sources: this.#precompiledSources,
         language,
         onlyPreprocesses: mode === 'dependencies',
-        warns: args.some((arg) => arg.endsWith('invalid-pch')),
+        warns: question.warnsOfPrecompiled,
       },
       assembled: isAssembly(language),
       forcedIncludes,
       probed: modules === undefined || modules.kind === 'named' ? [] : [STANDARD_HEADER_UNIT],
       defines,
-      searchesIncluders: mayTargetMsvc(toolchain.target ?? '', args),
+      searchesIncluders: question.searchesIncluders,
       told,
       epoch,
     })
     // A header is known by the path that it was found at or, if it is a system header, maybe by its real path.
     const headers = () =>
       included.files.flatMap((entry) => [entry.path, this.#trees.realPath(entry, epoch) ?? entry.path])
-    const configs = frontend ? pathsAbove(headers(), frontend.configName) : []
-    const closure = this.#withExtraInputs(
-      included,
-      cwd,
-      [...extraInputs, ...implicitInputs, ...(specs?.paths ?? []), ...configs],
-      epoch,
-    )
+    const configs = configName === undefined ? [] : pathsAbove(headers(), configName)
+    const closure = this.#withExtraInputs(included, cwd, [...question.extraInputs, ...configs], epoch)
     if (closure.blocked !== undefined) onBlocked?.(closure.blocked.path)
     if (closure.unresolved !== undefined)
       return { built: unfit(closure.unresolved, closure.cause), orphan: closure.orphan, pending: closure.pending }
@@ -100,15 +89,14 @@ export class TreeFinder {
     if (more === undefined) return { built: unfit('modules') }
     const all = more === NOTHING_LINKED ? closure : joined(closure, more)
     const { warnsOfMissingSysroot, identifiesFilesByInode } = FAMILIES[family].includes
-    const sysroot = warnsOfMissingSysroot ? options.sysroot : undefined
+    const sysroot = warnsOfMissingSysroot ? question.sysroot : undefined
     const gcc = decision?.gcc?.installation
     const found = this.#trees.tree({ closure: all, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch })
     if (found === undefined) return { built: unfit('unreadable') }
     const { files, probed, folders } = found.examined
     const hardLinks = identifiesFilesByInode ? hardLinksAmong(files, (entry) => this.#trees.realPath(entry, epoch)) : []
     const usesPrecompiled = mode === 'precompile' || precompiled.length + included.precompiled.length > 0
-    const usesRealPaths =
-      usesPrecompiled || included.embeds || modules || frontend || args.includes('-fdiagnostics-absolute-paths')
+    const usesRealPaths = usesPrecompiled || included.embeds || modules || question.showsRealPaths
     const unclear = usesRealPaths ? hardLinks[0] : hardLinks.find(differsInCase)
     if (unclear !== undefined) return { built: unfit('several-names', unclear.path) }
     const tree = Tree.of(withSymlinks(found.tree, hardLinks))
@@ -134,20 +122,14 @@ export class TreeFinder {
   }
 }
 
-interface CompileSite extends Pick<TreeParts, 'compiler' | 'cwd' | 'outputs'> {
-  readonly toolchain: { readonly target?: string }
-  readonly frontend?: Frontend | undefined
-  readonly onBlocked?: ((path: string) => void) | undefined
-}
-
 /** The results of querying the compiler and linker. */
 export interface Asked {
-  readonly answer: SearchPathAnswer
   /** The sources of the precompiled headers. */
   readonly precompiled: readonly string[]
   readonly linked: LinkClosure
   /** The directives that the compiler reported, if it was queried. */
   readonly told: ClosureRequest['told']
+  readonly onBlocked?: ((path: string) => void) | undefined
 }
 
 export interface Found {

@@ -45,3 +45,12 @@ test('a tree from an earlier check is not remembered with what a later check has
   world.look = undefined
   assert.deepEqual(await headersOf('b.c', '-I/one'), ['/one/x.h', '/one/lib/y.h'])
 })
+
+test('calls share a tree unless they differ in an option that may change it', async () => {
+  const { tree } = treeBench({ '/ws/a.c': '#include NAME\n', '/ws/x.h': '', '/ws/y.h': '' })
+  const treeWith = async (...options: string[]) => (await tree('-DNAME="x.h"', ...options, '-c', 'a.c')).tree
+  const first = await treeWith()
+  assert.equal(await treeWith('-Wall', '-ftemplate-depth=901'), first)
+  for (const options of [['-DNAME="y.h"'], ['-include', 'y.h']])
+    assert.ok((await treeWith(...options)).files.some(({ path }) => path === '/ws/y.h'))
+})

@@ -1,0 +1,41 @@
+import { mayTargetMsvc } from '../../../toolchain/targets.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import type { SearchPathAnswer } from '../includes/search-paths.ts'
+import type { TreeParts } from './closure-tree.ts'
+import type { Frontend } from './frontend.ts'
+
+interface CompileSite extends Pick<TreeParts, 'compiler' | 'cwd' | 'outputs'> {
+  readonly toolchain: { readonly target?: string }
+  readonly frontend?: Frontend | undefined
+}
+
+/** All that `TreeFinder` learns of a call, as plain data. Calls that differ only in other options have the same tree. */
+export type TreeQuestion = ReturnType<typeof treeQuestion>
+
+export function treeQuestion(
+  { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
+  { toolchain, compiler, cwd, outputs, frontend }: CompileSite,
+  { searchPath, options, looked, implicitInputs, decision }: SearchPathAnswer,
+) {
+  return {
+    family,
+    mode,
+    source,
+    language,
+    modules,
+    compiler,
+    cwd,
+    outputs,
+    searchPath,
+    looked,
+    decision,
+    defines: options.defines,
+    forcedIncludes: options.forcedIncludes,
+    sysroot: options.sysroot,
+    extraInputs: [...extraInputs, ...implicitInputs, ...(specs?.paths ?? [])],
+    configName: frontend?.configName,
+    searchesIncluders: mayTargetMsvc(toolchain.target ?? '', args),
+    warnsOfPrecompiled: args.some((arg) => arg.endsWith('invalid-pch')),
+    showsRealPaths: frontend !== undefined || args.includes('-fdiagnostics-absolute-paths'),
+  }
+}
