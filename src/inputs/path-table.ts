@@ -168,10 +168,9 @@ export class PathTable extends Reads {
     return this.#folders.folder(path)
   }
 
-  /** Whether a directory that was revalidated in `epoch` or later had none of these entries. False if that is not known. */
-  lacked(path: string, names: readonly string[], epoch: number): boolean {
-    const folder = this.#folders.folder(path)
-    return folder.epoch >= epoch && this.#folders.lacksAll(folder, names, epoch)
+  /** Whether a directory has none of these entries in `epoch`. False if that is not known. This is not noted. */
+  lacks(path: string, names: readonly string[], epoch: number): boolean {
+    return this.#folders.lacksAll(this.#folders.folder(path), names, epoch)
   }
 
   /** Revalidates a directory for `epoch` with at most one `stat`. */

@@ -30,7 +30,7 @@ import type { SessionPool } from '../protocols/session-pool.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
-import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
+import { listedMarkerFiles } from '../scheduler/privacy/marker-search.ts'
 import { ResultFolders } from '../scheduler/privacy/result-folders.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
@@ -201,7 +201,7 @@ function openStorages(basics: NodeBasics, parts: StorageParts) {
       { isWritable },
     )
   }
-  const resultFolders = new ResultFolders({ clock, log, files: systemMarkerFiles }, { stateDirectory })
+  const resultFolders = new ResultFolders({ clock, log, files: listedMarkerFiles(basics.table) }, { stateDirectory })
   stops.add(() => resultFolders.stop())
   const file = stateFile(log, stateDirectory, 'unsent-uploads.cbor')
   const storages = new Storages(

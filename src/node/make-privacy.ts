@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { systemMarkerFiles } from '../scheduler/privacy/marker.ts'
+import { listedMarkerFiles } from '../scheduler/privacy/marker-search.ts'
 import { OutputRecords } from '../scheduler/privacy/output-records.ts'
 import { Privacy } from '../scheduler/privacy/privacy.ts'
 import { recordsIn } from '../scheduler/privacy/record-file.ts'
@@ -12,7 +13,7 @@ import { nodeSafety } from './node-safety.ts'
 
 /** Creates the part that decides what may leave this machine. `whyUnsafe` tells why nothing may. */
 export function makePrivacy(
-  { clock, log, settings, stateDirectory, settingsDirectory, reports, stops }: NodeBasics,
+  { clock, log, settings, stateDirectory, settingsDirectory, reports, stops, table }: NodeBasics,
   { provenance, destinations, resultFolders }: Pick<SharedCache, 'provenance' | 'destinations' | 'resultFolders'>,
   { meshKey }: Pick<Inviter, 'meshKey'>,
   history: Pick<History, 'build'>,
@@ -30,7 +31,7 @@ export function makePrivacy(
   return {
     whyUnsafe,
     privacy: new Privacy({
-      files: systemMarkerFiles,
+      files: listedMarkerFiles(table),
       namedPaths,
       destinations,
       resultFolders,

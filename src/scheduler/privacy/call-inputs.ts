@@ -13,7 +13,7 @@ import type { OutputRecords } from './output-records.ts'
 export interface CallInputsComponents {
   readonly files: Pick<MarkerFiles, 'realPath' | 'mayExist'>
   readonly namedPaths: NamedPathsOf
-  readonly outputs: Pick<OutputRecords, 'find' | 'findHeaders'>
+  readonly outputs: Pick<OutputRecords, 'find'>
 }
 
 /** What a call has read, as its record keeps it. */
@@ -48,7 +48,7 @@ export class CallInputs {
     return this.#lineage
   }
 
-  addFolders(folders: readonly string[]): void {
+  #addFolders(folders: readonly string[]): void {
     const added = folders.filter((folder) => this.#isNew(`${folder}/`))
     this.#lineage.addFolders([...added, ...added.map(this.#components.files.realPath)])
   }
@@ -69,10 +69,11 @@ export class CallInputs {
     for (const name of named.responseFiles)
       if (this.#isNew(`@${name}`)) this.addCommand(program, wordsIn(inFolder(this.#cwd, name)), tree)
     const folders = foldersIn(this.#cwd, named)
-    if (tree === undefined) this.addFolders(folders)
+    if (tree === undefined) this.#addFolders(folders)
     else this.#lineage.addFolders(folders)
     // Even with a tree: the call may also link.
-    this.addFiles(named.inputs.filter((name) => this.#components.files.mayExist(inFolder(this.#cwd, name))))
+    const isUnseenFile = (path: string) => !this.#seen.has(path) && this.#components.files.mayExist(path)
+    this.addFiles(named.inputs.filter((name) => isUnseenFile(inFolder(this.#cwd, name))))
   }
 
   addFiles(names: readonly string[]): void {
@@ -101,7 +102,7 @@ export class CallInputs {
   #inherit(paths: readonly string[], headers: () => readonly string[]): void {
     const { outputs } = this.#components
     for (const path of paths) this.files.push(path)
-    for (const each of [...outputs.find(new Set(paths)), ...outputs.findHeaders(headers)]) this.#inherited.add(each)
+    for (const each of outputs.find(paths, headers)) this.#inherited.add(each)
   }
 
   #isNew(input: unknown): boolean {

@@ -26,6 +26,10 @@ export function wholeFile(path: string, bytes: number): FilePart {
   return { path, name: basename(path), start: 0, bytes }
 }
 
+export function isArchiveName(name: string): boolean {
+  return /\.(?:a|r?lib)$/i.test(name)
+}
+
 /** Reads only the headers. Any other file has no members. */
 export function archiveMembers({ path, bytes }: FilePart): readonly FilePart[] {
   const { members = [], paths = [] } = reading(path, (read) => listArchive(read, bytes)) ?? {}

@@ -1,7 +1,5 @@
-import { dirname } from 'node:path'
-import { FOLDERS_MAX, sharedPath } from '../../action/tree-files.ts'
-import { memoize } from '../../base/memoize.ts'
 import type { Tables } from '../../base/tables.ts'
+import { parentOf } from './marker.ts'
 
 /** A lookup of inputs that has to wait until the record of outputs is available again. */
 export type DeferredLookup = (tables: Tables) => readonly RecordedLineage[]
@@ -46,5 +44,3 @@ export class Lineage {
     return this.#sorted
   }
 }
-
-const parentOf = memoize((path: string) => sharedPath(dirname(path)), FOLDERS_MAX)

@@ -2,8 +2,9 @@ import { sep } from 'node:path'
 import { FOLDERS_MAX } from '../../action/tree-files.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { memoize } from '../../base/memoize.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
-import { MARKER_NAMES, type MarkerFiles, misspeltMarkers } from './marker.ts'
+import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, systemMarkerFiles } from './marker.ts'
 
 /**
  * Looks for markers, cheaply enough for every call and every transfer. A marker is found as soon as it exists. Finding a
@@ -19,11 +20,16 @@ export class MarkerSearch {
 
   /** Whether a marker is directly in one of these directories. `lacked` tells what a scan has just checked. */
   findsIn(folders: Iterable<string>, lacked?: TreeShipment['lacked']): boolean {
+    const isUnmarked = this.#files.beginSearch?.()
     for (const folder of folders) {
-      if (!lacked?.(folder, MARKER_NAMES) && markerPaths(folder).some((path) => this.#files.mayExist(path))) return true
+      if (!lacked?.(folder, MARKER_NAMES) && !isUnmarked?.(folder) && this.#findsMarker(folder)) return true
       if (this.#findsMisspelt(folder)) return true
     }
     return false
+  }
+
+  #findsMarker(folder: string): boolean {
+    return markerPaths(folder).some((path) => this.#files.mayExist(path))
   }
 
   #findsMisspelt(folder: string): boolean {
@@ -32,6 +38,15 @@ export class MarkerSearch {
     this.#hasMisspelt.set(folder, isFound)
     return isFound
   }
+}
+
+/** Uses the table's listings, without noting them. On Windows it has none. */
+export function listedMarkerFiles(table: Pick<PathTable, 'epochs' | 'lacks'>): MarkerFiles {
+  const beginSearch = () => {
+    const epoch = table.epochs.begin()
+    return (folder: string) => table.lacks(folder, MARKER_NAMES, epoch)
+  }
+  return sep === '/' ? { ...systemMarkerFiles, beginSearch } : systemMarkerFiles
 }
 
 const markerPaths = memoize(

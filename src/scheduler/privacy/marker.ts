@@ -1,8 +1,10 @@
 import { lstatSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { FOLDERS_MAX, sharedPath } from '../../action/tree-files.ts'
 import { DESTINATION_VARIABLES } from '../../base/build-variables.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/if-there.ts'
+import { memoize } from '../../base/memoize.ts'
 import { nearest } from '../../base/nearest.ts'
 
 /** Marks a directory and everything below it as local-only. Only its name counts, so no content can be misread. */
@@ -19,6 +21,8 @@ export interface MarkerFiles {
   realPath(path: string): string
   /** The names in a directory; none if it cannot be listed. */
   namesIn(folder: string): readonly string[]
+  /** Begins a search in which one `stat` may prove that a directory has no marker. False means that it has not. */
+  beginSearch?(): (folder: string) => boolean
 }
 
 /** Errors which prove that nothing has this name. After any other, such as EACCES, a marker may be there. */
@@ -43,9 +47,11 @@ export const systemMarkerFiles: MarkerFiles = {
 /** The given absolute directories and all directories above them, each once, the nearest first. */
 export function withAncestors(folders: Iterable<string>): ReadonlySet<string> {
   const all = new Set<string>()
-  for (const folder of folders) for (let at = folder; !all.has(at); at = dirname(at)) all.add(at)
+  for (const folder of folders) for (let at = folder; !all.has(at); at = parentOf(at)) all.add(at)
   return all
 }
+
+export const parentOf = memoize((path: string) => sharedPath(dirname(path)), FOLDERS_MAX)
 
 /** The markers that cover a directory, the nearest first. */
 export function markersOver(files: MarkerFiles, folder: string): readonly string[] {

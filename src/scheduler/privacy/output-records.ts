@@ -5,11 +5,20 @@ import { AgingMap } from '../../base/aging-map.ts'
 import { statStamp } from '../../base/file-stamp.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import type { Row, Tables } from '../../base/tables.ts'
-import { archiveMembers, type FilePart, fileStat, headDigest, headDigestOf, wholeFile } from './file-parts.ts'
+import {
+  archiveMembers,
+  type FilePart,
+  fileStat,
+  headDigest,
+  headDigestOf,
+  isArchiveName,
+  wholeFile,
+} from './file-parts.ts'
 import { foldersOf, RepeatedRows } from './folder-lists.ts'
 import { type DeferredLookup, Lineage, type RecordedLineage } from './lineage.ts'
 import type { MarkerFiles } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
+import { OutputSummary } from './output-summary.ts'
 import {
   insertOutput,
   lastRowAt,
@@ -66,8 +75,7 @@ export class OutputRecords {
   readonly #file: RecordFile<NotedOutput>
   readonly #running = new Map<Lineage, readonly string[]>()
   readonly #archives = new AgingMap<string, Archive>(ARCHIVES_MAX)
-  /** The outputs that are named like headers. Other headers need not be looked up. */
-  #headers: Set<string> | undefined
+  #summary: OutputSummary | undefined
 
   constructor(components: OutputRecordsComponents) {
     this.#files = components.files
@@ -77,7 +85,7 @@ export class OutputRecords {
       apply: (tables, outputs) => this.#insert(tables, outputs),
       prune: (tables) => {
         pruneOutputs(tables)
-        this.#headers = undefined
+        this.#summary = undefined
       },
     })
   }
@@ -98,7 +106,7 @@ export class OutputRecords {
       return [{ path, bytes: stat.size, digest }]
     }
     this.#running.set(lineage, paths)
-    for (const path of paths) if (HEADER.test(path)) this.#headers?.add(path)
+    for (const path of paths) this.#summary?.add({ path })
     return {
       provedPrivate: () => {
         if (isPrivate || !this.#running.has(lineage)) return
@@ -119,15 +127,29 @@ export class OutputRecords {
 
   /** Records outputs that a launcher has written by itself, and that may have moved since. Only private ones have a digest. */
   addFinished(lineage: Lineage, outputs: readonly Output[]): void {
-    for (const { path } of outputs) if (HEADER.test(path)) this.#headers?.add(path)
     this.#add(lineage, outputs)
     if (outputs.some(({ digest }) => digest !== undefined) && this.#file.isAvailable) this.#file.write()
   }
 
-  /** The lineages of the outputs that these files are or contain. That of a running call may still grow. */
-  find(paths: ReadonlySet<string>): readonly RecordedLineage[] {
-    if (paths.size === 0) return []
+  /**
+   * The lineages of the outputs that these files are or contain. That of a running call may still grow. `headers` may list
+   * other files too.
+   */
+  find(files: Iterable<string>, headers: () => readonly string[] = () => []): readonly RecordedLineage[] {
     this.#reports?.catchUp()
+    const outputHeaders = (summary: OutputSummary) =>
+      summary.headers.size === 0 ? [] : headers().filter((path) => summary.headers.has(path))
+    const summary = this.#summary ?? this.#file.read((tables) => this.#summaryOf(tables))
+    if (summary === undefined) {
+      const ofHeaders = deferredLineage((tables) => this.#lookUp(tables, outputHeaders(this.#summaryOf(tables))))
+      return [...this.#find(new Set(files)), ofHeaders]
+    }
+    const candidates = this.#file.isAvailable ? [...files].filter((path) => summary.mayMatch(path)) : files
+    return this.#find(new Set([...candidates, ...outputHeaders(summary)]))
+  }
+
+  #find(paths: ReadonlySet<string>): readonly RecordedLineage[] {
+    if (paths.size === 0) return []
     const names = new Set(Array.from(paths, (path) => basename(path)))
     const hasArchive = [...names].some(isArchiveName)
     const mayMatch = ({ path, digest }: Output) => hasArchive || digest || names.has(basename(path))
@@ -140,16 +162,6 @@ export class OutputRecords {
     return [...recorded, ...running.map(([lineage]) => lineage)]
   }
 
-  /** The same for headers, which are many and seldom outputs. */
-  findHeaders(paths: () => readonly string[]): readonly RecordedLineage[] {
-    this.#reports?.catchUp()
-    const among = (headers: ReadonlySet<string>) =>
-      headers.size === 0 ? [] : paths().filter((path) => headers.has(path))
-    const headers = this.#headers ?? this.#file.read((tables) => this.#headersIn(tables))
-    if (headers !== undefined) return this.find(new Set(among(headers)))
-    return [deferredLineage((tables) => this.#lookUp(tables, among(this.#headersIn(tables))))]
-  }
-
   check(): RecordFailure | undefined {
     return this.#file.check()
   }
@@ -158,15 +170,13 @@ export class OutputRecords {
     this.#file.stop()
   }
 
-  #headersIn(tables: Tables): ReadonlySet<string> {
-    this.#headers ??= new Set(
-      [
-        ...tables.all("SELECT path FROM outputs WHERE name NOT GLOB '*.[od]'").map(({ path }) => String(path)),
-        ...this.#file.unwritten.map(({ path }) => path),
-        ...[...this.#running.values()].flat(),
-      ].filter((path) => HEADER.test(path)),
-    )
-    return this.#headers
+  #summaryOf(tables: Tables): OutputSummary {
+    if (this.#summary !== undefined) return this.#summary
+    const summary = new OutputSummary(tables)
+    for (const output of this.#file.unwritten) summary.add(output)
+    for (const path of [...this.#running.values()].flat()) summary.add({ path })
+    this.#summary = summary
+    return summary
   }
 
   #lookUp(tables: Tables, paths: readonly string[]): readonly RecordedLineage[] {
@@ -216,8 +226,11 @@ export class OutputRecords {
 
   #add(lineage: Lineage, outputs: readonly Output[]): void {
     const { isPrivate, deferred } = lineage
-    for (const output of outputs)
-      this.#file.add({ ...output, folders: lineage.innermostFolders(), isPrivate, deferred: [...deferred] })
+    for (const output of outputs) {
+      const { path, bytes, digest } = output
+      this.#summary?.add(output)
+      this.#file.add({ path, bytes, digest, folders: lineage.innermostFolders(), isPrivate, deferred: [...deferred] })
+    }
   }
 
   #insert(tables: Tables, outputs: readonly NotedOutput[]): void {
@@ -261,8 +274,4 @@ function stampOf(stat: Stats | undefined): string | undefined {
 
 function unknownOutput(path: string): Output {
   return { path, bytes: UNKNOWN_SIZE, digest: '' }
-}
-
-function isArchiveName(name: string): boolean {
-  return /\.(?:a|r?lib)$/i.test(name)
 }

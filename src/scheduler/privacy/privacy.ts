@@ -31,7 +31,7 @@ export interface PrivacyComponents {
   readonly namedPaths: NamedPathsOf
   readonly destinations: BuildDestinations
   readonly resultFolders: Pick<ResultFolders, 'note' | 'isAvailable' | 'check'>
-  readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'findHeaders' | 'isAvailable' | 'check'>
+  readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'isAvailable' | 'check'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
   /** The directory of a build that began under an earlier node. */
@@ -87,8 +87,8 @@ export class Privacy {
   /** A call is known by its `times`, which all copies of it share. */
   readonly #inputsOfCalls = new WeakMap<Call['times'], CallInputs>()
   readonly #outputsOfCalls = new WeakMap<Call['times'], RunningOutputs>()
-  /** The directory in which each build has started. */
-  readonly #buildFolders = new AgingMap<string, string>(BUILDS_MAX)
+  /** The directory in which each build has started, and its real path. */
+  readonly #buildFolders = new AgingMap<string, readonly string[]>(BUILDS_MAX)
   /** The directories of each running build with `--no-remote`. */
   readonly #privateBuilds = new AgingMap<string, readonly string[]>(BUILDS_MAX)
   #markers: MarkerSearch
@@ -102,7 +102,7 @@ export class Privacy {
   /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
   buildBegins(build: string, keptLocal: readonly string[], facts?: BuildFacts): void {
     this.#markers = new MarkerSearch(this.#components.files)
-    if (facts?.cwd) this.#buildFolders.set(build, facts.cwd)
+    if (facts?.cwd) this.#buildFolders.set(build, this.#withRealPath(facts.cwd))
     // An argument such as `--prefix=/usr` names the root, which would take in every other build.
     const folders = keptLocal.map(this.#components.files.realPath).filter((folder) => dirname(folder) !== folder)
     if (folders.length > 0) this.#privateBuilds.set(build, folders)
@@ -125,9 +125,10 @@ export class Privacy {
   /** Gives the files that a call may write its lineage. The returned function ends that, and tells whether they are private. */
   trackOutputs(call: Call, names: readonly string[]): () => boolean {
     const inputs = this.#inputsOf(call)
+    const realFolders = new Map<string, string>()
     const outputs = this.#components.outputs.begin(
       inputs.lineage(),
-      names.map((name) => this.#outputPath(call, name)),
+      names.map((name) => this.#outputPath(call, name, realFolders)),
     )
     this.#outputsOfCalls.set(call.times, outputs)
     return () => outputs.end()
@@ -265,12 +266,15 @@ export class Privacy {
     const known = this.#inputsOfCalls.get(times)
     if (known !== undefined) return known
     const inputs = new CallInputs(this.#components, hello.cwd)
-    const start =
-      options.build &&
-      getOrInsert(this.#buildFolders, options.build, (id) => this.#components.folderOfBuild?.(id) ?? '')
-    inputs.addFolders([start, env.get(MARKED_BUILD)].flatMap((folder) => folder || []))
+    const startOf = (build: string) => this.#withRealPath(this.#components.folderOfBuild?.(build))
+    if (options.build) inputs.lineage().addFolders(getOrInsert(this.#buildFolders, options.build, startOf))
+    inputs.lineage().addFolders(this.#withRealPath(env.get(MARKED_BUILD)))
     this.#inputsOfCalls.set(times, inputs)
     return inputs
+  }
+
+  #withRealPath(folder: string | undefined): readonly string[] {
+    return folder ? [folder, this.#components.files.realPath(folder)] : []
   }
 
   /** Whether the node may send work of its own accord for the project in this absolute directory. */
@@ -298,7 +302,7 @@ export class Privacy {
 
   /** Whether one of these absolute directories, or what it links to, belongs to a marked project. */
   marksFolders(folders: readonly string[]): boolean {
-    const around = withAncestors(folders.flatMap((folder) => [folder, this.#components.files.realPath(folder)]))
+    const around = withAncestors(folders.flatMap((folder) => this.#withRealPath(folder)))
     return this.#markers.findsIn(around)
   }
 
@@ -309,7 +313,8 @@ export class Privacy {
 
   #isInPrivateBuild(folders: () => readonly string[]): boolean {
     const keptLocal = [...this.#privateBuilds.values()].flat()
-    const around = withAncestors(keptLocal.length > 0 ? folders() : [])
+    if (keptLocal.length === 0) return false
+    const around = withAncestors(folders())
     return keptLocal.some((folder) => around.has(folder))
   }
 }

@@ -67,7 +67,9 @@ export class ResultFolders {
     const { clock, files } = this.#components
     const written = this.#file.read((tables) => foldersOf(tables, rowsOf(tables, key)))
     if (written === undefined) return true
-    const folders = [...written, ...this.#file.unwritten.flatMap((each) => (each.key === key ? each.folders : []))]
+    const folders = written.concat(
+      ...this.#file.unwritten.filter((each) => each.key === key).map((each) => each.folders),
+    )
     if (folders.length === 0) return files.mayExist(this.#damagedCopy)
     if (this.#markers === undefined || clock.now() - this.#markers.since > LISTINGS_VALID_MS)
       this.#markers = { search: new MarkerSearch(files), since: clock.now() }

@@ -42,6 +42,8 @@ type Statement = readonly [text: string, ...values: (string | number)[]]
 export class SourceRecords {
   readonly #components: SourceRecordsComponents
   readonly #file: RecordFile<Statement>
+  /** Most machines have no private source, and are spared the search for one. Undefined until that is known. */
+  #hasPrivate: boolean | undefined
 
   constructor(components: SourceRecordsComponents) {
     this.#components = components
@@ -59,6 +61,8 @@ export class SourceRecords {
     { subject, compile }: Pick<JobRecord, 'subject' | 'compile'>,
     { cwd, command, isPrivate }: CalledWith,
   ): void {
+    if (isPrivate) this.#hasPrivate = true
+    else if (this.#lacksPrivate()) return
     const pathOf = (name: string) => this.#components.files.realPath(inFolder(cwd, name))
     const compiled = compile ? [parseSubject(subject).source] : []
     const statement = isPrivate ? 'INSERT OR IGNORE INTO private VALUES (?)' : 'DELETE FROM private WHERE source = ?'
@@ -69,9 +73,15 @@ export class SourceRecords {
 
   /** Undefined if that is not known. */
   isPrivate(source: string): boolean | undefined {
+    if (this.#lacksPrivate()) return false
     const path = this.#components.files.realPath(source)
     if (this.#file.isAvailable && this.#file.unwritten.some(([, changed]) => changed === path)) this.#file.write()
     return this.#file.read((tables) => tables.all('SELECT 1 FROM private WHERE source = ?', path).length > 0)
+  }
+
+  #lacksPrivate(): boolean {
+    this.#hasPrivate ??= this.#file.read((tables) => tables.all('SELECT 1 FROM private LIMIT 1').length > 0)
+    return this.#hasPrivate === false && this.#file.isAvailable
   }
 
   noteGuess(source: string, peer: string): void {

@@ -4,11 +4,14 @@ import { preprocessedFiles } from '../../../../src/action/line-markers.ts'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
 import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
+import { PathTable } from '../../../../src/inputs/path-table.ts'
 import { callOf } from '../../../../src/scheduler/calls/call.ts'
 import type { CalledWith } from '../../../../src/scheduler/calls/job-log.ts'
 import { MARKER_NAME, misspeltMarkers } from '../../../../src/scheduler/privacy/marker.ts'
+import { listedMarkerFiles } from '../../../../src/scheduler/privacy/marker-search.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { compilerTool } from '../../../../src/tools/cc/plans/compiler-tool.ts'
+import { MemoryFiles } from '../../base/memory-files.ts'
 import { treeBench } from '../../tools/cc/trees/tree-rig.ts'
 import { agentBench, COMPILE, compiled, preprocessed } from '../agent/agent-rig.ts'
 import { FakeLauncher } from '../agent/fake-launcher.ts'
@@ -68,6 +71,19 @@ test('a job that has waited is checked again, without relying on its scan', POSI
   const { serve, ended } = markedBench({ tree: { ...TREE, shipment } })
   await serve(new FakeLauncher(COMPILE))
   assert.deepEqual(ended[0]?.place, { at: 'local', reason: 'local-only' })
+})
+
+test('a listing proves that a directory has no marker only until the next search', POSIX, () => {
+  const files = new MemoryFiles()
+  files.write(`${SECRET}/a.c`, '')
+  files.settle()
+  const markers = listedMarkerFiles(new PathTable({ files, clock: { ...systemClock, wallTime: () => files.now } }))
+  const searches = () => Array.from({ length: 20 }, () => markers.beginSearch?.()(SECRET))
+  assert.equal(searches().at(-1), true)
+  files.write(`${SECRET}/${MARKER_NAME}.txt`, '')
+  assert.ok(!searches().includes(true))
+  files.settle()
+  assert.ok(!searches().includes(true))
 })
 
 test('a scan vouches that a directory has no marker only while that is so', async () => {
