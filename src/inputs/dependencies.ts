@@ -76,14 +76,12 @@ export class Dependencies {
   readonly files: NotedFile[] = []
   readonly folders: NotedFolder[] = []
   readonly observations: Observation[] = []
-  /** The variables whose value or absence counts. */
+  /** The variables whose values count. It always counts which variables are set. */
   readonly variables = new Set<string>()
   /** The slots of `NodeState` that count, with their values. */
   readonly states = new Map<number, number>()
   /** The keys under which the local store had a result, each with whether a storage may learn of that. */
   readonly results = new Map<string, boolean>()
-  /** Whether it counts which other variables are set. */
-  readsVariableNames = false
   /** Whether it rests on something that the node finds out once after each start, such as the processor's features. */
   endsWithNode = false
   /** Whether the modification times of all `files` count. */
@@ -112,6 +110,10 @@ export class Dependencies {
     this.#leave()
     await turn
     this.#resume()
+  }
+
+  get wasInterrupted(): boolean {
+    return this.#wasInterrupted
   }
 
   /** Whether all reads were noted, and the table still holds what they found. */

@@ -23,12 +23,10 @@ export class Variables implements ReadonlyMap<string, string> {
   }
 
   get size(): number {
-    return [...this.keys()].length
+    return this.#values.size
   }
 
   keys(): MapIterator<string> {
-    const dependencies = noting()
-    if (dependencies !== undefined) dependencies.readsVariableNames = true
     return this.#values.keys()
   }
 

@@ -128,7 +128,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
     describe: describeCall,
   }
-  const repeats = makeRepeats(basics, { ...served, attention, speculator })
+  const repeats = makeRepeats(basics, { ...served, attention, speculator, noteRepeatedLink: tools.noteRepeatedLink })
   const agent: AgentComponents = { ...served, recorder: repeats.recorder }
   const handlers = new Map([
     ...parts.answers(ahead, speculator, tools),

@@ -14,7 +14,7 @@ import { SETTINGS_STATE, START_STATE } from '../scheduler/repeats/write-record.t
 import type { NodeBasics } from './node-basics.ts'
 
 export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
-  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator'> &
+  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator' | 'noteRepeatedLink'> &
   Pick<RecorderComponents, 'quiet'> & {
     readonly attention: RepeatedHitsComponents['attention'] & {
       readonly isPaid: boolean

@@ -1,4 +1,5 @@
 import type { LocalReason, ReasonText } from '../action/local-reason.ts'
+import type { ActionKey } from '../cache/digest.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
@@ -76,6 +77,8 @@ export interface ToolClient {
   buildBegins?(beginning: unknown): void
   /** Called for the calls of every tool. */
   noteCall?(hello: LauncherHello): void
+  /** Called when a launcher has repeated a link from the result with this key. */
+  noteRepeatedLink?(key: ActionKey): void
   treeRefused?(peer: PeerId, toolchain: ToolchainId): void
   /** Drops the cached information about local files. */
   forget?(): void

@@ -26,6 +26,9 @@ export function createClients(host: ClientHost) {
     noteCall(hello) {
       for (const client of all) client.noteCall?.(hello)
     },
+    noteRepeatedLink(key) {
+      for (const client of all) client.noteRepeatedLink?.(key)
+    },
     treeRefused(peer, toolchain) {
       for (const client of all) client.treeRefused?.(peer, toolchain)
     },

@@ -128,7 +128,7 @@ for (const [compiler, suffix] of [
         read.filter((path) => !paths.has(path)),
         [],
       )
-      assert.ok(!noted.variables.has('MAKEFLAGS') && !noted.readsVariableNames && !noted.readsTimes)
+      assert.ok(!noted.variables.has('MAKEFLAGS') && !noted.readsTimes)
       assert.ok(noted.variables.has('CPATH') && noted.harmlessEnvironment.variables.has('MAKEFLAGS'))
       const byStat = noted.observations.filter(({ kind, path }) => kind === 'stat' && path.startsWith(cwd))
       assert.deepEqual(

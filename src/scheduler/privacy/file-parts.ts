@@ -14,7 +14,7 @@ export interface FilePart {
 }
 
 /** Together with the size, this much tells files apart. A false match only keeps a result local. */
-const HASHED_BYTES = 64 * 1024
+export const HASHED_BYTES = 64 * 1024
 
 /** Undefined unless it is a regular file. */
 export function fileStat(path: string): Stats | undefined {

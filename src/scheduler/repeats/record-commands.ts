@@ -3,7 +3,7 @@ import { LAUNCHER_DATA_CHUNK_BYTES } from '../../base/limits.ts'
 import type { BlobStore } from '../../cache/store/blob-store.ts'
 import { encodeToLauncher } from '../../protocols/launcher-codec.ts'
 import type { ToLauncher } from '../../protocols/launcher-messages.ts'
-import { headDigestOf } from '../privacy/file-parts.ts'
+import { HASHED_BYTES, headDigestOf } from '../privacy/file-parts.ts'
 import type { HitSummary } from './hit-summary.ts'
 import type { LocalAnswer } from './local-answer.ts'
 
@@ -41,7 +41,7 @@ export async function recordCommands(
     if (from === undefined) {
       const bytes = bytesOf(content)
       if (size > 0) messages.push({ type: 'data', bytes })
-      outputs.push({ name: path, bytes: size, head: headDigestOf(bytes) })
+      outputs.push({ name: path, bytes: size, head: size <= HASHED_BYTES ? digest : headDigestOf(bytes) })
     } else {
       messages.push({ type: 'copy', ...from })
       outputs.push({ name: path, bytes: size, file: from.path })

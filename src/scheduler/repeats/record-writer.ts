@@ -1,16 +1,24 @@
 /** Builds the parts of a call record. Numbers are little-endian, a text ends with a NUL, and a block begins with its length. */
 export class RecordWriter {
-  #bytes: Buffer
-  #view: DataView
+  #bytes = Buffer.allocUnsafeSlow(0)
+  #view = new DataView(this.#bytes.buffer)
   #length = 0
 
-  constructor(expectedBytes: number) {
-    this.#bytes = Buffer.allocUnsafeSlow(expectedBytes)
-    this.#view = new DataView(this.#bytes.buffer)
+  /** Begins again. What `written` has returned will be overwritten. */
+  clear(): void {
+    this.#length = 0
   }
 
   get written(): Buffer {
     return this.#bytes.subarray(0, this.#length)
+  }
+
+  get length(): number {
+    return this.#length
+  }
+
+  copyFrom(start: number): Buffer {
+    return Buffer.copyBytesFrom(this.#bytes, start, this.#length - start)
   }
 
   u8(value: number): this {

@@ -1,4 +1,5 @@
 import type { Sha256Hex } from '../../base/digest.ts'
+import { getOrInsert } from '../../base/memoize.ts'
 import { PATH_CHECKS, PATH_TYPES } from '../../base/record-constants.ts'
 import { isLargeSettled, isSettled } from '../../base/settled.ts'
 import type { FileStat } from '../../base/sync-files.ts'
@@ -49,44 +50,69 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
   for (const each of observations)
     if (written.size < written.add(`${each.kind}${each.path}${resultOf(each)}`).size) writeObservation(writer, each)
 
-  const byFolder = new Map<NotedFolder, { readonly unlisted: string[]; readonly others: NotedFile[] }>()
-  const groupOf = (folder: NotedFolder) => {
-    let group = byFolder.get(folder)
-    if (group === undefined) {
-      group = { unlisted: [], others: [] }
-      byFolder.set(folder, group)
-    }
-    return group
-  }
+  const byFolder = new Map<NotedFolder, Group>()
+  const groupOf = (folder: NotedFolder) => getOrInsert(byFolder, folder, newGroup)
   for (const file of files) {
-    const { folder, state } = file
-    const { unlisted, others } = groupOf(folder)
-    const isUnlisted = folder.state === 'absent' || (folder.state !== 'blocked' && file.listedAt === folder.changes)
-    if (state === 'absent' && isUnlisted) unlisted.push(file.name)
-    else others.push(file)
+    const { folder } = file
+    const group = groupOf(folder)
+    if (file.state !== 'absent') group.others.push(file)
+    else if (folder.state === 'absent') continue
+    else if (folder.state !== 'blocked' && file.listedAt === folder.changes) group.unlisted += `${file.name}\0`
+    else group.others.push(file)
   }
   for (const folder of folders) groupOf(folder)
 
   const digested: NotedFile[] = []
-  for (const [{ path, state }, { unlisted, others }] of byFolder) {
+  let missing = ''
+  byFolder.forEach(({ unlisted, others }, { path, state }) => {
     const isThere = typeof state === 'object'
     if (isThere) {
       writeStamp(writer.u8(PATH_CHECKS.folder).text(path), state, state.period === undefined)
-      writer.texts(unlisted)
-    } else if (state === 'absent') writer.u8(PATH_CHECKS.noFolder).text(path)
+      writer.block(() => unlisted !== '' && writer.text(unlisted.slice(0, -1)))
+    } else if (state === 'absent') missing += `${NO_FOLDER}${path}\0`
     for (const file of others) {
       const { stat, content } = file
       const name = isThere && file.name !== '' ? file.name : file.path
       if (stat === undefined) writer.u8(PATH_CHECKS.type).text(name).u8(PATH_TYPES[file.state])
       else if (content === undefined || readsTimes) writeFile(writer, name, stat)
       else {
-        writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, file.settled)
-        writer.u8(1).hex(content.digest)
+        writeByDigest(writer, name, stat, content, file.settled)
         digested.push(file)
       }
     }
-  }
+  })
+  if (missing !== '') writer.text(missing.slice(0, -1))
   return digested
+}
+
+interface Group {
+  /** Each name ends with a NUL. */
+  unlisted: string
+  readonly others: NotedFile[]
+}
+
+const newGroup = (): Group => ({ unlisted: '', others: [] })
+const NO_FOLDER = String.fromCharCode(PATH_CHECKS.noFolder)
+
+/** Most files are in many records. */
+const WRITTEN = new WeakMap<FileStat, { readonly name: string; readonly content: object; readonly bytes: Uint8Array }>()
+
+function writeByDigest(
+  writer: RecordWriter,
+  name: string,
+  stat: FileStat,
+  content: NonNullable<NotedFile['content']>,
+  isProof: boolean,
+): void {
+  const known = isProof ? WRITTEN.get(stat) : undefined
+  if (known?.content === content && known.name === name) {
+    writer.bytes(known.bytes)
+    return
+  }
+  const start = writer.length
+  writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, isProof)
+  writer.u8(1).hex(content.digest)
+  if (isProof) WRITTEN.set(stat, { name, content, bytes: writer.copyFrom(start) })
 }
 
 function resultOf(observation: Observation): string | number {

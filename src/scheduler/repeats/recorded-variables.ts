@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { Dependencies } from '../../inputs/dependencies.ts'
-import type { RecordWriter } from './record-writer.ts'
+import { RecordWriter } from './record-writer.ts'
 
 /** The launcher adds this to its environment in the hello. It is part of a record's name. */
 const TERMINAL_WIDTH = 'HG_TERMINAL_COLUMNS'
@@ -9,40 +9,33 @@ const UNRECORDED: ReadonlySet<string> = new Set(['HG_BUILD', TERMINAL_WIDTH])
 
 /** What a call record says about the environment. It has names and digests, because values may be secret. */
 export interface RecordedVariables {
-  /** The variables that the plan has read, and the digest of their values. */
-  readonly read: readonly string[]
+  readonly bytes: Buffer
+  /** The digest of the values that were read. */
   readonly values: Buffer
-  /** Stands for what the plan has concluded from the environment as a whole. */
-  readonly question: Buffer
-  /** The variables whose values that conclusion does not cover, each with its `=`. */
-  readonly unread: readonly string[]
-  /** The digest of the question and the environment without those values. */
+  /** The digest of the whole environment, together with what the plan has concluded from it. */
   readonly whole: Buffer
 }
 
-/** Mirrored in src/launcher/records/recorded-variables.c. Undefined if the launcher would find other values. */
+/**
+ * Mirrored in src/launcher/records/recorded-variables.c. The bytes have the names that were read and `values`; then a digest
+ * of the conclusion, the variables whose values that does not cover, and `whole`. Undefined if a variable is set twice.
+ */
 export function recordedVariables(
   entries: readonly string[],
-  { variables, harmlessEnvironment, readsVariableNames }: Dependencies,
+  names: ReadonlySet<string>,
+  { questions, variables: covered }: Dependencies['harmlessEnvironment'],
 ): RecordedVariables | undefined {
   const env = new Map(entries.toSorted().map((entry) => [entry.slice(0, entry.indexOf('=')), entry]))
-  if (env.size !== entries.length) return undefined // `getenv` takes the first of two, and the node the last.
-  const read = [...variables].filter((name) => name !== '' && !UNRECORDED.has(name)).sort()
+  if (env.size !== entries.length) return undefined // `getenv` takes the first, and the node the last.
+  env.delete(TERMINAL_WIDTH)
+  const read = [...names].filter((name) => name !== '' && !UNRECORDED.has(name)).sort()
   const values = digestOf(read.map((name) => env.get(name)?.slice(name.length) ?? ''))
-  const others = [...env].filter(([name]) => name !== TERMINAL_WIDTH)
-  const isCovered = (name: string) => harmlessEnvironment.variables.has(name)
-  const names = readsVariableNames || harmlessEnvironment.questions.length === 0 ? others.map(([name]) => name) : []
-  const question = digestOf([...new Set(harmlessEnvironment.questions), '', ...names])
-  const unread = others.flatMap(([name]) => (isCovered(name) ? [] : `${name}=`))
-  const counted = others.map(([name, entry]) => (isCovered(name) ? entry : `${name}=`))
-  return { read, values, question, unread, whole: hash('sha256', Buffer.concat([question, joined(counted)]), 'buffer') }
-}
-
-export function writeVariables(
-  writer: RecordWriter,
-  { read, values, question, unread, whole }: RecordedVariables,
-): void {
-  writer.texts(read).bytes(values).bytes(question).texts(unread).bytes(whole)
+  const conclusion = digestOf([...new Set(questions), '', ...env.keys()])
+  const unread = [...env.keys()].flatMap((name) => (covered.has(name) ? [] : `${name}=`))
+  const counted = Array.from(env, ([name, entry]) => (covered.has(name) ? entry : `${name}=`))
+  const whole = hash('sha256', Buffer.concat([conclusion, joined(counted)]), 'buffer')
+  const { written } = new RecordWriter().texts(read).bytes(values).bytes(conclusion).texts(unread).bytes(whole)
+  return { bytes: written, values, whole }
 }
 
 function digestOf(texts: readonly string[]): Buffer {

@@ -10,10 +10,12 @@ import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { CallRecorder, ServedCall } from '../agent/call-recorder.ts'
 import { hasOtherView } from '../calls/call.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
+import { CallEnvironments } from './call-environments.ts'
 import { type NotedPlan, planAgain } from './local-answer.ts'
+import { RecordWriter } from './record-writer.ts'
 import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
 
-export type RecorderComponents = WriteRecordComponents & {
+export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** Resolves when the results so far are in the local store. */
   readonly flushStores: CompileCache['flush']
@@ -39,7 +41,7 @@ const STOP_MAX_MS = 3_000
  * the build pauses: for their results to be stored, or to be planned again with warm caches and settled files.
  */
 export class Recorder implements Pick<CallRecorder, 'served'> {
-  readonly #components: RecorderComponents
+  readonly #components: RecorderComponents & WriteRecordComponents
   /** By the record's name, the oldest first. */
   readonly #waiting = new Map<Sha256Hex, Waiting>()
   readonly #tasks = new RunningTasks()
@@ -48,7 +50,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   #stopBy = Number.POSITIVE_INFINITY
 
   constructor(components: RecorderComponents) {
-    this.#components = components
+    this.#components = { ...components, writer: new RecordWriter(), environments: new CallEnvironments(components) }
   }
 
   served(served: ServedCall): void {
@@ -76,7 +78,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     if (await finished.stored) return
     await nextTurn()
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
-    let plan = isReusable && dependencies?.areComplete ? { ...own, dependencies } : undefined
+    let plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
     if (plan !== undefined && (await this.#isStored(key, finished))) {
       if (isFinal(await this.#attempt(name, own.call.hello, plan))) return
       plan = undefined

@@ -4,6 +4,7 @@ import { parseJson } from '../../base/json.ts'
 import { LAUNCHERS_MAX } from '../../base/limits.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { ActionFacts } from '../../cache/miss-reason.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
 import type { AgentComponents } from '../agent/agent.ts'
@@ -24,6 +25,7 @@ export interface RepeatedHitsComponents
   readonly records: Pick<CallRecords, 'read' | 'use' | 'useResult'>
   readonly previousActions: Pick<PreviousActions, 'rememberLazily'>
   readonly attention: Pick<Attention, 'pay'>
+  readonly noteRepeatedLink: (key: ActionKey) => void
   readonly speculator: Pick<Speculator, 'noteRepeated'> | undefined
 }
 
@@ -133,6 +135,7 @@ export class RepeatedHits {
       records.useResult(result.key)
       if (result.isShared) storage?.noteLocalHit(result.key, costMs)
     }
+    if (summary.job.link) this.#components.noteRepeatedLink(key)
     if (step !== undefined) previousActions.rememberLazily(step, step.digest, facts)
     if (recipe !== undefined) speculator?.noteRepeated(call, recipe)
   }

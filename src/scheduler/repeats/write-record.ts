@@ -1,24 +1,25 @@
 import { hash } from 'node:crypto'
-import { isDeepStrictEqual } from 'node:util'
 import type { Sha256Hex } from '../../base/digest.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
 import type { BlobStore } from '../../cache/store/blob-store.ts'
 import type { NodeState } from '../../inputs/node-state.ts'
-import { type Call, callOf, isTypedByUser } from '../calls/call.ts'
+import { type Call, isTypedByUser } from '../calls/call.ts'
 import { sparedMs } from '../planning/spared-time.ts'
 import type { Planned } from '../planning/tool.ts'
+import type { CallEnvironments } from './call-environments.ts'
 import type { HitSummary } from './hit-summary.ts'
 import { type LocalAnswerComponents, localAnswer, type NotedPlan, usedResults } from './local-answer.ts'
 import { recordCommands } from './record-commands.ts'
 import { encodeDetails } from './record-details.ts'
 import { newVersion, versionsIn, withVersion } from './record-format.ts'
-import { RecordWriter } from './record-writer.ts'
+import type { RecordWriter } from './record-writer.ts'
 import { pathsObstacle, writePaths } from './recorded-paths.ts'
-import { recordedVariables, writeVariables } from './recorded-variables.ts'
-import { reportedCall } from './reported-call.ts'
 
 export type WriteRecordComponents = LocalAnswerComponents & {
   readonly records: Pick<CallRecords, 'read' | 'replace'>
+  /** One buffer serves all records, because each new one of this size costs page faults. */
+  readonly writer: RecordWriter
+  readonly environments: Pick<CallEnvironments, 'of'>
   readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
   readonly nodeState: Pick<NodeState, 'markEnvironment'>
 }
@@ -31,9 +32,6 @@ export const SETTINGS_STATE = 'settings'
 /** Has another value after each start. */
 export const START_STATE = 'start'
 
-/** Enough for a source of LLVM. */
-const EXPECTED_BYTES = 128 * 1024
-
 /** Adds a version to a call's record, if its result is in the local store and all that it depends on can be checked. */
 export async function writeRecord(
   components: WriteRecordComponents,
@@ -42,7 +40,7 @@ export async function writeRecord(
 ): Promise<RecordOutcome> {
   const { privacy, records, nodeState } = components
   const { call, planned, dependencies } = plan
-  if (!dependencies.areComplete) return 'incomplete'
+  if (dependencies.wasInterrupted) return 'incomplete'
   const identity = planned.kind === 'action' ? planned.action.identity : undefined
   if (planned.kind !== 'action' || identity === undefined) return { obstacle: 'it has no key' }
   if (identity.description.date !== undefined) return { obstacle: 'the date' }
@@ -52,15 +50,14 @@ export async function writeRecord(
   const commands = await recordCommands(components.blobs, answer)
   if (commands === undefined) return { obstacle: 'the cache has no room' }
   const inputs = privacy.inputsOf({ call, action: planned.action })
-  const destinations = await dependencies.during(async () => repeatableDestinations(components, call))
-  if (inputs === undefined || destinations === undefined) return { obstacle: 'its destinations' }
+  const environment = await components.environments.of(call, dependencies)
+  if (inputs === undefined || environment === undefined) return { obstacle: 'its environment or its destinations' }
+  const { variables, destinations } = environment
 
   // From here on, nothing else may run: the table's entries change in place.
   if (!dependencies.areComplete) return 'incomplete'
   const obstacle = dependencies.obstacle ?? pathsObstacle(dependencies, call.began.wallTime)
   if (obstacle !== undefined) return obstacle === 'unsettled' ? obstacle : { obstacle }
-  const variables = recordedVariables(call.hello.env, dependencies)
-  if (variables === undefined) return { obstacle: 'a variable is set twice' }
   const summary: HitSummary = {
     ...summaryOfPlan(call, planned),
     job: { subject: planned.subject, compile: planned.isCompile, ...kindOf(planned), place: answer.place },
@@ -74,11 +71,12 @@ export async function writeRecord(
   }
   nodeState.note(SETTINGS_STATE, dependencies)
   if (dependencies.endsWithNode) nodeState.note(START_STATE, dependencies)
-  const writer = new RecordWriter(EXPECTED_BYTES)
+  const { writer } = components
+  writer.clear()
   let digested: ReturnType<typeof writePaths> = []
   writer
     .block(() => [...dependencies.states].map(([slot, value]) => writer.u32(slot).u32(value)))
-    .block(() => writeVariables(writer, variables))
+    .block(() => writer.bytes(variables.bytes))
     .block(() => (digested = writePaths(writer, dependencies)))
     .block(() => commands.frames.map((frame) => writer.bytes(frame)))
     .text(JSON.stringify(summary))
@@ -89,17 +87,6 @@ export async function writeRecord(
   nodeState.markEnvironment(variables.whole)
   await records.replace(name, withVersion(versionsIn(name, records.read(name)), version))
   return 'written'
-}
-
-/**
- * A report has no variables, so a call gets a record only if the same destinations follow from its summary. Asking again
- * also notes the variables that choose them, and those of the call's options.
- */
-function repeatableDestinations({ privacy }: WriteRecordComponents, call: Call): readonly string[] | undefined {
-  const { hello, began, launcher, options } = call
-  const destinations = privacy.recipeVariables(callOf(hello, began, launcher))
-  const reported = destinations && reportedCall({ hello, destinations }, options.build, began)
-  return reported && isDeepStrictEqual(privacy.recipeVariables(reported), destinations) ? destinations : undefined
 }
 
 function kindOf({ isLink, runsResults }: Planned) {

@@ -45,6 +45,7 @@ export function ccClient(host: ClientHost): ToolClient {
       if (process.platform !== 'win32' && namesCompilers(beginning)) void warmUp.buildBegins(beginning)
     },
     noteCall: (hello) => warmUp.noteCall(hello),
+    noteRepeatedLink: (key) => components.links?.results.noteUse(key),
     treeRefused: (peer, id) => components.treePacker.refusedBy(peer, { id }),
     forget: () => components.trees.forget(),
     start: async () => components.scanCache.start(),

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { test } from 'node:test'
+import { eventually } from '../../lab/eventually.ts'
+import { programsMissing } from '../../lab/support.ts'
+import { RepeatFolder } from './repeat-folder.ts'
+
+const COMPILE = 'cd p && hgbuild gcc -c a.c'
+const WRITTEN_MAX_MS = 5_000
+
+function rowsOf(folder: RepeatFolder, file: string, query: string) {
+  const database = new DatabaseSync(join(folder.home, file), { readOnly: true })
+  try {
+    return database.prepare(query).all()
+  } finally {
+    database.close()
+  }
+}
+
+test('the node accounts for a hit that a launcher has served', { skip: programsMissing('gcc') }, async (t) => {
+  const folder = new RepeatFolder(t, { 'p/a.c': '#include "a.h"\n', 'p/a.h': 'int a;\n', 'p/b.c': 'int b;\n' })
+  await folder.untilRepeated(COMPILE, 1)
+
+  await t.test('in the recipes for compiling on save, also after they were forgotten', async () => {
+    const recipes = () => rowsOf(folder, 'recipes.sqlite', 'SELECT built_at, length(reads) / 4 AS files FROM recipes')
+    await folder.shell('cd p && hgbuild --no-remote gcc -c b.c')
+    assert.deepEqual(recipes(), [])
+    for (const round of ['stored', 'renewed']) {
+      const began = Date.now()
+      assert.equal(await folder.repeatedBy(COMPILE), 1)
+      await eventually(`the recipe is ${round}`, WRITTEN_MAX_MS, () => Number(recipes()[0]?.['built_at']) >= began)
+      assert.equal(recipes()[0]?.['files'], 2)
+    }
+  })
+
+  await t.test('in the history', async () => {
+    const jobs = JSON.parse(await folder.hg('jobs', '--json', '--last', '1'))
+    assert.match(JSON.stringify(jobs), /"subject":"a\.c".*"cache"/)
+  })
+
+  await t.test('as private, from the moment that its project is marked', async () => {
+    const outputs = () => rowsOf(folder, 'outputs.sqlite', "SELECT bytes FROM outputs WHERE digest != '' AND name = 'a.o'")
+    assert.deepEqual(outputs(), [])
+    const { size } = statSync(join(folder.path, 'p/a.o'))
+    // The build moves the object before the node has heard of it.
+    const marked = `touch p/.hybridgrid-local-only && ${COMPILE} && mv a.o ../moved.o`
+    assert.equal(await folder.repeatedBy(marked), 1)
+    assert.deepEqual(outputs().map(({ bytes }) => bytes), [size])
+    const sources = rowsOf(folder, 'sources.sqlite', 'SELECT source FROM private').map(({ source }) => source)
+    assert.ok(sources.includes(join(folder.path, 'p/a.c')))
+  })
+})
