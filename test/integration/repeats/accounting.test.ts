@@ -41,13 +41,17 @@ test('the node accounts for a hit that a launcher has served', { skip: programsM
   })
 
   await t.test('as private, from the moment that its project is marked', async () => {
-    const outputs = () => rowsOf(folder, 'outputs.sqlite', "SELECT bytes FROM outputs WHERE digest != '' AND name = 'a.o'")
+    const outputs = () =>
+      rowsOf(folder, 'outputs.sqlite', "SELECT bytes FROM outputs WHERE digest != '' AND name = 'a.o'")
     assert.deepEqual(outputs(), [])
     const { size } = statSync(join(folder.path, 'p/a.o'))
     // The build moves the object before the node has heard of it.
     const marked = `touch p/.hybridgrid-local-only && ${COMPILE} && mv a.o ../moved.o`
     assert.equal(await folder.repeatedBy(marked), 1)
-    assert.deepEqual(outputs().map(({ bytes }) => bytes), [size])
+    assert.deepEqual(
+      outputs().map(({ bytes }) => bytes),
+      [size],
+    )
     const sources = rowsOf(folder, 'sources.sqlite', 'SELECT source FROM private').map(({ source }) => source)
     assert.ok(sources.includes(join(folder.path, 'p/a.c')))
   })

@@ -47,7 +47,7 @@ async function assertBuildsWithoutNode(folder: RepeatFolder): Promise<void> {
 }
 
 test('hits do not wait for the node', { skip }, async (t) => {
-  const folder = new RepeatFolder(t, PROJECT, { ...UNCHECKED, LC_ALL: 'en_US.UTF-8' })
+  const folder = new RepeatFolder(t, PROJECT, UNCHECKED)
 
   await t.test('in the second build', async () => {
     assert.match((await folder.shell(BUILD)).stderr, /unused/)
@@ -84,6 +84,12 @@ test('hits do not wait for the node', { skip }, async (t) => {
     const [first, second] = both.split(' && hgbuild').slice(1)
     await folder.untilRepeated(`export SESSION=2; cd p && hgbuild${first}`, 1)
     assert.equal(await folder.repeatedBy(`export SESSION=2; cd p && hgbuild${second}`), 1)
+  })
+
+  await t.test('with warnings in an English locale, and for this processor', async () => {
+    const compile = 'cd p && LC_ALL=en_US.UTF-8 hgbuild gcc -Wall -march=native -Iinclude -c a.c'
+    await folder.untilRepeated(compile, 1)
+    assert.equal((await folder.shell(compile)).stderr, (await folder.shell(compile.replace('hgbuild', ''))).stderr)
   })
 
   await t.test('and the next node counts those that a killed one has not read', async () => {

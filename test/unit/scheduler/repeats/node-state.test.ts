@@ -16,7 +16,12 @@ function startNode(saved: { bytes?: Uint8Array } = {}) {
   const write = async (bytes: Uint8Array) => {
     saved.bytes = bytes
   }
-  const rules = new ResultRules({ clock: new SimClock(), log: silentLog, nodeState, file: { read: () => saved.bytes, write } })
+  const rules = new ResultRules({
+    clock: new SimClock(),
+    log: silentLog,
+    nodeState,
+    file: { read: () => saved.bytes, write },
+  })
   /** What the record of a hit under `KEY` would hold now. */
   const recorded = () => {
     const dependencies = new Dependencies()
