@@ -425,8 +425,6 @@ export const INCLUDE_COMPUTED_ROUNDS_MAX = 16
 export const SEARCH_PATHS_MAX = 256
 /** Search paths cached by command line minus the source, about 4 KiB each. Some builds vary `-D` per source. */
 export const SEARCH_ANSWERS_MAX = 4_000
-/** Entries of input trees that a worker's sessions share. */
-export const TREE_FILES_KNOWN_MAX = 50_000
 /** Whole input trees cached. One of LLVM takes about 20 KiB, and half of this is sure to be kept. */
 export const TREES_REMEMBERED_MAX_BYTES = 80 * MIB
 /** With this much memory, more than small boards have, a node trades some of it for faster builds. */

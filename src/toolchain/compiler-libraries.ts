@@ -4,7 +4,7 @@ import type { PathTable } from '../inputs/path-table.ts'
 import { disk } from '../inputs/reads.ts'
 import { type LoaderComponents, loadedLibraries } from './loaded-libraries.ts'
 import type { CompilerStart } from './registry-entries.ts'
-import { areSamePrograms, type FileStamp, isAbsent, stampFile } from './toolchain-files.ts'
+import { areSamePrograms, type FileStamp, stampFile } from './toolchain-files.ts'
 import { askToIdentify, broken } from './toolchain-question.ts'
 
 const SHARED_LIBRARY = /\.(?:so|dylib|dll)\b/
@@ -54,7 +54,7 @@ const LISTINGS: Readonly<Partial<Record<NodeJS.Platform, Listing>>> = {
 export function preferredLibraries(program: string, libraries: readonly string[]): readonly string[] {
   return libraries
     .map((path) => resolve(disk.withoutLinks(program) ?? program, '../../lib', basename(path)))
-    .filter(isAbsent)
+    .filter((path) => !disk.exists(path))
 }
 
 /** Whether a call's library path may lead to other compiler libraries than those among a toolchain's `files`. */

@@ -1,7 +1,7 @@
 import type { BigIntStats } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { type Sha256Hex, sha256 } from '../base/digest.ts'
+import type { Sha256Hex } from '../base/digest.ts'
 import { getOrInsert } from '../base/memoize.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import { disk } from '../inputs/reads.ts'
@@ -14,8 +14,6 @@ export interface FileStamp {
   readonly size: string
   readonly mtimeNs: string
   readonly ctimeNs: string
-  /** Set by `stampContent`. */
-  readonly digest?: string
 }
 
 /** Stamps a regular file, following symlinks; undefined if there is none. About 3 µs with a warm kernel cache. */
@@ -24,28 +22,13 @@ export function stampFile(path: string): FileStamp | undefined {
   return found?.isFile() ? toStamp(path, found) : undefined
 }
 
-/** Like `stampFile`, for a small file of options. Its contents count too, because a stamp proves nothing on some file systems. */
-export function stampContent(path: string): FileStamp | undefined {
-  const stamp = stampFile(path)
-  return stamp && { ...stamp, digest: digestOf(path) }
-}
-
-function digestOf(path: string): string {
-  const bytes = disk.read(path)
-  return bytes === undefined ? '' : sha256(bytes)
-}
-
 function toStamp(path: string, { dev, ino, size, mtimeNs, ctimeNs }: BigIntStats): FileStamp {
   return { path, dev: `${dev}`, ino: `${ino}`, size: `${size}`, mtimeNs: `${mtimeNs}`, ctimeNs: `${ctimeNs}` }
 }
 
 /** Whether every file still matches its stamp. */
 export function areUnchanged(stamps: readonly FileStamp[]): boolean {
-  return stamps.every(
-    (stamp) =>
-      isSameStamp(stampFile(stamp.path), stamp) &&
-      (stamp.digest === undefined || stamp.digest === digestOf(stamp.path)),
-  )
+  return stamps.every((stamp) => isSameStamp(stampFile(stamp.path), stamp))
 }
 
 /** Whether two stamps describe the same version of the same file, regardless of path. */
@@ -55,17 +38,12 @@ export function isSameStamp(one: FileStamp | undefined, other: FileStamp | undef
 
 const FIELDS = ['dev', 'ino', 'size', 'mtimeNs', 'ctimeNs'] as const
 
-/** Whether the path does not exist or is inaccessible. */
-export function isAbsent(path: string): boolean {
-  return !disk.exists(path)
-}
-
 /**
  * The shortest prefix of `path` that does not exist, or undefined if `path` exists. The path cannot appear before that
  * prefix does.
  */
 export function absentPart(path: string): string | undefined {
-  if (!isAbsent(path)) return undefined
+  if (disk.exists(path)) return undefined
   const folder = dirname(path)
   if (folder === path) return path
   return absentPart(folder) ?? join(disk.withoutLinks(folder) ?? folder, basename(path))
@@ -118,17 +96,6 @@ export function fileDigests(table: PathTable): FileDigests {
 /** Many names lead to one compiler, which is read only once. */
 function entryOf(table: PathTable, { path }: FileStamp) {
   return table.file(table.realPath(path) ?? path)
-}
-
-const NS_PER_MS = 1_000_000n
-
-/** A stamp's times in milliseconds. */
-export function stampTimes({ mtimeNs, ctimeNs }: FileStamp): { readonly mtimeMs: number; readonly ctimeMs: number } {
-  return { mtimeMs: toMs(mtimeNs), ctimeMs: toMs(ctimeNs) }
-}
-
-function toMs(ns: string): number {
-  return Number(BigInt(ns) / NS_PER_MS)
 }
 
 /** Whether two stamps refer to the same file or to files with the same content. */

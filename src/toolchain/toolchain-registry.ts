@@ -38,7 +38,6 @@ import {
   type FileDigests,
   type FileStamp,
   fileDigests,
-  isAbsent,
   stampFile,
 } from './toolchain-files.ts'
 import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
@@ -366,7 +365,11 @@ export class ToolchainRegistry {
   }
 
   #isValid({ files, absent, configFolders = [] }: ToolchainDependencies): boolean {
-    return areUnchanged(files) && absent.every(isAbsent) && haveSameConfigFiles(this.#table, configFolders)
+    return (
+      areUnchanged(files) &&
+      !absent.some((path) => this.#table.exists(path)) &&
+      haveSameConfigFiles(this.#table, configFolders)
+    )
   }
 
   #save(): void {

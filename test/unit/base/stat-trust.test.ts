@@ -9,8 +9,8 @@ import { type FileSystemKind, fileSystemKind } from '../../../src/base/file-syst
 import { StatTrust } from '../../../src/base/stat-trust.ts'
 import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../src/base/system-sync-files.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
-import { areUnchanged, stampContent } from '../../../src/toolchain/toolchain-files.ts'
 import { DIRECTIVES } from '../../../src/tools/cc/includes/scan-directives.ts'
+import { areSpecsUnchanged, specsState } from '../../../src/tools/cc/toolchain/reported-specs.ts'
 
 const SECOND = 1_900_000_000_000
 
@@ -91,7 +91,7 @@ test('a file of options is compared by its contents', (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'hg-stamp-'))
   context.after(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'specs'), 'new')
-  const stamp = stampContent(join(folder, 'specs')) ?? assert.fail('it is a file')
-  assert.ok(areUnchanged([stamp]))
-  assert.ok(!areUnchanged([{ ...stamp, digest: sha256('old') }]))
+  const state = specsState({ read: [join(folder, 'specs')], passed: [] }, Date.now() + 60_000)
+  assert.ok(areSpecsUnchanged(state))
+  assert.ok(!areSpecsUnchanged({ ...state, stamp: state.stamp.replace(sha256('new'), sha256('old')) }))
 })

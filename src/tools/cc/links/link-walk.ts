@@ -61,8 +61,9 @@ export class LinkWalk {
   run(): boolean {
     const { question, answer, cwd, readsNeeded } = this.#init
     const { call, linker, absentFolders, specs } = answer
-    for (const path of [...absentFolders, ...specs.absent]) this.#lookAt(path)
-    const programs = [linker, call.program, ...call.plugins, ...specs.stamps.map(({ path }) => path)]
+    for (const path of absentFolders) this.#lookAt(path)
+    const specsFiles = [...specs.read, ...specs.passed].filter((path) => this.#lookAt(path) === 'file')
+    const programs = [linker, call.program, ...call.plugins, ...specsFiles]
     return (
       programs.every((path) => this.#take(absolutePath(cwd, path)) !== undefined) &&
       [...call.inputs, ...question.libraries].every((input) => this.#input(input)) &&

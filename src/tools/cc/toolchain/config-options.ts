@@ -48,7 +48,7 @@ export async function withConfigOptions(
   if ((affectsLinks && mode === 'link') || recordsCommandLine([...configured, ...expanded]))
     return [STAYS_LOCAL, ...args]
   const explicit = asArguments(configured)
-  const query = { args: dryRunOf([...explicit, ...selecting, '-v'], 'c'), state: run.files.stamps }
+  const query = { args: dryRunOf([...explicit, ...selecting, '-v'], 'c'), state: run.files.stamp }
   // The driver treats some options differently on the command line.
   const again = hasFiles ? await drivers.run(call, query) : run
   return [...(again && configurationOf(again).commands === commands ? explicit : [STAYS_LOCAL]), ...args]

@@ -74,7 +74,7 @@ export class ImplicitOptions {
     const variables = { LIBRARY_PATH: call.env.get('LIBRARY_PATH') }
     const run = await drivers.run(call, { args: dryRunOf(options, invocation.language), variables })
     if (run === undefined) return undefined
-    const { read, passed, stamps, absent, isSettled } = run.files
+    const { read, passed, stamp, isSettled } = run.files
     if (read.length + passed.length === 0) return invocation
     // What the driver reads without any option is part of the toolchain's identity.
     const always = (await drivers.run(call, { args: dryRunOf([], 'c') }))?.files
@@ -83,7 +83,7 @@ export class ImplicitOptions {
     if (paths.length === 0) return invocation
     const added = run.commands.flatMap((command) => command.slice(1))
     if (added.some((arg) => READS_MORE.test(arg) && !options.includes(arg))) return undefined
-    const state = JSON.stringify([stamps, absent, isSettled || clock.now()])
+    const state = JSON.stringify([stamp, isSettled || clock.now()])
     // Preprocessed source would be compiled with the worker's own specs files.
     return { ...invocation, specs: { paths, state }, needsTree: invocation.needsTree ?? 'extra-input' }
   }

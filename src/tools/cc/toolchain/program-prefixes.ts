@@ -3,7 +3,6 @@ import { QUERY_RETRY_MS } from '../../../base/limits.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
-import { isAbsent } from '../../../toolchain/toolchain-files.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
@@ -28,7 +27,7 @@ export async function withoutIdlePrefixes(
   if (prefixes.length === 0 || !prefixes.every(isAbsolute)) return args
   const invocation = parseInvocation({ ...call, args: rest }, files)
   if (invocation.kind === 'local' || invocation.mode === 'link') return args
-  const present = prefixes.flatMap((prefix) => searchedPaths(prefix, toolchain.target)).filter((at) => !isAbsent(at))
+  const present = prefixes.flatMap((prefix) => searchedPaths(prefix, toolchain.target)).filter((at) => disk.exists(at))
   // A specs file, or what lies in a directory for the target, could change without our noticing.
   if (present.some((path) => path.endsWith('specs') || path.endsWith(toolchain.target))) return args
 

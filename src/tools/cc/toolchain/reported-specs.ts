@@ -1,9 +1,10 @@
 import { isAbsolute } from 'node:path'
+import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
+import { statStamp } from '../../../base/file-stamp.ts'
 import { isSettled } from '../../../base/settled.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { driverFolders } from '../../../toolchain/program-folders.ts'
-import { areUnchanged, type FileStamp, isAbsent, stampContent, stampTimes } from '../../../toolchain/toolchain-files.ts'
 
 /** The specs files that one run of gcc's driver depended on. */
 export interface ReportedSpecs {
@@ -14,9 +15,8 @@ export interface ReportedSpecs {
 }
 
 export interface SpecsState extends ReportedSpecs {
-  /** Those of `read` and `passed` that exist. */
-  readonly stamps: readonly FileStamp[]
-  readonly absent: readonly string[]
+  /** Changes with what is at any of the paths. */
+  readonly stamp: string
   /** False if a file is so new that it may have changed since the driver read it, or may change unnoticed. */
   readonly isSettled: boolean
 }
@@ -63,14 +63,25 @@ function testedPaths(file: string): readonly string[] {
 
 /** Looks at the files that a driver has reported. It was started at the wall time `begun`. */
 export function specsState(specs: ReportedSpecs, begun: number): SpecsState {
-  const paths = [...specs.read, ...specs.passed]
-  const stamps = paths.flatMap((path) => stampContent(path) ?? [])
-  const isNew = specs.read.some(isAbsent) || stamps.some((stamp) => !isSettled(stampTimes(stamp), begun))
-  return { ...specs, stamps, absent: paths.filter(isAbsent), isSettled: !isNew }
+  const stamp = stampOf(specs)
+  const isNew = (path: string) => {
+    const stat = disk.reachable(path)
+    return stat === undefined ? specs.read.includes(path) : stat.kind === 'file' && !isSettled(stat, begun)
+  }
+  return { ...specs, stamp, isSettled: ![...specs.read, ...specs.passed].some(isNew) }
 }
 
 /** Whether the driver would surely read the same specs again. */
 export function areSpecsUnchanged(state: SpecsState): boolean {
-  const isAsBefore = (path: string) => isAbsent(path) === state.absent.includes(path) // A directory has no stamp.
-  return state.isSettled && areUnchanged(state.stamps) && state.passed.every(isAsBefore)
+  return state.isSettled && stampOf(state) === state.stamp
+}
+
+/** Contents count too, because a `stat` proves nothing on some file systems. */
+function stampOf({ read, passed }: ReportedSpecs): string {
+  const states = [...read, ...passed].map((path) => {
+    const type = disk.typeOf(path)
+    const stat = type === 'file' ? disk.reachable(path) : undefined
+    return stat === undefined ? [path, type] : [path, statStamp(stat), sha256(disk.read(path) ?? '')]
+  })
+  return JSON.stringify(states)
 }
