@@ -8,7 +8,6 @@ import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
 import type { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
 import type { GroupVerdicts } from './grouped/group-verdicts.ts'
 import type { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
-import type { NamedInputDigests } from './keys/named-inputs.ts'
 import type { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import type { LinkInputs } from './links/link-inputs.ts'
 import type { LinkResults } from './links/link-results.ts'
@@ -60,7 +59,6 @@ export interface CcComponents extends ToolComponents {
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>
-  readonly namedInputs: Pick<NamedInputDigests, 'begin'>
   readonly scannerChecks: ScannerChecks
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
   /** Undefined where links are not cached. */

@@ -2,10 +2,10 @@ import { basename, isAbsolute } from 'node:path'
 import { announcedReason } from '../../action/local-reason.ts'
 import type { Clock } from '../../base/clock.ts'
 import { CALL_VARIABLE, LIBRARY_VARIABLE } from '../../base/launcher-constants.ts'
-import { TOOLCHAIN_PATHS_MAX } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import { isOtherTool, toolOf } from '../../base/tool-names.ts'
 import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
 import { disk } from '../../inputs/reads.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { LauncherConnection } from '../../scheduler/calls/launcher-connection.ts'
@@ -14,7 +14,6 @@ import type { PendingOutputs } from '../../scheduler/execution/pending-outputs.t
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
 import { findInPath, isBinary } from '../../toolchain/toolchain-driver.ts'
-import { stampFile } from '../../toolchain/toolchain-files.ts'
 import { reasonText } from '../reasons.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { parseCommandLine } from './calls/command-line.ts'
@@ -23,6 +22,7 @@ import { hasDriverMarker } from './toolchain/driver-marker.ts'
 export interface FollowedWrappersComponents {
   readonly clock: Pick<Clock, 'now'>
   readonly random: Random
+  readonly table: PathTable
   readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
 }
 
@@ -47,8 +47,6 @@ const DEPTH_MAX = 4
 export class FollowedWrappers {
   readonly #components: FollowedWrappersComponents
   readonly #library: string | undefined
-  /** Whether files are drivers, by their stamps. */
-  readonly #drivers = new Map<string, Promise<boolean>>()
   readonly #running = new Map<string, Running>()
 
   constructor(components: FollowedWrappersComponents, { library }: { readonly library: string | undefined }) {
@@ -68,12 +66,12 @@ export class FollowedWrappers {
    * Undefined for a real compiler that has not been identified; nothing has run then.
    */
   async follow(call: Call, launcher: LauncherConnection): Promise<Finished | 'handed-over' | undefined> {
-    const { clock, random, pendingOutputs } = this.#components
+    const { clock, random, table, pendingOutputs } = this.#components
     const { hello, env, options, times } = call
     const { compiler } = hello
     const isWrapper = isOtherTool(compiler)
       ? TOOL_PROGRAMS[toolOf(compiler)].isCompiler && !isBinary(compiler)
-      : !(await this.#isDriver(compiler))
+      : !(await table.computed(table.file(compiler), hasDriverMarker))
     if (!isWrapper) return undefined
     const depth = (this.#wrapperOf(call)?.depth ?? -1) + 1
     const command = depth < DEPTH_MAX && hello.calledAs === undefined ? this.#commandOf(call) : undefined
@@ -110,14 +108,6 @@ export class FollowedWrappers {
       this.#running.delete(token)
       handOver()
     }
-  }
-
-  #isDriver(path: string): Promise<boolean> {
-    const stamp = JSON.stringify(stampFile(path) ?? path)
-    const isDriver = this.#drivers.get(stamp) ?? hasDriverMarker(path).catch(() => false) // It cannot be read.
-    if (this.#drivers.size >= TOOLCHAIN_PATHS_MAX) this.#drivers.clear()
-    this.#drivers.set(stamp, isDriver)
-    return isDriver
   }
 
   #wrapperOf({ env }: Call): Running | undefined {

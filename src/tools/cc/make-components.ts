@@ -15,7 +15,6 @@ import { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import { probeGroups } from './grouped/probe.ts'
 import { scansInThreads, startCrawlThread } from './includes/large-scans.ts'
 import { ScanAhead } from './includes/scan-ahead.ts'
-import { NamedInputDigests } from './keys/named-inputs.ts'
 import { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import { LinkInputs } from './links/link-inputs.ts'
 import { LinkResults } from './links/link-results.ts'
@@ -77,7 +76,6 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     scanCache,
     treePacker,
     scannerChecks,
-    namedInputs: new NamedInputDigests({ table }),
     precompiled,
     compatible: {
       get byDefault() {

@@ -34,86 +34,84 @@ const IDENTIFIERS_MAX = 32
 /** Limit on macros that wrap one another; far more than real code has. */
 const WRAPPERS_MAX = 16
 
-/** Resolves `#include NAME` from the macro definitions in an include closure, caching them per file content. */
-export class ComputedIncludes {
-  readonly #files: PathTable
-
-  constructor({ files }: { readonly files: PathTable }) {
-    this.#files = files
-  }
-
-  /** Returns everything that `request` may expand to, given the `-D` values in `options` and the files in `entries`. */
-  resolve(request: ComputedRequest, options: readonly string[], entries: readonly FileEntry[]): ComputedNames {
-    const given = options.map(definitionFromOption)
-    const defined = (macro: string) => this.#definitions(macro, given, entries)
-    if (request.form === 'probe') return this.#calls(request, { options, defined }, entries)
-    const requests: FoundRequest[] = []
-    const visited = new Set<string>()
-    const waiting = [request.macro]
-    for (let macro = waiting.pop(); macro !== undefined; macro = waiting.pop()) {
-      if (visited.has(macro)) continue
-      visited.add(macro)
-      const definitions = defined(macro)
-      if (definitions === undefined) return UNRESOLVED
-      // Give up on built-in macros such as `__FILE__`, and on non-ASCII names, which have two spellings.
-      if (NOT_ASCII.test(macro) || (definitions.length === 0 && PREDEFINED.test(macro))) return UNRESOLVED
-      if (definitions.length > 0 && (request.form === 'more' || request.directive === 'other')) return UNRESOLVED
-      for (const definition of definitions) {
-        if (definition.kind === 'other') return UNRESOLVED
-        if (definition.kind === 'alias') waiting.push(definition.macro)
-        else if (definition.kind !== 'function') {
-          const name = decodeName(definition.name)
-          if (name === undefined) return UNRESOLVED
-          if (definition.kind === 'angle' && mayExpand(definition.name, defined)) return UNRESOLVED
-          requests.push({ start: definition.kind, purpose: request.purpose, name })
-        }
+/** Everything that `#include NAME` may expand to, given the `-D` values in `options` and the definitions in `entries`. */
+export function resolveComputed(
+  table: PathTable,
+  request: ComputedRequest,
+  options: readonly string[],
+  entries: readonly FileEntry[],
+): ComputedNames {
+  const given = options.map(definitionFromOption)
+  const defined = (macro: string) => definitionsOf(table, macro, given, entries)
+  if (request.form === 'probe') return probedNames(table, request, { options, defined }, entries)
+  const requests: FoundRequest[] = []
+  const visited = new Set<string>()
+  const waiting = [request.macro]
+  for (let macro = waiting.pop(); macro !== undefined; macro = waiting.pop()) {
+    if (visited.has(macro)) continue
+    visited.add(macro)
+    const definitions = defined(macro)
+    if (definitions === undefined) return UNRESOLVED
+    // Give up on built-in macros such as `__FILE__`, and on non-ASCII names, which have two spellings.
+    if (NOT_ASCII.test(macro) || (definitions.length === 0 && PREDEFINED.test(macro))) return UNRESOLVED
+    if (definitions.length > 0 && (request.form === 'more' || request.directive === 'other')) return UNRESOLVED
+    for (const definition of definitions) {
+      if (definition.kind === 'other') return UNRESOLVED
+      if (definition.kind === 'alias') waiting.push(definition.macro)
+      else if (definition.kind !== 'function') {
+        const name = decodeName(definition.name)
+        if (name === undefined) return UNRESOLVED
+        if (definition.kind === 'angle' && mayExpand(definition.name, defined)) return UNRESOLVED
+        requests.push({ start: definition.kind, purpose: request.purpose, name })
       }
     }
-    return { requests, unresolved: false }
   }
+  return { requests, unresolved: false }
+}
 
-  /** Collects the arguments of all calls to a macro that wraps `__has_include`, and to those that wrap it. */
-  #calls(
-    { macro, purpose, directive }: ComputedRequest,
-    { options, defined }: Macros,
-    entries: readonly FileEntry[],
-  ): ComputedNames {
-    const requests: FoundRequest[] = []
-    const wrappers = new Set([macro])
-    for (const wrapper of wrappers) {
-      if (wrappers.size > WRAPPERS_MAX || options.some((option) => option.includes(wrapper, 1))) return UNRESOLVED
-      for (const entry of entries) {
-        const calls = this.#files.fact(entry, PROBE_CALLS, wrapper)
-        if (calls === undefined || (calls.names.length > 0 && directive === 'other')) return UNRESOLVED
-        for (const next of calls.wrappers) wrappers.add(next)
-        for (const { start, name: latin1 } of calls.names) {
-          const name = decodeName(latin1)
-          // The search may begin beside a symlink or beside its target.
-          const isUnclear = start === 'angle' ? mayExpand(latin1, defined) : entry.stat?.link !== undefined
-          if (name === undefined || isUnclear) return UNRESOLVED
-          requests.push({ start, purpose, name, from: entry.folder.path })
-        }
-      }
-    }
-    return { requests, unresolved: false }
-  }
-
-  /** Returns undefined if a file has changed, is unreadable or is too complex to scan. */
-  #definitions(
-    macro: string,
-    given: readonly GivenDefinition[],
-    entries: readonly FileEntry[],
-  ): readonly Definition[] | undefined {
-    const found = given.flatMap(([name, definition]) => (name === macro ? definition : []))
-    const hash = macroHash(macro)
+/** Collects the arguments of all calls to a macro that wraps `__has_include`, and to those that wrap it. */
+function probedNames(
+  table: PathTable,
+  { macro, purpose, directive }: ComputedRequest,
+  { options, defined }: Macros,
+  entries: readonly FileEntry[],
+): ComputedNames {
+  const requests: FoundRequest[] = []
+  const wrappers = new Set([macro])
+  for (const wrapper of wrappers) {
+    if (wrappers.size > WRAPPERS_MAX || options.some((option) => option.includes(wrapper, 1))) return UNRESOLVED
     for (const entry of entries) {
-      if (this.#files.fact(entry, DEFINED)?.includes(hash) === false) continue
-      const inFile = this.#files.fact(entry, DEFINITIONS)
-      if (inFile === undefined) return undefined
-      found.push(...(inFile.get(macro) ?? []))
+      const calls = table.fact(entry, PROBE_CALLS, wrapper)
+      if (calls === undefined || (calls.names.length > 0 && directive === 'other')) return UNRESOLVED
+      for (const next of calls.wrappers) wrappers.add(next)
+      for (const { start, name: latin1 } of calls.names) {
+        const name = decodeName(latin1)
+        // The search may begin beside a symlink or beside its target.
+        const isUnclear = start === 'angle' ? mayExpand(latin1, defined) : entry.stat?.link !== undefined
+        if (name === undefined || isUnclear) return UNRESOLVED
+        requests.push({ start, purpose, name, from: entry.folder.path })
+      }
     }
-    return found
   }
+  return { requests, unresolved: false }
+}
+
+/** Returns undefined if a file has changed, is unreadable or is too complex to scan. */
+function definitionsOf(
+  table: PathTable,
+  macro: string,
+  given: readonly GivenDefinition[],
+  entries: readonly FileEntry[],
+): readonly Definition[] | undefined {
+  const found = given.flatMap(([name, definition]) => (name === macro ? definition : []))
+  const hash = macroHash(macro)
+  for (const entry of entries) {
+    if (table.fact(entry, DEFINED)?.includes(hash) === false) continue
+    const inFile = table.fact(entry, DEFINITIONS)
+    if (inFile === undefined) return undefined
+    found.push(...(inFile.get(macro) ?? []))
+  }
+  return found
 }
 
 /** The macros of one compile. */

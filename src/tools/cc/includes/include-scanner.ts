@@ -13,13 +13,13 @@ import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
 import { ClosureWalk, type ClosureWalkComponents, type PendingInclude } from './closure-walk.ts'
 import { mayComposeInclusion } from './composed-directives.ts'
-import { ComputedIncludes } from './computed-includes.ts'
+import { resolveComputed } from './computed-includes.ts'
 import { fileIdentity } from './file-identity.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
 import { inertRanges } from './inert-text.ts'
 import type { ScanLarge } from './large-scans.ts'
-import { MacroUses } from './macro-uses.ts'
+import { isMacroUsed } from './macro-uses.ts'
 import type { ReportedInclude } from './reported-includes.ts'
 import type { ScanAhead } from './scan-ahead.ts'
 import { scanAssembly } from './scan-assembly.ts'
@@ -41,9 +41,7 @@ const LOOKS_UP = /=.*(?:__has_(?:include|embed)|\.inc(?:bin|lude)(?:[ \t"\\]|$))
  */
 export class IncludeScanner {
   readonly #files: PathTable
-  readonly #computed: ComputedIncludes
   readonly #threads: Pick<ClosureWalkComponents, 'scanLarge' | 'scanAhead'>
-  readonly #uses: MacroUses
   #shared = new SharedTables()
   #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
   /** How many leading directories each search path can skip, if that has proved to be fewer than at first. */
@@ -59,9 +57,7 @@ export class IncludeScanner {
     readonly scanAhead?: ScanAhead | undefined
   }) {
     this.#files = files
-    this.#computed = new ComputedIncludes({ files })
     this.#threads = { scanLarge, scanAhead }
-    this.#uses = new MacroUses({ files })
   }
 
   /** Most of its time goes into the `stat` of each file that has not been checked in this epoch. */
@@ -98,7 +94,8 @@ export class IncludeScanner {
   #withUsedMacros(walk: ClosureWalk, { defines }: ClosureRequest): Omit<IncludeClosure, 'reported'> {
     let closure = walk.done()
     for (const { macro, tells, path } of walk.resolved ? walk.watchedMacros : []) {
-      if ((tells !== 'hidesInclusion' && closure[tells]) || !this.#uses.isUsed(macro, walk.texts(), defines)) continue
+      if ((tells !== 'hidesInclusion' && closure[tells]) || !isMacroUsed(this.#files, macro, walk.texts(), defines))
+        continue
       if (tells === 'hidesInclusion') return { ...closure, unresolved: 'assembler-include', cause: path }
       closure = { ...closure, [tells]: true }
     }
@@ -165,7 +162,7 @@ export class IncludeScanner {
   }
 
   #resolveOne(walk: ClosureWalk, { file, includer, request }: PendingInclude, { defines }: ClosureRequest): void {
-    const { requests, unresolved } = this.#computed.resolve(request, defines, walk.texts())
+    const { requests, unresolved } = resolveComputed(this.#files, request, defines, walk.texts())
     if (unresolved) walk.giveUp(request.purpose === 'text' ? 'computed-include' : 'computed-probe', file.path)
     for (const { from, ...found } of requests) {
       walk.follow(from === undefined ? includer : { ...includer, folder: from, index: -1 }, found)

@@ -18,33 +18,29 @@ interface Mentions {
 }
 
 /**
- * Finds out whether a macro is actually used. One that expands to the date or to an `.incbin` is often defined in a
- * header that every source includes, although only one source uses it.
+ * Whether a compile that reads exactly `texts` may expand the macro. `defines` are the values of `-D`. One that expands to
+ * the date or to an `.incbin` is often defined in a header that every source includes, although only one source uses it.
  */
-export class MacroUses {
-  readonly #files: Pick<PathTable, 'fact'>
-
-  constructor({ files }: { readonly files: Pick<PathTable, 'fact'> }) {
-    this.#files = files
-  }
-
-  /** Whether a compile that reads exactly `texts` may expand the macro. `defines` are the values of `-D`. */
-  isUsed(first: string, texts: readonly FileEntry[], defines: readonly string[]): boolean {
-    const macros = new Set([first])
-    for (const macro of macros) {
-      const given = mentionsIn(defines.join('\n'), macro)
-      if (given.isUsed || macros.size > MACRO_ALIASES_MAX) return true
-      const pieces = new Set(given.pieces)
-      for (const text of texts) {
-        const mentions = this.#files.fact(text, MENTIONS, macro) ?? USED
-        if (mentions.isUsed) return true
-        for (const each of mentions.macros) macros.add(each)
-        for (const each of mentions.pieces) pieces.add(each)
-      }
-      if (isMadeOf(macro, pieces)) return true
+export function isMacroUsed(
+  table: PathTable,
+  first: string,
+  texts: readonly FileEntry[],
+  defines: readonly string[],
+): boolean {
+  const macros = new Set([first])
+  for (const macro of macros) {
+    const given = mentionsIn(defines.join('\n'), macro)
+    if (given.isUsed || macros.size > MACRO_ALIASES_MAX) return true
+    const pieces = new Set(given.pieces)
+    for (const text of texts) {
+      const mentions = table.fact(text, MENTIONS, macro) ?? USED
+      if (mentions.isUsed) return true
+      for (const each of mentions.macros) macros.add(each)
+      for (const each of mentions.pieces) pieces.add(each)
     }
-    return false
+    if (isMadeOf(macro, pieces)) return true
   }
+  return false
 }
 
 /** Limit on macros that expand to one another; far more than real code has. */

@@ -9,10 +9,6 @@ import { isModuleInterface, moduleFiles } from '../calls/module-map.ts'
 import type { DirectiveScan } from './directive-scan.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 
-export interface ModuleInputsComponents {
-  readonly files: Pick<PathTable, 'lookup' | 'bytes' | 'fact'>
-}
-
 export interface ModuleQuery {
   readonly use: ModuleUse
   /** The source and the outputs, as the command line names them. */
@@ -43,57 +39,59 @@ type Paths = Fact<readonly string[] | null>
 const IMPORTS: Paths = { of: (bytes) => directImports(bytes) ?? null, keptMax: INTERFACES_KNOWN_MAX }
 const SOURCES: Paths = { of: (bytes) => interfaceSources(bytes) ?? null, keptMax: INTERFACES_KNOWN_MAX }
 
-/** Finds the compiled module interfaces (CMIs) that a compiler may read, and the header units that it must not find. */
-export class ModuleInputs {
-  readonly #files: ModuleInputsComponents['files']
+/**
+ * Finds the compiled module interfaces (CMIs) that a compiler may read, and the header units that it must not find.
+ * Undefined if they cannot be listed.
+ */
+export function moduleInputs(table: PathTable, query: ModuleQuery): ModuleClosure | undefined {
+  const { use, headers } = query
+  const files =
+    use.kind === 'scan'
+      ? []
+      : use.kind === 'map'
+        ? mappedInputs(table, use.map, query)
+        : namedInputs(table, use.imports, query)
+  const units = use.kind === 'named' ? [] : use.kind === 'map' ? headerUnits(headers()) : [DEFAULT_REPOSITORY]
+  const missing = units.map((name) => entryOf(table, name, query))
+  return files && missing.every(({ state }) => state === 'absent') ? { files, missing } : undefined
+}
 
-  constructor({ files }: ModuleInputsComponents) {
-    this.#files = files
+/** The CMIs of gcc's map and all that they import, which the map may omit. */
+function mappedInputs(table: PathTable, map: string, query: ModuleQuery): readonly FileEntry[] | undefined {
+  const lookup = (name: string) => entryOf(table, name, query)
+  const named = moduleFiles(table.bytes(lookup(map)), () => table.bytes(lookup(query.source)))
+  // The outputs were derived from an earlier reading of both files.
+  if (named === undefined || named.exported !== query.outputs.find(isModuleInterface)) return undefined
+  const names = new Set(named.importable)
+  for (const name of names) {
+    const imported = name === named.exported ? undefined : table.fact(lookup(name), IMPORTS)
+    if (!imported) return undefined
+    for (const path of imported) names.add(path)
   }
+  return [...names].map(lookup)
+}
 
-  /** Undefined if the inputs cannot be listed. */
-  find(query: ModuleQuery): ModuleClosure | undefined {
-    const { use, headers } = query
-    const files =
-      use.kind === 'scan' ? [] : use.kind === 'map' ? this.#mapped(use.map, query) : this.#named(use.imports, query)
-    const units = use.kind === 'named' ? [] : use.kind === 'map' ? headerUnits(headers()) : [DEFAULT_REPOSITORY]
-    const missing = units.map((name) => this.#lookup(name, query))
-    return files && missing.every(({ state }) => state === 'absent') ? { files, missing } : undefined
+/** clang's CMIs, and the files that they were built from. */
+function namedInputs(
+  table: PathTable,
+  imports: readonly string[],
+  query: ModuleQuery,
+): readonly FileEntry[] | undefined {
+  const interfaces = imports.map((name) => entryOf(table, name, query))
+  const paths = new Set<string>()
+  for (const entry of interfaces) {
+    const sources = table.fact(entry, SOURCES)
+    if (!sources || query.outputs.some((name) => absolutePath(query.cwd, name) === entry.path)) return undefined
+    for (const path of sources) paths.add(path)
   }
+  const sources = [...paths].map((path) => entryOf(table, path, query))
+  return sources.every((entry) => isSelfContained(table.fact(entry, DIRECTIVES)))
+    ? [...interfaces, ...sources]
+    : undefined
+}
 
-  /** The CMIs of gcc's map and all that they import, which the map may omit. */
-  #mapped(map: string, query: ModuleQuery): readonly FileEntry[] | undefined {
-    const lookup = (name: string) => this.#lookup(name, query)
-    const named = moduleFiles(this.#files.bytes(lookup(map)), () => this.#files.bytes(lookup(query.source)))
-    // The outputs were derived from an earlier reading of both files.
-    if (named === undefined || named.exported !== query.outputs.find(isModuleInterface)) return undefined
-    const names = new Set(named.importable)
-    for (const name of names) {
-      const imported = name === named.exported ? undefined : this.#files.fact(lookup(name), IMPORTS)
-      if (!imported) return undefined
-      for (const path of imported) names.add(path)
-    }
-    return [...names].map(lookup)
-  }
-
-  /** clang's CMIs, and the files that they were built from. */
-  #named(imports: readonly string[], query: ModuleQuery): readonly FileEntry[] | undefined {
-    const interfaces = imports.map((name) => this.#lookup(name, query))
-    const paths = new Set<string>()
-    for (const entry of interfaces) {
-      const sources = this.#files.fact(entry, SOURCES)
-      if (!sources || query.outputs.some((name) => absolutePath(query.cwd, name) === entry.path)) return undefined
-      for (const path of sources) paths.add(path)
-    }
-    const sources = [...paths].map((path) => this.#lookup(path, query))
-    return sources.every((entry) => isSelfContained(this.#files.fact(entry, DIRECTIVES)))
-      ? [...interfaces, ...sources]
-      : undefined
-  }
-
-  #lookup(name: string, { cwd, epoch }: ModuleQuery): FileEntry {
-    return this.#files.lookup(absolutePath(cwd, name), epoch)
-  }
+function entryOf(table: PathTable, name: string, { cwd, epoch }: ModuleQuery): FileEntry {
+  return table.lookup(absolutePath(cwd, name), epoch)
 }
 
 /** The places where gcc looks for a header unit to import instead of including one of `headers`. */

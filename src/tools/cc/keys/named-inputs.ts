@@ -16,38 +16,29 @@ export interface NamedInputs {
   paths(): InputPaths
 }
 
-/** Hashes the inputs of compiles that have no input tree. Each version of a file is read once. */
-export class NamedInputDigests {
-  readonly #files: PathTable
-
-  constructor({ table }: { readonly table: PathTable }) {
-    this.#files = table
-  }
-
-  /** Begins a new check of the file system. */
-  begin(cwd: string): NamedInputs {
-    const [cache, epoch] = [this.#files, this.#files.epochs.begin()]
-    const base = isOnDrive(cwd) ? amongDrives('', cwd) : cwd
-    const entryOf = (name: string) => cache.lookup(absolutePath(base, name), epoch)
-    const files = new Map<FileEntry, TreeFile>()
-    const probed = new Set<FileEntry>()
-    return {
-      add(name) {
-        if (isDevice(name)) return 'blocked'
-        const entry = entryOf(name)
-        const content = cache.content(entry)
-        if (content === undefined) probed.add(entry)
-        else if (!files.has(entry))
-          files.set(entry, {
-            path: entry.path,
-            ...content,
-            mtimeSeconds: Math.floor((entry.stat?.mtimeMs ?? 0) / 1000),
-          })
-        return entry.state
-      },
-      bytes: (name) => cache.bytes(entryOf(name)),
-      files: () => [...files.values()],
-      paths: () => ({ files: [...files.keys()], probed: [...probed] }),
-    }
+/** Begins to hash the inputs of a compile that has no input tree, in a new check of the file system. */
+export function namedInputs(table: PathTable, cwd: string): NamedInputs {
+  const epoch = table.epochs.begin()
+  const base = isOnDrive(cwd) ? amongDrives('', cwd) : cwd
+  const entryOf = (name: string) => table.lookup(absolutePath(base, name), epoch)
+  const files = new Map<FileEntry, TreeFile>()
+  const probed = new Set<FileEntry>()
+  return {
+    add(name) {
+      if (isDevice(name)) return 'blocked'
+      const entry = entryOf(name)
+      const content = table.content(entry)
+      if (content === undefined) probed.add(entry)
+      else if (!files.has(entry))
+        files.set(entry, {
+          path: entry.path,
+          ...content,
+          mtimeSeconds: Math.floor((entry.stat?.mtimeMs ?? 0) / 1000),
+        })
+      return entry.state
+    },
+    bytes: (name) => table.bytes(entryOf(name)),
+    files: () => [...files.values()],
+    paths: () => ({ files: [...files.keys()], probed: [...probed] }),
   }
 }

@@ -14,7 +14,7 @@ import { isAssembly, isPreprocessed, LANGUAGES } from '../calls/source-language.
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
-import type { NamedInputs } from '../keys/named-inputs.ts'
+import { type NamedInputs, namedInputs } from '../keys/named-inputs.ts'
 import { type AssemblerInput, assemblerInputsInAssembly, assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
 import { fileAt, fileWithOptionPragma, missesOptionPragmas } from '../preprocessed/option-pragmas.ts'
 import { sdkFolder } from '../preprocessed/sdk.ts'
@@ -56,7 +56,7 @@ export async function preprocessedKey(
   const timeAt = indexOfPresentTime(text, call.began.wallTime, components.clock.wallTime())
   if (timeAt >= 0) return { reason: 'tells-time', cause: fileAt(text, timeAt) }
 
-  const inputs = components.namedInputs.begin(cwd)
+  const inputs = namedInputs(components.table, cwd)
   const marked = preprocessedFiles(run.text).filter((name) => !NO_FILE.test(name))
   const respelled = new Map(marked.map((name) => [asClangLists(name).replace(/^\.\//, ''), name]))
   const listed = run.listed.map((name) => respelled.get(name) ?? name)

@@ -50,81 +50,70 @@ interface MissedFolder {
   readonly isChecked: boolean
 }
 
-/** Converts include closures, which hold paths as the compiler opens them, into trees with symlinks resolved. */
-export class ClosureTrees {
-  readonly #mayBeShown: ClosureTreesComponents['mayBeShown']
-  readonly #table: PathTable
-
-  constructor({ files, mayBeShown }: ClosureTreesComponents) {
-    this.#mayBeShown = mayBeShown
-    this.#table = files
+/** Resolves the symlinks in a closure's paths, which are as the compiler opens them. Undefined if a file has disappeared. */
+export function closureTree(components: ClosureTreesComponents, parts: TreeParts): FoundTree | undefined {
+  const { files: table, mayBeShown } = components
+  const { closure, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch } = parts
+  const routeTo = (path: string) => folderRoute(table, table.folder(path), epoch)
+  const gathered = new GatheredTree(table.newMark())
+  const entries: FileEntry[] = []
+  for (const entry of closure.files) {
+    const route = fileRoute(table, entry, epoch)
+    if (route === undefined) return undefined
+    for (let step: FileRoute | undefined = route; step !== undefined; step = step.next) {
+      entries.push(step.entry)
+      gathered.pass(step.folder)
+    }
+    for (let step: FileRoute | undefined = route; step?.link !== undefined; step = step.next)
+      gathered.addLink(step.link)
+    gathered.addFile(route.file)
   }
-
-  /** Builds the input tree. Undefined if a file has disappeared since the scan. */
-  tree({ closure, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch }: TreeParts): FoundTree | undefined {
-    const routeTo = (path: string) => folderRoute(this.#table, this.#table.folder(path), epoch)
-    const gathered = new GatheredTree(this.#table.newMark())
-    const entries: FileEntry[] = []
-    for (const entry of closure.files) {
-      const route = fileRoute(this.#table, entry, epoch)
-      if (route === undefined) return undefined
-      for (let step: FileRoute | undefined = route; step !== undefined; step = step.next) {
-        entries.push(step.entry)
-        gathered.pass(step.folder)
-      }
-      for (let step: FileRoute | undefined = route; step?.link !== undefined; step = step.next)
-        gathered.addLink(step.link)
-      gathered.addFile(route.file)
-    }
-    for (const folder of [cwd, ...outputs.map((path) => folderOf(absolutePath(cwd, path)))]) {
-      gathered.enter(routeTo(folder))
-    }
-    for (const { path } of searchPath.folders) gathered.enter(routeTo(path))
-    if (gcc !== undefined) gathered.enter(routeTo(gcc))
-    const root = sysroot === undefined ? undefined : absolutePath(cwd, sysroot)
-    if (root !== undefined && !searchPath.folders.some(({ path }) => path.startsWith(root.replace(/\/?$/, '/')))) {
-      gathered.enter(routeTo(root))
-    }
-    for (const path of searchPath.embedFolders) gathered.enter(routeTo(absolutePath(cwd, path)))
-    for (const path of searchPath.absent) {
-      const route = routeTo(path)
-      gathered.lookInto(route)
-      if (this.#mayBeShown(route.real, compiler)) gathered.addAbsent(route.real)
-    }
-    this.#addMissing(gathered, closure.missing, compiler, epoch)
-    // A copy has no spare capacity.
-    return {
-      tree: gathered.done(),
-      examined: { files: entries.slice(), probed: closure.missing, folders: gathered.folders() },
-    }
+  for (const folder of [cwd, ...outputs.map((path) => folderOf(absolutePath(cwd, path)))]) {
+    gathered.enter(routeTo(folder))
   }
-
-  /** A file's path with symlinks resolved. */
-  realPath(entry: FileEntry, epoch: number): string | undefined {
-    return fileRoute(this.#table, entry, epoch)?.file.path
+  for (const { path } of searchPath.folders) gathered.enter(routeTo(path))
+  if (gcc !== undefined) gathered.enter(routeTo(gcc))
+  const root = sysroot === undefined ? undefined : absolutePath(cwd, sysroot)
+  if (root !== undefined && !searchPath.folders.some(({ path }) => path.startsWith(root.replace(/\/?$/, '/')))) {
+    gathered.enter(routeTo(root))
   }
+  for (const path of searchPath.embedFolders) gathered.enter(routeTo(absolutePath(cwd, path)))
+  for (const path of searchPath.absent) {
+    const route = routeTo(path)
+    gathered.lookInto(route)
+    if (mayBeShown(route.real, compiler)) gathered.addAbsent(route.real)
+  }
+  addMissing(components, gathered, parts)
+  // A copy has no spare capacity.
+  return {
+    tree: gathered.done(),
+    examined: { files: entries.slice(), probed: closure.missing, folders: gathered.folders() },
+  }
+}
 
-  #addMissing(gathered: GatheredTree, missing: readonly FileEntry[], compiler: string, epoch: number): void {
-    // There are thousands of candidates in a few dozen directories, and workers need to check only one or two of those.
-    const missedFolders = new Map<Readonly<Folder>, MissedFolder>()
-    for (const entry of missing) {
-      let missedFolder = missedFolders.get(entry.folder)
-      if (missedFolder === undefined) {
-        missedFolder = this.#missedFolder(entry.folder, compiler, epoch)
-        missedFolders.set(entry.folder, missedFolder)
-        gathered.lookInto(missedFolder.route)
-      }
-      if (!missedFolder.isChecked || entry.state !== 'absent') continue
-      const { route } = missedFolder
-      if (route.end === 'nowhere') gathered.addNowhere(route.real)
-      else
-        gathered.addAbsent(route.real === entry.folder.path ? entry.path : sharedPath(inside(route.real, entry.name)))
+function addMissing(components: ClosureTreesComponents, gathered: GatheredTree, parts: TreeParts): void {
+  // There are thousands of candidates in a few dozen directories, and workers need to check only one or two of those.
+  const missedFolders = new Map<Readonly<Folder>, MissedFolder>()
+  for (const entry of parts.closure.missing) {
+    let missedFolder = missedFolders.get(entry.folder)
+    if (missedFolder === undefined) {
+      missedFolder = missedIn(components, entry.folder, parts)
+      missedFolders.set(entry.folder, missedFolder)
+      gathered.lookInto(missedFolder.route)
     }
+    if (!missedFolder.isChecked || entry.state !== 'absent') continue
+    const { route } = missedFolder
+    if (route.end === 'nowhere') gathered.addNowhere(route.real)
+    else gathered.addAbsent(route.real === entry.folder.path ? entry.path : sharedPath(inside(route.real, entry.name)))
   }
+}
 
-  #missedFolder(folder: Readonly<Folder>, compiler: string, epoch: number): MissedFolder {
-    const route = folderRoute(this.#table, folder, epoch)
-    const { real, end } = route
-    return { route, isChecked: this.#mayBeShown(end === 'nowhere' ? real : inside(real, ''), compiler) }
-  }
+function missedIn(
+  { files, mayBeShown }: ClosureTreesComponents,
+  folder: Readonly<Folder>,
+  parts: TreeParts,
+): MissedFolder {
+  const route = folderRoute(files, folder, parts.epoch)
+  const { real, end } = route
+  return { route, isChecked: mayBeShown(end === 'nowhere' ? real : inside(real, ''), parts.compiler) }
 }

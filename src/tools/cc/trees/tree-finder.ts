@@ -2,17 +2,18 @@ import { Tree } from '../../../action/tree.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import { fileRoute } from '../../../inputs/routes.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ClosureRequest, IncludeClosure } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
 import type { ScanLarge } from '../includes/large-scans.ts'
-import { ModuleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
+import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
 import type { ScanAhead } from '../includes/scan-ahead.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
-import { ClosureTrees, type ClosureTreesComponents, type ExaminedPaths } from './closure-tree.ts'
+import { type ClosureTreesComponents, closureTree, type ExaminedPaths } from './closure-tree.ts'
 import { pathsAbove } from './frontend.ts'
 import { differsInCase, hardLinksAmong, withSymlinks } from './hard-links.ts'
 import { versionsOf } from './remembered-trees.ts'
@@ -29,16 +30,12 @@ export interface TreeFinderComponents extends ClosureTreesComponents {
 export class TreeFinder {
   readonly #view: PathTable
   readonly #scanner: IncludeScanner
-  readonly #modules: ModuleInputs
-  readonly #trees: ClosureTrees
-  readonly #precompiledSources: PrecompiledSources
+  readonly #components: TreeFinderComponents
 
-  constructor({ files, scanLarge, scanAhead, mayBeShown, precompiledSources }: TreeFinderComponents) {
-    this.#view = files
-    this.#scanner = new IncludeScanner({ files, scanLarge, scanAhead })
-    this.#modules = new ModuleInputs({ files })
-    this.#trees = new ClosureTrees({ files, mayBeShown })
-    this.#precompiledSources = precompiledSources
+  constructor(components: TreeFinderComponents) {
+    this.#components = components
+    this.#view = components.files
+    this.#scanner = new IncludeScanner(components)
   }
 
   find(question: TreeQuestion, { precompiled, linked, told, onBlocked }: Asked, since: number): Found {
@@ -60,7 +57,7 @@ export class TreeFinder {
       searchPath,
       precompiles: mode === 'precompile',
       precompiledUse: {
-        sources: this.#precompiledSources,
+        sources: this.#components.precompiledSources,
         language,
         onlyPreprocesses: mode === 'dependencies',
         warns: question.warnsOfPrecompiled,
@@ -73,9 +70,9 @@ export class TreeFinder {
       told,
       epoch,
     })
+    const realPath = (entry: FileEntry) => fileRoute(this.#view, entry, epoch)?.file.path
     // A header is known by the path that it was found at or, if it is a system header, maybe by its real path.
-    const headers = () =>
-      included.files.flatMap((entry) => [entry.path, this.#trees.realPath(entry, epoch) ?? entry.path])
+    const headers = () => included.files.flatMap((entry) => [entry.path, realPath(entry) ?? entry.path])
     const configs = configName === undefined ? [] : pathsAbove(headers(), configName)
     const closure = this.#withExtraInputs(included, cwd, [...question.extraInputs, ...configs], epoch)
     if (closure.blocked !== undefined) onBlocked?.(closure.blocked.path)
@@ -85,16 +82,25 @@ export class TreeFinder {
     if (closure.usesModules && LANGUAGES[language].cxx && modules === undefined)
       return { built: unfit('modules', absolutePath(cwd, source)) }
     // A call with modules does not link.
-    const more = modules ? this.#modules.find({ use: modules, source, outputs, headers, cwd, epoch }) : linked
+    const more = modules ? moduleInputs(this.#view, { use: modules, source, outputs, headers, cwd, epoch }) : linked
     if (more === undefined) return { built: unfit('modules') }
     const all = more === NOTHING_LINKED ? closure : joined(closure, more)
     const { warnsOfMissingSysroot, identifiesFilesByInode } = FAMILIES[family].includes
     const sysroot = warnsOfMissingSysroot ? question.sysroot : undefined
     const gcc = decision?.gcc?.installation
-    const found = this.#trees.tree({ closure: all, compiler, cwd, searchPath, outputs, sysroot, gcc, epoch })
+    const found = closureTree(this.#components, {
+      closure: all,
+      compiler,
+      cwd,
+      searchPath,
+      outputs,
+      sysroot,
+      gcc,
+      epoch,
+    })
     if (found === undefined) return { built: unfit('unreadable') }
     const { files, probed, folders } = found.examined
-    const hardLinks = identifiesFilesByInode ? hardLinksAmong(files, (entry) => this.#trees.realPath(entry, epoch)) : []
+    const hardLinks = identifiesFilesByInode ? hardLinksAmong(files, realPath) : []
     const usesPrecompiled = mode === 'precompile' || precompiled.length + included.precompiled.length > 0
     const usesRealPaths = usesPrecompiled || included.embeds || modules || question.showsRealPaths
     const unclear = usesRealPaths ? hardLinks[0] : hardLinks.find(differsInCase)

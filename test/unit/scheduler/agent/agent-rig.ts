@@ -25,7 +25,6 @@ import { fileDigests } from '../../../../src/toolchain/toolchain-files.ts'
 import { type CcClientComponents, ccTools } from '../../../../src/tools/cc/client.ts'
 import { CC } from '../../../../src/tools/cc/definition.ts'
 import { DiagnosticsProbe } from '../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
-import { NamedInputDigests } from '../../../../src/tools/cc/keys/named-inputs.ts'
 import { PrecompiledHeaders } from '../../../../src/tools/cc/keys/precompiled-headers.ts'
 import { LtoCompilers } from '../../../../src/tools/cc/lto/lto-compilers.ts'
 import { ScannerChecks } from '../../../../src/tools/cc/plans/scanner-checks.ts'
@@ -198,7 +197,6 @@ export function agentBench({
     },
     treeFiles,
     table,
-    namedInputs: new NamedInputDigests({ table }),
     scannerChecks: new ScannerChecks({ clock, log: silentLog, file: { read: () => undefined, write: async () => {} } }),
     pendingOutputs: new PendingOutputs({ files: treeFiles }),
     cache,
