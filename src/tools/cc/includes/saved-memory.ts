@@ -1,10 +1,10 @@
 import { asBuffer } from '../../../base/bytes.ts'
-import { isSha256, sha256 } from '../../../base/digest.ts'
+import { isSha256, type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import { parseJson } from '../../../base/json.ts'
 import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
 import { listOf } from '../../../base/list-of.ts'
-import { added, cleanText, count, fields, flag, list, number, text } from '../../../base/shape.ts'
+import { added, cleanText, count, fields, flag, inJson, list, number, text } from '../../../base/shape.ts'
 import type { FileMark } from '../../../base/sync-files.ts'
 import type { SavedEntry } from '../../../inputs/path-table.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
@@ -13,18 +13,13 @@ import { scanFromRow, scanToRow } from './saved-scan.ts'
 
 export type SavedFile = SavedEntry<DirectiveScan>
 
-/** The settled `stat` of a directory that a default search path depends on. */
-export interface SavedFolder {
-  readonly path: string
-  readonly mark: FileMark
-}
-
 /** A default search path as a compiler reported it. */
 export interface SavedAnswer {
   /** Identifies the query. It includes the toolchain id, so no other compiler can match. */
   readonly key: string
   readonly defaults: DefaultSearchPath
-  readonly folders: readonly SavedFolder[]
+  /** The digest of the settled `stat` of each directory that it depends on. */
+  readonly stamp: Sha256Hex
 }
 
 /**
@@ -56,7 +51,7 @@ const TITLE_BYTES = TITLE.length + 64 + 1
  */
 export function encodeMemory({ files, answers }: StateToSave, version: string): Uint8Array {
   const room = { left: SAVED_MEMORY_MAX_BYTES - TITLE_BYTES - version.length * 6 - 64 }
-  const answerRows = rowsWithin(room, answers, SEARCH_PATHS_MAX, answerToRow)
+  const answerRows = rowsWithin(room, answers, SEARCH_PATHS_MAX, (answer) => answer)
   const fileRows = rowsWithin(room, files, SAVED_FILES_MAX, fileToRow)
   const body = Buffer.from(`[${JSON.stringify(tag(version))},[${answerRows.join()}],[${fileRows.join()}]]`)
   return Buffer.concat([Buffer.from(`${TITLE}${sha256(body)}\n`), body])
@@ -70,7 +65,12 @@ export function decodeMemory(bytes: Uint8Array, version: string): SavedMemory | 
   if (title !== `${TITLE}${sha256(body)}\n`) return undefined
   const content = parseJson(asBuffer(body).toString())
   if (!Array.isArray(content) || content[0] !== tag(version)) return undefined
-  const answers = byName(content[1], SEARCH_PATHS_MAX, answerFromRow, ({ key }) => key)
+  const answers = byName(
+    content[1],
+    SEARCH_PATHS_MAX,
+    (row) => (isAnswer(row) ? row : undefined),
+    ({ key }) => key,
+  )
   const files = byName(content[2], SAVED_FILES_MAX, fileFromRow, ({ path }) => path)
   return answers === undefined || files === undefined ? undefined : { files, answers }
 }
@@ -120,52 +120,6 @@ function fileFromRow(row: unknown): SavedFile | undefined {
   return scanRow !== null && scan === undefined ? undefined : { path, mark, digest, bytes, scan }
 }
 
-function answerToRow({ key, defaults, folders }: SavedAnswer): unknown {
-  const { quote, system, absent, bracket = [], resources = null, inputs = [], decision = null } = defaults
-  const systemRows = system.map(({ path, framework }) => [path, framework])
-  return [
-    key,
-    quote,
-    systemRows,
-    absent,
-    folders.map(({ path, mark }) => [path, markToRow(mark)]),
-    bracket,
-    resources,
-    inputs,
-    decision,
-  ]
-}
-
-function answerFromRow(row: unknown): SavedAnswer | undefined {
-  if (!isRow(row, 9)) return undefined
-  const [key, quote, systemRows, absent, folderRows, bracket, resources, inputs, decision] = row
-  const system = listOf(systemRows, SAVED_FILES_MAX, searchFolderFromRow)
-  const folders = listOf(folderRows, SAVED_FILES_MAX, folderFromRow)
-  if (!text(key) || !isTexts(quote) || !isTexts(absent)) return undefined
-  if (system === undefined || folders === undefined) return undefined
-  if (!isTexts(bracket) || (resources !== null && !isText(resources)) || !isTexts(inputs)) return undefined
-  if (decision !== null && !isDecision(decision)) return undefined
-  const frontend = {
-    ...(bracket.length > 0 && { bracket }),
-    ...(resources && { resources }),
-    ...(inputs.length > 0 && { inputs }),
-    ...(decision && { decision }),
-  }
-  return { key, defaults: { quote, system, absent, ...frontend }, folders }
-}
-
-function searchFolderFromRow(row: unknown): DefaultSearchPath['system'][number] | undefined {
-  if (!isRow(row, 2)) return undefined
-  const [path, framework] = row
-  return isText(path) && flag(framework) ? { path, framework } : undefined
-}
-
-function folderFromRow(row: unknown): SavedFolder | undefined {
-  if (!isRow(row, 2)) return undefined
-  const mark = markFromRow(row[1])
-  return isPath(row[0]) && mark !== undefined ? { path: row[0], mark } : undefined
-}
-
 /** JSON preserves these numbers exactly. */
 function markToRow({ dev, ino, size, mtimeMs, ctimeMs, link }: FileMark): unknown {
   return [dev, ino, size, mtimeMs, ctimeMs, link ?? null]
@@ -185,6 +139,16 @@ function isRow(value: unknown, length: number): value is readonly unknown[] {
 
 const isTexts = list(isText, SAVED_FILES_MAX)
 const isDecision = fields({ digest: isSha256, gcc: added(fields({ installation: added(isPath), watched: isTexts })) })
+const isDefaults = fields({
+  quote: isTexts,
+  system: list(fields({ path: isText, framework: flag }), SAVED_FILES_MAX),
+  absent: isTexts,
+  bracket: added(isTexts),
+  resources: added(isText),
+  inputs: added(isTexts),
+  decision: added(isDecision),
+})
+const isAnswer = inJson(fields({ key: text, defaults: isDefaults, stamp: isSha256 }))
 
 function isText(value: unknown): value is string {
   return cleanText(value) && value !== ''

@@ -1,11 +1,11 @@
 import { isAbsolute } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { sha256 } from '../../../base/digest.ts'
+import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
+import { statStamp } from '../../../base/file-stamp.ts'
 import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
 import { isSettled } from '../../../base/settled.ts'
-import { isSameFile } from '../../../base/sync-files.ts'
 import { isAmongDrives } from '../../../base/windows-path.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.ts'
@@ -16,6 +16,7 @@ import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
 import { SELECTS_INSTALLATION } from '../toolchain/driver-decision.ts'
+import { QueryCache } from '../toolchain/query-cache.ts'
 import { buildSearchPath } from './build-search-path.ts'
 import {
   type DefaultSearchPath,
@@ -27,9 +28,9 @@ import {
 } from './default-search-path.ts'
 import { type IncludeOptions, includeOptions } from './include-options.ts'
 import { sanitizerLists } from './sanitizer-lists.ts'
-import type { SavedAnswer, SavedFolder } from './saved-memory.ts'
+import type { SavedAnswer } from './saved-memory.ts'
 import type { SearchPath } from './search-path.ts'
-import { choiceFiles, foldersAround, SearchPathDependencies } from './search-path-dependencies.ts'
+import { choiceFiles, foldersAround, watchInstallation } from './search-path-dependencies.ts'
 import { targetDecision } from './target-decision.ts'
 
 export interface SearchPathsComponents {
@@ -76,19 +77,16 @@ export interface SearchPathAnswer {
 interface CachedResult {
   readonly answer: SearchPathAnswer
   readonly folders: ReadonlyMap<string, string | undefined>
-  readonly dependencies: SearchPathDependencies
+  readonly isCurrent: Reported['isCurrent']
 }
 
-/** A query for a default search path. `defaults` is undefined if it failed or its output was unusable. */
-interface DefaultsQuery {
-  readonly key: string
-  readonly at: number
-  defaults: DefaultSearchPath | 'awaited' | undefined
-  answer: Promise<DefaultSearchPath | undefined>
-  /** The directories to save with the result; undefined if they had not settled or cannot be tracked. */
-  folders: readonly SavedFolder[] | undefined
-  /** Set once the result is available. */
-  dependencies?: SearchPathDependencies
+/** A default search path as a compiler reported it. */
+interface Reported {
+  readonly defaults: DefaultSearchPath
+  /** Whether the directories and files from which the driver derived it are unchanged. */
+  readonly isCurrent: (epoch: number) => boolean
+  /** Undefined if its directories had not settled or cannot be tracked. */
+  readonly saved: SavedAnswer | undefined
 }
 
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
@@ -96,7 +94,7 @@ export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
   readonly #processes: ToolchainProcesses
   readonly #clock: Clock
-  readonly #defaults = new AgingMap<string, DefaultsQuery>(SEARCH_PATHS_MAX / 2)
+  readonly #reported: QueryCache<Reported | undefined>
   /** Saved entries that have not been used yet. */
   readonly #saved: Map<string, SavedAnswer>
   #answers = 0
@@ -107,6 +105,7 @@ export class SearchPaths {
     this.#files = files
     this.#processes = processes
     this.#clock = clock
+    this.#reported = new QueryCache(clock, SEARCH_PATHS_MAX)
   }
 
   /**
@@ -117,12 +116,12 @@ export class SearchPaths {
     const key = queryKey(query)
     const result = this.#results.get(key)
     const { epoch } = query
-    if (result?.dependencies.areUnchanged(epoch) && this.#areSame(result.folders, epoch)) return result.answer
+    if (result?.isCurrent(epoch) && this.#areSame(result.folders, epoch)) return result.answer
     const options = includeOptions(query.options)
     if (options.unsupported !== undefined) return undefined
-    const entry = this.#ask(query, options)
-    const finish = () => this.#finish(key, query, options, entry)
-    return entry.defaults === 'awaited' ? entry.answer.then(finish) : finish()
+    const reported = this.#ask(query, options)
+    const build = (found: Reported | undefined) => found && this.#build(key, query, options, found)
+    return reported instanceof Promise ? reported.then(build) : build(reported)
   }
 
   /** Incremented by each query that changes what `saved` yields. */
@@ -132,32 +131,16 @@ export class SearchPaths {
 
   /** Yields the entries to save for the next start, most recently used first. */
   *saved(): Generator<SavedAnswer> {
-    for (const { key, defaults, folders } of this.#defaults.values()) {
-      if (typeof defaults === 'object' && folders !== undefined) yield { key, defaults, folders }
-    }
+    for (const reported of this.#reported.answers()) if (reported?.saved !== undefined) yield reported.saved
     yield* this.#saved.values()
-  }
-
-  #finish(
-    key: string,
-    query: SearchPathQuery,
-    options: IncludeOptions,
-    entry: DefaultsQuery,
-  ): SearchPathAnswer | undefined {
-    const { defaults } = entry
-    if (typeof defaults !== 'object') return undefined
-    entry.dependencies ??= new SearchPathDependencies(this.#files, defaults, query)
-    const found = this.#build(key, query, options, defaults)
-    if (found !== undefined) this.#results.set(key, { ...found, dependencies: entry.dependencies })
-    return found?.answer
   }
 
   #build(
     key: string,
     query: SearchPathQuery,
     options: IncludeOptions,
-    defaults: DefaultSearchPath,
-  ): Omit<CachedResult, 'dependencies'> | undefined {
+    { defaults, isCurrent }: Reported,
+  ): SearchPathAnswer | undefined {
     const { family, cwd, env, language, epoch } = query
     const { bracket, system } = environmentFolders(env, language)
     // clang's driver turns CPLUS_INCLUDE_PATH into further `-cxx-isystem` options.
@@ -174,11 +157,13 @@ export class SearchPaths {
       : []
     const { decision } = defaults
     const looked = [...folders.keys(), ...(decision?.gcc?.watched ?? [])]
-    return { answer: { key, searchPath, options, looked, implicitInputs, decision }, folders }
+    const answer = { key, searchPath, options, looked, implicitInputs, decision }
+    this.#results.set(key, { answer, folders, isCurrent })
+    return answer
   }
 
-  /** Returns the cached or pending query for the default search path, or starts a new one. */
-  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): DefaultsQuery {
+  /** Returns the default search path: a cached one, the one saved before the last restart, or the compiler's answer. */
+  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): Reported | undefined | Promise<Reported | undefined> {
     const { toolchain, driver, language, cwd, env, epoch } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
     const namesPaths = targetArgs.some((arg) => /[\\/]/.test(arg) || SELECTS_INSTALLATION.test(arg))
@@ -193,63 +178,52 @@ export class SearchPaths {
       Boolean(env.get('CPATH')),
       ...(query.state === undefined ? [] : [query.state]),
     ])
-    const cached = this.#defaults.get(key)
-    if (cached !== undefined && this.#isValid(cached, epoch)) return cached
-    const restored = this.#restored(key, epoch)
-    const at = this.#clock.now()
-    const entry: DefaultsQuery = restored ?? { key, at, defaults: 'awaited', answer: NO_ANSWER, folders: undefined }
-    this.#defaults.set(key, entry)
-    if (restored !== undefined) return restored
-    const begun = this.#clock.wallTime()
-    entry.answer = this.#answer(query, targetArgs)
-      .catch(() => undefined)
-      .then((defaults) => {
-        entry.defaults = defaults
-        entry.folders = defaults && this.#snapshotFolders(defaults, begun, epoch)
-        if (entry.folders !== undefined) this.#answers += 1
-        return defaults
-      })
-    return entry
+    const ask = async () => {
+      const begun = this.#clock.wallTime()
+      const restored = this.#restored(key, begun, epoch)
+      const defaults = restored ?? (await this.#answer(query, targetArgs).catch(() => undefined))
+      if (defaults === undefined) return undefined
+      const stamp = this.#stampOf(defaults, begun, epoch)
+      if (stamp !== undefined && restored === undefined) this.#answers += 1
+      const isCurrent = watchInstallation(this.#files, defaults, query)
+      return { defaults, isCurrent, saved: stamp && { key, defaults, stamp } }
+    }
+    // Failures expire, since they may be transient.
+    return this.#reported.get(key, ask, (found, ageMs) =>
+      found ? found.isCurrent(epoch) && this.#hasFolders(found.defaults, epoch) : ageMs < QUERY_RETRY_MS,
+    )
   }
 
   /** Returns the result saved before the last restart, if it is still valid. */
-  #restored(key: string, epoch: number): DefaultsQuery | undefined {
+  #restored(key: string, now: number, epoch: number): DefaultSearchPath | undefined {
     const saved = this.#saved.get(key)
-    if (saved === undefined) return undefined
     this.#saved.delete(key)
-    const { defaults, folders } = saved
-    const entry = { key, at: this.#clock.now(), defaults, answer: NO_ANSWER, folders }
-    return folders.every((folder) => this.#isUnchanged(folder, epoch)) && this.#isValid(entry, epoch)
-      ? entry
-      : undefined
-  }
-
-  #isUnchanged({ path, mark }: SavedFolder, epoch: number): boolean {
-    const { state } = this.#files.refreshFolder(this.#files.folder(path), epoch)
-    return typeof state === 'object' && isSameFile(mark, state) && isSettled(state, this.#clock.wallTime())
+    if (saved === undefined || this.#stampOf(saved.defaults, now, epoch) !== saved.stamp) return undefined
+    return this.#hasFolders(saved.defaults, epoch) ? saved.defaults : undefined
   }
 
   /**
-   * Records the state of the search directories and their ancestors. Ancestors matter because a compiler chooses among
+   * Digests the state of the search directories and their ancestors. Ancestors matter because a compiler chooses among
    * sibling versions, so installing one changes the search path without changing any directory on it. Returns undefined
    * if a change could go unnoticed.
    */
-  #snapshotFolders(defaults: DefaultSearchPath, begun: number, epoch: number): readonly SavedFolder[] | undefined {
+  #stampOf(defaults: DefaultSearchPath, begun: number, epoch: number): Sha256Hex | undefined {
     // Only directories are saved, so an edit to a multilib list would go unnoticed.
     if (
       choiceFiles(defaults).some((path) => !path.startsWith('/') || this.#files.lookup(path, epoch).state !== 'absent')
     )
       return undefined
-    const folders: SavedFolder[] = []
+    const stamps: unknown[] = []
     const ofGcc = [...foldersAround(defaults.decision?.gcc?.watched ?? [])].filter(
       (path) => this.#files.folderIdentity(path, epoch) !== undefined,
     )
     for (const path of foldersAround([...defaults.quote, ...defaults.system.map(({ path }) => path), ...ofGcc])) {
       const { state } = this.#files.refreshFolder(this.#files.folder(path), epoch)
       if (!path.startsWith('/') || typeof state !== 'object' || !isSettled(state, begun)) return undefined
-      folders.push({ path, mark: state })
+      if (state.period !== undefined) return undefined
+      stamps.push([path, statStamp(state), state.link])
     }
-    return folders
+    return sha256(JSON.stringify(stamps))
   }
 
   #areSame(folders: ReadonlyMap<string, string | undefined>, epoch: number): boolean {
@@ -257,12 +231,9 @@ export class SearchPaths {
     return true
   }
 
-  /** A result is invalid once a directory appears or disappears. Failures expire, since they may be transient. */
-  #isValid({ defaults, at, dependencies }: DefaultsQuery, epoch: number): boolean {
-    if (defaults === 'awaited') return true
-    if (defaults === undefined) return this.#clock.now() - at < QUERY_RETRY_MS
+  /** A result is invalid once a directory appears or disappears. */
+  #hasFolders(defaults: DefaultSearchPath, epoch: number): boolean {
     return (
-      (dependencies?.areUnchanged(epoch) ?? true) &&
       defaults.system.every(({ path }) => this.#files.folderIdentity(path, epoch) !== undefined) &&
       defaults.absent.every((path) => this.#files.folderIdentity(path, epoch) === undefined)
     )
@@ -312,9 +283,6 @@ function implicitInputsOf(
   const lists = resources === undefined ? [] : sanitizerLists(options).map((list) => `${resources}/${list}`)
   return [...new Set([...lists, ...inputs, ...(sysroot === undefined ? [] : [sdkSettings(sysroot)])])]
 }
-
-/** Placeholder for queries that are never awaited, because their result is already available. */
-const NO_ANSWER: DefaultsQuery['answer'] = Promise.resolve(undefined)
 
 /** Serializes everything in a query that affects the result, apart from the state of the directories. */
 function queryKey(query: SearchPathQuery): string {

@@ -1,10 +1,13 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
+import { QUERY_RETRY_MS } from '../../../base/limits.ts'
 
 interface Entry<T> {
   readonly askedAt: number
   readonly pending: Promise<T>
   settled?: { readonly answer: T }
+  /** The last answer other than undefined, even while the query is repeated. */
+  last: T | undefined
 }
 
 /** Caches the answers to compiler queries. Calls with the same key share a query that is still running. */
@@ -21,7 +24,11 @@ export class QueryCache<T> {
    * Another call's answer if `isValid` accepts it, and otherwise that of `ask`. Synchronous when cached. A rejection is
    * not cached, and reaches only the call that asked.
    */
-  get(key: string, ask: () => Promise<T>, isValid: (answer: T, ageMs: number) => boolean): T | Promise<T> {
+  get(
+    key: string,
+    ask: () => Promise<T>,
+    isValid: (answer: T, ageMs: number) => boolean = isAnswerOrRecent,
+  ): T | Promise<T> {
     const entry = this.#entries.get(key)
     const askAgain = () => this.#ask(key, ask)
     if (entry === undefined) return askAgain()
@@ -29,10 +36,26 @@ export class QueryCache<T> {
     return entry.settled === undefined ? entry.pending.then(checked, askAgain) : checked(entry.settled.answer)
   }
 
+  /** The last answer for a key, even if it is no longer valid. */
+  last(key: string): T | undefined {
+    return this.#entries.get(key)?.last
+  }
+
+  /** The last answers, most recently used first. */
+  answers(): readonly T[] {
+    return [...this.#entries.values()].flatMap(({ last }) => (last === undefined ? [] : [last]))
+  }
+
   async #ask(key: string, ask: () => Promise<T>): Promise<T> {
-    const entry: Entry<T> = { askedAt: this.#clock.now(), pending: ask() }
+    const entry: Entry<T> = { askedAt: this.#clock.now(), last: this.last(key), pending: ask() }
     this.#entries.set(key, entry)
     entry.settled = { answer: await entry.pending }
+    entry.last = entry.settled.answer ?? entry.last
     return entry.settled.answer
   }
+}
+
+/** Failures expire, since they may be transient. */
+function isAnswerOrRecent(answer: unknown, ageMs: number): boolean {
+  return answer !== undefined || ageMs < QUERY_RETRY_MS
 }

@@ -40,7 +40,7 @@ const ANSWERS: readonly SavedAnswer[] = [
   {
     key: 'gcc c',
     defaults: { quote: ['/q'], system: [{ path: '/usr/include', framework: false }], absent: ['/usr/local/include'] },
-    folders: [{ path: '/usr', mark: MARK }],
+    stamp: sha256('/usr'),
   },
 ]
 
