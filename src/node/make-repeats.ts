@@ -45,12 +45,14 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
   noteSettings(basics)
   nodeState.add(START_STATE, basics.random.hex(8))
   stops.add(() => recorder.stop())
+  if (process.platform !== 'win32') {
+    stops.add(() => reports.stop())
+    reports.start((lines) => hits.read(lines))
+  }
 
   function start(socketFolder: string): void {
     withdrawState(socketFolder)
     if (process.platform === 'win32') return
-    stops.add(() => reports.stop())
-    reports.start((lines) => hits.read(lines))
     // Elsewhere, two launchers' reports may overwrite each other, and a change of the state may show late.
     const isLocal = statTrust.kindOf(stateDirectory, statSync(stateDirectory).dev) !== 'unknown'
     if (settings.launcherHits === 'off' || !isLocal) return
