@@ -15,22 +15,41 @@ export const systemClock: Clock = {
   sleep: (ms, signal) =>
     new Promise((resolve, reject) => {
       if (signal?.aborted) return reject(signal.reason)
-      const due = performance.now() + ms
       const onAbort = () => {
-        clearTimeout(timer)
+        cancel()
         reject(signal?.reason)
       }
-      const onTime = () => {
-        if (performance.now() < due) {
-          timer = setTimeout(onTime, 1) // Timers count whole milliseconds and may fire up to one early.
-          return
-        }
+      const cancel = systemTimer(ms, () => {
         signal?.removeEventListener('abort', onAbort)
         resolve()
-      }
-      let timer = setTimeout(onTime, Math.max(0, ms)) // Node prints a warning for a time that has already passed.
+      })
       signal?.addEventListener('abort', onAbort, { once: true })
     }),
+}
+
+function systemTimer(ms: number, onTime: () => void): () => void {
+  const due = performance.now() + ms
+  const check = () => {
+    // Timers count whole milliseconds and may fire up to one early.
+    if (performance.now() < due) timer = setTimeout(check, 1)
+    else onTime()
+  }
+  let timer = setTimeout(check, Math.max(0, ms)) // Node prints a warning for a time that has already passed.
+  return () => clearTimeout(timer)
+}
+
+/** A shared abort reason. Without one, every abort creates an error with a stack trace. */
+const CANCELLED = new Error('cancelled')
+
+/** Calls `onTime` after `ms`, and returns what cancels that. For timeouts, it costs far less than aborting a `sleep`. */
+export function startTimer(clock: Pick<Clock, 'sleep'>, ms: number, onTime: () => void): () => void {
+  if (clock.sleep === systemClock.sleep) return systemTimer(ms, onTime)
+  const timer = new AbortController()
+  clock.sleep(ms, timer.signal).then(
+    () => timer.signal.aborted || onTime(),
+    () => undefined, // Cancelled.
+  )
+  return () => timer.abort(CANCELLED)
 }
 
 /** Resolves once the event loop has handled the input that is pending. It waits for no time, so no clock controls it. */

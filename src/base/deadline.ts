@@ -1,11 +1,8 @@
-import type { Clock } from './clock.ts'
+import { type Clock, startTimer } from './clock.ts'
 import { HybridgridError } from './errors.ts'
 
 /** An operation did not finish before its deadline. */
 export class DeadlineError extends HybridgridError<{ readonly code: 'DEADLINE'; readonly afterMs: number }> {}
-
-/** A shared abort reason. Without one, every abort creates an error with a stack trace, which costs 0.1 ms. */
-const IN_TIME = new Error('the work finished in time')
 
 /**
  * Runs `work` with a signal that is aborted after `ms`, or when `parent` is.
@@ -17,23 +14,22 @@ export async function withDeadline<T>(
   parent: AbortSignal | undefined,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const controller = new AbortController()
-  const timer = new AbortController()
-  const onParent = () => controller.abort(parent?.reason)
   if (parent?.aborted) throw parent.reason
-  parent?.addEventListener('abort', onParent, { once: true })
-  const expired = clock.sleep(ms, timer.signal).then(
-    () => controller.abort(new DeadlineError({ code: 'DEADLINE', afterMs: ms }, `no answer within ${ms} ms`)),
-    () => undefined, // The work finished in time.
+  const controller = new AbortController()
+  const aborted = Promise.withResolvers<never>()
+  const abort = (reason: unknown) => {
+    aborted.reject(reason)
+    controller.abort(reason)
+  }
+  const onParent = () => abort(parent?.reason)
+  parent?.addEventListener('abort', onParent)
+  const cancelTimer = startTimer(clock, ms, () =>
+    abort(new DeadlineError({ code: 'DEADLINE', afterMs: ms }, `no answer within ${ms} ms`)),
   )
-  const aborted = new Promise<never>((_, reject) => {
-    controller.signal.addEventListener('abort', () => reject(controller.signal.reason), { once: true })
-  })
   try {
-    return await Promise.race([work(controller.signal), aborted])
+    return await Promise.race([work(controller.signal), aborted.promise])
   } finally {
-    timer.abort(IN_TIME)
+    cancelTimer()
     parent?.removeEventListener('abort', onParent)
-    await expired
   }
 }

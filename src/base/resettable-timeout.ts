@@ -1,8 +1,5 @@
-import type { Clock } from './clock.ts'
+import { type Clock, startTimer } from './clock.ts'
 import { DeadlineError } from './deadline.ts'
-
-/** A shared abort reason. Without one, every abort creates an error with a stack trace. */
-const CANCELLED = new Error('cancelled')
 
 /**
  * The end of a timeout is a separate timer, so that a reply that arrived while this process was stalled is still read.
@@ -14,7 +11,7 @@ export class ResettableTimeout {
   readonly #clock: Clock
   readonly #over = new AbortController()
   readonly #parent: AbortSignal
-  #timer = new AbortController()
+  #cancelTimer: (() => void) | undefined
 
   constructor(clock: Clock, parent: AbortSignal) {
     this.#clock = clock
@@ -30,22 +27,19 @@ export class ResettableTimeout {
 
   /** Resets the timeout to `ms` from now. */
   allow(ms: number): void {
-    this.#timer.abort(CANCELLED)
-    this.#timer = new AbortController()
-    this.#expire(ms, this.#timer.signal).catch(() => undefined) // Cancelled.
+    this.#cancelTimer?.()
+    const expire = () =>
+      this.#over.abort(new DeadlineError({ code: 'DEADLINE', afterMs: ms }, `no answer within ${ms} ms`))
+    this.#cancelTimer = startTimer(this.#clock, Math.max(0, ms - GRACE_MS), () => {
+      this.#cancelTimer = startTimer(this.#clock, Math.min(ms, GRACE_MS), expire)
+    })
   }
 
   /** Cancels the timeout. */
   end(): void {
-    this.#timer.abort(CANCELLED)
+    this.#cancelTimer?.()
     this.#parent.removeEventListener('abort', this.#onParent)
   }
 
   readonly #onParent = (): void => this.#over.abort(this.#parent.reason)
-
-  async #expire(ms: number, cancelled: AbortSignal): Promise<void> {
-    await this.#clock.sleep(Math.max(0, ms - GRACE_MS), cancelled)
-    await this.#clock.sleep(Math.min(ms, GRACE_MS), cancelled)
-    this.#over.abort(new DeadlineError({ code: 'DEADLINE', afterMs: ms }, `no answer within ${ms} ms`))
-  }
 }

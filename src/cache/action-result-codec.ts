@@ -11,15 +11,22 @@ import { asBlobDigest, type BlobDigest } from './digest.ts'
 /** Encodes a result, or returns undefined if it exceeds the limits of `decodeActionResult`. */
 export function encodeActionResult(result: ActionResult): Uint8Array | undefined {
   const bytes = encodeUnchecked(result)
-  return decodeActionResult(bytes) === undefined ? undefined : bytes
+  if (bytes.length > ACTION_RESULT_MAX_BYTES) return undefined
+  if (!withinLimits.has(result) && decodeActionResult(bytes) === undefined) return undefined
+  withinLimits.add(result)
+  return bytes
 }
+
+/** A result is encoded for the disk and for each replica, but needs to be checked only once. */
+const withinLimits = new WeakSet<ActionResult>()
 
 /** The same bytes, for a use in which nobody decodes them. */
 export function encodeUnchecked(result: ActionResult): Uint8Array {
   return encode({
-    outputs: result.outputs.map(({ path, digest, bytes, isExecutable }) =>
-      [path, Buffer.from(digest, 'hex'), bytes, isExecutable ?? []].flat(),
-    ),
+    outputs: result.outputs.map(({ path, digest, bytes, isExecutable }) => {
+      const fields = [path, Buffer.from(digest, 'hex'), bytes]
+      return isExecutable === undefined ? fields : [...fields, isExecutable]
+    }),
     stdout: result.stdout,
     stderr: result.stderr,
     producer: result.producer,
@@ -43,8 +50,10 @@ export function decodeActionResult(bytes: Uint8Array): ActionResult | undefined 
   if (!count(costMs) || !count(createdAt)) return undefined
   const origin = decodeOrigin(fields.get('origin'))
   const result = { outputs, stdout, stderr, producer, costMs, createdAt, ...(origin && { origin }) }
-  if (signature === undefined) return result
-  return isSignature(signature) ? { ...result, signature } : undefined
+  if (signature !== undefined && !isSignature(signature)) return undefined
+  const decoded = signature === undefined ? result : { ...result, signature }
+  withinLimits.add(decoded)
+  return decoded
 }
 
 function parse(bytes: Uint8Array): unknown {

@@ -26,7 +26,7 @@ export class SessionPool {
   /** At most SESSIONS_IDLE_MAX per connected peer. */
   readonly #idle = new Map<PeerId, Idle[]>()
   /** Requests in flight. Callers limit their number. */
-  readonly #running = new Map<AbortController, Promise<unknown>>()
+  readonly #running = new Map<Cancellation, Promise<unknown>>()
   readonly #unsubscribe: () => void
   #stopped = false
 
@@ -43,10 +43,10 @@ export class SessionPool {
   async use<T>(peer: PeerId, protocol: string, work: SessionWork<T>, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted()
     if (this.#stopped) throw stopped()
-    const cancelling = new AbortController()
+    const cancelling = new Cancellation()
     const onAbort = () => cancelling.abort(signal?.reason)
     signal?.addEventListener('abort', onAbort, { once: true })
-    const request = this.#use(peer, protocol, work, cancelling.signal)
+    const request = this.#use(peer, protocol, work, cancelling)
     this.#running.set(cancelling, request)
     try {
       return await request
@@ -65,22 +65,23 @@ export class SessionPool {
     await Promise.allSettled([...this.#running.values()])
   }
 
-  async #use<T>(peer: PeerId, protocol: string, work: SessionWork<T>, signal: AbortSignal): Promise<T> {
+  async #use<T>(peer: PeerId, protocol: string, work: SessionWork<T>, cancelling: Cancellation): Promise<T> {
     const idle = this.#take(peer, protocol)
     if (idle !== undefined) {
       const attempt = new Attempt(idle)
       try {
-        return await this.#run(protocol, attempt, work, signal)
+        return await this.#run(protocol, attempt, work, cancelling)
       } catch (error) {
-        if (!attempt.stale || signal.aborted) throw error
+        if (!attempt.stale || cancelling.isAborted) throw error
       }
     }
-    return this.#run(protocol, new Attempt(await this.#open(peer, protocol, signal)), work, signal)
+    const opening = new AbortController()
+    cancelling.onAbort = (reason) => opening.abort(reason)
+    return this.#run(protocol, new Attempt(await this.#open(peer, protocol, opening.signal)), work, cancelling)
   }
 
-  async #run<T>(protocol: string, attempt: Attempt, work: SessionWork<T>, signal: AbortSignal): Promise<T> {
-    const cancel = () => attempt.abort(toError(signal.reason))
-    signal.addEventListener('abort', cancel, { once: true })
+  async #run<T>(protocol: string, attempt: Attempt, work: SessionWork<T>, cancelling: Cancellation): Promise<T> {
+    cancelling.onAbort = (reason) => attempt.abort(toError(reason))
     try {
       const result = await work(attempt, attempt.session)
       this.#giveBack(protocol, attempt.session)
@@ -88,10 +89,9 @@ export class SessionPool {
     } catch (error) {
       attempt.abort(toError(error))
       // Report the reason for the abort, rather than the error that it caused in `work`.
-      signal.throwIfAborted()
-      throw error
+      throw cancelling.isAborted ? cancelling.reason : error
     } finally {
-      signal.removeEventListener('abort', cancel)
+      cancelling.onAbort = undefined
     }
   }
 
@@ -134,6 +134,20 @@ export class SessionPool {
     const idle = this.#idle.get(peer) ?? []
     this.#idle.delete(peer)
     for (const { session } of idle) session.abort(new Error(why))
+  }
+}
+
+/** Cancels the current step of a request. An `AbortController` for each request would cost much more. */
+class Cancellation {
+  isAborted = false
+  reason: unknown
+  onAbort: ((reason: unknown) => void) | undefined
+
+  abort(reason: unknown): void {
+    if (this.isAborted) return
+    this.isAborted = true
+    this.reason = reason
+    this.onAbort?.(reason)
   }
 }
 

@@ -61,7 +61,7 @@ export function encodeNumbers(numbers: readonly number[]): Uint8Array {
     for (; rest > 0x7f; rest >>>= 7) bytes.push((rest & 0x7f) | 0x80)
     bytes.push(rest)
   }
-  return Uint8Array.from(bytes)
+  return new Uint8Array(bytes)
 }
 
 /** Decodes varints, or returns undefined if they are malformed or too many. */

@@ -29,20 +29,19 @@ export class TreeEncoder {
     if (restart) this.#forget()
     const defined: TreeEntry[] = []
     const used: number[] = []
-    const use = <K>(numbers: Map<K, number>, key: K, entry: () => TreeEntry) => {
-      let number = numbers.get(key)
-      if (number === undefined) {
-        number = this.#count
-        this.#count += 1
-        numbers.set(key, number)
-        defined.push(entry())
-      }
-      used.push(number)
+    const define = <K>(numbers: Map<K, number>, key: K, entry: TreeEntry) => {
+      numbers.set(key, this.#count)
+      defined.push(entry)
+      return this.#count++
     }
-    for (const file of tree.files) use(this.#files, file, () => ({ kind: 'file', file }))
-    for (const link of tree.links) use(this.#links, `${link.path}\0${link.target}`, () => ({ kind: 'link', link }))
-    for (const path of tree.folders) use(this.#folders, path, () => ({ kind: 'folder', path }))
-    for (const path of tree.absent) use(this.#absent, path, () => ({ kind: 'absent', path }))
+    const [files, links, folders, absent] = [this.#files, this.#links, this.#folders, this.#absent]
+    for (const file of tree.files) used.push(files.get(file) ?? define(files, file, { kind: 'file', file }))
+    for (const link of tree.links) {
+      const key = `${link.path}\0${link.target}`
+      used.push(links.get(key) ?? define(links, key, { kind: 'link', link }))
+    }
+    for (const path of tree.folders) used.push(folders.get(path) ?? define(folders, path, { kind: 'folder', path }))
+    for (const path of tree.absent) used.push(absent.get(path) ?? define(absent, path, { kind: 'absent', path }))
     return { restart, defined, used }
   }
 

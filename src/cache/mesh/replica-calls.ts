@@ -64,9 +64,9 @@ export async function askReplica(
   if (reply.status !== 'known') throw malformed()
   const result = decodeActionResult(reply.result)
   if (result === undefined) throw malformed()
+  patience.allow(CACHE_WAIT_MS) // Waiting for the thread pool or for memory is not the replica's fault.
   if (!(await accepts(result)))
     throw new ReplicaError({ code: 'HOME_UNTRUE' }, 'the peer sent an invalid or mismatched result')
-  patience.allow(CACHE_WAIT_MS)
   const release = await memory?.reserve(Math.min(totalBytes(result), CACHE_ENTRY_MAX_BYTES), signal)
   patience.allow(Math.min(CACHE_TRANSFER_MS + result.costMs, CACHE_TRANSFER_MAX_MS))
   return { kind: 'hit', cacheEntry: await receiveOutputs(session, result, reply.sentBytes, signal).finally(release) }

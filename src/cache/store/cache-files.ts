@@ -56,6 +56,7 @@ export class CacheFiles {
   #temporary = 0
   #loading: Promise<void> | undefined
   #loaded = false
+  #roomyUntil = Number.NEGATIVE_INFINITY
   readonly imports: ImportMarks
 
   constructor({ disk, clock, random, log }: CacheFilesComponents, { folder, maxBytes }: CacheFilesInit) {
@@ -184,7 +185,11 @@ export class CacheFiles {
 
   /** The cache's size limit when a file is added. On a nearly full disk, the new file takes the place of old ones. */
   limitFor(bytes: number): number {
-    return bytes > this.#disk.spareBytes(this.#folder) ? Math.min(this.#maxBytes, this.index.bytes) : this.#maxBytes
+    const now = this.#clock.now()
+    if (now < this.#roomyUntil && bytes <= ROOMY_FILE_MAX_BYTES) return this.#maxBytes
+    const spare = this.#disk.spareBytes(this.#folder)
+    if (spare > ROOMY_BYTES && Number.isFinite(spare)) this.#roomyUntil = now + ROOMY_MS
+    return bytes > spare ? Math.min(this.#maxBytes, this.index.bytes) : this.#maxBytes
   }
 
   async #write(area: StoreArea, name: Sha256Hex, bytes: Uint8Array): Promise<boolean> {
@@ -301,6 +306,11 @@ export class CacheFiles {
     return `${this.#folder}/${pathOf(area, name)}`
   }
 }
+
+/** A disk with this much room is not asked again for each small file, because it cannot fill up so fast. */
+const ROOMY_BYTES = 1024 * 1024 * 1024
+const ROOMY_MS = 250
+const ROOMY_FILE_MAX_BYTES = ROOMY_BYTES / 64
 
 /** On the same file system as the store areas, so that renames are atomic. */
 const TEMPORARY_FOLDER = 'tmp'

@@ -5,6 +5,7 @@ import {
   constants,
   fchmodSync,
   fstatSync,
+  mkdirSync,
   open,
   openSync,
   read,
@@ -140,7 +141,8 @@ async function renameNow(from: string, to: string): Promise<void> {
 
 /** Synchronous for the same reason as `renameNow`. */
 async function makeFoldersNow(path: string): Promise<void> {
-  const first = makeFolder(path, FOLDER_MODE)
+  // Usually just the last one is missing.
+  const first = ifThere(() => mkdirSync(path, FOLDER_MODE) ?? path) ?? makeFolder(path, FOLDER_MODE)
   if (first === undefined) return // All of them existed.
   for (let made = path; made.length >= first.length; made = dirname(made)) chmodSync(made, FOLDER_MODE) // Overrides the umask.
 }

@@ -1,9 +1,13 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto'
+import { promisify } from 'node:util'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { toString as bytesToString } from 'uint8arrays/to-string'
 import { PEERS_MAX } from '../../base/limits.ts'
 import type { Signatures } from '../../cache/mesh/signatures.ts'
+
+const signInThread = promisify(sign)
+const verifyInThread = promisify(verify)
 
 /**
  * Signs and verifies with the nodes' Ed25519 identity keys; a peer id contains its public key. libp2p imports the key
@@ -11,7 +15,10 @@ import type { Signatures } from '../../cache/mesh/signatures.ts'
  */
 export function peerSignatures(key: PrivateKey): Signatures {
   const own = key.type === 'Ed25519' ? privateKeyOf(key.raw) : undefined
-  return { ...signatureChecks(), sign: async (bytes) => (own === undefined ? key.sign(bytes) : sign(null, bytes, own)) }
+  return {
+    ...signatureChecks(),
+    sign: async (bytes) => (own === undefined ? key.sign(bytes) : signInThread(null, bytes, own)),
+  }
 }
 
 /** Verifies any node's signatures, which needs no key of one's own. */
@@ -21,7 +28,7 @@ export function signatureChecks(): Pick<Signatures, 'verify'> {
     verify: async (node, bytes, signature) => {
       try {
         const publicKey = keys.of(node)
-        return publicKey !== undefined && verify(null, bytes, publicKey, signature)
+        return publicKey !== undefined && (await verifyInThread(null, bytes, publicKey, signature))
       } catch {
         return false // Malformed peer id or signature.
       }
