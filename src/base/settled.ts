@@ -1,3 +1,5 @@
+import type { ChangeTimes } from './sync-files.ts'
+
 /** The coarsest timestamp resolution in use (FAT); it also covers the 1 s of ext3 and HFS+. */
 export const TIMESTAMP_GRANULE_MS = 2_000
 
@@ -32,3 +34,8 @@ export function isUnchangedSince({ ctimeMs }: { readonly ctimeMs: number }, time
 export const LARGE_FILE_BYTES = 1024 * 1024
 /** A few kernel ticks; the kernel stamps files with the time of the last tick. */
 export const FINE_GRANULE_MS = 50
+
+/** Whether either rule applies. */
+export function hasSettled(stat: ChangeTimes & { readonly size: number }, now: number): boolean {
+  return isSettled(stat, now) || isLargeSettled(stat, now)
+}

@@ -6,7 +6,7 @@ import { folderOf, NULL_DEVICE } from '../base/file-name.ts'
 import { sha256OfFile } from '../base/large-files.ts'
 import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX } from '../base/limits.ts'
 import { getOrInsert } from '../base/memoize.ts'
-import { FINE_GRANULE_MS, isLargeSettled, isSettled } from '../base/settled.ts'
+import { FINE_GRANULE_MS, hasSettled, isLargeSettled, isSettled } from '../base/settled.ts'
 import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
 import { fromDrives } from '../base/windows-path.ts'
 import { noting } from './dependencies.ts'
@@ -53,6 +53,8 @@ export class PathTable extends Reads {
   #reads = 0
   /** How often `fact` has had to do its work. */
   factsComputed = 0
+  /** How often an entry has cost a `stat`. */
+  entriesExamined = 0
   #marks = 0
   #changedIn = 0
 
@@ -147,6 +149,7 @@ export class PathTable extends Reads {
   }
 
   #examine(entry: Entry): void {
+    this.entriesExamined += 1
     const stat = this.#stat(entry)
     if (typeof stat !== 'object') change(entry, stat ?? 'absent', undefined)
     else if (stat.kind !== 'file') change(entry, stat.kind === 'folder' ? 'folder' : 'blocked', undefined)
@@ -387,10 +390,6 @@ function change(entry: Entry, state: FileState, stat: FileStat | undefined): voi
   entry.tasks = undefined
   entry.settled = true
   entry.version += 1
-}
-
-function hasSettled(stat: FileStat, now: number): boolean {
-  return isSettled(stat, now) || isLargeSettled(stat, now)
 }
 
 /** A smaller file is hashed in a few milliseconds. */

@@ -11,7 +11,7 @@ import type { IncludeGraph, IncludeNode, RelativeName, Resolution } from './incl
 import { IncluderSearch } from './includer-search.ts'
 import type { ScanLarge } from './large-scans.ts'
 import { PrecompiledSearch } from './precompiled-search.ts'
-import type { ScanAhead } from './scan-ahead.ts'
+import type { ScanHelper } from './scan-ahead.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
@@ -21,7 +21,7 @@ export interface ClosureWalkComponents {
   readonly files: PathTable
   readonly graph: IncludeGraph
   readonly scanLarge: ScanLarge | undefined
-  readonly scanAhead: ScanAhead | undefined
+  readonly scanAhead: ScanHelper | undefined
   /** The first directories of the search path, which the graph leaves out. They must hold no header that is searched for. */
   readonly skipped: readonly string[]
 }
@@ -38,7 +38,7 @@ export class ClosureWalk {
   readonly #files: PathTable
   readonly #graph: IncludeGraph
   readonly #scanLarge: ScanLarge | undefined
-  readonly #scanAhead: ScanAhead | undefined
+  readonly #scanAhead: ScanHelper | undefined
   readonly #skipped: readonly string[]
   readonly #request: ClosureRequest
   /** Marks the objects that this traversal has visited, which is cheaper than a visited set. */

@@ -21,7 +21,7 @@ import { inertRanges } from './inert-text.ts'
 import type { ScanLarge } from './large-scans.ts'
 import { isMacroUsed } from './macro-uses.ts'
 import type { ReportedInclude } from './reported-includes.ts'
-import type { ScanAhead } from './scan-ahead.ts'
+import type { ScanHelper } from './scan-ahead.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 import { ScanFindings } from './scan-findings.ts'
@@ -54,7 +54,7 @@ export class IncludeScanner {
   }: {
     readonly files: PathTable
     readonly scanLarge?: ScanLarge | undefined
-    readonly scanAhead?: ScanAhead | undefined
+    readonly scanAhead?: ScanHelper | undefined
   }) {
     this.#files = files
     this.#threads = { scanLarge, scanAhead }

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import type { DirectiveScan } from './directive-scan.ts'
+import type { CrawlRequest } from './header-crawl.ts'
 import type { SavedFile } from './saved-memory.ts'
 import type { CrawlThread } from './scan-ahead.ts'
 
@@ -35,30 +36,32 @@ function scanInThread(path: string): ReturnType<ScanLarge> {
   })
 }
 
-/** Starts a thread for `headerCrawl`. If that fails, it finds nothing, and callers scan the files themselves. */
+/** Starts a thread for `headerCrawl` and `statRows`. If that fails, it finds nothing, and callers do the work themselves. */
 export function startCrawlThread(known: readonly string[]): CrawlThread {
-  const waiting: ((files: readonly SavedFile[]) => void)[] = []
+  const waiting: ((answer: unknown) => void)[] = []
   let worker: Worker | undefined
   const onEnd = () => {
     worker = undefined
-    for (const resolve of waiting.splice(0)) resolve([])
+    for (const resolve of waiting.splice(0)) resolve(undefined)
   }
   try {
     worker = new Worker(PROGRAM, { workerData: known })
     worker
-      .on('message', (files) => waiting.shift()?.(files))
+      .on('message', (answer) => waiting.shift()?.(answer))
       .on('error', onEnd)
       .on('exit', onEnd)
   } catch {
     // A process may be denied another thread.
   }
+  const ask = <T>(request: CrawlRequest | string) =>
+    new Promise<T | undefined>((resolve) => {
+      waiting.push((answer) => resolve(answer as T | undefined))
+      if (worker === undefined) onEnd()
+      else worker.postMessage(request)
+    })
   return {
-    crawl: (request) =>
-      new Promise((resolve) => {
-        waiting.push(resolve)
-        if (worker === undefined) onEnd()
-        else worker.postMessage(request)
-      }),
+    crawl: async (request) => (await ask<readonly SavedFile[]>(request)) ?? [],
+    statBatch: ask<Float64Array>,
     end: () => void worker?.terminate(),
   }
 }

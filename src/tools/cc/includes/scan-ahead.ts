@@ -1,5 +1,6 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
+import { BatchCheck, type StatBatch } from '../../../inputs/batch-checks.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CrawlRequest } from './header-crawl.ts'
@@ -9,6 +10,8 @@ import { DIRECTIVES } from './scan-directives.ts'
 export interface CrawlThread {
   /** Never rejects. */
   crawl(request: CrawlRequest): Promise<readonly SavedFile[]>
+  /** Never rejects. */
+  readonly statBatch: StatBatch
   end(): void
 }
 
@@ -21,18 +24,27 @@ export interface ScanAheadComponents {
 
 /** Scanning this many headers costs about as much as starting a thread. */
 export const SCANS_BEFORE_THREAD = 200
-/** The time within which those scans count, and after which an idle thread ends. */
+/** So do this many calls of `stat`. */
+export const STATS_BEFORE_THREAD = 6_000
+/** Fewer cost less than a message to the thread and its answer. */
+const BATCH_PATHS_MIN = 64
+/** The time within which those scans and calls count, and after which an idle thread ends. */
 export const BURST_MS = 3_000
+const REQUESTS_AHEAD_MAX = 2
 const SOURCES_MAX = 4_096
 
-/** Has a thread read new sources and headers while there are many, as in a project's first build. */
+/** What walks and trees use of `ScanAhead`. */
+export type ScanHelper = Pick<ScanAhead, 'pending' | 'mayCheck' | 'check'>
+
+/** Has a thread read new sources and headers, and check the known ones, while there are many. */
 export class ScanAhead {
   readonly #components: ScanAheadComponents
   readonly #stopping = new AbortController()
   readonly #crawled = new AgingMap<string, true>(SOURCES_MAX)
-  #burst = { since: Number.NEGATIVE_INFINITY, scans: 0 }
+  #burst = { since: Number.NEGATIVE_INFINITY, scans: 0, stats: 0 }
   #thread: CrawlThread | undefined
-  #crawls = { begun: 0, ended: 0 }
+  readonly #requests = { begun: 0, ended: 0 }
+  #lastCheck: Promise<void> = Promise.resolve()
 
   constructor(components: ScanAheadComponents) {
     this.#components = components
@@ -41,25 +53,49 @@ export class ScanAhead {
   /** Called before a walk from `source` opens a file. If the thread takes over, the walk waits for that and starts again. */
   pending(entry: FileEntry, source: string, request: () => CrawlRequest): Promise<void> | undefined {
     const { table } = this.#components
-    if (table.isRead(entry) || this.#crawled.get(source) || this.#stopping.signal.aborted) return undefined
-    if (this.#thread === undefined && !this.#isInBurst()) return undefined
+    if (table.isRead(entry) || this.#crawled.get(source) || !this.#hasThread()) return undefined
     this.#crawled.set(source, true)
-    this.#crawls.begun += 1
-    this.#thread ??= this.#start()
-    return this.#thread.crawl(request()).then((files) => {
-      this.#crawls.ended += 1
-      table.adopt(DIRECTIVES, files)
+    return this.#ask((thread) => thread.crawl(request())).then((files) => table.adopt(DIRECTIVES, files ?? []))
+  }
+
+  /** Whether `check` is likely to pay. A call should not wait behind the crawls of many later ones. */
+  mayCheck(): boolean {
+    return this.#hasThread() && this.#requests.begun - this.#requests.ended <= REQUESTS_AHEAD_MAX
+  }
+
+  /** Has the thread revalidate paths for `epoch`. Checks take turns, since the calls of one epoch share most headers. */
+  check(paths: ConstructorParameters<typeof BatchCheck>[0], epoch: number): Promise<void> {
+    this.#lastCheck = this.#lastCheck.then(async () => {
+      const batch = new BatchCheck(paths, epoch)
+      if (batch.size >= BATCH_PATHS_MIN) await this.#ask(({ statBatch }) => batch.run(statBatch))
     })
+    return this.#lastCheck
   }
 
   stop(): void {
     this.#stopping.abort()
   }
 
+  async #ask<T>(request: (thread: CrawlThread) => Promise<T>): Promise<T | undefined> {
+    if (this.#thread === undefined) return undefined
+    this.#requests.begun += 1
+    const answer = await request(this.#thread)
+    this.#requests.ended += 1
+    return answer
+  }
+
+  /** Starts it if a burst of work has begun. */
+  #hasThread(): boolean {
+    if (this.#stopping.signal.aborted) return false
+    if (this.#thread === undefined && this.#isInBurst()) this.#thread = this.#start()
+    return this.#thread !== undefined
+  }
+
   #isInBurst(): boolean {
-    const { table, clock } = this.#components
-    if (clock.now() - this.#burst.since > BURST_MS) this.#burst = { since: clock.now(), scans: table.factsComputed }
-    return table.factsComputed - this.#burst.scans >= SCANS_BEFORE_THREAD
+    const { factsComputed: scans, entriesExamined: stats } = this.#components.table
+    const now = this.#components.clock.now()
+    if (now - this.#burst.since > BURST_MS) this.#burst = { since: now, scans, stats }
+    return scans - this.#burst.scans >= SCANS_BEFORE_THREAD || stats - this.#burst.stats >= STATS_BEFORE_THREAD
   }
 
   #start(): CrawlThread {
@@ -74,8 +110,8 @@ export class ScanAhead {
   }
 
   async #untilIdle(): Promise<void> {
-    for (let ended = -1; ended < this.#crawls.begun; ) {
-      ended = this.#crawls.ended
+    for (let ended = -1; ended < this.#requests.begun; ) {
+      ended = this.#requests.ended
       await this.#components.clock.sleep(BURST_MS, this.#stopping.signal)
     }
   }

@@ -3,11 +3,13 @@ import { systemClock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { INCLUDE_FILE_MAX_BYTES } from '../../../base/limits.ts'
 import { systemSyncFiles } from '../../../base/system-sync-files.ts'
+import { statRows } from '../../../inputs/batch-checks.ts'
 import { headerCrawl } from './header-crawl.ts'
 import type { ScannedFile } from './large-scans.ts'
 import { scanDirectives } from './scan-directives.ts'
 
 // The program of a thread that reads, hashes and scans one file, or all that it is asked for except those in a list.
+// The second kind also checks lists of paths.
 
 const files = systemSyncFiles()
 if (typeof workerData === 'string') {
@@ -20,5 +22,8 @@ if (typeof workerData === 'string') {
   parentPort?.postMessage(scanned)
 } else {
   const crawl = headerCrawl({ files, clock: systemClock }, workerData)
-  parentPort?.on('message', (request) => parentPort?.postMessage(crawl(request)))
+  parentPort?.on('message', (request) => {
+    // Each check asks anew which file systems are trusted, because this thread does not see builds begin.
+    parentPort?.postMessage(typeof request === 'string' ? statRows(systemSyncFiles(), request) : crawl(request))
+  })
 }

@@ -8,6 +8,11 @@ interface CacheEntry<T> {
   readonly examined: ExaminedPaths
   /** The sum of the paths' versions. Versions only grow, so it changes whenever one of them does. */
   readonly versions: number
+  /**
+   * Set until a draft has been validated in the epoch that it was made for. A replaced directory keeps its `turns`, but a
+   * walk that saw its former identity may have taken another directory for it.
+   */
+  draft: { readonly epoch: number; readonly identities: readonly (string | undefined)[] } | undefined
 }
 
 /**
@@ -25,15 +30,29 @@ export class RememberedTrees<T> {
   /** The value cached for `key`, if it is still valid in `epoch`. */
   find(key: string, epoch: number): T | undefined {
     const cached = this.#cache.get(key)
-    if (cached === undefined || versionsOf(this.#files, cached.examined, epoch) === cached.versions)
-      return cached?.value
+    if (cached === undefined || this.#isValid(cached, epoch)) return cached?.value
     this.#cache.delete(key)
     return undefined
   }
 
-  /** Caches a value that has just been derived from `examined`. */
-  remember(key: string, examined: ExaminedPaths, value: T): void {
-    this.#cache.set(key, { value, examined, versions: versionsOf(this.#files, examined, AS_LAST_SEEN) })
+  /** The paths that `find` would check. */
+  examined(key: string): ExaminedPaths | undefined {
+    return this.#cache.get(key)?.examined
+  }
+
+  /** Caches a value that has just been derived from `examined`: as last seen if it is a draft for an epoch. */
+  remember(key: string, examined: ExaminedPaths, value: T, draftFor?: number): void {
+    const identities = () => examined.folders.map(({ identity }) => identity)
+    const draft = draftFor === undefined ? undefined : { epoch: draftFor, identities: identities() }
+    this.#cache.set(key, { value, examined, versions: versionsOf(this.#files, examined, AS_LAST_SEEN), draft })
+  }
+
+  #isValid(cached: CacheEntry<T>, epoch: number): boolean {
+    const { examined, versions, draft } = cached
+    if (versionsOf(this.#files, examined, epoch) !== versions) return false
+    if (draft === undefined) return true
+    if (epoch >= draft.epoch) cached.draft = undefined
+    return examined.folders.every(({ identity }, at) => identity === draft.identities[at])
   }
 }
 
@@ -52,4 +71,4 @@ function bytesOf({ examined: { files, probed, folders } }: CacheEntry<unknown>):
 }
 
 /** An epoch before all others, for which nothing is checked again. */
-const AS_LAST_SEEN = -1
+export const AS_LAST_SEEN = -1

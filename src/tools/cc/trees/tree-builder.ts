@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
 import { isUnchangedSince } from '../../../base/settled.ts'
-import { waitUnnoted } from '../../../inputs/dependencies.ts'
+import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -14,7 +14,7 @@ import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../includes/saved-memory.ts'
-import type { ScanAhead } from '../includes/scan-ahead.ts'
+import type { ScanHelper } from '../includes/scan-ahead.ts'
 import { DIRECTIVES } from '../includes/scan-directives.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { LinkClosures } from '../links/link-closure.ts'
@@ -24,7 +24,7 @@ import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import type { ClosureTreesComponents } from './closure-tree.ts'
 import type { Frontend } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
-import { RememberedTrees } from './remembered-trees.ts'
+import { AS_LAST_SEEN, RememberedTrees } from './remembered-trees.ts'
 import { type Asked, type Found, NOTHING_LINKED, TreeFinder } from './tree-finder.ts'
 import { type TreeQuestion, treeQuestion } from './tree-question.ts'
 
@@ -36,7 +36,7 @@ export interface TreeBuilderComponents {
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
   readonly scanLarge?: ScanLarge | undefined
-  readonly scanAhead?: ScanAhead | undefined
+  readonly scanAhead?: ScanHelper | undefined
   readonly reports?: IncludeReports | undefined
 }
 
@@ -77,7 +77,7 @@ export type BuiltTree = FitTree | Unfit
 export interface TreeBuilder {
   /**
    * Builds the current input tree of one compile. Synchronous, and under a millisecond if most files are cached.
-   * Returns a promise only if the compiler has to be queried first, for example for its search path.
+   * Returns a promise if it waits for a thread, or for an answer of the compiler such as its search path.
    */
   build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree>
 }
@@ -108,6 +108,17 @@ export function createTreeBuilder({ saved, ...components }: TreeBuilderComponent
   }
 }
 
+interface TreeSearch {
+  readonly question: TreeQuestion
+  /** Identifies the call with all its options. */
+  readonly key: string
+  /** The key of a tree that follows from `question` alone. */
+  readonly plainKey: string
+  readonly epoch: number
+}
+
+const NOTHING_ASKED: Asked = { precompiled: [], linked: NOTHING_LINKED, told: undefined }
+
 class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> {
   readonly #view: PathTable
   readonly #searchPaths: SearchPaths
@@ -119,6 +130,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #remembered: RememberedTrees<BuiltTree>
   readonly #precompiledSources: PrecompiledSources
   readonly #clock: Clock
+  readonly #scanAhead: ScanHelper | undefined
 
   constructor({
     table,
@@ -131,6 +143,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     saved = NOTHING_SAVED,
   }: TreeBuilderComponents) {
     this.#clock = clock
+    this.#scanAhead = scanAhead
     this.#view = table
     table.restore(DIRECTIVES, saved.files)
     this.#searchPaths = new SearchPaths({ files: table, processes, clock, saved: saved.answers })
@@ -194,13 +207,46 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   ): BuiltTree | Promise<BuiltTree> {
     if (answer === undefined) return unfit('search-path', unsupportedOption(invocation))
     const question = treeQuestion(invocation, context, answer)
+    const key = callKey(invocation, context, answer)
     // What programs have told about a call may depend on any of its options.
     const isPlain = !context.linked && invocation.precompiled.length === 0
-    const plainKey = isPlain ? sha256(JSON.stringify(question)) : undefined
-    const plain = plainKey && this.#remembered.find(plainKey, epoch)
-    if (plain !== undefined) return plain
-    const key = callKey(invocation, context, answer)
-    const cached = this.#remembered.find(key, epoch)
+    const search = { question, key, plainKey: isPlain ? sha256(JSON.stringify(question)) : key, epoch }
+    const find = () => this.#find(invocation, context, search)
+    if (!isPlain || !this.#scanAhead?.mayCheck()) return find()
+    return waitUnnoted(() => this.#checkAhead(search, context.look)).then(find)
+  }
+
+  /** Has a thread check the paths of the remembered tree, or of a draft. `#find` then has few left to check. */
+  async #checkAhead(search: TreeSearch, look: Look | undefined): Promise<void> {
+    const remembered = () => this.#remembered.examined(search.plainKey) ?? this.#remembered.examined(search.key)
+    while (remembered() === undefined) {
+      const pending = unnoted(() => this.#draft(search))
+      if (pending === undefined) break
+      await pending
+      await look?.timeSlice?.()
+    }
+    const examined = remembered()
+    if (examined === undefined) return
+    await this.#scanAhead?.check(examined, search.epoch)
+    await look?.timeSlice?.()
+  }
+
+  /** Remembers the tree that follows from the files as they were last seen, unless it has to wait for a scan. */
+  #draft(search: TreeSearch): Found['pending'] {
+    const [key, { built, examined, pending }] = this.#walk(search, NOTHING_ASKED, AS_LAST_SEEN)
+    if (examined !== undefined) this.#remembered.remember(key, examined, built, search.epoch)
+    return pending
+  }
+
+  /** Also returns the key under which the tree may be remembered. */
+  #walk({ question, key, plainKey }: TreeSearch, asked: Asked, epoch: number): [string, Found] {
+    const reported = this.#findAsReported(key, question, asked, epoch)
+    return reported ? [key, reported] : [plainKey, this.#finder.find(question, asked, epoch)]
+  }
+
+  #find(invocation: CompileInvocation, context: TreeContext, search: TreeSearch): BuiltTree | Promise<BuiltTree> {
+    const { question, key, plainKey, epoch } = search
+    const cached = this.#remembered.find(plainKey, epoch) ?? this.#remembered.find(key, epoch)
     if (cached !== undefined) return cached
     return after(this.#precompiledInputs(invocation, context, epoch), (precompiled) => {
       if (precompiled === undefined) return unfit('unreadable', invocation.precompiled[0])
@@ -208,8 +254,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       return after(linked, (links) => {
         if (links === undefined) return unfit('link')
         const asked = { precompiled, linked: links, told: undefined, onBlocked: context.onBlocked }
-        const reported = this.#findAsReported(key, question, asked, epoch)
-        const first = reported ?? this.#finder.find(question, asked, epoch)
+        const [firstKey, first] = this.#walk(search, asked, epoch)
         const { pending } = first
         // The next walk reads all that the tree depends on.
         if (pending !== undefined) return waitUnnoted(() => pending).then(() => this.build(invocation, context))
@@ -218,8 +263,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
             known ? this.build(invocation, context) : first.built,
           )
         const needsCompiler = first.built.kind === 'unfit' && first.built.why === 'computed-include'
-        if (!needsCompiler || context.frontend !== undefined)
-          return this.#remember(reported ? key : (plainKey ?? key), first)
+        if (!needsCompiler || context.frontend !== undefined) return this.#remember(firstKey, first)
         return this.#askCompiler(key, invocation, context, question, asked).then((built) => built ?? first.built)
       })
     })
@@ -277,7 +321,6 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 }
 
-/** Identifies a call with all its options. */
 function callKey(invocation: CompileInvocation, context: TreeContext, answer: SearchPathAnswer): string {
   // The search path's own key is included too, because its directories may have changed.
   const precompiles = invocation.mode === 'precompile' ? 'precompiles' : ''

@@ -10,7 +10,7 @@ import { IncludeScanner } from '../includes/include-scanner.ts'
 import type { ScanLarge } from '../includes/large-scans.ts'
 import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
-import type { ScanAhead } from '../includes/scan-ahead.ts'
+import type { ScanHelper } from '../includes/scan-ahead.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import { type ClosureTreesComponents, closureTree, type ExaminedPaths } from './closure-tree.ts'
@@ -22,7 +22,7 @@ import type { TreeQuestion } from './tree-question.ts'
 
 export interface TreeFinderComponents extends ClosureTreesComponents {
   readonly scanLarge: ScanLarge | undefined
-  readonly scanAhead: ScanAhead | undefined
+  readonly scanAhead: ScanHelper | undefined
   readonly precompiledSources: PrecompiledSources
 }
 

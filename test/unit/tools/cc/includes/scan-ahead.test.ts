@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { systemSyncFiles } from '../../../../../src/base/system-sync-files.ts'
+import { statRows } from '../../../../../src/inputs/batch-checks.ts'
 import { Dependencies } from '../../../../../src/inputs/dependencies.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import { headerCrawl } from '../../../../../src/tools/cc/includes/header-crawl.ts'
@@ -22,13 +24,14 @@ function project(meanwhile = () => {}) {
   const { files } = treeBench({
     ...Object.fromEntries(chain),
     '/ws/a.c': '#include "h0.h"\n',
+    '/ws/b.c': '#include "h0.h"\n',
     '/ws/small.c': '',
     '/ws/other.h': '',
   })
   const clock = new SimClock()
   const fileClock = { now: () => files.now, wallTime: () => files.now, sleep: async () => {} }
   const table = new PathTable({ files, clock: fileClock })
-  const thread = { started: 0, ended: 0, scanned: 0 }
+  const thread = { started: 0, ended: 0, scanned: 0, checks: 0 }
   const scanAhead = new ScanAhead({
     table,
     clock,
@@ -42,6 +45,12 @@ function project(meanwhile = () => {}) {
           await new Promise(setImmediate)
           meanwhile()
           return found
+        },
+        async statBatch(paths) {
+          const rows = statRows(files, paths)
+          thread.checks += 1
+          await new Promise(setImmediate)
+          return rows
         },
         end() {
           thread.ended += 1
@@ -88,6 +97,26 @@ test('a plan that waits for the thread still notes every header', async () => {
   assert.deepEqual([thread.started, dependencies.areComplete, read.length], [1, true, NAMES.length + 1])
 })
 
+for (const source of ['a.c', 'b.c']) {
+  test(`the thread checks the known headers of ${source}, and the plan notes them`, async () => {
+    const { tree, table, thread } = project()
+    await tree('-c', 'a.c')
+    const [examined, checks] = [table.entriesExamined, thread.checks]
+    const dependencies = new Dependencies()
+    await dependencies.during(() => tree('-c', source))
+    const read = dependencies.files.filter(({ content }) => content !== undefined)
+    assert.deepEqual([thread.checks - checks, dependencies.areComplete, read.length], [1, true, NAMES.length + 1])
+    assert.ok(table.entriesExamined - examined < 20)
+  })
+
+  test(`a changed header of ${source} does not pass the thread's check`, async () => {
+    const { tree, files } = project()
+    await tree('-c', 'a.c')
+    files.write(LAST, '#include "other.h"\n')
+    assert.equal((await tree('-c', source)).tree.files.at(-1)?.path, '/ws/other.h')
+  })
+}
+
 test('a real thread answers, and gives nothing once it has ended', {
   skip: process.platform === 'win32' && 'Windows has no such thread',
 }, async () => {
@@ -95,6 +124,7 @@ test('a real thread answers, and gives nothing once it has ended', {
   const searchPath = keyedSearchPath({ folders: [], bracketStart: 0, systemStart: 0, embedFolders: [], absent: [] })
   const request = { paths: [source, known], cwd: '/', searchPath }
   const thread = startCrawlThread([known])
+  assert.deepEqual(await thread.statBatch(source), statRows(systemSyncFiles(), source))
   const found = await thread.crawl(request).finally(thread.end)
   assert.deepEqual(
     found.map(({ digest }) => digest),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { InputTree } from '../../../../../src/action/input-tree.ts'
 import { sha256 } from '../../../../../src/base/digest.ts'
+import { BatchCheck, statRows } from '../../../../../src/inputs/batch-checks.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
@@ -10,6 +11,7 @@ import {
   NOTHING_SAVED,
   type SavedMemory,
 } from '../../../../../src/tools/cc/includes/saved-memory.ts'
+import type { ScanHelper } from '../../../../../src/tools/cc/includes/scan-ahead.ts'
 import {
   type BuiltTree,
   createTreeBuilder,
@@ -22,19 +24,22 @@ import { compileOf } from './tree-rig.ts'
 export type FitTree = Extract<BuiltTree, { kind: 'tree' }>
 
 /**
- * Compares three tree builders with a fresh one: one that keeps its cache, one that drops it before each build, and one
- * that is restarted from its saved cache after each build.
+ * Compares four tree builders with a fresh one: one that keeps its cache, one that also drafts each tree and checks it in a
+ * batch, one that drops its cache before each build, and one that is restarted from its saved cache after each build.
  */
 export class WatchedTree {
   readonly #disk: Disk
   readonly #builder: TreeBuilder
   readonly #forgetful: TreeBuilder & TreeMemory
+  readonly #drafting: TreeBuilder
+  #drafts = 0
   #left = NOTHING_SAVED
 
   constructor(disk: Disk) {
     this.#disk = disk
     this.#builder = builderOver(disk)
     this.#forgetful = builderOver(disk)
+    this.#drafting = builderOver(disk, NOTHING_SAVED, batchesOver(disk))
   }
 
   /** Builds the tree of `gcc -c w/a.c ARGS...`, run in the disk's root; fails if what was remembered shows in it. */
@@ -42,6 +47,11 @@ export class WatchedTree {
     const remembered = await buildWith(this.#builder, this.#disk, args)
     const fresh = await buildWith(builderOver(this.#disk), this.#disk, args)
     assert.deepEqual(contentOf(remembered), contentOf(fresh), `as if nothing was remembered ${hint}`)
+    // A new macro makes it a new compile, whose draft comes from the graph as it was last seen.
+    for (const more of [[`-DDRAFT=${this.#drafts++}`], []]) {
+      const drafted = await buildWith(this.#drafting, this.#disk, [...args, ...more])
+      assert.deepEqual(contentOf(drafted), contentOf(fresh), `as if there was no draft ${hint}`)
+    }
     this.#forgetful.forget()
     const again = await buildWith(this.#forgetful, this.#disk, args)
     assert.deepEqual(contentOf(again), contentOf(fresh), `as if all was forgotten ${hint}`)
@@ -68,10 +78,29 @@ export function textOf({ tree, bytes }: FitTree, path: string): string | undefin
   return found === undefined ? undefined : Buffer.from(found).toString()
 }
 
-function builderOver({ files, clock, root }: Disk, saved: SavedMemory = NOTHING_SAVED): TreeBuilder & TreeMemory {
+function batchesOver({ files }: Disk): ScanHelper {
+  return {
+    pending: () => undefined,
+    mayCheck: () => true,
+    check: (paths, epoch) => new BatchCheck(paths, epoch).run(async (list) => statRows(files, list)),
+  }
+}
+
+function builderOver(
+  { files, clock, root }: Disk,
+  saved: SavedMemory = NOTHING_SAVED,
+  scanAhead?: ScanHelper,
+): TreeBuilder & TreeMemory {
   const stderr = `#include "..." search starts here:\n#include <...> search starts here:\n ${root}/sys\nEnd of search list.\n`
   const processes: ToolchainProcesses = { ask: async () => ({ exitCode: 0, stdout: '', stderr }) }
-  return createTreeBuilder({ table: new PathTable({ files, clock }), clock, processes, mayBeShown: () => true, saved })
+  return createTreeBuilder({
+    table: new PathTable({ files, clock }),
+    clock,
+    processes,
+    mayBeShown: () => true,
+    saved,
+    scanAhead,
+  })
 }
 
 async function buildWith(builder: TreeBuilder, { root }: Disk, args: readonly string[]): Promise<BuiltTree> {
