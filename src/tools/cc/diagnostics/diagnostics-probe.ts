@@ -1,9 +1,9 @@
-import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
+import { QueryCache } from '../toolchain/query-cache.ts'
 import { FIRST_WITH_LINKS, manualIn } from './gcc-links.ts'
 import { isEnglishLocale, localeByName, type MessageLocale } from './message-locale.ts'
 import { COLOURS_QUERY, expectedColours, TERMINAL_VARIABLES, usesColours } from './terminal-colours.ts'
@@ -26,46 +26,32 @@ export type Ask = (args: readonly string[], env: readonly string[]) => Promise<s
  * colours on a terminal. A compiler is probed only when there are diagnostics to show, and results expire.
  */
 export class DiagnosticsProbe {
-  readonly #clock: Pick<Clock, 'now'>
-  readonly #heard = new AgingMap<string, ProbedFormat & { readonly installed: string; readonly at: number }>(
-    DIAGNOSTICS_PROBES_MAX / 2,
-  )
-  /** The probes in progress; each promise settles when its probe ends. */
-  readonly #listening = new Map<string, Promise<unknown>>()
-  readonly #colours = new AgingMap<string, { readonly colours: boolean; readonly at: number }>(
-    DIAGNOSTICS_PROBES_MAX / 2,
-  )
+  readonly #heard: QueryCache<(ProbedFormat & { readonly installed: string }) | undefined>
+  readonly #colours: QueryCache<boolean | undefined>
 
   constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
-    this.#clock = clock
+    this.#heard = new QueryCache(clock, DIAGNOSTICS_PROBES_MAX)
+    this.#colours = new QueryCache(clock, DIAGNOSTICS_PROBES_MAX)
   }
 
   /** The last probed message locale, or else the one that the locale's name implies. Starts no process. */
   messageLocale(toolchain: Toolchain, env: ReadonlyMap<string, string>): MessageLocale {
     const { messageLocale, sure } = localeByName(env, toolchain)
-    return sure ? messageLocale : (this.#heard.get(localeKey(toolchain, env))?.messageLocale ?? messageLocale)
+    return sure ? messageLocale : (this.#heard.last(localeKey(toolchain, env))?.messageLocale ?? messageLocale)
   }
 
   /** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
   async hear(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<ProbedFormat | undefined> {
-    const key = localeKey(toolchain, env)
     const installed = localeByName(env, toolchain).sure ? '' : installedLocales(env)
-    await this.#listening.get(key)
-    const known = this.#heard.get(key)
-    const now = this.#clock.now()
-    if (known?.installed === installed && now - known.at < DIAGNOSTICS_PROBE_FRESH_MS) return known
-    const listening = listen(toolchain, env, ask).then((probed) => {
-      if (probed !== undefined) this.#heard.set(key, { ...probed, installed, at: now })
-      return probed
-    })
-    const over = () => this.#listening.delete(key)
-    this.#listening.set(key, listening.then(over, over)) // If this launcher exits, the next caller probes.
-    return listening
+    const probe = () => listen(toolchain, env, ask).then((probed) => probed && { ...probed, installed })
+    const isValid = (known: { readonly installed: string } | undefined, ageMs: number) =>
+      known?.installed === installed && isFresh(known, ageMs)
+    return this.#heard.get(localeKey(toolchain, env), probe, isValid)
   }
 
   /** Whether clang uses colours at a terminal: its last answer, else what the terminal's name suggests. Starts no process. */
   colours(toolchain: Toolchain, env: ReadonlyMap<string, string>): boolean {
-    return (this.#colours.get(terminalKey(toolchain, env)) ?? expectedColours(toolchain, env)).colours
+    return this.#colours.last(terminalKey(toolchain, env)) ?? expectedColours(toolchain, env).colours
   }
 
   /**
@@ -75,14 +61,14 @@ export class DiagnosticsProbe {
     const expected = expectedColours(toolchain, env)
     if (expected.sure) return expected.colours
     noting()?.addObstacle('the installed terminal descriptions may change')
-    const key = terminalKey(toolchain, env)
-    const known = this.#colours.get(key)
-    const now = this.#clock.now()
-    if (known !== undefined && now - known.at < DIAGNOSTICS_PROBE_FRESH_MS) return known.colours
-    const colours = usesColours((await ask(COLOURS_QUERY.args, COLOURS_QUERY.env)) ?? '')
-    if (colours !== undefined) this.#colours.set(key, { colours, at: now })
-    return colours
+    const probe = async () => usesColours((await ask(COLOURS_QUERY.args, COLOURS_QUERY.env)) ?? '')
+    return this.#colours.get(terminalKey(toolchain, env), probe, isFresh)
   }
+}
+
+/** A probe fails if its launcher exits, so the next caller probes again. */
+function isFresh(answer: unknown, ageMs: number): boolean {
+  return answer !== undefined && ageMs < DIAGNOSTICS_PROBE_FRESH_MS
 }
 
 async function listen(

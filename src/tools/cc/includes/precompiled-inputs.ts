@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts'
 import { absolutePath } from '../../../base/file-name.ts'
-import { PRECOMPILED_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { PRECOMPILED_ANSWERS_MAX } from '../../../base/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { Language } from '../calls/invocation.ts'
@@ -39,21 +39,17 @@ export class PrecompiledInputs {
     this.#processes = processes
   }
 
-  /** Returns the inputs, or undefined if unknown. Synchronous when cached; running clang takes about 30 ms. */
-  find(query: PrecompiledQuery): InputPaths | undefined | Promise<InputPaths | undefined> {
-    const answers = query.names.map((name) => this.#inputsOf(name, query))
-    const cached = answers.filter((answer): answer is InputPaths => !(answer instanceof Promise))
-    return cached.length === answers.length ? joined(cached) : Promise.all(answers).then(joined)
+  /** Returns the inputs, or undefined if unknown. Running clang takes about 30 ms. */
+  async find(query: PrecompiledQuery): Promise<InputPaths | undefined> {
+    const answers = await Promise.all(query.names.map((name) => this.#inputsOf(name, query)))
+    return answers.every((paths): paths is InputPaths => Boolean(paths?.length)) ? answers.flat() : undefined
   }
 
-  #inputsOf(name: string, { compiler, language, cwd, epoch }: PrecompiledQuery): InputPaths | Promise<InputPaths> {
+  async #inputsOf(name: string, { compiler, language, cwd, epoch }: PrecompiledQuery): Promise<InputPaths | undefined> {
     const entry = this.#files.lookup(absolutePath(cwd, name), epoch)
     const content = this.#files.content(entry)
-    if (content === undefined) return NO_INPUTS
-    const key = `${compiler} ${entry.path} ${content.digest}`
     const ask = () => this.#ask(compiler, language, entry.path).catch(() => NO_INPUTS)
-    const answer = this.#answers.get(key, ask, (paths, ageMs) => paths !== undefined || ageMs < QUERY_RETRY_MS)
-    return answer instanceof Promise ? answer.then((paths) => paths ?? NO_INPUTS) : (answer ?? NO_INPUTS)
+    return content && this.#answers.get(`${compiler} ${entry.path} ${content.digest}`, ask)
   }
 
   async #ask(compiler: string, language: Language, path: string): Promise<InputPaths | undefined> {
@@ -77,7 +73,3 @@ const EMPTY = '/dev/null'
 
 /** `x: /usr/include/stdio.h "/home/a b/c.h" \` */
 const WORD = /"([^"\n]+)"|\S+/g
-
-function joined(answers: readonly InputPaths[]): InputPaths | undefined {
-  return answers.some((paths) => paths.length === 0) ? undefined : answers.flat()
-}
