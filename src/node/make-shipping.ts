@@ -50,7 +50,7 @@ export interface Shipping {
 
 /** Sets up the shipping of toolchains. It runs peers' programs, so nothing is sent or fetched without a mesh key. */
 export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping {
-  const { clock, log, settings, stateDirectory } = basics
+  const { clock, log, settings, stateDirectory, table } = basics
   const { mesh, distrusted, runner, changed } = parts
   const { processes, toolchains } = parts.compilers
   const isClosed = settings.meshKey !== undefined
@@ -62,9 +62,8 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
   const inUse = new ToolchainsInUse({ clock, peers, machine, ships, isUnshippable, changed })
   const offered = () => inUse.offered()
   const temporaryFolder = scratchParent(stateDirectory)
-  const { digests } = toolchains
   const own = ships
-    ? new OwnManifests({ log, kindOf, processes, digests, toolchains, temporaryFolder, offered })
+    ? new OwnManifests({ log, kindOf, processes, table, toolchains, temporaryFolder, offered })
     : undefined
 
   const isConfined = runner.sandbox.kind === 'namespaces' && runner.takesTrees

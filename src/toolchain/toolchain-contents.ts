@@ -1,10 +1,11 @@
 import type { StatTrust } from '../base/stat-trust.ts'
-import type { FileDigests, FileStamp } from './toolchain-files.ts'
+import type { PathTable } from '../inputs/path-table.ts'
+import { digestOfFile, type FileStamp } from './toolchain-files.ts'
 import type { ToolchainDependencies } from './toolchain-kind.ts'
 
 export interface ToolchainContentsComponents {
   readonly statTrust: Pick<StatTrust, 'compilerPeriod' | 'proves'>
-  readonly digests: FileDigests
+  readonly table: PathTable
 }
 
 type Entry = Pick<ToolchainDependencies, 'files'>
@@ -46,8 +47,8 @@ export class ToolchainContents {
 
   /** Undefined if a file cannot be read. */
   #digestsOf({ files }: Entry): Promise<string | undefined> {
-    const { digests } = this.#components
-    return Promise.all(files.map((file) => (this.#isProof(file) ? '' : digests.of(file)))).then(
+    const { table } = this.#components
+    return Promise.all(files.map((file) => (this.#isProof(file) ? '' : digestOfFile(table, file)))).then(
       (all) => all.join(),
       () => undefined,
     )

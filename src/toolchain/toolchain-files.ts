@@ -77,20 +77,11 @@ export class AsyncStatCache {
   }
 }
 
-/** Hashes the files of toolchains. */
-export interface FileDigests {
-  /** Rejects if the file cannot be read. */
-  of(stamp: FileStamp): Promise<Sha256Hex>
-}
-
-export function fileDigests(table: PathTable): FileDigests {
-  return {
-    async of(stamp) {
-      const content = await table.digest(entryOf(table, stamp))
-      if (content === undefined) throw new Error(`${stamp.path} cannot be read`)
-      return content.digest
-    },
-  }
+/** Hashes a file of a toolchain. Rejects if it cannot be read. */
+export async function digestOfFile(table: PathTable, stamp: FileStamp): Promise<Sha256Hex> {
+  const content = await table.digest(entryOf(table, stamp))
+  if (content === undefined) throw new Error(`${stamp.path} cannot be read`)
+  return content.digest
 }
 
 /** Many names lead to one compiler, which is read only once. */

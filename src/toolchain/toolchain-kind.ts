@@ -1,6 +1,7 @@
+import type { PathTable } from '../inputs/path-table.ts'
 import type { ConfigFolder } from './config-folders.ts'
 import type { AnyToolchain, Toolchain } from './toolchain.ts'
-import type { FileDigests, FileStamp } from './toolchain-files.ts'
+import type { FileStamp } from './toolchain-files.ts'
 import type { ToolchainProbe } from './toolchain-probe.ts'
 import type { ToolchainProcesses } from './toolchain-process.ts'
 
@@ -31,7 +32,7 @@ export type KindOf = (driver: string) => ToolchainKind
 
 export interface ToolchainComponents {
   readonly processes: ToolchainProcesses
-  readonly digests: FileDigests
+  readonly table: PathTable
   /** The PATH in which the driver looks up programs that it runs by name. */
   readonly pathFolders: readonly string[]
   /** Where the probe is compiled. */

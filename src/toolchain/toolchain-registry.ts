@@ -31,15 +31,7 @@ import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './
 import { ToolchainContents } from './toolchain-contents.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
 import { findBehindWrappers, findDriver, findInPath, isNameOf } from './toolchain-driver.ts'
-import {
-  AsyncStatCache,
-  areSamePrograms,
-  areUnchanged,
-  type FileDigests,
-  type FileStamp,
-  fileDigests,
-  stampFile,
-} from './toolchain-files.ts'
+import { AsyncStatCache, areSamePrograms, areUnchanged, type FileStamp, stampFile } from './toolchain-files.ts'
 import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
 import { toolchainPathStates } from './toolchain-path-states.ts'
 import { type ToolchainProcesses, toolchainProcesses } from './toolchain-process.ts'
@@ -51,8 +43,6 @@ export class ToolchainRegistry {
   readonly #kindOf: KindOf
   readonly #processes: ToolchainProcesses
   readonly #untilIdle: NonNullable<ToolchainRegistryComponents['untilIdle']>
-  /** The digests of toolchain files, each computed once. */
-  readonly digests: FileDigests
   readonly #table: PathTable
   readonly #contents: ToolchainContents
   readonly #assemblers: StoreAssemblers
@@ -88,8 +78,7 @@ export class ToolchainRegistry {
     this.#kindOf = kindOf
     this.#processes = processes
     this.#untilIdle = untilIdle
-    this.digests = fileDigests(table)
-    this.#contents = new ToolchainContents({ statTrust, digests: this.digests })
+    this.#contents = new ToolchainContents({ statTrust, table })
     this.#table = table
     this.#assemblers = new StoreAssemblers(init.stores ?? STORES)
     this.#init = init
@@ -235,7 +224,7 @@ export class ToolchainRegistry {
   #probing(path: string): ToolchainComponents {
     return {
       processes: this.#processes,
-      digests: this.digests,
+      table: this.#table,
       pathFolders: programFolders({ driver: path, assemblerFolder: this.#assemblers.folderFor(path) }),
       temporaryFolder: scratchParent(dirname(this.#init.cacheFile)),
     }

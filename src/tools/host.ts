@@ -6,6 +6,7 @@ import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
 import type { NodeState } from '../inputs/node-state.ts'
+import type { PathTable } from '../inputs/path-table.ts'
 import type { Announcement } from '../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../protocols/mesh.ts'
 import type { ExecutorComponents } from '../scheduler/execution/components.ts'
@@ -22,6 +23,7 @@ interface Host {
   readonly log: Logger
   readonly stateDirectory: string
   readonly scratchFolder: string
+  readonly table: PathTable
   readonly processes: ToolchainProcesses
   readonly toolchains: ToolchainRegistry
   /** The steps to take when the node stops. */

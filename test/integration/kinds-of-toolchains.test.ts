@@ -18,6 +18,8 @@ import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { silentLog } from '../../src/base/log.ts'
+import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
+import { PathTable } from '../../src/inputs/path-table.ts'
 import { decodeManifest, encodeToolchainMessage } from '../../src/protocols/toolchain-transfer.ts'
 import { originFolders } from '../../src/toolchain/loaded-libraries.ts'
 import { programFolders } from '../../src/toolchain/program-folders.ts'
@@ -199,7 +201,12 @@ suite('kinds of toolchains', { skip }, () => {
     const [without, toolchain] = [await identify(bare), await identify(wrapped)]
     assert.notEqual(toolchain.id, without.id)
     assert.deepEqual([toolchains.runsOtherPrograms(wrapped), toolchains.runsOtherPrograms(bare)], [false, true])
-    const components = { processes: toolchainProcesses, digests: toolchains.digests, toolchains, temporaryFolder: root }
+    const components = {
+      processes: toolchainProcesses,
+      table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
+      toolchains,
+      temporaryFolder: root,
+    }
     const manifest = decodeManifest(
       encodeToolchainMessage((await makeManifest({ ...components, kindOf }, toolchain)).manifest),
     )

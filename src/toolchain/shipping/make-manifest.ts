@@ -1,8 +1,9 @@
 import { lstatSync, readlinkSync, realpathSync } from 'node:fs'
 import { posix } from 'node:path'
+import type { PathTable } from '../../inputs/path-table.ts'
 import { loadedLibraries } from '../loaded-libraries.ts'
 import type { AnyToolchain } from '../toolchain.ts'
-import { type FileDigests, type FileStamp, stampFile } from '../toolchain-files.ts'
+import { digestOfFile, type FileStamp, stampFile } from '../toolchain-files.ts'
 import type { KindOf } from '../toolchain-kind.ts'
 import type { ToolchainProcesses } from '../toolchain-process.ts'
 import { isManifest, type ToolchainFile, type ToolchainManifest } from './manifest.ts'
@@ -11,7 +12,7 @@ import { probeInstalled } from './manifest-probe.ts'
 export interface ManifestComponents {
   readonly kindOf: KindOf
   readonly processes: ToolchainProcesses
-  readonly digests: Pick<FileDigests, 'of'>
+  readonly table: PathTable
   readonly toolchains: { partsOf(toolchain: AnyToolchain): readonly string[] }
   readonly temporaryFolder: string
 }
@@ -42,7 +43,7 @@ export async function makeManifest(components: ManifestComponents, toolchain: An
     const stamp = stampFile(path)
     if (stamp === undefined) throw new Error(`${path} is not a file`)
     stamps.push(stamp)
-    const file = { path, digest: await components.digests.of(stamp), bytes: Number(stamp.size) }
+    const file = { path, digest: await digestOfFile(components.table, stamp), bytes: Number(stamp.size) }
     files.push(optional.has(path) ? { ...file, optional: optional.get(path) } : file)
   }
   const links = Array.from(found.links, ([path, target]) => ({ path, target }))

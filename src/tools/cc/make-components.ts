@@ -85,7 +85,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
       drivers: new DriverQueries(drivers),
       ledger: new CompatibleLedger({ clock }),
     },
-    ltoCompilers: new LtoCompilers({ processes, digests: host.toolchains.digests }),
+    ltoCompilers: new LtoCompilers(host),
     linkedCompiles: new LinkedCompiles({ clock, processes }),
     driverDecisions: { of: (query: DecisionQuery) => driverDecision(drivers, query) },
     nativeTuning: new NativeTuning({ drivers, files: disk }),

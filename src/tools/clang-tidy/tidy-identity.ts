@@ -5,7 +5,7 @@ import { hasText } from '../../base/large-files.ts'
 import { compilerLibraries, preferredLibraries } from '../../toolchain/compiler-libraries.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
-import { stampFile } from '../../toolchain/toolchain-files.ts'
+import { digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
 import { askToIdentify, broken } from '../../toolchain/toolchain-question.ts'
 import { probesInC } from '../cc/toolchain/probes.ts'
@@ -33,7 +33,7 @@ async function identifyClangTidy(
   components: ToolchainComponents,
   driver: string,
 ): Promise<IdentifiedToolchain | undefined> {
-  const { processes, digests, temporaryFolder } = components
+  const { processes, table, temporaryFolder } = components
   if (!isBinary(driver) || !(await hasText(driver, 'clang-tidy options'))) return undefined
   // It reports its version and target even though the source is missing.
   const argv = [driver, TIDY_PROBE_CONFIG, 'absent.c', '--', '-v']
@@ -46,7 +46,7 @@ async function identifyClangTidy(
   if (files.length < paths.length) throw broken('one of its files has disappeared')
   const lines = ['clang-tidy', target]
   for (const file of files)
-    lines.push(`${file.path === driver ? 'driver' : basename(file.path)} ${await digests.of(file)}`)
+    lines.push(`${file.path === driver ? 'driver' : basename(file.path)} ${await digestOfFile(table, file)}`)
   const identity = lines.join('\n')
   const id = sha256(identity) as ToolchainId
   const toolchain = {

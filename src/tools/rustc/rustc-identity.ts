@@ -7,7 +7,7 @@ import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'
 import { SHELL_START_VARIABLE } from '../../toolchain/forwarding-script.ts'
 import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
-import { absentPart, stampFile } from '../../toolchain/toolchain-files.ts'
+import { absentPart, digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
 import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
 import { askToIdentify, broken } from '../../toolchain/toolchain-question.ts'
@@ -38,7 +38,7 @@ async function identify(
   components: ToolchainComponents,
   driver: string,
 ): Promise<IdentifiedToolchain<AnyToolchain> | undefined> {
-  const { processes, digests, temporaryFolder: cwd } = components
+  const { processes, table, temporaryFolder: cwd } = components
   const isSmall = Number(stampFile(driver)?.size) < DRIVER_MAX_BYTES
   if (!isSmall || !isBinary(driver) || !(await hasText(driver, 'librustc_driver'))) return undefined
   const ask = async (arg: string) => (await askToIdentify(processes, [driver, arg], { cwd, env: {} })).stdout.trim()
@@ -56,7 +56,9 @@ async function identify(
   const files = [driver, ...compiler, ...standardLibrary(driver, target), ...sources].flatMap(
     (path) => stampFile(path) ?? [],
   )
-  const lines = await Promise.all(files.map(async (file) => `${basename(file.path)} ${await digests.of(file)}`))
+  const lines = await Promise.all(
+    files.map(async (file) => `${basename(file.path)} ${await digestOfFile(table, file)}`),
+  )
   // Outputs may name where a link to the source leads.
   const identity = [about, ...lines, ...[...sources].slice(1)].join('\n')
   const toolchain = { id: sha256(identity) as ToolchainId, version: `rustc ${release}`, target, driver }

@@ -8,6 +8,8 @@ import { systemClock } from '../../../src/base/clock.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemRandom } from '../../../src/base/random.ts'
+import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
+import { PathTable } from '../../../src/inputs/path-table.ts'
 import { createShippedRunner } from '../../../src/sandbox/sandbox-runner.ts'
 import { makeManifest } from '../../../src/toolchain/shipping/make-manifest.ts'
 import type { ToolchainManifest } from '../../../src/toolchain/shipping/manifest.ts'
@@ -56,7 +58,12 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     const gcc = await eventually('gcc is identified', 20_000, () => registry.byDriver('/usr/bin/gcc'))
     await registry.stop()
     const toolchains = { partsOf: () => [...registry.partsOf(gcc), ...TOOLS] }
-    const parts = { processes: toolchainProcesses, digests: registry.digests, toolchains, temporaryFolder: folder }
+    const parts = {
+      processes: toolchainProcesses,
+      table: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
+      toolchains,
+      temporaryFolder: folder,
+    }
     manifest = (await makeManifest({ ...parts, kindOf }, gcc)).manifest
     store = new ToolchainStore(folder)
     await store.save({ manifest, from: 'desk', fromName: 'desk', usedAt: 0 })

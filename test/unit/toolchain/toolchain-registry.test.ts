@@ -23,7 +23,7 @@ import { StatTrust } from '../../../src/base/stat-trust.ts'
 import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { readToolchainCache } from '../../../src/toolchain/toolchain-cache.ts'
-import { absentPart, areUnchanged, fileDigests, stampFile } from '../../../src/toolchain/toolchain-files.ts'
+import { absentPart, areUnchanged, digestOfFile, stampFile } from '../../../src/toolchain/toolchain-files.ts'
 import type { ToolchainKind } from '../../../src/toolchain/toolchain-kind.ts'
 import type { ToolchainProcesses } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
@@ -106,7 +106,8 @@ describe('the compilers of a machine', () => {
   test('are hashed again in each build where stamps prove nothing', async (context) => {
     const { machine, clock, gcc, cacheFile } = machineWithGcc(context)
     const statTrust = new StatTrust({ clock, kindOf: () => 'unknown' })
-    const components = { kindOf, clock, log: silentLog, processes: machine.processes, statTrust }
+    const table = new PathTable({ files: systemSyncFiles(statTrust), clock })
+    const components = { kindOf, clock, log: silentLog, processes: machine.processes, statTrust, table }
     const registry = new ToolchainRegistry(components, { cacheFile, pathFolders: [] })
     const old = await registry.byDriver(gcc)
     const { length } = machine.asked
@@ -114,7 +115,7 @@ describe('the compilers of a machine', () => {
     assert.equal(await registry.byDriver(gcc), old)
     assert.equal(machine.asked.length, length, 'equal contents need no questions')
     // Only an image can change a file and keep its stamp.
-    context.mock.method(registry.digests, 'of', async () => sha256('the next release'))
+    context.mock.method(table, 'digest', async () => ({ digest: sha256('the next release'), bytes: 16 }))
     assert.equal(await registry.byDriver(gcc), old)
     statTrust.enter('third')
     const replaced = await registry.byDriver(gcc)
@@ -631,13 +632,13 @@ describe('the digest of a file', () => {
     const path = machine.program('lib/cc1', undefined, 'one')
     let now = Date.now() + 2 * TIMESTAMP_GRANULE_MS
     const files = systemSyncFiles()
-    const digests = fileDigests(new PathTable({ files, clock: { ...systemClock, wallTime: () => now } }))
+    const table = new PathTable({ files, clock: { ...systemClock, wallTime: () => now } })
     const digest = async () => {
       const stamp = stampFile(path)
       assert.ok(stamp !== undefined)
-      return { stamp, sha256: await digests.of(stamp) }
+      return { stamp, sha256: await digestOfFile(table, stamp) }
     }
-    return { path, files, digests, digest, setClock: (to: number) => (now = to) }
+    return { path, files, table, digest, setClock: (to: number) => (now = to) }
   }
 
   test('is that of its content, and another when it changes', async (context) => {
@@ -648,30 +649,30 @@ describe('the digest of a file', () => {
   })
 
   test('is cached, so the file is not read again', async (context) => {
-    const { path, files, digests, digest } = oldFile(context)
+    const { path, files, table, digest } = oldFile(context)
     const { stamp } = await digest()
     symlinkSync(path, `${path}.link`)
     const read = context.mock.method(files, 'read')
-    assert.equal(await digests.of({ ...stamp, path: `${path}.link` }), sha256('one'))
+    assert.equal(await digestOfFile(table, { ...stamp, path: `${path}.link` }), sha256('one'))
     assert.equal(read.mock.callCount(), 0, 'not under another name either')
   })
 
   test('is made anew while the file was changed a moment ago', async (context) => {
-    const { path, digests, digest, setClock } = oldFile(context)
+    const { path, table, digest, setClock } = oldFile(context)
     setClock(Date.now())
     const { stamp } = await digest()
     writeFileSync(path, 'two')
-    assert.equal(await digests.of(stamp), sha256('two'), 'the stamp does not tell them apart')
+    assert.equal(await digestOfFile(table, stamp), sha256('two'), 'the stamp does not tell them apart')
   })
 
   test('is made again when reading failed', async (context) => {
-    const { path, digests } = oldFile(context)
+    const { path, table } = oldFile(context)
     const stamp = stampFile(path)
     assert.ok(stamp !== undefined)
     renameSync(path, `${path}.away`)
-    await assert.rejects(digests.of(stamp))
+    await assert.rejects(digestOfFile(table, stamp))
     renameSync(`${path}.away`, path)
-    assert.equal(await digests.of(stamp), sha256('one'))
+    assert.equal(await digestOfFile(table, stamp), sha256('one'))
   })
 })
 

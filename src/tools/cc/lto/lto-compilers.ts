@@ -2,33 +2,34 @@ import { isAbsolute } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Sha256Hex } from '../../../base/digest.ts'
 import { TOOLCHAIN_PATHS_MAX, TOOLCHAIN_SLOW_QUESTION_MS } from '../../../base/limits.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'
-import { type FileDigests, stampFile } from '../../../toolchain/toolchain-files.ts'
+import { digestOfFile, stampFile } from '../../../toolchain/toolchain-files.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 
 export interface LtoCompilersComponents {
   readonly processes: ToolchainProcesses
-  readonly digests: FileDigests
+  readonly table: PathTable
 }
 
 /** Identifies lto1, which compiles gcc's partitions. It is not part of a toolchain's ID, which older nodes compare too. */
 export class LtoCompilers {
   readonly #processes: ToolchainProcesses
-  readonly #digests: FileDigests
+  readonly #table: PathTable
   readonly #paths = new AgingMap<string, string>(TOOLCHAIN_PATHS_MAX / 2)
   readonly #prepared = new AgingMap<string, true>(TOOLCHAIN_PATHS_MAX / 2)
 
-  constructor({ processes, digests }: LtoCompilersComponents) {
+  constructor({ processes, table }: LtoCompilersComponents) {
     this.#processes = processes
-    this.#digests = digests
+    this.#table = table
   }
 
   /** The digest of a toolchain's lto1 as it is now. Undefined if it has none. Never rejects. */
   async digestOf(toolchain: Pick<Toolchain, 'id' | 'driver'>): Promise<Sha256Hex | undefined> {
     const path = await this.#pathOf(toolchain)
     const stamp = path !== undefined && isBinary(path) ? stampFile(path) : undefined
-    return stamp && this.#digests.of(stamp).catch(() => undefined) // It has just been removed.
+    return stamp && digestOfFile(this.#table, stamp).catch(() => undefined) // It has just been removed.
   }
 
   /** Hashes a toolchain's lto1 in the background, once, so that the first link need not wait for that. */

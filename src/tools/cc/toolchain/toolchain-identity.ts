@@ -4,7 +4,7 @@ import { hasText } from '../../../base/large-files.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import { type CompilerFamily, FAMILY_NAMES, type ToolchainId } from '../../../toolchain/toolchain.ts'
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'
-import { absentPart, stampFile } from '../../../toolchain/toolchain-files.ts'
+import { absentPart, digestOfFile, stampFile } from '../../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents } from '../../../toolchain/toolchain-kind.ts'
 import type { Answer } from '../../../toolchain/toolchain-process.ts'
 import { askToIdentify, broken } from '../../../toolchain/toolchain-question.ts'
@@ -52,7 +52,7 @@ export async function identifyToolchain(
   for (const { name, stamp } of named) {
     if (stamp === undefined) throw broken(`its ${name} has disappeared`)
     files.set(stamp.path, stamp)
-    digests.push(`${name} ${await components.digests.of(stamp)}`) // Sequential: two names often lead to one file.
+    digests.push(`${name} ${await digestOfFile(components.table, stamp)}`) // Sequential: two names often lead to one file.
   }
   const lines = [
     detected.family,

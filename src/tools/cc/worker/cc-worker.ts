@@ -31,7 +31,7 @@ export function ccWorker(host: WorkerHost): ToolWorker {
   host.stops.add(async () => (await programRunner)?.stop())
   host.stops.add(() => equivalents.stop())
   return {
-    rules: ccRules({ ...host, ltoCompilers: new LtoCompilers({ ...host, digests: host.toolchains.digests }) }),
+    rules: ccRules({ ...host, ltoCompilers: new LtoCompilers(host) }),
     requests: programRequests({ ...host, runner, compilers: new ProgramCompilers(host) }),
     equivalentOf: (id) => equivalents.byId(id),
     announce: (usable) => announced(usable, equivalents.offered()),

@@ -21,7 +21,6 @@ import { JobCosts, JobMemory } from '../../../../src/scheduler/placing/job-costs
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { RemoteError, type RemoteResult } from '../../../../src/scheduler/remote/remote-result.ts'
-import { fileDigests } from '../../../../src/toolchain/toolchain-files.ts'
 import { type CcClientComponents, ccTools } from '../../../../src/tools/cc/client.ts'
 import { CC } from '../../../../src/tools/cc/definition.ts'
 import { DiagnosticsProbe } from '../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
@@ -149,7 +148,7 @@ export function agentBench({
       runsOtherPrograms: () => false,
       pathStatesOf: () => ['f 1 2 /usr/bin/gcc'],
     },
-    ltoCompilers: new LtoCompilers({ digests: fileDigests(table), processes: { ask: async () => undefined } }),
+    ltoCompilers: new LtoCompilers({ table, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
     driverDecisions: { of: async () => ({ digest: GCC.id, dependsOnGcc: false }) },
     nativeTuning: { concrete: ({ args }) => args, asTyped: async () => undefined },

@@ -4,7 +4,6 @@ import { describe, type TestContext, test } from 'node:test'
 import { systemClock } from '../../../../../src/base/clock.ts'
 import { systemSyncFiles } from '../../../../../src/base/system-sync-files.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
-import { fileDigests } from '../../../../../src/toolchain/toolchain-files.ts'
 import { identifyToolchain } from '../../../../../src/tools/cc/toolchain/toolchain-identity.ts'
 import { CLANG_ABOUT, type FakeCompiler, FakeMachine, GCC_ABOUT } from '../../../toolchain/fake-compilers.ts'
 
@@ -32,8 +31,8 @@ async function gccOn(context: TestContext, gcc: Gcc = {}) {
 
 async function identify(machine: FakeMachine, path: string) {
   const { processes, folder } = machine
-  const digests = fileDigests(new PathTable({ files: systemSyncFiles(), clock: systemClock }))
-  return identifyToolchain({ processes, digests, pathFolders: [machine.path('bin')], temporaryFolder: folder }, path)
+  const table = new PathTable({ files: systemSyncFiles(), clock: systemClock })
+  return identifyToolchain({ processes, table, pathFolders: [machine.path('bin')], temporaryFolder: folder }, path)
 }
 
 describe('a toolchain keeps its ID', () => {
