@@ -76,6 +76,8 @@ export class Dependencies {
   readonly files: NotedFile[] = []
   readonly folders: NotedFolder[] = []
   readonly observations: Observation[] = []
+  /** The results of the `real-path` observations. Each takes a system call for every part of its path. */
+  readonly realPaths = new Map<string, string>()
   /** The variables whose values count. It always counts which variables are set. */
   readonly variables = new Set<string>()
   /** The slots of `NodeState` that count, with their values. */
@@ -140,6 +142,7 @@ export class Dependencies {
 
   add(observation: Observation): void {
     this.observations.push(observation)
+    if (observation.kind === 'real-path') this.realPaths.set(observation.path, observation.real)
   }
 
   addObstacle(what: string): void {

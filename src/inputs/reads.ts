@@ -85,6 +85,8 @@ export class Reads {
 
   /** Undefined if nothing can be reached. */
   realPath(path: string): string | undefined {
+    const noted = noting()?.realPaths.get(path)
+    if (noted !== undefined) return noted
     const real = ifThere(() => realpathSync.native(path))
     if (real !== undefined) noting()?.add({ kind: 'real-path', path, real })
     else if (this.exists(path)) noting()?.addObstacle(`${path} has no real path`)

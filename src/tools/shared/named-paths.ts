@@ -27,6 +27,8 @@ export const gccStylePaths = oncePerObject((args: readonly string[]): NamedPaths
 const FOLDER_OPTION = /^-(?:[ILFBC]|isystem|iquote|idirafter)(.*)$/s
 /** What precedes a file's name in one argument: `@`, `-o`, `-include`, `--sysroot=`, `-DDATA="`. */
 const BEFORE_FILE = /^(?:@|-(?:o|include|imacros|MF)(?=[./])|-[^=]*="?)/
+/** On Windows, a drive is a directory too. */
+const HAS_FOLDER = /[/\\:]/
 
 function namedFolders(args: readonly string[]): readonly string[] {
   const named = new Set(['.'])
@@ -34,6 +36,7 @@ function namedFolders(args: readonly string[]): readonly string[] {
   for (const arg of args) {
     const folder: string | undefined = isFolder ? arg : FOLDER_OPTION.exec(arg)?.[1]
     isFolder = folder === ''
+    if (folder === undefined && !HAS_FOLDER.test(arg)) continue
     const path = folder ?? dirname(arg.replace(BEFORE_FILE, ''))
     if (!path.startsWith('-')) named.add(path)
   }
@@ -42,7 +45,7 @@ function namedFolders(args: readonly string[]): readonly string[] {
 
 /** Includes the static libraries that `-l` may find through `-L`. */
 function namedInputs(args: readonly string[]): readonly string[] {
-  const words = args.flatMap((arg) => (arg.startsWith('-Wl,') ? arg.split(',') : arg))
+  const words = args.some(isForLinker) ? args.flatMap((arg) => (isForLinker(arg) ? arg.split(',') : arg)) : args
   // An output must not inherit from the file that it replaces.
   const outputs = new Set(['-o', '-MF', '-MT', '-MQ'].flatMap((option) => valuesOf(words, option)))
   const libraries = [...new Set(valuesOf(words, '-l'))].map((name) =>
@@ -58,7 +61,14 @@ function namedInputs(args: readonly string[]): readonly string[] {
 
 function valuesOf(words: readonly string[], option: string): readonly string[] {
   const values: string[] = []
-  for (const [at, word] of words.entries())
-    if (word.startsWith(option)) values.push(word.slice(option.length) || (words[at + 1] ?? ''))
-  return values.filter(Boolean)
+  words.forEach((word, at) => {
+    // The first letter rules out most options, and is much quicker to compare.
+    const value = word[1] === option[1] && word.startsWith(option) && (word.slice(option.length) || words[at + 1])
+    if (value) values.push(value)
+  })
+  return values
+}
+
+function isForLinker(arg: string): boolean {
+  return arg.startsWith('-Wl,')
 }

@@ -10,6 +10,7 @@ import { type DependencyOptions, noDependencyOptions, noteDependencyOption } fro
 import type { ClassifiedOption, Language, ModuleUse } from './invocation.ts'
 import { type ModuleOptions, moduleEffects } from './module-options.ts'
 import { PreprocessorArgs } from './preprocessor-args.ts'
+import { plainOptionsOf } from './shared-options.ts'
 import { canCompile, inputKind, isAssembly } from './source-language.ts'
 
 /** A command line with its arguments classified. Where it will run is decided later. */
@@ -56,11 +57,16 @@ export interface CommandLine {
 export function parseCommandLine(family: CompilerFamily, args: readonly string[], cxxDriver: boolean): CommandLine {
   const reader = new WordReader(family, cxxDriver)
   const { options: table, acceptsEndOfOptions } = FAMILIES[family].driver
+  const plainOptions = plainOptionsOf(table)
   let optionsEnd = args.indexOf('--')
   if (optionsEnd < 0) optionsEnd = args.length
   for (let at = 0; at < args.length; ) {
     const arg = args[at] ?? ''
-    if (at === optionsEnd) {
+    const plain = at < optionsEnd ? plainOptions.get(arg) : undefined
+    if (plain !== undefined) {
+      reader.options.push(plain)
+      at += 1
+    } else if (at === optionsEnd) {
       if (!acceptsEndOfOptions) reader.refuse('unknown-option', [arg])
       at += 1
     } else if (at > optionsEnd || arg === '-' || !arg.startsWith('-')) {
@@ -72,7 +78,8 @@ export function parseCommandLine(family: CompilerFamily, args: readonly string[]
         reader.refuse('unknown-option', args.slice(at, at + (table.whole.has(arg) ? 2 : 1)))
         at += 1
       } else {
-        reader.option(match, args.slice(at, at + match.argCount))
+        const option = reader.option(match, args.slice(at, at + match.argCount))
+        if (option !== undefined && match.argCount === 1) plainOptions.set(arg, option)
         at += match.argCount
         // The `--` was an option's value, not the end of options.
         if (at > optionsEnd) optionsEnd = nextEnd(args, at)
@@ -168,8 +175,10 @@ class WordReader implements CommandLine {
     }
   }
 
-  option(match: OptionMatch, args: readonly string[]): void {
+  /** Returns the option if all that it does is join `options`. */
+  option(match: OptionMatch, args: readonly string[]): ClassifiedOption | undefined {
     const { name, meaning, value } = match
+    let isPlain = false
     this.#current = args
     if ('local' in meaning) this.refuse(meaning.local)
     else if ('role' in meaning) ROLES[meaning.role](this, this.#family, name, value ?? '', args)
@@ -183,11 +192,12 @@ class WordReader implements CommandLine {
       if (names === 'output' && value !== undefined) this.namedOutputs.push(value)
       if (names === 'precompiled' && value !== undefined) this.namePrecompiled(value)
       if (writes !== undefined && !this.suffixes.includes(writes)) this.suffixes.push(writes)
-      if ((trait === 'forced-include' || trait === 'forced-macros') && value !== undefined) {
-        this.forcedIncludes.push(value)
-      }
+      const isForced = trait === 'forced-include' || trait === 'forced-macros'
+      if (isForced && value !== undefined) this.forcedIncludes.push(value)
+      isPlain = !isForced && (needsTree ?? names ?? writes) === undefined
     }
     this.#current = undefined
+    return isPlain ? this.options.at(-1) : undefined
   }
 
   namePrecompiled(path: string): void {
@@ -308,7 +318,7 @@ class WordReader implements CommandLine {
     const { incomplete } = this.#preprocessorArgs
     if (incomplete !== undefined) this.refuse('unknown-option', incomplete)
     // It changes the default name of the output, and cannot be used in a link.
-    const emitsLlvm = this.options.some(({ args: [option] }) => option === '-emit-llvm')
+    const emitsLlvm = this.options.some(({ args }) => args[0] === '-emit-llvm')
     if (emitsLlvm && (this.output === undefined || this.mode === 'link' || this.precompiles))
       this.refuse('extra-output', ['-emit-llvm'])
     if (this.#emitsPrecompiled && !this.precompiles) this.refuse('precompiled-header', ['-Xclang', '-emit-pch'])

@@ -32,7 +32,7 @@ import { isSpecialFile, outputsCollide } from './named-files.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, refusedVariable } from './refused-environment.ts'
 import { expandResponseFiles, unreadArgs } from './response-file.ts'
-import { sharedOptions } from './shared-options.ts'
+import { argsOf, sharedOptions } from './shared-options.ts'
 import { isPreprocessed } from './source-language.ts'
 import { treeNeed } from './tree-needs.ts'
 
@@ -233,7 +233,7 @@ function refusedCall(call: CompilerCall, files: FileReader, line: CommandLine): 
 
 /** The environment variable that keeps this call local, if any. */
 function variableObjection(call: CompilerCall, files: FileReader, line: CommandLine): string | undefined {
-  const args = line.options.flatMap((option) => option.args)
+  const args = argsOf(sharedOptions(line.options))
   if (takesDeploymentTargetFromEnvironment({ ...call, args })) return 'MACOSX_DEPLOYMENT_TARGET'
   if (hasSpecsInLibraryPath(call, files)) return 'LIBRARY_PATH'
   return takesSdkFromEnvironment(call, line) ? 'SDKROOT' : refusedVariable(call.env)
@@ -249,10 +249,7 @@ function takesSdkFromEnvironment(call: CompilerCall, line: CommandLine): boolean
 }
 
 function callTarget({ toolchain }: CompilerCall, { options }: CommandLine): string | undefined {
-  return targetOf(
-    options.flatMap(({ args }) => args),
-    toolchain?.target,
-  )
+  return targetOf(argsOf(sharedOptions(options)), toolchain?.target)
 }
 
 /** For Apple's targets, a driver that compiles with debug information and links also runs dsymutil; one that only links does not. */

@@ -1,5 +1,6 @@
 import { AgingMap } from '../../../base/aging-map.ts'
-import { getOrInsert } from '../../../base/memoize.ts'
+import { getOrInsert, oncePerObject } from '../../../base/memoize.ts'
+import type { OptionTable } from '../option-allowlist/option.ts'
 import type { ClassifiedOption } from './invocation.ts'
 
 /** The options of a few hundred targets. */
@@ -10,7 +11,25 @@ const lists = new AgingMap<string, { readonly options: readonly ClassifiedOption
   ({ length }) => length,
 )
 
+/** The list that was last asked for, and the answer. Consecutive calls mostly belong to one target. */
+let last: readonly [given: readonly ClassifiedOption[], shared: readonly ClassifiedOption[]] = [[], []]
+
 /** The same list for all calls with equal options, so that `oncePerObject` works out once what follows from them alone. */
 export function sharedOptions(options: readonly ClassifiedOption[]): readonly ClassifiedOption[] {
-  return getOrInsert(lists, JSON.stringify(options), ({ length }) => ({ options, length })).options
+  const [given] = last
+  if (given.length !== options.length || options.some((option, at) => option !== given[at]))
+    last = [options, getOrInsert(lists, JSON.stringify(options), ({ length }) => ({ options, length })).options]
+  return last[1]
 }
+
+/** The arguments of some options. */
+export const argsOf = oncePerObject((options: readonly ClassifiedOption[]) => options.flatMap(({ args }) => args))
+
+/** An argument may keep the whole command line that it was cut from in memory, so even a short one counts as this long. */
+const ARGUMENT_MIN_LENGTH = 1024
+
+/** By argument, the options of a table that mean the same wherever they stand. Most are in every call of a build. */
+export const plainOptionsOf = oncePerObject(
+  (_table: OptionTable) =>
+    new AgingMap<string, ClassifiedOption>(KEPT_MAX_LENGTH, ({ args }) => ARGUMENT_MIN_LENGTH + args.join().length),
+)

@@ -1,8 +1,10 @@
+import { oncePerObject } from '../../../base/memoize.ts'
 import type { Comparison, Redirected } from '../../../scheduler/execution/action.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import type { CompileInvocation } from '../calls/invocation.ts'
+import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
+import { argsOf } from '../calls/shared-options.ts'
 import { FAMILIES } from '../families/families.ts'
 
 /**
@@ -31,26 +33,37 @@ export function comparisonOf(
 const EXACT_EXTRA = /\.(?:dwo|gcno|su)$/
 
 /** Whether the options leave a compile's bytes the same in every run and on every machine with that toolchain. */
-export function isReproducible({ family, language, args }: CompileInvocation): boolean {
+export function isReproducible({ family, language, options }: CompileInvocation): boolean {
   const { stampsWithoutSeed, namesOpenMpAfterInodes } = FAMILIES[family].outputs
-  const has = (option: RegExp) => args.some((arg) => option.test(arg))
-  if (stampsWithoutSeed && has(STAMPED) && !has(/^-frandom-seed=/)) return false
-  // gcc's ID for a `.dwo` of optimized code differs from run to run.
-  if (stampsWithoutSeed && has(/^-gsplit-dwarf/) && has(/^-O(?!0$)/)) return false
-  if (namesOpenMpAfterInodes && has(/(?:^|,)-fopenmp(?:[=,]|$)/)) return false
-  if (language === 'assembler-with-cpp' && has(/^-g/)) return false // clang names its temporary file.
+  const { isStamped, hasOpenMp, hasDebugInfo, isVerbose } = effectsOf(options)
+  if ((stampsWithoutSeed && isStamped) || (namesOpenMpAfterInodes && hasOpenMp)) return false
+  if (language === 'assembler-with-cpp' && hasDebugInfo) return false // clang names its temporary file.
   // gcc's `-fverbose-asm` prints garbage collector settings that follow from the machine's memory.
-  return !has(/^-fverbose-asm$/)
+  return !isVerbose
 }
+
+const effectsOf = oncePerObject((options: readonly ClassifiedOption[]) => {
+  const args = argsOf(options)
+  const has = (option: RegExp) => args.some((arg) => option.test(arg))
+  return {
+    // gcc's ID for a `.dwo` of optimized code differs from run to run, too.
+    isStamped: (has(STAMPED) && !has(/^-frandom-seed=/)) || (has(/^-gsplit-dwarf/) && has(/^-O(?!0$)/)),
+    hasOpenMp: has(/(?:^|,)-fopenmp(?:[=,]|$)/),
+    hasDebugInfo: has(/^-g/),
+    hasLto: has(/^-flto/),
+    isVerbose: has(/^-fverbose-asm$/),
+    namesOutput: recordsCommandLine(args) || has(NAMES_OUTPUT),
+  }
+})
 
 const STAMPED = /^-flto|^--?coverage$|^-f(?:profile-arcs|profile-generate|test-coverage)/
 
 /** Whether a compile gives the same bytes under other output paths. `target` is the toolchain's. */
-export function mayBeRedirected({ family, args, extraOutputs }: CompileInvocation, target: string): boolean {
-  const has = (option: RegExp) => args.some((arg) => option.test(arg))
-  if (extraOutputs.length > 0 || recordsCommandLine(args) || has(NAMES_OUTPUT)) return false
-  if (FAMILIES[family].outputs.stampsWithoutSeed && has(/^-flto/)) return false // gcc stores its command line for the link.
-  return !(has(/^-gcodeview/) || (has(/^-g/) && mayTargetMsvc(target, args))) // CodeView names the object.
+export function mayBeRedirected({ family, args, options, extraOutputs }: CompileInvocation, target: string): boolean {
+  const { namesOutput, hasLto, hasDebugInfo } = effectsOf(options)
+  if (extraOutputs.length > 0 || namesOutput) return false
+  if (FAMILIES[family].outputs.stampsWithoutSeed && hasLto) return false // gcc stores its command line for the link.
+  return !(hasDebugInfo && mayTargetMsvc(target, args)) // CodeView names the object.
 }
 
 /** Profiles and split debug information are named after the object. */

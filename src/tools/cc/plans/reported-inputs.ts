@@ -40,12 +40,18 @@ export async function listInputs(
 
 export function filesOfRule(bytes: Uint8Array | undefined): readonly string[] {
   if (bytes === undefined) return []
-  // `-MP` and modules add further rules.
-  const [rule = ''] = asBuffer(bytes)
-    .toString()
-    .split(/(?<!\\\r?)\n/, 1)
+  const rule = firstRule(asBuffer(bytes).toString())
   // A target from `-MT` may be any text. In a prerequisite, a space is escaped.
-  return rule.includes(': ') ? prerequisites(rule.slice(rule.lastIndexOf(': '))) : []
+  let at = -1
+  for (let next = rule.indexOf(': '); next >= 0; next = rule.indexOf(': ', next + 1)) at = next // Quicker than `lastIndexOf`.
+  return at < 0 ? [] : prerequisites(rule.slice(at))
+}
+
+/** `-MP` and modules add further rules. */
+function firstRule(text: string): string {
+  let end = text.indexOf('\n')
+  while (end >= 0 && text[text[end - 1] === '\r' ? end - 2 : end - 1] === '\\') end = text.indexOf('\n', end + 1)
+  return end < 0 ? text : text.slice(0, end)
 }
 
 /** clang's dependency files have a slash for each backslash in a name. */

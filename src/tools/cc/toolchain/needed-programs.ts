@@ -1,14 +1,16 @@
+import { oncePerObject } from '../../../base/memoize.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import type { ToolchainManifest } from '../../../toolchain/shipping/manifest.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
-import type { CompileInvocation } from '../calls/invocation.ts'
+import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
+import { argsOf } from '../calls/shared-options.ts'
 import { FAMILIES } from '../families/families.ts'
 
 /** The programs that this compile and the link of its object start, of those that are shipped only when needed. */
 export function programsFor(invocation: CompileInvocation): readonly string[] {
   const { compilers } = FAMILIES[invocation.family].shipping
   const compiler = invocation.language.includes('++') ? compilers?.cxx : compilers?.c
-  return [compiler ?? [], ltoCompilerFor(invocation) ?? []].flat()
+  return [compiler, ltoCompilerFor(invocation)].filter((program) => program !== undefined)
 }
 
 /** Whether a worker's copy has the compiler for a command line. That for C++ arrives only after a client has needed it. */
@@ -20,7 +22,10 @@ export function hasCompilerFor({ family, driver, omitted }: ToolchainManifest, a
 }
 
 /** The separate program that generates code when this compile's object is linked, if there is one. */
-export function ltoCompilerFor({ family, args }: CompileInvocation): string | undefined {
-  const usesLto = args.some((arg) => arg === '-flto' || arg.startsWith('-flto='))
-  return usesLto ? FAMILIES[family].shipping.ltoCompiler : undefined
+export function ltoCompilerFor({ family, options }: CompileInvocation): string | undefined {
+  return usesLto(options) ? FAMILIES[family].shipping.ltoCompiler : undefined
 }
+
+const usesLto = oncePerObject((options: readonly ClassifiedOption[]) =>
+  argsOf(options).some((arg) => arg === '-flto' || arg.startsWith('-flto=')),
+)
