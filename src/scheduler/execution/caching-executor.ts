@@ -91,7 +91,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   ): Promise<Outcome> {
     const step = job.policy.priority === 'build' ? identity.step : undefined
     const explained = step && components.previousActions.explainMiss(step, identity.description)
-    if (components.recentManifests) identity.onRun?.(components.recentManifests)
+    // A guess has done this for the job that takes it over.
+    if (components.recentManifests && !job.started) identity.onRun?.(components.recentManifests)
     const running = runAndStore(withReplica(job, identity, lease), identity, signal)
     // Whoever waits for the same action finds the result then, or learns that there is none.
     const end = releasedOnSuspension(job.call.launcher, missed.end)

@@ -1,5 +1,6 @@
 import type { LocalReason } from '../../action/local-reason.ts'
 import { ANNOUNCE_INTERVAL_MS, ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits.ts'
+import { lazy } from '../../base/memoize.ts'
 import { pause } from '../../base/repeat.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -28,7 +29,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
           policy.priority === 'build' && policy.where === 'any' ? reasonOf([...failures.values()]) : 'peers-lost',
         )
       /** A build's job that is meant for certain peers waits while these are busy. */
-      const waitsForBusy = policy.priority === 'build' && placementOf(components, job).remoteOnly === true
+      const waitsForBusy = lazy(() => policy.priority === 'build' && placementOf(components, job).remoteOnly === true)
 
       // Preparing can mean preprocessing. That is skipped if no peer is available, and done before a peer's slot is held.
       const looks = policy.where === 'any' || policy.priority === 'speculative'
@@ -50,7 +51,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         const lease = held ?? (await dispatcher.acquire(placementOf(components, job, tried), tried, signal))
         times.waitMs = (times.waitMs ?? 0) + clock.now() - asked
         if (lease.to === 'local') {
-          if (!waitsForBusy || policy.where !== 'remote' || lease.reason !== 'peers-busy')
+          if (policy.where !== 'remote' || lease.reason !== 'peers-busy' || !waitsForBusy())
             return tried.size > 0 ? unanswered() : declined(lease.reason, lease.cause)
           await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
           continue
@@ -65,7 +66,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
             failures.set(peer, why)
             // A peer that refuses the input tree may still take the job in a form that is yet to be prepared.
             const hasOtherForm = why === 'tree-refused' && remote?.actionFor(job.action, peer) === undefined
-            if (!hasOtherForm && !(why === 'busy' && waitsForBusy)) tried.add(peer)
+            if (!hasOtherForm && !(why === 'busy' && waitsForBusy())) tried.add(peer)
             // Another client was quicker. The peer's next announcement tells whether it has room again.
             if (why === 'busy' && policy.retries && ++refusals <= ATTEMPTS_MAX)
               void pause(clock, ANNOUNCE_INTERVAL_MS, signal).then(() => tried.delete(peer))
@@ -74,7 +75,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         } finally {
           release()
         }
-        if (waitsForBusy && failures.get(lease.peer) === 'busy') await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
+        if (failures.get(lease.peer) === 'busy' && waitsForBusy()) await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
       }
       return unanswered()
     },

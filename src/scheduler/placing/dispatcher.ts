@@ -144,7 +144,7 @@ export class Dispatcher {
       const rank = JOB_KINDS.indexOf(kind) * RANKS_PER_KIND + since - (kind === 'call' ? job.costMs : 0)
       const waiter = { ...job, keepsSlot, tried, settle, rank, group: `${kind} ${job.toolchain} ${job.remoteOnly}` }
       this.#queue.add(waiter)
-      this.#serve()
+      this.#startAll()
       return waiter
     }
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
@@ -172,9 +172,13 @@ export class Dispatcher {
   }
 
   #serve(): void {
+    this.#startAll()
+    for (const listener of this.#listeners) listener()
+  }
+
+  #startAll(): void {
     while (this.#queue.size > 0 && this.#startOne());
     if (this.#queue.size > 0) void this.#serveIn('poll', POLL_MS)
-    for (const listener of this.#listeners) listener()
   }
 
   async #serveIn(timer: 'poll' | 'batch', ms: number): Promise<void> {

@@ -113,13 +113,11 @@ export class PeerLoads {
     const announcedAt = now - silentMs
     const relativeSpeed = relativeSpeeds.of(id)
     const own = this.#held.get(id)
-    let [foreign, lent, inFlight, remainingMs, roomBytes] = [
-      running + queued,
-      ahead ?? 0,
-      0,
-      0,
-      announcement.freeMemoryBytes,
-    ]
+    let foreign = running + queued
+    let lent = ahead ?? 0
+    let inFlight = 0
+    let remainingMs = 0
+    let roomBytes = announcement.freeMemoryBytes
     for (const held of own ?? []) {
       const { costMs, memoryBytes, isLent, since, until } = held
       if (until !== undefined && until <= announcedAt) own?.delete(held)

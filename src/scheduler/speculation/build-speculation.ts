@@ -1,7 +1,6 @@
 import { dirname } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
@@ -27,6 +26,7 @@ import type { LookAheadFinding } from './look-ahead-finding.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
 import { Pace } from './pace.ts'
+import { Waker } from './waker.ts'
 
 export type BuildSpeculationComponents = GuessComponents &
   ExecutorComponents &
@@ -87,7 +87,7 @@ export class BuildSpeculation {
   #hasFailed = false
   /** Undefined as long as no peer could have helped. */
   finding: LookAheadFinding | undefined
-  #awake = new AbortController()
+  readonly #waker: Waker
   #loop: Promise<void> | undefined
 
   constructor(components: BuildSpeculationComponents, command: ObservedCommand) {
@@ -95,6 +95,7 @@ export class BuildSpeculation {
     this.#forecast = new Forecast(components, command)
     this.#outdated = new Outdated({ files: components.treeFiles })
     this.#began = components.clock.now()
+    this.#waker = new Waker(components.clock, TICK_MS, this.#stopping.signal)
     this.guesses = new Guesses(components)
   }
 
@@ -169,12 +170,12 @@ export class BuildSpeculation {
 
   /** A peer may have room now. */
   wake(): void {
-    this.#awake.abort(WOKEN)
+    this.#waker.wake()
   }
 
   /** Cancels all guesses that no launcher has taken over. Safe to repeat. */
   stop(): void {
-    this.#stopping.abort(WOKEN)
+    this.#stopping.abort(STOPPED)
     this.#backlog.ms = 0
     this.guesses.dropAll()
     this.wake()
@@ -184,11 +185,11 @@ export class BuildSpeculation {
     const { clock, log } = this.#components
     try {
       while (!this.#stopping.signal.aborted && clock.now() - this.#calledAt < SILENT_MS) {
-        this.#awake = new AbortController()
+        const woken = this.#waker.next()
         const isBusy = !this.#hasFailed && (await this.#step())
         if (!isBusy) this.#batch?.close()
         else await this.#arrivals?.batch() // A call needs several turns of the event loop.
-        await (isBusy ? clock.sleep(0) : pause(clock, TICK_MS, this.#awake.signal)) // Launchers come first.
+        await (isBusy ? clock.sleep(0) : woken) // Launchers come first.
       }
       this.guesses.dropAll()
       this.#loop = undefined
@@ -393,4 +394,4 @@ export class BuildSpeculation {
 
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
-const WOKEN = new Error('there is something else to do')
+const STOPPED = new Error('the build has ended')

@@ -142,6 +142,8 @@ export class Speculator implements Executor {
   /** Whether the machine that would get the job now is sure to overtake an attempt. In doubt, hedging decides later. */
   #isHopeless({ since, lease }: Attempt, job: Job): boolean {
     const { clock, dispatcher, relativeSpeeds } = this.#components
+    const fastest = Math.max(relativeSpeeds.local, ...this.#components.peers().map(({ id }) => relativeSpeeds.of(id)))
+    if (fastest <= GIVE_UP_TIMES * relativeSpeeds.of(lease.peer)) return false
     const placement = placementOf(this.#components, job)
     const leftMs = since + placement.costMs / relativeSpeeds.of(lease.peer) - clock.now()
     const other = dispatcher.look(placement)
