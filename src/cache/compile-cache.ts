@@ -16,6 +16,7 @@ import { fingerprintOf } from './fingerprint.ts'
 import {
   type LargeOutputsComponents,
   movedToStore,
+  noteChecked,
   openResult,
   withLargeDigests,
   withLargeStored,
@@ -367,7 +368,9 @@ export class CompileCache {
   #storeFound(key: ActionKey, cacheEntry: CacheEntry, from: PeerId): Promise<void> {
     const { localStore, mesh } = this.#components
     return this.#trackStore(async () => {
-      if (await storeEntry(localStore, key, cacheEntry)) mesh.share(key, from)
+      if (!(await storeEntry(localStore, key, cacheEntry))) return
+      noteChecked(localStore, cacheEntry)
+      mesh.share(key, from)
     })
   }
 

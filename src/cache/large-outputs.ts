@@ -6,7 +6,7 @@ import type { ActionOutput, ActionResult } from './action-result.ts'
 import { isDamagedEntry, resultOf } from './compile-entry.ts'
 import type { CompileResult, StoredOutputs } from './compile-result.ts'
 import { asBlobDigest, type BlobDigest } from './digest.ts'
-import { type LocalStore, totalBytes } from './mesh/cache-entry.ts'
+import { type CacheEntry, type LocalStore, totalBytes } from './mesh/cache-entry.ts'
 import type { ResultMemory } from './result-memory.ts'
 import type { CheckableFile } from './store/blob-store.ts'
 import { formatOf } from './stored-diagnostics.ts'
@@ -45,6 +45,12 @@ export async function openResult(
   if (typeof result === 'object' && large.length > 0) return { ...result, stored: stored(localStore, large, release) }
   release()
   return result
+}
+
+/** Spares the next hit from reading the large outputs of an entry that has just been checked and stored. */
+export function noteChecked({ blobs }: LocalStore, { result, crcs }: CacheEntry): void {
+  for (const [at, { digest, bytes }] of result.outputs.entries())
+    if (crcs !== undefined && bytes >= LAUNCHER_COPY_MIN_BYTES) blobs.checkable(digest, crcs[at])
 }
 
 /** Moves the large ones among checked outputs from memory to the blob store. Nothing else may refer to their bytes. */

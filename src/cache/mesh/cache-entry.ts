@@ -14,6 +14,8 @@ export interface CacheEntry<Output extends Content = Uint8Array> {
   readonly result: ActionResult
   /** In the order of the result's outputs. */
   readonly contents: readonly Output[]
+  /** The CRC-32 of each, if it was computed with its digest. */
+  readonly crcs?: readonly number[]
 }
 
 /** This node's result and blob stores. */
@@ -92,13 +94,15 @@ export async function receiveOutputs(
 export async function unpackOutputs(result: ActionResult, packed: Uint8Array): Promise<CacheEntry> {
   const all = await decompress(packed, totalBytes(result))
   let end = 0
-  const contents = result.outputs.map(async ({ digest, bytes }) => {
+  const checking = result.outputs.map(async ({ digest, bytes }) => {
     end += bytes
     const content = all.subarray(end - bytes, end)
-    if ((await checksums(content)).digest !== digest) throw damaged('an output does not match its digest')
-    return content
+    const sums = await checksums(content)
+    if (sums.digest !== digest) throw damaged('an output does not match its digest')
+    return { content, crc: sums.crc32 }
   })
-  return { result, contents: await Promise.all(contents) }
+  const checked = await Promise.all(checking)
+  return { result, contents: checked.map(({ content }) => content), crcs: checked.map(({ crc }) => crc) }
 }
 
 function damaged(message: string): DamagedEntryError {
