@@ -34,7 +34,7 @@ export interface Fact<T> {
 }
 
 /** Reads and hashes a file and computes a fact, off the main thread. Undefined if that fails; never rejects. */
-export type ScanLarge<T> = (path: string) => Promise<(FileContent & { readonly scan: T }) | undefined>
+export type ReadLarge<T> = (path: string) => Promise<(FileContent & { readonly scan: T }) | undefined>
 
 /**
  * A node's one cache of the file system: the `stat` and digest of each path, and facts about contents. Every lookup is
@@ -249,13 +249,13 @@ export class PathTable extends Reads {
   }
 
   /** If `fact` would take long, has `scanLarge` do its work and returns what to wait for. That is tried only once. */
-  pendingFact<T>(given: FileEntry, fact: Fact<T>, scanLarge: ScanLarge<T>): Promise<unknown> | undefined {
+  pendingFact<T>(given: FileEntry, fact: Fact<T>, scanLarge: ReadLarge<T>): Promise<unknown> | undefined {
     const entry = given as Entry
     if ((entry.stat?.size ?? 0) < LARGE_SCAN_MIN_BYTES || entry.skipsThreads) return undefined
     const content = this.#cachedContent(entry)
     if (content !== undefined && this.#valuesOf(fact).get(content.digest) !== undefined) return undefined
     return this.#once(entry, fact, async () => {
-      const scanned = await this.#readLarge(entry, () => scanLarge(entry.path))
+      const scanned = await this.#readLarge(entry, () => scanLarge(fromDrives(entry.path) ?? entry.path))
       if (scanned !== undefined) this.#valuesOf(fact).set(scanned.digest, scanned.scan)
       entry.skipsThreads = scanned === undefined || !entry.settled
       entry.tasks?.delete(fact)

@@ -17,11 +17,15 @@ import { DIRECTIVES } from './scan-directives.ts'
 /** gcc includes this header first if it exists. Looking for it is harmless with other compilers. */
 const IMPLICIT_INCLUDE: IncludeRequest = { start: 'angle', purpose: 'text', name: 'stdc-predef.h' }
 
-export interface ClosureWalkComponents {
+/** Without these, the main thread scans all files. */
+export interface ScanThreads {
+  readonly scanLarge?: ScanLarge | undefined
+  readonly scanAhead?: ScanHelper | undefined
+}
+
+export interface ClosureWalkComponents extends ScanThreads {
   readonly files: PathTable
   readonly graph: IncludeGraph
-  readonly scanLarge: ScanLarge | undefined
-  readonly scanAhead: ScanHelper | undefined
   /** The first directories of the search path, which the graph leaves out. They must hold no header that is searched for. */
   readonly skipped: readonly string[]
 }

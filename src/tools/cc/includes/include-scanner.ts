@@ -11,17 +11,15 @@ import {
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'
-import { ClosureWalk, type ClosureWalkComponents, type PendingInclude } from './closure-walk.ts'
+import { ClosureWalk, type PendingInclude, type ScanThreads } from './closure-walk.ts'
 import { mayComposeInclusion } from './composed-directives.ts'
 import { resolveComputed } from './computed-includes.ts'
 import { fileIdentity } from './file-identity.ts'
 import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
 import { inertRanges } from './inert-text.ts'
-import type { ScanLarge } from './large-scans.ts'
 import { isMacroUsed } from './macro-uses.ts'
 import type { ReportedInclude } from './reported-includes.ts'
-import type { ScanHelper } from './scan-ahead.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 import { ScanFindings } from './scan-findings.ts'
@@ -41,21 +39,13 @@ const LOOKS_UP = /=.*(?:__has_(?:include|embed)|\.inc(?:bin|lude)(?:[ \t"\\]|$))
  */
 export class IncludeScanner {
   readonly #files: PathTable
-  readonly #threads: Pick<ClosureWalkComponents, 'scanLarge' | 'scanAhead'>
+  readonly #threads: ScanThreads
   #shared = new SharedTables()
   #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
   /** How many leading directories each search path can skip, if that has proved to be fewer than at first. */
   readonly #skippable = new AgingMap<string, number>(SEARCH_ANSWERS_MAX)
 
-  constructor({
-    files,
-    scanLarge,
-    scanAhead,
-  }: {
-    readonly files: PathTable
-    readonly scanLarge?: ScanLarge | undefined
-    readonly scanAhead?: ScanHelper | undefined
-  }) {
+  constructor({ files, scanLarge, scanAhead }: ScanThreads & { readonly files: PathTable }) {
     this.#files = files
     this.#threads = { scanLarge, scanAhead }
   }

@@ -1,19 +1,12 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import type { Sha256Hex } from '../../../base/digest.ts'
+import type { ReadLarge } from '../../../inputs/path-table.ts'
 import type { DirectiveScan } from './directive-scan.ts'
 import type { CrawlRequest } from './header-crawl.ts'
 import type { SavedFile } from './saved-memory.ts'
 import type { CrawlThread } from './scan-ahead.ts'
 
-export interface ScannedFile {
-  readonly digest: Sha256Hex
-  readonly bytes: number
-  readonly scan: DirectiveScan
-}
-
-/** Reads, hashes and scans a file off the main thread. Undefined if that fails; never rejects. */
-export type ScanLarge = (path: string) => Promise<ScannedFile | undefined>
+export type ScanLarge = ReadLarge<DirectiveScan>
 
 /** scripts/bundle-programs.ts puts the bundled program beside the bundle of this file. */
 const PROGRAM = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 'scan-thread.ts' : 'scan-thread.js')

@@ -5,7 +5,6 @@ import { INCLUDE_FILE_MAX_BYTES } from '../../../base/limits.ts'
 import { systemSyncFiles } from '../../../base/system-sync-files.ts'
 import { statRows } from '../../../inputs/batch-checks.ts'
 import { headerCrawl } from './header-crawl.ts'
-import type { ScannedFile } from './large-scans.ts'
 import { scanDirectives } from './scan-directives.ts'
 
 // The program of a thread that reads, hashes and scans one file, or all that it is asked for except those in a list.
@@ -14,12 +13,7 @@ import { scanDirectives } from './scan-directives.ts'
 const files = systemSyncFiles()
 if (typeof workerData === 'string') {
   const bytes = files.read(workerData, INCLUDE_FILE_MAX_BYTES)
-  const scanned: ScannedFile | undefined = bytes && {
-    digest: sha256(bytes),
-    bytes: bytes.length,
-    scan: scanDirectives(bytes),
-  }
-  parentPort?.postMessage(scanned)
+  parentPort?.postMessage(bytes && { digest: sha256(bytes), bytes: bytes.length, scan: scanDirectives(bytes) })
 } else {
   const crawl = headerCrawl({ files, clock: systemClock }, workerData)
   parentPort?.on('message', (request) => {

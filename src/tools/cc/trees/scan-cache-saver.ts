@@ -38,7 +38,7 @@ export class ScanCacheSaver {
   constructor(components: ScanCacheSaverComponents, init: MemoryFile) {
     this.#components = components
     this.#init = init
-    this.#saved = components.trees.learned
+    this.#saved = components.trees.learned()
   }
 
   start(): void {
@@ -63,7 +63,7 @@ export class ScanCacheSaver {
   async #save(): Promise<void> {
     const { trees, log } = this.#components
     const { file, version } = this.#init
-    const { learned } = trees
+    const learned = trees.learned()
     if (learned === this.#saved) return
     this.#saved = learned
     try {

@@ -8,13 +8,12 @@ import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import type { ScanThreads } from '../includes/closure-walk.ts'
 import { includeOptions } from '../includes/include-options.ts'
-import type { ScanLarge } from '../includes/large-scans.ts'
 import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../includes/saved-memory.ts'
-import type { ScanHelper } from '../includes/scan-ahead.ts'
 import { DIRECTIVES } from '../includes/scan-directives.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { LinkClosures } from '../links/link-closure.ts'
@@ -28,15 +27,13 @@ import { AS_LAST_SEEN, RememberedTrees } from './remembered-trees.ts'
 import { type Asked, type Found, NOTHING_LINKED, TreeFinder } from './tree-finder.ts'
 import { type TreeQuestion, treeQuestion } from './tree-question.ts'
 
-export interface TreeBuilderComponents {
+export interface TreeBuilderComponents extends ScanThreads {
   readonly table: PathTable
   readonly clock: Clock
   readonly processes: ToolchainProcesses
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
-  readonly scanLarge?: ScanLarge | undefined
-  readonly scanAhead?: ScanHelper | undefined
   readonly reports?: IncludeReports | undefined
 }
 
@@ -85,7 +82,7 @@ export interface TreeBuilder {
 /** A builder's scan cache, which can be saved for the next run. */
 export interface TreeMemory {
   /** A counter that increases whenever there is something new to save. */
-  readonly learned: number
+  learned(): number
   memory(): StateToSave
   /** Drops the cache. Files are read again when they are needed. */
   forget(): void
@@ -93,11 +90,9 @@ export interface TreeMemory {
 
 /** Builds input trees on the client. It caches this machine's files and notices when they change. */
 export function createTreeBuilder({ saved, ...components }: TreeBuilderComponents): TreeBuilder & TreeMemory {
-  let trees = new RememberingTreeBuilder({ ...components, ...(saved && { saved }) })
+  let trees = new RememberingTreeBuilder(components, saved)
   return {
-    get learned() {
-      return trees.learned
-    },
+    learned: () => trees.learned(),
     memory: () => trees.memory(),
     // A build in progress keeps using the cache that it started with, even after `forget`.
     build: (invocation, context) => trees.build(invocation, context),
@@ -120,49 +115,31 @@ interface TreeSearch {
 const NOTHING_ASKED: Asked = { precompiled: [], linked: NOTHING_LINKED, told: undefined }
 
 class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> {
+  readonly #components: TreeBuilderComponents
   readonly #view: PathTable
   readonly #searchPaths: SearchPaths
   readonly #precompiled: PrecompiledInputs
   readonly #reportedIncludes: ReportedIncludes
-  readonly #reports: IncludeReports | undefined
   readonly #links: LinkClosures
   readonly #finder: TreeFinder
   readonly #remembered: RememberedTrees<BuiltTree>
   readonly #precompiledSources: PrecompiledSources
-  readonly #clock: Clock
-  readonly #scanAhead: ScanHelper | undefined
 
-  constructor({
-    table,
-    clock,
-    processes,
-    mayBeShown,
-    reports,
-    scanLarge,
-    scanAhead,
-    saved = NOTHING_SAVED,
-  }: TreeBuilderComponents) {
-    this.#clock = clock
-    this.#scanAhead = scanAhead
-    this.#view = table
-    table.restore(DIRECTIVES, saved.files)
-    this.#searchPaths = new SearchPaths({ files: table, processes, clock, saved: saved.answers })
-    this.#precompiled = new PrecompiledInputs({ clock, files: this.#view, processes })
-    this.#precompiledSources = new PrecompiledSources({ files: table })
-    this.#reportedIncludes = new ReportedIncludes({ processes })
-    this.#reports = reports
-    this.#links = new LinkClosures({ files: this.#view, processes, clock })
-    this.#finder = new TreeFinder({
-      files: this.#view,
-      mayBeShown,
-      scanLarge,
-      scanAhead,
-      precompiledSources: this.#precompiledSources,
-    })
-    this.#remembered = new RememberedTrees({ files: this.#view })
+  constructor(components: TreeBuilderComponents, saved = NOTHING_SAVED) {
+    const parts = { ...components, files: components.table }
+    this.#components = components
+    this.#view = components.table
+    this.#view.restore(DIRECTIVES, saved.files)
+    this.#searchPaths = new SearchPaths({ ...parts, saved: saved.answers })
+    this.#precompiled = new PrecompiledInputs(parts)
+    this.#precompiledSources = new PrecompiledSources(parts)
+    this.#reportedIncludes = new ReportedIncludes(parts)
+    this.#links = new LinkClosures(parts)
+    this.#finder = new TreeFinder({ ...parts, precompiledSources: this.#precompiledSources })
+    this.#remembered = new RememberedTrees(parts)
   }
 
-  get learned(): number {
+  learned(): number {
     return this.#view.reads + this.#searchPaths.answers
   }
 
@@ -212,7 +189,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const isPlain = !context.linked && invocation.precompiled.length === 0
     const search = { question, key, plainKey: isPlain ? sha256(JSON.stringify(question)) : key, epoch }
     const find = () => this.#find(invocation, context, search)
-    if (!isPlain || !this.#scanAhead?.mayCheck()) return find()
+    if (!isPlain || !this.#components.scanAhead?.mayCheck()) return find()
     return waitUnnoted(() => this.#checkAhead(search, context.look)).then(find)
   }
 
@@ -227,7 +204,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     }
     const examined = remembered()
     if (examined === undefined) return
-    await this.#scanAhead?.check(examined, search.epoch)
+    await this.#components.scanAhead?.check(examined, search.epoch)
     await look?.timeSlice?.()
   }
 
@@ -276,7 +253,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
 
   /** Uses the compiler's earlier answer, if that leads to the very files that the compiler read then. */
   #findAsReported(key: string, question: TreeQuestion, asked: Asked, epoch: number) {
-    const report = this.#reports?.get(key)
+    const report = this.#components.reports?.get(key)
     if (report === undefined) return undefined
     const found = this.#finder.find(question, { ...asked, told: report.includes }, epoch)
     if (found.pending !== undefined) return found
@@ -290,7 +267,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     question: TreeQuestion,
     asked: Asked,
   ) {
-    const began = this.#clock.wallTime()
+    const began = this.#components.clock.wallTime()
     const told = await this.#reportedIncludes.find({ invocation, ...context })
     if (told === undefined) return undefined
     const epoch = this.#view.epochs.begin() // Files may have changed while the compiler read them. Its answer is then not kept.
@@ -299,7 +276,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const { built, examined, reported = [] } = found
     if (built.kind === 'unfit' || !examined?.files.every(({ stat }) => stat && isUnchangedSince(stat, began)))
       return built
-    this.#reports?.set(key, { includes: reported, digest: reportDigest(built.tree) })
+    this.#components.reports?.set(key, { includes: reported, digest: reportDigest(built.tree) })
     return this.#remember(key, found)
   }
 

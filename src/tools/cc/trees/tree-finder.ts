@@ -5,12 +5,11 @@ import type { PathTable } from '../../../inputs/path-table.ts'
 import { fileRoute } from '../../../inputs/routes.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { ScanThreads } from '../includes/closure-walk.ts'
 import type { ClosureRequest, IncludeClosure } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
-import type { ScanLarge } from '../includes/large-scans.ts'
 import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
-import type { ScanHelper } from '../includes/scan-ahead.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import { type ClosureTreesComponents, closureTree, type ExaminedPaths } from './closure-tree.ts'
@@ -20,9 +19,7 @@ import { versionsOf } from './remembered-trees.ts'
 import { treeAccessors, usesOf } from './tree-accessors.ts'
 import type { TreeQuestion } from './tree-question.ts'
 
-export interface TreeFinderComponents extends ClosureTreesComponents {
-  readonly scanLarge: ScanLarge | undefined
-  readonly scanAhead: ScanHelper | undefined
+export interface TreeFinderComponents extends ClosureTreesComponents, ScanThreads {
   readonly precompiledSources: PrecompiledSources
 }
 

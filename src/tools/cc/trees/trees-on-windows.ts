@@ -17,22 +17,12 @@ export interface TreesOnWindowsComponents extends Omit<TreeBuilderComponents, 'm
  */
 export function treesOnWindows({
   processes,
-  scanLarge,
   drives = '',
   ...rest
 }: TreesOnWindowsComponents): TreeBuilder & TreeMemory {
-  const trees = createTreeBuilder({
-    ...rest,
-    processes: processesAmongDrives(processes),
-    scanLarge: scanLarge && ((path) => scanLarge(fromDrives(path) ?? '')),
-    mayBeShown: () => false,
-  })
+  const trees = createTreeBuilder({ ...rest, processes: processesAmongDrives(processes), mayBeShown: () => false })
   return {
-    get learned() {
-      return trees.learned
-    },
-    memory: () => trees.memory(),
-    forget: () => trees.forget(),
+    ...trees,
     build: (invocation, context) => {
       const { cwd, env, linked = false } = context
       const { mode, precompiled, family } = invocation

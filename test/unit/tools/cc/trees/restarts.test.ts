@@ -35,7 +35,7 @@ describe('after a restart', () => {
     before.files.calls.read = 0
     const after = treeBenchOver(before.files, left(before))
     assert.deepEqual((await after.tree('-c', 'a.c')).tree, tree)
-    assert.deepEqual([after.questions, after.files.calls.read, after.builder.learned], [[], 0, 0])
+    assert.deepEqual([after.questions, after.files.calls.read, after.builder.learned()], [[], 0, 0])
     const third = treeBenchOver(before.files, left(after))
     assert.deepEqual((await third.tree('-c', 'a.c')).tree, tree)
     assert.deepEqual([third.questions, third.files.calls.read], [[], 0])

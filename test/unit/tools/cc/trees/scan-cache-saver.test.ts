@@ -23,7 +23,7 @@ function keeperIn(t: TestContext) {
   const said: string[] = []
   const log = { ...silentLog, debug: (message: string) => said.push(message) }
   const trees = {
-    get learned() {
+    learned() {
       return files.length
     },
     memory: () => ({ files, answers: [] }),
