@@ -47,10 +47,10 @@ export function packedMaxBytes(bytes: number): number {
 }
 
 /**
- * Up to this size, working synchronously (at most 0.4 ms) was measured to be faster and cheaper than the thread pool,
- * which costs 0.2-0.4 ms of CPU in two or three trips that each wait for a core on a busy machine.
+ * Up to this size, working synchronously costs the main thread no more than a trip to the thread pool (0.15 ms), which
+ * may also wait for a core on a busy machine.
  */
-const SYNC_MAX_BYTES = 192 * 1024
+const SYNC_MAX_BYTES = 64 * 1024
 
 /** Node's minimum is 64 bytes, but chunks smaller than this save nothing. */
 const CHUNK_MIN_BYTES = 1024
