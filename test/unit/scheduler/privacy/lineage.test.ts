@@ -53,6 +53,19 @@ test('a marker covers all that was made from its files, from when it is set unti
   assert.equal(why('all.o'), undefined)
 })
 
+test('a source is looked up once an output has its name, or any output is private', (t) => {
+  const { cwd, start, call, write, compile, why } = project(t)
+  compile('-E later/a.c', 'made.c', 'text')
+  write('copy/made.c', 'text')
+  write(`later/${MARKER_NAME}`)
+  assert.deepEqual([why('made.c'), why('copy/made.c')], ['local-only', 'local-only'])
+  assert.equal(start().ofJob({ call: call('made.c') }), 'local-only')
+  compile('-E a.c', 'own.i', 'private', 'HG_REMOTE=off')
+  copyFileSync(join(cwd, 'own.i'), join(cwd, 'renamed.c'))
+  assert.equal(why('renamed.c'), 'private-input')
+  assert.equal(start().ofJob({ call: call('renamed.c') }), 'private-input')
+})
+
 test('an output of --no-remote is private until it is written again, and its copies remain so', (t) => {
   const { cwd, begin, compile, why } = project(t)
   compile('a.c', 'a.o', 'private', 'HG_REMOTE=off')
