@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Sha256Hex } from '../base/digest.ts'
 import { getOrInsert } from '../base/memoize.ts'
+import { type FileStat, isSameStat } from '../base/sync-files.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import { disk } from '../inputs/reads.ts'
 
@@ -28,7 +29,20 @@ function toStamp(path: string, { dev, ino, size, mtimeNs, ctimeNs }: BigIntStats
 
 /** Whether every file still matches its stamp. */
 export function areUnchanged(stamps: readonly FileStamp[]): boolean {
-  return stamps.every((stamp) => isSameStamp(stampFile(stamp.path), stamp))
+  return stamps.every(hasStamp)
+}
+
+/** The plain `stat` with which each stamp last matched. While that is the same, the costlier exact one is not needed. */
+const matched = new WeakMap<FileStamp, FileStat>()
+
+function hasStamp(stamp: FileStamp): boolean {
+  const stat = disk.reachable(stamp.path)
+  if (stat === undefined) return false
+  const before = matched.get(stamp)
+  if (before !== undefined && isSameStat(before, stat)) return true
+  const matches = isSameStamp(stampFile(stamp.path), stamp)
+  if (matches) matched.set(stamp, stat)
+  return matches
 }
 
 /** Whether two stamps describe the same version of the same file, regardless of path. */
