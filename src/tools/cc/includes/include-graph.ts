@@ -91,9 +91,11 @@ export class SharedTables {
   readonly locations = new PairMap<string, string, Location>()
   /** By directory and relative name. */
   readonly entries = new PairMap<string, string, FileEntry>()
+  /** By a suffix and the entry to whose name it is added. */
+  readonly suffixed = new PairMap<string, FileEntry, FileEntry>()
 
   get size(): number {
-    return this.locations.size + this.entries.size
+    return this.locations.size + this.entries.size + this.suffixed.size
   }
 }
 
@@ -117,6 +119,7 @@ export class IncludeGraph {
   readonly #names = new Map<string, RelativeName>()
   readonly #locations: SharedTables['locations']
   readonly #entries: SharedTables['entries']
+  readonly #suffixed: SharedTables['suffixed']
 
   constructor(
     { files, shared }: { readonly files: PathTable; readonly shared: SharedTables },
@@ -125,6 +128,7 @@ export class IncludeGraph {
     this.#files = files
     this.#locations = shared.locations
     this.#entries = shared.entries
+    this.#suffixed = shared.suffixed
     this.#searchPath = searchPath
     this.#family = family
   }
@@ -208,10 +212,20 @@ export class IncludeGraph {
    * before `x.h` in each search directory; clang tries `.pch` and `.gch` next to a forced include.
    */
   precompiledFor({ request, absent, nodes }: Resolution, earlier: readonly FileEntry[]): readonly FileEntry[] {
-    const { suffixes } = FAMILIES[this.#family].precompiled
-    return [...earlier, ...absent, ...nodes.map(({ entry }) => entry)]
-      .filter(({ name }) => request.name.endsWith(name))
-      .flatMap(({ folder, name }) => suffixes.map((suffix) => this.entry(folder.path, name + suffix)))
+    const candidates: FileEntry[] = []
+    for (const header of [...earlier, ...absent, ...nodes.map(({ entry }) => entry)]) {
+      if (!request.name.endsWith(header.name)) continue
+      for (const suffix of FAMILIES[this.#family].precompiled.suffixes) candidates.push(this.#beside(header, suffix))
+    }
+    return candidates
+  }
+
+  #beside(header: FileEntry, suffix: string): FileEntry {
+    const { folder, name } = header
+    return (
+      this.#suffixed.get(suffix, header) ??
+      this.#suffixed.set(suffix, header, this.#files.entry(joinedPath(folder.path, name + suffix)))
+    )
   }
 
   #search(includer: Includer, request: IncludeRequest): Search {

@@ -43,6 +43,7 @@ export class GatheredTree {
 
   /** Adds the symlinks and directories needed to reach something inside `folder`. */
   pass(folder: FolderRoute): void {
+    if (folder.mark === this.#mark) return
     this.lookInto(folder)
     for (let at: FolderRoute | undefined = folder; at !== undefined && at.mark !== this.#mark; at = at.parent) {
       at.mark = this.#mark
