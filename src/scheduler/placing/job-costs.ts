@@ -1,6 +1,7 @@
 import type { InputTree } from '../../action/input-tree.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES } from '../../base/limits.ts'
+import { oncePerObject } from '../../base/memoize.ts'
 
 /** Sources whose cost and memory are remembered; a large project has some ten thousand. */
 const SOURCES_MAX = 16_384
@@ -28,9 +29,9 @@ export interface CompileSize {
 }
 
 /** How much work an input tree is for a compiler, in bytes of source. */
-export function sizeOf({ files }: InputTree): number {
-  return files.reduce((total, { bytes }, index) => total + (index === 0 ? bytes : bytes * HEADER_SHARE), 0)
-}
+export const sizeOf = oncePerObject(({ files }: InputTree): number =>
+  files.reduce((total, { bytes }, index) => total + (index === 0 ? bytes : bytes * HEADER_SHARE), 0),
+)
 
 /** Estimates the CPU time of compiles from their last run, or else from their size. Good only for comparing them. */
 export class JobCosts {
