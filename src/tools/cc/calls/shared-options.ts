@@ -23,7 +23,9 @@ export function sharedOptions(options: readonly ClassifiedOption[]): readonly Cl
 }
 
 /** The arguments of some options. */
-export const argsOf = oncePerObject((options: readonly ClassifiedOption[]) => options.flatMap(({ args }) => args))
+export const argsOf = oncePerObject((options: readonly Pick<ClassifiedOption, 'args'>[]): readonly string[] =>
+  options.flatMap(({ args }) => args),
+)
 
 /** An argument may keep the whole command line that it was cut from in memory, so even a short one counts as this long. */
 const ARGUMENT_MIN_LENGTH = 1024

@@ -12,6 +12,7 @@ import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.t
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { comparedVariables } from '../calls/environment.ts'
 import type { ClassifiedOption, Language } from '../calls/invocation.ts'
+import { argsOf } from '../calls/shared-options.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
@@ -288,7 +289,7 @@ function implicitInputsOf(
 function queryKey(query: SearchPathQuery): string {
   const { toolchain, driver, state, language, options, cwd, env } = query
   const { bracket, system } = environmentFolders(env, language)
-  const args = options.flatMap((option) => option.args)
+  const args = argsOf(options)
   return [toolchain, driver, state, language, cwd, ...args, '', queryVariables(query), ...bracket, '', ...system].join(
     '\0',
   )

@@ -1,11 +1,12 @@
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { argsOf } from '../calls/shared-options.ts'
 
 /**
  * Whether gcc might print `-Wmisleading-indentation` for this preprocessed source if it compiled the original. It switches
  * that warning off at the first line marker, so a worker would never print it, and `-Werror` would pass.
  */
 export function hidesMisleadingIndentation({ options }: Pick<CompileInvocation, 'options'>, text: Buffer): boolean {
-  const args = options.flatMap(({ args }) => args)
+  const args = argsOf(options)
   const named = args.findLast((arg) => /^-W(?:no-|error=)?misleading-indentation$/.test(arg))
   const isEnabled = named === undefined ? args.some((arg) => ALL.test(arg)) : !named.startsWith('-Wno-')
   if (!isEnabled || args.includes('-w')) return false

@@ -1,6 +1,7 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation, OptionTrait } from '../calls/invocation.ts'
+import { argsOf } from '../calls/shared-options.ts'
 import { isPreprocessed } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 
@@ -67,7 +68,7 @@ export function standsForSource(invocation: CompileInvocation): boolean {
 export function isExact(invocation: CompileInvocation): boolean {
   const { family, options, extraOutputs } = invocation
   if (extraOutputs.length > 0 || recordsPreprocessing(invocation)) return false
-  const args = options.flatMap(({ args }) => args)
+  const args = argsOf(options)
   // clang's debug information records a checksum of its input, which preprocessing changes.
   if (FAMILIES[family].preprocessed.method === 'rewrite-includes')
     return (args.findLast((arg) => /^-g(?!cc-|no-)/.test(arg)) ?? '-g0') === '-g0'
