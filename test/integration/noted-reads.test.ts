@@ -154,12 +154,12 @@ for (const [compiler, suffix] of [
       )
     })
 
-    test('cannot be repeated if it depends on the processor', {
+    test('holds only until a restart if it depends on the processor', {
       skip: process.arch !== 'x64' && 'needs x86-64',
     }, async () => {
       const { plan } = project(compiler, suffix)
       await plan('a', undefined, ['-march=native'])
-      assert.match((await plan('a', undefined, ['-march=native'])).obstacle ?? '', /processor/)
+      assert.ok((await plan('a', undefined, ['-march=native'])).endsWithNode)
     })
   })
 }
