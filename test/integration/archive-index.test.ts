@@ -9,7 +9,7 @@ import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
 import { withSymbolIndex } from '../../src/tools/cc/programs/archive-index.ts'
 import { readProgramCall } from '../../src/tools/cc/programs/program-call.ts'
-import { ProgramFiles } from '../../src/tools/cc/programs/program-inputs.ts'
+import { programFiles } from '../../src/tools/cc/programs/program-inputs.ts'
 import { SimRandom } from '../sim/random.ts'
 
 // Static libraries that the client's `ar` could not index, on their way to a peer that links for `--target`.
@@ -58,8 +58,8 @@ suite('a static library without an index', { skip: process.platform !== 'linux' 
     const args = ['main.c', '-L.', '-lx', '-o', 'program']
     const call = readProgramCall('gcc', 'gcc', args)
     assert.ok(!('refused' in call))
-    const files = new ProgramFiles({ table: new PathTable({ files: systemSyncFiles(), clock: systemClock }) })
-    const inputs = files.gather(call, { family: 'gcc', cwd, env: new Map() })
+    const table = new PathTable({ files: systemSyncFiles(), clock: systemClock })
+    const inputs = programFiles(table, call, { family: 'gcc', cwd, env: new Map() })
     assert.ok('files' in inputs)
     for (const { path, bytes } of inputs.files) writeFileSync(join(cwd, path), bytes)
     run('gcc', ...args)

@@ -17,7 +17,6 @@ import type { CompatibleLedger } from './plans/compatible-ledger.ts'
 import type { LinkCosts } from './plans/link-costs.ts'
 import type { ScannerChecks } from './plans/scanner-checks.ts'
 import type { TreePacker } from './plans/tree-packer.ts'
-import type { ProgramFiles } from './programs/program-inputs.ts'
 import type { Decision, DecisionQuery } from './toolchain/driver-decisions.ts'
 import type { ImplicitOptions } from './toolchain/implicit-options.ts'
 import type { LinkedCompiles } from './toolchain/linked-compiles.ts'
@@ -63,7 +62,6 @@ export interface CcComponents extends ToolComponents {
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
   /** Undefined where links are not cached. */
   readonly links?: LinkComponents | undefined
-  readonly programFiles: Pick<ProgramFiles, 'gather'>
 
   /** Whether a peer's compilers print diagnostics in the format that they are asked for. Version 0.1.0 does not. */
   readonly honoursFormat: (peer: PeerId) => boolean

@@ -25,7 +25,6 @@ import { CompatibleLedger } from './plans/compatible-ledger.ts'
 import { LinkCosts } from './plans/link-costs.ts'
 import { ScannerChecks } from './plans/scanner-checks.ts'
 import { TreePacker } from './plans/tree-packer.ts'
-import { ProgramFiles } from './programs/program-inputs.ts'
 import { type DecisionQuery, driverDecision } from './toolchain/driver-decisions.ts'
 import { Drivers } from './toolchain/drivers.ts'
 import { ImplicitOptions } from './toolchain/implicit-options.ts'
@@ -91,7 +90,6 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     nativeTuning: new NativeTuning({ drivers, files: disk }),
     implicitOptions: new ImplicitOptions({ clock, drivers, files: disk }),
     diagnosticsProbe: new DiagnosticsProbe({ clock }),
-    programFiles: new ProgramFiles({ table }),
     localOnlyLookups: new LookupThrottle(),
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,

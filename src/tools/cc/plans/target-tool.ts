@@ -18,6 +18,7 @@ import { outputsCollide } from '../calls/named-files.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { familyOf, type ProgramCall, readProgramCall } from '../programs/program-call.ts'
+import { programFiles } from '../programs/program-inputs.ts'
 import { withoutDrives, withRelativePaths } from '../programs/relative-paths.ts'
 import { type AnnouncedPeer, chooseMakers } from './target-peers.ts'
 
@@ -128,7 +129,7 @@ function readCall(components: CcComponents, call: Call, target: Target) {
   const program = readProgramCall(tool, family, args)
   if ('refused' in program) throw refuse(program.refused)
   protectInputs(components, hello.cwd, program)
-  const files = components.programFiles.gather(program, { family, cwd, env })
+  const files = programFiles(components.table, program, { family, cwd, env })
   if ('refused' in files) throw refuse(files.refused)
   const read = { ...files, cwd, args, outputs: program.outputs }
   const { files: sent, folders } = isWindows ? withRelativePaths(read) : read

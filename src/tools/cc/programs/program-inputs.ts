@@ -5,13 +5,11 @@ import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../base/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { ProgramFile, ProgramInputs } from '../../../scheduler/remote/shipment.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
-import type { Language } from '../calls/invocation.ts'
 import { isAssembly } from '../calls/source-language.ts'
 import { buildSearchPath } from '../includes/build-search-path.ts'
 import { environmentFolders } from '../includes/default-search-path.ts'
 import { includeOptions } from '../includes/include-options.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
-import type { SearchPath } from '../includes/search-path.ts'
 import { withSymbolIndex } from './archive-index.ts'
 import type { ProgramCall } from './program-call.ts'
 
@@ -21,104 +19,101 @@ export interface ProgramContext {
   readonly env: ReadonlyMap<string, string>
 }
 
-/** Finds the project files that a call reads. System headers and libraries are skipped, since the peer has its own. */
-export class ProgramFiles {
-  readonly #table: PathTable
-  readonly #scanner: IncludeScanner
-  #epoch = 0
+interface Search extends ProgramContext {
+  readonly table: PathTable
+  readonly scanner: IncludeScanner
+  readonly epoch: number
+}
 
-  constructor({ table }: { readonly table: PathTable }) {
-    this.#table = table
-    this.#scanner = new IncludeScanner({ files: this.#table })
+/**
+ * Finds the project files that a call reads. System headers and libraries are skipped, since the peer has its own.
+ * `refused` explains to the user why they cannot be determined or sent.
+ */
+export function programFiles(
+  table: PathTable,
+  call: ProgramCall,
+  given: ProgramContext,
+): ProgramInputs | { readonly refused: string } {
+  const context = { ...given, table, scanner: new IncludeScanner({ files: table }), epoch: table.epochs.begin() }
+  const paths = new Set<string>()
+  for (const source of call.sources) {
+    const found = includedFiles(call, source, context)
+    if (typeof found === 'string') return { refused: found }
+    for (const path of found) paths.add(path)
   }
-
-  /** Collects the inputs. `refused` explains to the user why they cannot be determined or sent. */
-  gather(call: ProgramCall, context: ProgramContext): ProgramInputs | { readonly refused: string } {
-    this.#epoch = this.#table.epochs.begin()
-    const paths = new Set<string>()
-    for (const source of call.sources) {
-      const found = this.#included(call, source, context)
-      if (typeof found === 'string') return { refused: found }
-      for (const path of found) paths.add(path)
-    }
-    for (const name of call.inputs) {
-      const path = absolutePath(context.cwd, name)
-      if (isInstalled(path))
-        return { refused: `${name} is a system file of this machine: link the library with \`-l\` instead` }
-      paths.add(path)
-    }
-    for (const path of this.#libraries(call, context.cwd)) paths.add(path)
-    return this.#read([...paths], context.cwd)
+  for (const name of call.inputs) {
+    const path = absolutePath(context.cwd, name)
+    if (isInstalled(path))
+      return { refused: `${name} is a system file of this machine: link the library with \`-l\` instead` }
+    paths.add(path)
   }
+  for (const path of libraries(table, call, context.cwd)) paths.add(path)
+  return readFiles(table, [...paths], context.cwd)
+}
 
-  #included(
-    { options }: ProgramCall,
-    { name, language }: ProgramCall['sources'][number],
-    { family, cwd, env }: ProgramContext,
-  ): readonly string[] | string {
-    if (language === undefined) return `${name} is in a language that cannot be distributed`
-    const includes = includeOptions(options)
-    const searchPath = this.#searchPath(includes, language, { family, cwd, env })
-    if (searchPath === undefined) return `${includes.unsupported ?? 'an option'} changes the include search path`
-    const { files, unresolved } = this.#scanner.closure({
-      family,
-      source: name,
-      cwd,
-      searchPath,
-      precompiles: false,
-      assembled: isAssembly(language),
-      forcedIncludes: includes.forcedIncludes,
-      defines: includes.defines,
-      told: undefined,
-      epoch: this.#epoch,
-    })
-    const [source] = files
-    if (source === undefined) return `${name} cannot be read`
-    if (unresolved !== undefined) return `the headers that ${name} includes cannot be determined (${unresolved})`
-    return files.map(({ path }) => path).filter((path) => path === source.path || !isInstalled(path))
-  }
+function includedFiles(
+  { options }: ProgramCall,
+  { name, language }: ProgramCall['sources'][number],
+  { family, cwd, env, table, scanner, epoch }: Search,
+): readonly string[] | string {
+  if (language === undefined) return `${name} is in a language that cannot be distributed`
+  const includes = includeOptions(options)
+  const environment = environmentFolders(env, language)
+  const searchPath = buildSearchPath({ family, cwd, options: includes, defaults: NO_FOLDERS, environment }, (path) =>
+    isInstalled(path) ? undefined : table.folderIdentity(path, epoch),
+  )
+  if (searchPath === undefined) return `${includes.unsupported ?? 'an option'} changes the include search path`
+  const { files, unresolved } = scanner.closure({
+    family,
+    source: name,
+    cwd,
+    searchPath,
+    precompiles: false,
+    assembled: isAssembly(language),
+    forcedIncludes: includes.forcedIncludes,
+    defines: includes.defines,
+    told: undefined,
+    epoch,
+  })
+  const [source] = files
+  if (source === undefined) return `${name} cannot be read`
+  if (unresolved !== undefined) return `the headers that ${name} includes cannot be determined (${unresolved})`
+  return files.map(({ path }) => path).filter((path) => path === source.path || !isInstalled(path))
+}
 
-  #searchPath(
-    options: ReturnType<typeof includeOptions>,
-    language: Language,
-    { family, cwd, env }: ProgramContext,
-  ): SearchPath | undefined {
-    const environment = environmentFolders(env, language)
-    return buildSearchPath({ family, cwd, options, defaults: NO_FOLDERS, environment }, (path) =>
-      isInstalled(path) ? undefined : this.#table.folderIdentity(path, this.#epoch),
+/** The project's libraries: those named by `-l` that exist in a `-L` directory. */
+function libraries(table: PathTable, { options }: ProgramCall, cwd: string): readonly string[] {
+  const valuesOf = (name: string) =>
+    options.flatMap(({ args: [arg = '', value] }) =>
+      arg === name ? (value ?? []) : arg.startsWith(name) ? arg.slice(name.length) : [],
     )
-  }
+  const folders = valuesOf('-L').map((folder) => absolutePath(cwd, folder))
+  return valuesOf('-l').flatMap((name) => {
+    const names = name.startsWith(':') ? [name.slice(1)] : [`lib${name}.so`, `lib${name}.a`]
+    const candidates = folders.flatMap((folder) => names.map((file) => `${folder}/${file}`))
+    return candidates.filter((path) => !isInstalled(path) && table.typeOf(path) === 'file')
+  })
+}
 
-  /** The project's libraries: those named by `-l` that exist in a `-L` directory. */
-  #libraries({ options }: ProgramCall, cwd: string): readonly string[] {
-    const valuesOf = (name: string) =>
-      options.flatMap(({ args: [arg = '', value] }) =>
-        arg === name ? (value ?? []) : arg.startsWith(name) ? arg.slice(name.length) : [],
-      )
-    const folders = valuesOf('-L').map((folder) => absolutePath(cwd, folder))
-    return valuesOf('-l').flatMap((name) => {
-      const names = name.startsWith(':') ? [name.slice(1)] : [`lib${name}.so`, `lib${name}.a`]
-      const candidates = folders.flatMap((folder) => names.map((file) => `${folder}/${file}`))
-      return candidates.filter((path) => !isInstalled(path) && this.#table.typeOf(path) === 'file')
-    })
+function readFiles(
+  table: PathTable,
+  paths: readonly string[],
+  cwd: string,
+): ProgramInputs | { readonly refused: string } {
+  if (paths.length > PROGRAM_FILES_MAX) return { refused: 'reads more files than can be sent' }
+  const files: ProgramFile[] = []
+  const placed = new Set<string>()
+  let left = INPUT_MAX_BYTES
+  for (const path of paths) {
+    if (placed.has(posix.normalize(path))) continue
+    placed.add(posix.normalize(path))
+    const bytes = table.read(path, left)
+    if (bytes === undefined) return { refused: `${fromFolder(cwd, path)} cannot be read, or is too large to be sent` }
+    const sent = withSymbolIndex(bytes)
+    left -= sent.length
+    files.push({ path: fromFolder(cwd, path), bytes: sent })
   }
-
-  #read(paths: readonly string[], cwd: string): ProgramInputs | { readonly refused: string } {
-    if (paths.length > PROGRAM_FILES_MAX) return { refused: 'reads more files than can be sent' }
-    const files: ProgramFile[] = []
-    const placed = new Set<string>()
-    let left = INPUT_MAX_BYTES
-    for (const path of paths) {
-      if (placed.has(posix.normalize(path))) continue
-      placed.add(posix.normalize(path))
-      const bytes = this.#table.read(path, left)
-      if (bytes === undefined) return { refused: `${fromFolder(cwd, path)} cannot be read, or is too large to be sent` }
-      const sent = withSymbolIndex(bytes)
-      left -= sent.length
-      files.push({ path: fromFolder(cwd, path), bytes: sent })
-    }
-    return { files, folders: [...new Set(paths.flatMap((path) => foldersPassed(fromFolder(cwd, path))))] }
-  }
+  return { files, folders: [...new Set(paths.flatMap((path) => foldersPassed(fromFolder(cwd, path))))] }
 }
 
 const NO_FOLDERS = { quote: [], system: [], absent: [] }

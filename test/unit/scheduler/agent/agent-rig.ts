@@ -209,7 +209,6 @@ export function agentBench({
         silentMs: 0,
         failures: 0,
       })),
-    programFiles: { gather: () => ({ files: [], folders: [] }) },
     previousActions: new PreviousActions(),
     localOnlyLookups: new LookupThrottle(),
     compileLookups,

@@ -21,6 +21,7 @@ async function build(
   const offer: Partial<Announcement> = { makesPrograms: true, toolchains: [{ ...GCC, target: triple }] }
   Object.assign(agent.components, { peers: () => [PI, BOX].map((id) => ({ id, announcement: announcementOf(offer) })) })
   Object.assign(agent.components.files, files)
+  agent.treeFiles.write('/home/ada/project/hello.c', '')
   const launcher = new FakeLauncher(LINK, [`${TARGET_VARIABLE}=${target}`, ...env])
   const serving = agent.serve(launcher)
   await clock.run(10_000)
@@ -97,11 +98,9 @@ test('a call from Windows reaches the peer without drives and backslashes', asyn
     },
   })
   const announcement = announcementOf({ makesPrograms: true, toolchains: [{ ...GCC, target: 'aarch64-linux-gnu' }] })
-  const files = ['src/hello.c', '/X:/include/a.h'].map((path) => ({ path, bytes: Buffer.from(path) }))
-  Object.assign(agent.components, {
-    peers: () => [{ id: PI, announcement }],
-    programFiles: { gather: () => ({ files, folders: [] }) },
-  })
+  Object.assign(agent.components, { peers: () => [{ id: PI, announcement }] })
+  agent.treeFiles.write('/X:/work/src/hello.c', '#include <a.h>\n')
+  agent.treeFiles.write('/X:/include/a.h', '')
   const launcher = new FakeLauncher(
     ['-IX:\\include', '-DEOL="\\n"', 'src\\hello.c', '-o', 'x:\\work\\out\\hello'],
     [`${TARGET_VARIABLE}=arm64`],

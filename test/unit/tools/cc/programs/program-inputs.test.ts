@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { systemClock } from '../../../../../src/base/clock.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import { readProgramCall } from '../../../../../src/tools/cc/programs/program-call.ts'
-import { ProgramFiles } from '../../../../../src/tools/cc/programs/program-inputs.ts'
+import { programFiles } from '../../../../../src/tools/cc/programs/program-inputs.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
 
 const DISK = {
@@ -28,7 +28,7 @@ function gather(call: string) {
   const read = readProgramCall(tool, 'gcc', args)
   assert('outputs' in read, JSON.stringify(read))
   const place = { family: 'gcc', cwd: '/w', env: new Map() } as const
-  return new ProgramFiles({ table: new PathTable({ files: disk, clock: systemClock }) }).gather(read, place)
+  return programFiles(new PathTable({ files: disk, clock: systemClock }), read, place)
 }
 
 function sentOf(call: string): readonly string[] {
