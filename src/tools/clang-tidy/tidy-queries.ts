@@ -30,8 +30,6 @@ type Program = Pick<Toolchain, 'id' | 'driver'>
 const ANSWERS_MAX = 256
 const CONFIG_MAX_BYTES = 2 ** 20
 const TEXT = { of: (bytes: Buffer) => bytes.toString('latin1'), keptMax: ANSWERS_MAX }
-/** A query may have failed because the machine was overloaded. */
-const RETRY_MS = 10_000
 
 /** Asks this machine's clang-tidy what only it can tell, and caches the answers. */
 export class TidyQueries {
@@ -62,7 +60,7 @@ export class TidyQueries {
       const isSound = answer?.exitCode === 0 && answer.stderr === '' && this.#configTexts(action, cwd) === before
       return isSound ? parseConfig(answer.stdout) : undefined
     }
-    return this.#configs.get(sha256(id + before), ask, isValid)
+    return this.#configs.get(sha256(id + before), ask)
   }
 
   /** The options, and the contents of all files that the configuration may come from. */
@@ -95,7 +93,7 @@ export class TidyQueries {
       const answer = await processes.ask(['', '-v', '-x', 'c'], { cwd, env: { HOME: home } })
       return answer?.exitCode === 0 ? [...reportedConfigFolders(answer.stderr).values()] : undefined
     }
-    const reported = await this.#configFolders.get([program.id, compiler, home].join('\0'), ask, isValid)
+    const reported = await this.#configFolders.get([program.id, compiler, home].join('\0'), ask)
     if (reported === undefined) return undefined
     // A search path is refused if one of clang's `.cfg` files was read, so it is queried again when there is a new one.
     const configFolders = [...reported, ...[dirname(compiler ?? program.driver)].filter(isAbsolute)].map(
@@ -125,16 +123,8 @@ export class TidyQueries {
   /** How the reports of several sources are merged for a call with these options. Undefined if they cannot be. */
   async merging({ id, driver }: Program, options: readonly string[]): ReturnType<typeof probeMerging> {
     const ofOutput = options.filter((option) => /^--(?:quiet|use-color)/.test(option))
-    return this.#merging.get(
-      [id, ...ofOutput].join(' '),
-      () => probeMerging(this.#components, driver, ofOutput),
-      isValid,
-    )
+    return this.#merging.get([id, ...ofOutput].join(' '), () => probeMerging(this.#components, driver, ofOutput))
   }
-}
-
-function isValid(answer: unknown, ageMs: number): boolean {
-  return answer !== undefined || ageMs < RETRY_MS
 }
 
 interface MergeProbeComponents {

@@ -148,7 +148,7 @@ export function agentBench({
       runsOtherPrograms: () => false,
       pathStatesOf: () => ['f 1 2 /usr/bin/gcc'],
     },
-    ltoCompilers: new LtoCompilers({ table, processes: { ask: async () => undefined } }),
+    ltoCompilers: new LtoCompilers({ clock, table, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
     driverDecisions: { of: async () => ({ digest: GCC.id, dependsOnGcc: false }) },
     nativeTuning: { concrete: ({ args }) => args, asTyped: async () => undefined },

@@ -1,10 +1,10 @@
-import { AgingMap } from '../../../../base/aging-map.ts'
 import type { Clock } from '../../../../base/clock.ts'
 import { sha256 } from '../../../../base/digest.ts'
 import { messageOf } from '../../../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../../../base/format-versions.ts'
 import type { Logger } from '../../../../base/log.ts'
 import { SavedState, type StateFile } from '../../../../base/saved-state.ts'
+import { QueryCache } from '../../toolchain/query-cache.ts'
 import type { MachOLink } from './mach-o-linkers.ts'
 
 export interface LinkerVerdictsComponents {
@@ -25,11 +25,11 @@ export class LinkerVerdicts {
   readonly #components: LinkerVerdictsComponents
   readonly #saved: SavedState
   #passed: readonly string[]
-  /** The probes that are running or have failed. A failure is a point in time. */
-  readonly #others = new AgingMap<string, Promise<boolean> | number>(VERDICTS_MAX / 2)
+  readonly #probes: QueryCache<boolean>
 
   constructor(components: LinkerVerdictsComponents) {
     this.#components = components
+    this.#probes = new QueryCache(components.clock, VERDICTS_MAX)
     const lines = new TextDecoder().decode(components.file.read()).split('\n')
     this.#passed = lines.filter((line) => /^[\da-f]{64}$/.test(line)).slice(-VERDICTS_MAX)
     this.#saved = new SavedState(components, () => Buffer.from(this.#passed.join('\n')))
@@ -39,16 +39,12 @@ export class LinkerVerdicts {
   of(link: MachOLink): boolean | Promise<boolean> {
     const key = sha256(JSON.stringify([FORMAT_VERSIONS['probed-linkers'], link.setup]))
     if (this.#passed.includes(key)) return true
-    const known = this.#others.get(key)
-    if (known instanceof Promise) return known
-    if (known !== undefined && this.#components.clock.now() - known < RETRY_AFTER_MS) return false
-    const probing = this.#probe(key, link)
-    this.#others.set(key, probing)
-    return probing
+    const probe = () => this.#probe(key, link)
+    return this.#probes.get(key, probe, (_, ageMs) => ageMs < RETRY_AFTER_MS)
   }
 
   async #probe(key: string, link: MachOLink): Promise<boolean> {
-    const { clock, log, probe } = this.#components
+    const { log, probe } = this.#components
     const why = await probe(link).catch(messageOf)
     const linker = link.command.program
     if (why === undefined) {
@@ -56,7 +52,6 @@ export class LinkerVerdicts {
       void this.#saved.save().catch(() => undefined) // It has been logged.
       log.info('a linker passed its probe, so its links are cached', { linker })
     } else {
-      this.#others.set(key, clock.now())
       log.warn('a linker failed its probe, so its links are not cached', { linker, why })
     }
     return why === undefined
