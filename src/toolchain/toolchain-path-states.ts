@@ -1,6 +1,5 @@
 import { basename, join } from 'node:path'
 import { type PathState, seenFile, seenLocally, seenNothing } from '../base/path-states.ts'
-import { stampFile } from './toolchain-files.ts'
 import type { ToolchainDependencies } from './toolchain-kind.ts'
 
 /**
@@ -19,9 +18,6 @@ export function toolchainPathStates(
     ...files.map((stamp) => seenFile(stamp.path, stamp)),
     ...absent.map(seenNothing),
     ...configFolders.map(({ path }) => seenLocally(path)),
-    ...candidates.map((path) => {
-      const stamp = stampFile(path)
-      return stamp === undefined ? seenNothing(path) : seenFile(path, stamp)
-    }),
+    ...candidates.map(seenLocally),
   ]
 }

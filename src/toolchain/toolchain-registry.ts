@@ -28,7 +28,7 @@ import { removeScratchFolders, scratchParent } from './scratch-folder.ts'
 import { StoreAssemblers } from './store-assemblers.ts'
 import { type AnyToolchain, hasFamily, type Toolchain, type ToolchainId } from './toolchain.ts'
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
-import { ToolchainContents } from './toolchain-contents.ts'
+import { areProof, watchContents } from './toolchain-contents.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
 import { findBehindWrappers, findDriver, findInPath, isNameOf } from './toolchain-driver.ts'
 import { AsyncStatCache, areSamePrograms, areUnchanged, type FileStamp, stampFile } from './toolchain-files.ts'
@@ -44,7 +44,8 @@ export class ToolchainRegistry {
   readonly #processes: ToolchainProcesses
   readonly #untilIdle: NonNullable<ToolchainRegistryComponents['untilIdle']>
   readonly #table: PathTable
-  readonly #contents: ToolchainContents
+  readonly #statTrust: StatTrust
+  readonly #contentChecks = new WeakMap<ToolchainDependencies, () => Promise<boolean>>()
   readonly #assemblers: StoreAssemblers
   readonly #init: ToolchainRegistryInit
   readonly #pathFolders: readonly string[]
@@ -78,7 +79,7 @@ export class ToolchainRegistry {
     this.#kindOf = kindOf
     this.#processes = processes
     this.#untilIdle = untilIdle
-    this.#contents = new ToolchainContents({ statTrust, table })
+    this.#statTrust = statTrust
     this.#table = table
     this.#assemblers = new StoreAssemblers(init.stores ?? STORES)
     this.#init = init
@@ -303,7 +304,8 @@ export class ToolchainRegistry {
     const { toolchain, files, absent, fromPath, configFolders } = found
     const others = files.filter((file) => file.path !== path)
     const entry = { path, toolchain, files: [own, ...others], absent, fromPath, configFolders }
-    this.#contents.record(entry)
+    if (!areProof(this.#statTrust, entry.files))
+      this.#contentChecks.set(entry, watchContents({ statTrust: this.#statTrust, table: this.#table }, entry.files))
     this.#store(entry)
     this.#save()
     return toolchain
@@ -350,7 +352,10 @@ export class ToolchainRegistry {
   }
 
   async #isCurrent(entry: KnownToolchain | Unidentified): Promise<boolean> {
-    return this.#isValid(entry) && (entry.toolchain === undefined || this.#contents.areUnchanged(entry))
+    if (!this.#isValid(entry)) return false
+    return (
+      entry.toolchain === undefined || (this.#contentChecks.get(entry)?.() ?? areProof(this.#statTrust, entry.files))
+    )
   }
 
   #isValid({ files, absent, configFolders = [] }: ToolchainDependencies): boolean {
