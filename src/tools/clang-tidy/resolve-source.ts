@@ -3,7 +3,7 @@ import type { LocalReason } from '../../action/local-reason.ts'
 import { inFolder } from '../../base/file-name.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
-import { expandResponseFiles, recordingReader } from '../cc/calls/response-file.ts'
+import { expandResponseFiles } from '../cc/calls/response-file.ts'
 import type { CcComponents } from '../cc/components.ts'
 import { type CompilationDatabase, findDatabase } from './compilation-database.ts'
 import { compileOf, type TidyAction, type TidyCompile } from './tidy-action.ts'
@@ -35,8 +35,8 @@ export async function resolveSource(
   const database = flags ? undefined : findDatabase(table, start)
   // Without an entry, clang-tidy infers the flags from other entries. With several, it checks the source once for each.
   const [listed, another] = database?.entriesOf(inFolder(cwd, source)) ?? []
-  const { read, paths: responseFiles } = recordingReader(files)
-  const expanded = listed ? expandResponseFiles(listed.arguments, listed.directory, { read }) : []
+  const responseFiles: string[] = []
+  const expanded = listed ? expandResponseFiles(listed.arguments, listed.directory, files, responseFiles) : []
   if (typeof expanded === 'string') return expanded
   const entry = listed && { ...listed, arguments: expanded }
   const action = flags ? { options, source, flags } : entry && !another ? { options, source, entry } : undefined

@@ -11,15 +11,17 @@ import type { FileReader } from './local-files.ts'
 /**
  * Replaces every `@file` with its contents, as gcc and clang do. Returns a reason instead if a file is unreadable, is
  * parsed differently by different compilers or nests too deeply (a loop), or if the result is too large for a peer.
+ * Adds the paths of the response files, nested ones included, to `paths`.
  */
 export function expandResponseFiles(
   args: readonly string[],
   cwd: string,
   files: Pick<FileReader, 'read'>,
+  paths?: string[],
 ): readonly string[] | Unexpanded {
   if (!args.some(namesResponseFile)) return isTooLong(args) ? 'input-too-large' : args
   if (args.some((arg) => OTHER_QUOTING.test(arg))) return 'response-file'
-  const expansion: Expansion = { args: [], bytesLeft: RESPONSE_FILE_MAX_BYTES }
+  const expansion: Expansion = { args: [], paths, bytesLeft: RESPONSE_FILE_MAX_BYTES }
   const trouble = expandInto(expansion, args, cwd, files, 0)
   return trouble ?? (isTooLong(expansion.args) ? 'input-too-large' : expansion.args)
 }
@@ -27,18 +29,6 @@ export function expandResponseFiles(
 /** The arguments to name if the response files of a command line could not be expanded. */
 export function unreadArgs(args: readonly string[]): string {
   return args.find((arg) => OTHER_QUOTING.test(arg)) ?? args.filter(namesResponseFile).join(' ')
-}
-
-/** A reader for `expandResponseFiles` that collects the paths of the response files, nested ones included. */
-export function recordingReader(
-  files: Pick<FileReader, 'read'>,
-): Pick<FileReader, 'read'> & { readonly paths: readonly string[] } {
-  const paths: string[] = []
-  const read: FileReader['read'] = (path, maxBytes) => {
-    paths.push(path)
-    return files.read(path, maxBytes)
-  }
-  return { read, paths }
 }
 
 type Unexpanded = Extract<LocalReason, 'response-file' | 'input-too-large'>
@@ -54,6 +44,7 @@ const OTHER_QUOTING = /^--?(?:rsp-quoting|driver-mode)\b/
 
 interface Expansion {
   readonly args: string[]
+  readonly paths: string[] | undefined
   /** The size budget shared by all response files of the call. */
   bytesLeft: number
 }
@@ -79,7 +70,9 @@ function expandInto(
     }
     if (expansion.bytesLeft <= 0) return 'input-too-large'
     // Nested names are also relative to the working directory, not to the file that contains them.
-    const bytes = files.read(inFolder(cwd, arg.slice(1)), expansion.bytesLeft)
+    const path = inFolder(cwd, arg.slice(1))
+    expansion.paths?.push(path)
+    const bytes = files.read(path, expansion.bytesLeft)
     const args = bytes === undefined ? undefined : splitResponseText(bytes)
     if (bytes === undefined || args === undefined) return 'response-file'
     expansion.bytesLeft -= Math.max(bytes.length, FILE_COUNTS_BYTES)

@@ -5,7 +5,7 @@ import type { CompilerCall } from '../calls/invocation.ts'
 import type { FileReader } from '../calls/local-files.ts'
 import { outputsCollide } from '../calls/named-files.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment } from '../calls/refused-environment.ts'
-import { expandResponseFiles, recordingReader } from '../calls/response-file.ts'
+import { expandResponseFiles } from '../calls/response-file.ts'
 import { withoutSpecs } from '../calls/specs-options.ts'
 
 /** A call that links objects and libraries, and compiles no source. */
@@ -27,8 +27,8 @@ export interface LinkInvocation {
 /** Returns undefined for any other call. */
 export function parseLink(call: CompilerCall, files: FileReader): LinkInvocation | undefined {
   const { family, cwd, env } = call
-  const { read, paths: responseFiles } = recordingReader(files)
-  const expand = (given: readonly string[]) => expandResponseFiles(given, cwd, { read })
+  const responseFiles: string[] = []
+  const expand = (given: readonly string[]) => expandResponseFiles(given, cwd, files, responseFiles)
   const forDriver = expand(call.args)
   if (typeof forDriver === 'string') return undefined
   const args = forDriver.flatMap((arg) => {

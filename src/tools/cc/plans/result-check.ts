@@ -12,7 +12,7 @@ import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName } from '../calls/random-names.ts'
-import { expandResponseFiles, recordingReader } from '../calls/response-file.ts'
+import { expandResponseFiles } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { importsModules } from '../includes/module-inputs.ts'
 import { actionKey } from '../keys/action-key.ts'
@@ -94,9 +94,9 @@ export class ResultCheck {
 
   #withCommand(inputs: InputPaths): InputPaths {
     const { compiler, args, cwd } = this.#init.call.hello
-    const reader = recordingReader(this.#components.files)
-    expandResponseFiles(args, cwd, reader)
-    return joinPaths(inputs, { probed: pathsIn(cwd, [compiler, ...reader.paths]) })
+    const paths = [compiler]
+    expandResponseFiles(args, cwd, this.#components.files, paths)
+    return joinPaths(inputs, { probed: pathsIn(cwd, paths) })
   }
 
   /**
