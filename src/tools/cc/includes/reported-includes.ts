@@ -1,6 +1,8 @@
 import { REPORTED_INCLUDES_AT_ONCE_MAX, REPORTED_INCLUDES_TEXT_MAX_BYTES } from '../../../base/limits.ts'
+import { Slots } from '../../../base/slots.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { readingOptions } from '../calls/reading-options.ts'
 import { fileWithOptionPragma, missesOptionPragmas } from '../preprocessed/option-pragmas.ts'
 import { decodeName, unescaped } from './header-name.ts'
 
@@ -13,7 +15,7 @@ export interface ReportedInclude {
 }
 
 export interface ReportedIncludesQuery {
-  readonly invocation: Pick<CompileInvocation, 'family' | 'options' | 'language' | 'source'>
+  readonly invocation: CompileInvocation
   /** The compiler as it was invoked. */
   readonly compiler: string
   readonly cwd: string
@@ -27,33 +29,32 @@ export interface ReportedIncludesQuery {
  */
 export class ReportedIncludes {
   readonly #processes: ToolchainProcesses
-  /** The last query in each of the parallel queues. */
-  readonly #lanes: Promise<unknown>[] = Array.from({ length: REPORTED_INCLUDES_AT_ONCE_MAX }, () => Promise.resolve())
-  #queries = 0
+  readonly #slots = new Slots(REPORTED_INCLUDES_AT_ONCE_MAX)
 
   constructor({ processes }: { readonly processes: ToolchainProcesses }) {
     this.#processes = processes
   }
 
   /** Returns the directives that the compiler carries out, or undefined if it fails. */
-  find(query: ReportedIncludesQuery): Promise<readonly ReportedInclude[] | undefined> {
-    const lane = this.#queries % this.#lanes.length
-    this.#queries += 1
-    const result = (this.#lanes[lane] ?? Promise.resolve()).then(() => this.#ask(query)).catch(() => undefined)
-    this.#lanes[lane] = result
-    return result
+  async find(query: ReportedIncludesQuery): Promise<readonly ReportedInclude[] | undefined> {
+    const slot = await this.#slots.acquire(new AbortController().signal)
+    const includes = await this.#ask(query).catch(() => undefined)
+    slot.release()
+    return includes
   }
 
-  async #ask({
-    invocation,
-    compiler,
-    cwd,
-    env,
-  }: ReportedIncludesQuery): Promise<readonly ReportedInclude[] | undefined> {
-    const { options, language, source } = invocation
-    const args = options.filter(({ stage }) => stage !== 'link').flatMap((option) => option.args)
-    const quiet = args.filter((word) => !/^-f(?:deps-|module-output)/.test(word)) // It would write a file.
-    const argv = [compiler, ...quiet, '-E', '-dI', '-w', '-x', language, source]
+  async #ask(query: ReportedIncludesQuery): Promise<readonly ReportedInclude[] | undefined> {
+    const { invocation, compiler, cwd, env } = query
+    const argv = [
+      compiler,
+      ...readingOptions(invocation),
+      '-E',
+      '-dI',
+      '-w',
+      '-x',
+      invocation.language,
+      invocation.source,
+    ]
     const maxBytes = REPORTED_INCLUDES_TEXT_MAX_BYTES
     const answer = await this.#processes.ask(argv, { cwd, env: Object.fromEntries(env), maxBytes })
     if (answer?.exitCode !== 0) return undefined

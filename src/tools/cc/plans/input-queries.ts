@@ -3,9 +3,8 @@ import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
-import { FAMILIES } from '../families/families.ts'
-import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 
 /** Preprocessing takes seconds at most. This ends a run that waits for a pipe. */
 const QUERY_MAX_MS = 120_000
@@ -28,22 +27,4 @@ export async function queryPreprocessor(
     .acquire(signal)
     .then((slot) => withDeadline(clock, QUERY_MAX_MS, signal, run).finally(slot.release))
     .catch(() => undefined) // It was cancelled or took too long, and the caller does without the answer.
-}
-
-/** Leaves out the options for the linker, and those that write a file. They do not affect the preprocessor. */
-function readingOptions(invocation: CompileInvocation): readonly string[] {
-  return invocation.options.flatMap(({ stage, args }) =>
-    stage === 'link' || writesFile(optionIn(invocation, args)) ? [] : args,
-  )
-}
-
-/** The allowlist's row for one of a compile's options. */
-export function optionIn({ family }: CompileInvocation, args: readonly string[]): OptionMatch | undefined {
-  return matchOption(FAMILIES[family].driver.options, args, 0)
-}
-
-function writesFile(match: OptionMatch | undefined): boolean {
-  if (match === undefined || 'local' in match.meaning) return false
-  const { meaning } = match
-  return 'role' in meaning ? meaning.role === 'time-trace' : meaning.writes !== undefined || meaning.names === 'output'
 }

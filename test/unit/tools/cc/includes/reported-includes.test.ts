@@ -36,6 +36,14 @@ describe('an include that only the preprocessor can resolve', () => {
     assert.deepEqual(asked, ['-Iinc -DX -E -dI -w -x c a.c'])
   })
 
+  test('is asked without the options that write a file', async () => {
+    const asked: (readonly string[])[] = []
+    const told = new ReportedIncludes({ processes: { ask: async (argv) => void asked.push(argv) } })
+    const invocation = compileOf(['-c', 'a.c', '-DX', '-ftime-trace'], '/ws', 'clang')
+    await told.find({ invocation, compiler: 'clang', cwd: '/ws', env: new Map() })
+    assert.deepEqual(asked, [['clang', '-DX', '-E', '-dI', '-w', '-x', 'c', 'a.c']])
+  })
+
   test('is asked again only when something has changed', async () => {
     const bench = treeBench(FILES)
     bench.world.listed = LISTED
