@@ -122,3 +122,5 @@ export interface IncludeClosure {
   /** Whether a file outside `/usr` has `#pragma GCC system_header`. */
   readonly marksSystem: boolean
 }
+
+export type FoundAndMissing = Pick<IncludeClosure, 'files' | 'missing'>

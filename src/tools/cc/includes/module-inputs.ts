@@ -7,6 +7,7 @@ import { isWholeInterface } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation, ModuleUse } from '../calls/invocation.ts'
 import { isModuleInterface, moduleFiles } from '../calls/module-map.ts'
 import type { DirectiveScan } from './directive-scan.ts'
+import type { FoundAndMissing } from './include-closure.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 
 export interface ModuleQuery {
@@ -18,12 +19,6 @@ export interface ModuleQuery {
   readonly headers: () => readonly string[]
   readonly cwd: string
   readonly epoch: number
-}
-
-/** What modules add to a compile's inputs. */
-export interface ModuleClosure {
-  readonly files: readonly FileEntry[]
-  readonly missing: readonly FileEntry[]
 }
 
 /** With modules, gcc 16 opens this header to see whether it can replace a standard header by its header unit. */
@@ -43,7 +38,7 @@ const SOURCES: Paths = { of: (bytes) => interfaceSources(bytes) ?? null, keptMax
  * Finds the compiled module interfaces (CMIs) that a compiler may read, and the header units that it must not find.
  * Undefined if they cannot be listed.
  */
-export function moduleInputs(table: PathTable, query: ModuleQuery): ModuleClosure | undefined {
+export function moduleInputs(table: PathTable, query: ModuleQuery): FoundAndMissing | undefined {
   const { use, headers } = query
   const files =
     use.kind === 'scan'

@@ -59,10 +59,6 @@ const PARTS_MAX = 2 * LINK_LIMITS.filesMax
 const LINK_PART = { of: readLinkPart, keptMax: PARTS_MAX }
 const LINKER_KIND = { of: linkerKind, keptMax: LINKER_ANSWERS_MAX }
 
-export interface LinkClosuresComponents extends LinkerAnswersComponents {
-  readonly files: PathTable
-}
-
 /**
  * The include scanner's counterpart for links: finds a link's inputs without linking. They are the linker, `collect2`,
  * plugins, start files, objects, scripts, libraries and their dependencies, and each place where one was not found.
@@ -79,7 +75,7 @@ export class LinkClosures {
   readonly #answers: LinkerAnswers
   readonly #hidesInputs = new AgingMap<Sha256Hex, boolean>(PARTS_MAX / 2)
 
-  constructor(components: LinkClosuresComponents) {
+  constructor(components: LinkerAnswersComponents) {
     this.#files = components.files
     this.#answers = new LinkerAnswers(components)
   }

@@ -1,4 +1,3 @@
-import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { baseName, tidyPath } from '../../../base/file-name.ts'
@@ -49,24 +48,25 @@ interface CachedQuery {
 }
 
 export interface LinkerAnswersComponents {
-  readonly files: Pick<PathTable, 'lookup'>
+  readonly files: PathTable
   readonly processes: ToolchainProcesses
   readonly clock: Clock
 }
 
 /** Queries compilers for how they link, and caches the result per set of link arguments. */
 export class LinkerAnswers {
-  readonly #files: LinkerAnswersComponents['files']
+  readonly #files: PathTable
   readonly #processes: ToolchainProcesses
   readonly #clock: Clock
   readonly #cache: QueryCache<CachedQuery>
-  readonly #facts = new AgingMap<string, LinkerFacts>(LINKER_ANSWERS_MAX / 2)
+  readonly #facts: QueryCache<LinkerFacts | undefined>
 
   constructor({ files, processes, clock }: LinkerAnswersComponents) {
     this.#files = files
     this.#processes = processes
     this.#clock = clock
     this.#cache = new QueryCache(clock, LINKER_ANSWERS_MAX)
+    this.#facts = new QueryCache(clock, LINKER_ANSWERS_MAX)
   }
 
   /** Synchronous when cached; running the compiler takes about 20 ms. */
@@ -111,7 +111,10 @@ export class LinkerAnswers {
     if (linker === undefined) return undefined
     const absentLinkers = candidatesBefore(linker, name, own, inPath)
     if (!absentLinkers.every((path) => this.#isAbsent(path, epoch))) return undefined
-    const facts = await this.#factsOf(query, [linker, ...emulation(linking.stderr)], env)
+    const argv = [linker, ...emulation(linking.stderr)] as const
+    const isTest = invocation.source !== undefined
+    const key = JSON.stringify([argv, isTest, this.#files.lookup(linker, epoch).stat])
+    const facts = await this.#facts.get(key, () => this.#factsOf(argv, isTest, env))
     const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
     const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
     if (facts === undefined || !areKnown) return undefined
@@ -136,16 +139,8 @@ export class LinkerAnswers {
   }
 
   /** Undefined for a linker with a built-in sysroot, which changes the meaning of absolute paths. */
-  async #factsOf(
-    { epoch, invocation }: LinkQuery,
-    argv: readonly [string, ...string[]],
-    env: LinkerQuestion['env'],
-  ): Promise<LinkerFacts | undefined> {
+  async #factsOf(argv: readonly [string, ...string[]], isTest: boolean, env: LinkerQuestion['env']) {
     const [linker] = argv
-    const isTest = invocation.source !== undefined
-    const key = JSON.stringify([argv, isTest, this.#files.lookup(linker, epoch).stat])
-    const cached = this.#facts.get(key)
-    if (cached !== undefined) return cached
     const ask = (option: string) => this.#processes.ask([...argv, option], { cwd: '/', env })
     const [about, sysroot, loaded] = await Promise.all([
       ask('--verbose'),
@@ -154,9 +149,7 @@ export class LinkerAnswers {
     ])
     if (about === undefined || sysroot === undefined || /^\/./.test(sysroot.stdout)) return undefined
     const folders = [...about.stdout.matchAll(/SEARCH_DIR\("=?([^"]+)"\)/g)].flatMap(([, path]) => path ?? [])
-    const facts = { folders, libraries: loaded?.libraries ?? [] }
-    this.#facts.set(key, facts)
-    return facts
+    return { folders, libraries: loaded?.libraries ?? [] }
   }
 }
 

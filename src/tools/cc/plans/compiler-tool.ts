@@ -14,7 +14,7 @@ import { OPT_IN } from '../compatible/opt-in.ts'
 import { compileNeeds } from '../compatible/options.ts'
 import type { CcComponents } from '../components.ts'
 import { isExact, textObjection } from '../preprocessed/preprocess.ts'
-import type { ImplicitOptionsCall } from '../toolchain/implicit-options.ts'
+import type { OptionsCall } from '../toolchain/config-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
@@ -120,7 +120,7 @@ function aheadPlan(components: CcComponents, call: Call, invocation: CompileInvo
 /** Adds what the driver takes from files and from the environment. If that is unknown, the call is local and uncached. */
 async function withDriverInputs(
   { implicitOptions }: CcComponents,
-  call: ImplicitOptionsCall,
+  call: OptionsCall,
   invocation: Invocation,
 ): Promise<Invocation> {
   const complete = (compile: CompileInvocation) => implicitOptions.withInputs(call, compile)

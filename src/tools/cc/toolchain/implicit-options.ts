@@ -14,8 +14,6 @@ import { EnvironmentEffects } from './environment-effects.ts'
 import { withoutIdlePrefixes } from './program-prefixes.ts'
 import { withoutSpecsFiles } from './specs-files.ts'
 
-export type ImplicitOptionsCall = OptionsCall
-
 export interface ImplicitOptionsComponents extends OptionsComponents {
   readonly clock: Pick<Clock, 'now'>
 }

@@ -6,7 +6,7 @@ import { fileRoute } from '../../../inputs/routes.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ScanThreads } from '../includes/closure-walk.ts'
-import type { ClosureRequest, IncludeClosure } from '../includes/include-closure.ts'
+import type { ClosureRequest, FoundAndMissing, IncludeClosure } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
 import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
@@ -147,8 +147,6 @@ export interface Found {
 
 export const NOTHING_LINKED: LinkClosure = { files: [], missing: [], absentLinkers: [] }
 
-type FoundAndNot = Pick<LinkClosure, 'files' | 'missing'>
-
-function joined(included: FoundAndNot, linked: FoundAndNot): FoundAndNot {
+function joined(included: FoundAndMissing, linked: FoundAndMissing): FoundAndMissing {
   return { files: [...included.files, ...linked.files], missing: [...included.missing, ...linked.missing] }
 }
