@@ -197,42 +197,48 @@ export class ClosureWalk {
   }
 
   #walkIncludes(): void {
-    const { cwd, epoch } = this.#request
+    const { epoch } = this.#request
     for (let node = this.#stack.pop(); node !== undefined && this.resolved; node = this.#stack.pop()) {
       // Headers that include each other through `..` have infinitely many paths, but each is followed only once.
       const location = this.#graph.location(node)
       if (location.mark === this.#mark) continue
       location.mark = this.#mark
-      this.#pending = this.#scanLarge && this.#files.pendingFact(node.entry, DIRECTIVES, this.#scanLarge)
-      if (node.scan === undefined) this.#pending ??= this.#scannedAhead(node)
-      if (this.#pending !== undefined) {
-        this.giveUp('unreadable', node.entry.path)
-        continue
-      }
-      const { scan, resolutions, entry, index, namesFiles, marksSystem } = this.#graph.open(node, cwd)
-      if (scan === undefined) {
-        this.giveUp('unreadable', entry.path)
-        continue
-      }
-      this.#texts.push(entry)
-      this.#includers?.opened(entry)
-      if (node.embeds) this.#embeds = true
-      if (entry.stat?.link !== undefined) this.#enterTarget(node, entry.stat.link)
-      if (scan.opaque !== undefined) this.giveUp(scan.opaque, entry.path)
-      if (scan.usesDate) this.#uses.usesDate = true
-      if (scan.usesTime) this.#uses.usesTime = true
-      if (scan.usesTimestamp) this.#uses.usesTimestamp = true
-      for (const macro of scan.watchedMacros) this.watchedMacros.push({ ...macro, path: entry.path })
-      if (scan.usesModules && entry === this.#found[0]) this.#uses.usesModules = true
-      if (namesFiles) this.#noteNaming(scan)
-      if (marksSystem) this.#naming.marksSystem = true
-      for (const request of scan.computed) {
-        this.computed.push({ file: entry, includer: { folder: entry.folder.path, index, cwd }, request })
-      }
-      for (const resolution of resolutions) {
+      if (!this.#graph.isOpen(node) && !this.#open(node)) continue
+      this.#texts.push(node.entry)
+      this.#includers?.opened(node.entry)
+      if (!node.isOrdinary && node.scan !== undefined) this.#noteFindings(node, node.scan)
+      for (const resolution of node.resolutions) {
         if (resolution.mark !== this.#mark) this.#take(this.#graph.check(resolution, epoch))
         this.#noteAbsolute(resolution)
       }
+    }
+  }
+
+  /** Gives up if the file is unreadable, or another thread has yet to scan it. */
+  #open(node: IncludeNode): boolean {
+    this.#pending = this.#scanLarge && this.#files.pendingFact(node.entry, DIRECTIVES, this.#scanLarge)
+    if (node.scan === undefined) this.#pending ??= this.#scannedAhead(node)
+    const isOpen = this.#pending === undefined && this.#graph.open(node, this.#request.cwd).scan !== undefined
+    if (!isOpen) this.giveUp('unreadable', node.entry.path)
+    return isOpen
+  }
+
+  /** Whatever is noted here must keep a node from being `isOrdinary`. */
+  #noteFindings(node: IncludeNode, scan: DirectiveScan): void {
+    const { entry, index, namesFiles, marksSystem } = node
+    const { cwd } = this.#request
+    if (node.embeds) this.#embeds = true
+    if (entry.stat?.link !== undefined) this.#enterTarget(node, entry.stat.link)
+    if (scan.opaque !== undefined) this.giveUp(scan.opaque, entry.path)
+    if (scan.usesDate) this.#uses.usesDate = true
+    if (scan.usesTime) this.#uses.usesTime = true
+    if (scan.usesTimestamp) this.#uses.usesTimestamp = true
+    for (const macro of scan.watchedMacros) this.watchedMacros.push({ ...macro, path: entry.path })
+    if (scan.usesModules && entry === this.#found[0]) this.#uses.usesModules = true
+    if (namesFiles) this.#noteNaming(scan)
+    if (marksSystem) this.#naming.marksSystem = true
+    for (const request of scan.computed) {
+      this.computed.push({ file: entry, includer: { folder: entry.folder.path, index, cwd }, request })
     }
   }
 
@@ -286,7 +292,7 @@ export class ClosureWalk {
     for (const node of resolution.nodes) this.#enter(node)
     const { request, nodes, present } = resolution
     if (nodes.length + present.length === 0) this.#frameworks.missed(request)
-    if (hiddenBy !== undefined && request.start === 'quote') this.#includers?.missed(request)
+    if (hiddenBy !== undefined && this.#includers && request.start === 'quote') this.#includers.missed(request)
     if (resolution.isAmbiguous) this.giveUp('unspeakable-name', request.name)
     if (resolution.assembled) this.includesAssembly = true
     this.#blocked ??= resolution.blocked

@@ -23,6 +23,8 @@ export interface IncludeNode {
   readonly marksSystem: boolean
   /** Whether it has `#embed "x"`. */
   readonly embeds: boolean
+  /** Whether its includes are all that it adds to a closure, as with nearly all headers. */
+  readonly isOrdinary: boolean
   /** The last traversal that visited this node. */
   mark: number
 }
@@ -68,6 +70,7 @@ interface Node extends IncludeNode {
   namesFiles: boolean
   marksSystem: boolean
   embeds: boolean
+  isOrdinary: boolean
   location: Location | undefined
   placedIn: string | undefined
   version: number
@@ -150,6 +153,7 @@ export class IncludeGraph {
       namesFiles: false,
       marksSystem: false,
       embeds: false,
+      isOrdinary: false,
       location: undefined,
       placedIn: undefined,
       version: -1,
@@ -173,10 +177,15 @@ export class IncludeGraph {
     return node.location
   }
 
+  /** Whether `open` has nothing to do. */
+  isOpen(node: IncludeNode): boolean {
+    return (node as Node).version === node.entry.version && node.scan !== undefined
+  }
+
   /** Updates the includes of a node if its content has changed. The entry must have been refreshed in this epoch. */
   open(given: IncludeNode, cwd: string): IncludeNode {
     const node = given as Node // All nodes are made by `node`.
-    if (node.version === node.entry.version && node.scan !== undefined) return node
+    if (this.isOpen(node)) return node
     const scan = this.#files.fact(node.entry, DIRECTIVES)
     const includer = { folder: node.entry.folder.path, index: node.index, cwd }
     node.version = node.entry.version
@@ -185,6 +194,8 @@ export class IncludeGraph {
     node.marksSystem = scan?.marksSystem === true && !isSystemHeader(node.entry.path)
     const requests = scan?.requests.filter((request) => this.#isFollowed(request)) ?? []
     node.embeds = requests.some(({ start }) => start === 'embed-quote')
+    const isSpecial = node.namesFiles || node.marksSystem || node.embeds || node.entry.stat?.link !== undefined
+    node.isOrdinary = !isSpecial && scan !== undefined && hasOnlyIncludes(scan)
     node.resolutions = requests.map((request) => this.#search(includer, request))
     return node
   }
@@ -321,6 +332,11 @@ export class IncludeGraph {
       this.#entries.get(folder, name) ?? this.#entries.set(folder, name, this.#files.entry(joinedPath(folder, name)))
     )
   }
+}
+
+function hasOnlyIncludes(scan: DirectiveScan): boolean {
+  const uses = scan.usesDate || scan.usesTime || scan.usesTimestamp || scan.usesModules
+  return !uses && scan.opaque === undefined && scan.computed.length + scan.watchedMacros.length === 0
 }
 
 const MAY_MOVE = /^(?:\/(?!usr\/include\/)|[A-Za-z]:)/
