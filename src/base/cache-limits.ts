@@ -113,6 +113,8 @@ export const CACHE_SHARES_QUEUED_MAX = 2_048
 export const CACHE_RELAY_KEPT_MS = 20_000
 export const CACHE_RELAY_MAX_BYTES = 128 * MIB
 export const CACHE_RELAY_MEMORY_SHARE = 1 / 32
+/** After this many unwanted offers in a row, a client offers only one in this many hits to the key's other replica. */
+export const CACHE_REPAIR_SAMPLE = 8
 /** Results being replicated concurrently. */
 export const CACHE_SHARES_AT_ONCE_MAX = 4
 /** Back-off for a replica that sent invalid data or let a wait for another node's compile time out. */

@@ -41,7 +41,7 @@ export interface LookupOptions {
 export interface CompileCacheComponents extends LargeOutputsComponents {
   readonly clock: Clock
   readonly log: Logger
-  readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'end' | 'soleReplica'>
+  readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'repair' | 'end' | 'soleReplica'>
   readonly signatures: Pick<Signatures, 'sign'>
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** The memory budget for deferred stores. */
@@ -370,7 +370,7 @@ export class CompileCache {
     return this.#trackStore(async () => {
       if (!(await storeEntry(localStore, key, cacheEntry))) return
       noteChecked(localStore, cacheEntry)
-      mesh.share(key, from)
+      mesh.repair(key, from)
     })
   }
 

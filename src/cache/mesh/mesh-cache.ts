@@ -1,6 +1,7 @@
 import {
   CACHE_GREET_AFTER_MS,
   CACHE_GREET_OTHERS_MAX,
+  CACHE_REPAIR_SAMPLE,
   CACHE_REPLICAS,
   CACHE_REPLICAS_ASKED,
   CACHE_STORE_MS,
@@ -67,6 +68,9 @@ export class MeshCache {
   readonly #claimedAt = new Map<ActionKey, Set<PeerId>>()
   readonly #background = new RunningTasks()
   readonly #stopping = new AbortController()
+  /** The number of offers in a row whose replicas all had the result. */
+  #unwanted = 0
+  #repairs = 0
 
   constructor(components: MeshCacheComponents) {
     this.#components = components
@@ -132,6 +136,22 @@ export class MeshCache {
     this.#components.claims.settle(key)
     if (from !== undefined) this.#unmark(key, from)
     if (!this.#shares.add(key, from)) this.#sendEnd(key)
+  }
+
+  /**
+   * Like `share`, for a result that a lookup has found. The replica that was not asked nearly always has it too, so once
+   * offers are no longer wanted, only a sample is made.
+   */
+  repair(key: ActionKey, from: PeerId): void {
+    const { self, claims } = this.#components
+    const hasMissed = [...(this.#claimedAt.get(key) ?? [])].some((replica) => replica !== self && replica !== from)
+    if (hasMissed || this.#unwanted < CACHE_REPAIR_SAMPLE || ++this.#repairs % CACHE_REPAIR_SAMPLE === 0) {
+      this.share(key, from)
+      return
+    }
+    claims.settle(key)
+    this.#unmark(key, from)
+    this.end(key)
   }
 
   /** Nothing is sent after this resolves. */
@@ -287,6 +307,7 @@ export class MeshCache {
         this.#unmark(key, replica)
       else isEverywhere = false
     }
+    this.#unwanted = offer.wasWanted ? 0 : this.#unwanted + 1
     return isEverywhere
   }
 

@@ -83,6 +83,10 @@ export class Offer {
     this.#cacheEntry = cacheEntry
   }
 
+  get wasWanted(): boolean {
+    return this.#packed !== undefined
+  }
+
   packed(): Promise<Uint8Array> {
     this.#packed ??= packOutputs(this.#cacheEntry)
     return this.#packed

@@ -39,7 +39,7 @@ const RESULT: CompileResult = {
 }
 
 /** A fake mesh that gives preset answers and records its calls. */
-class FakeMesh implements Pick<MeshCache, 'find' | 'look' | 'share' | 'end' | 'soleReplica'> {
+class FakeMesh implements Pick<MeshCache, 'find' | 'look' | 'share' | 'repair' | 'end' | 'soleReplica'> {
   found: Found = { kind: 'miss' }
   readonly told: string[] = []
   sole: PeerId | undefined
@@ -52,6 +52,7 @@ class FakeMesh implements Pick<MeshCache, 'find' | 'look' | 'share' | 'end' | 's
     this.told.push('look')
     return this.found.kind === 'hit' && accepts(this.found.cacheEntry.result) ? this.found : undefined
   }
+  repair: MeshCache['repair'] = (_key, from) => this.told.push(`repair ${from}`)
   share: MeshCache['share'] = (_key, from) => this.told.push(`share ${from}`)
   end: MeshCache['end'] = () => this.told.push('end')
 }
@@ -313,7 +314,7 @@ test('a local miss is looked up in the mesh, once for all callers', async () => 
     new Set([PI, undefined]),
   )
   for (const sought of all) assert.deepEqual(sought.kind === 'hit' && sought.result, RESULT)
-  assert.deepEqual(mesh.told, ['find', `share ${PI}`, 'end'])
+  assert.deepEqual(mesh.told, ['find', `repair ${PI}`, 'end'])
 })
 
 test('a peer’s result is stored locally unchanged, with its producer’s signature', async () => {
@@ -386,7 +387,7 @@ test('a local look asks no peer; a look in the mesh claims nothing, and stores w
     from: PI,
   })
   await cache.stop()
-  assert.deepEqual(mesh.told, ['look', `share ${PI}`])
+  assert.deepEqual(mesh.told, ['look', `repair ${PI}`])
   assert.deepEqual(await cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED), {
     kind: 'hit',
     result: RESULT,

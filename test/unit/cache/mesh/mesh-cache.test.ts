@@ -4,6 +4,7 @@ import {
   CACHE_CLAIM_MS,
   CACHE_FIND_MS,
   CACHE_FIND_UNPROVEN_MS,
+  CACHE_REPAIR_SAMPLE,
   CACHE_REPLICA_REST_MS,
   CACHE_REPLICAS_ASKED,
   CACHE_WAIT_MS,
@@ -61,9 +62,34 @@ suite('a result of the mesh', () => {
     const found = await find(d, key)
     assert.equal(told(found), 'OBJECT from b')
     await mesh.make(d, key)
-    d.cache.share(key, b.id)
+    d.cache.repair(key, b.id)
     await clock.run(1)
     assert.equal(a.localStore.known.get(key)?.producer, 'd')
+  })
+
+  test('is offered to its other replica only now and then while that has everything', async () => {
+    const { mesh, clock, a, b, d } = bench()
+    const keys = [...mesh.keysAt(4 * CACHE_REPAIR_SAMPLE, 'a', 'b')]
+    /** Whether both replicas have the result after `d` has found it. */
+    async function isRepaired(...holders: BenchNode[]): Promise<boolean> {
+      const key = keys.pop() as ActionKey
+      for (const holder of holders) await mesh.make(holder, key)
+      assert.equal(told(await find(d, key)), `OBJECT from ${holders[0]?.id}`)
+      await mesh.make(d, key)
+      d.cache.repair(key, holders[0]?.id ?? d.id)
+      await clock.run(1)
+      return [a, b].every(({ localStore }) => localStore.known.has(key))
+    }
+    const findComplete = async () => {
+      for (let count = 0; count < CACHE_REPAIR_SAMPLE; count += 1) await isRepaired(a, b)
+    }
+    await findComplete()
+    const repaired = []
+    for (let count = 0; count < CACHE_REPAIR_SAMPLE + 2; count += 1) repaired.push(await isRepaired(a))
+    assert.deepEqual(repaired, [...Array(CACHE_REPAIR_SAMPLE - 1).fill(false), true, true, true])
+
+    await findComplete()
+    assert.equal(await isRepaired(b), true, 'a replica that has answered with a miss always gets the result')
   })
 
   test('is not sent where it is already', async () => {
