@@ -16,6 +16,9 @@ export interface NotedFile {
   /** Equal to the directory's `changes` if its listing lacks this name. */
   readonly listedAt: number
   notedBy: number
+  /** How call records describe `recordedVersion`, which is the same in hundreds of them. */
+  recorded: string
+  recordedVersion: number
 }
 
 /** A directory of the path table. An answer depends on where its path leads, and `turns` grows when that changes. */

@@ -115,6 +115,8 @@ export class PathTable extends Reads {
       route: undefined,
       described: undefined,
       notedBy: 0,
+      recorded: '',
+      recordedVersion: -1,
       epoch: -1,
       content: undefined,
       tasks: undefined,

@@ -194,6 +194,8 @@ export class Reads {
       version: 0,
       listedAt: -1,
       notedBy: 0,
+      recorded: '',
+      recordedVersion: -1,
     }
   }
 }

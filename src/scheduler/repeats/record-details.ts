@@ -48,10 +48,11 @@ const isDetails = inJson(
 export function encodeDetails(answer: string, description: ActionFacts, digested: readonly NotedFile[]): string {
   const { toolchain, compiler, cwd, args, env, pathStates, hasNoHeaders, usesTimestamp, tree } = description
   const positions = new Map<string | undefined, number>()
-  for (const [at, { content }] of digested.entries()) positions.set(content?.digest, at)
-  const files = tree.files.map(({ path, digest, bytes, mtimeSeconds, madeBy }) => {
+  for (let at = 0; at < digested.length; at += 1) positions.set(digested[at]?.content?.digest, at)
+  const files = tree.files.map((file) => {
+    const { path, digest, madeBy } = file
     const at = madeBy === undefined ? positions.get(digest) : undefined
-    if (at === undefined) return { path, digest, bytes, mtimeSeconds, madeBy }
+    if (at === undefined) return { path, digest, bytes: file.bytes, mtimeSeconds: file.mtimeSeconds, madeBy }
     return digested[at]?.path === path ? at : { at, path }
   })
   const facts = { toolchain, compiler, cwd, args, env, pathStates, hasNoHeaders, usesTimestamp }

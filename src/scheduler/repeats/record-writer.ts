@@ -17,8 +17,15 @@ export class RecordWriter {
     return this.#length
   }
 
-  copyFrom(start: number): Buffer {
-    return Buffer.copyBytesFrom(this.#bytes, start, this.#length - start)
+  /** The bytes since `start`, one in each character. Many such strings are joined faster than buffers. */
+  binaryFrom(start: number): string {
+    return this.#bytes.toString('latin1', start, this.#length)
+  }
+
+  binary(value: string): this {
+    const at = this.#reserve(value.length)
+    if (value !== '') this.#bytes.write(value, at, 'latin1')
+    return this
   }
 
   u8(value: number): this {

@@ -35,7 +35,8 @@ export function pathsObstacle(dependencies: Dependencies, began: number): PathsO
   // A launcher would start from another directory than the node.
   if (observations.some(({ path }) => !path.startsWith('/'))) return 'unprovable'
   const byStamp = observations.flatMap((each) => (each.kind === 'stat' ? each.stat : []))
-  for (const { state, stat, content } of files) {
+  for (const { state, stat, content, version, recordedVersion } of files) {
+    if (recordedVersion === version && !readsTimes) continue // It was found fit for an earlier record.
     if (state === 'blocked' || stat?.period !== undefined) return 'unprovable'
     if (stat !== undefined && (content === undefined || readsTimes)) byStamp.push(stat)
   }
@@ -53,22 +54,28 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
   const byFolder = new Map<NotedFolder, Group>()
   const groupOf = (folder: NotedFolder) => getOrInsert(byFolder, folder, newGroup)
   for (const file of files) {
-    const { folder } = file
-    const group = groupOf(folder)
-    if (file.state !== 'absent') group.others.push(file)
-    else if (folder.state === 'absent') continue
-    else if (folder.state !== 'blocked' && file.listedAt === folder.changes) group.unlisted += `${file.name}\0`
-    else group.others.push(file)
+    const { folder, state } = file
+    if (state === 'absent' && folder.state === 'absent') {
+      groupOf(folder)
+    } else if (state === 'absent' && folder.state !== 'blocked' && file.listedAt === folder.changes) {
+      groupOf(folder).unlisted += `${file.name}\0`
+    } else if (file.recordedVersion === file.version && !readsTimes && typeof folder.state === 'object') {
+      const group = groupOf(folder)
+      group.known.push(file)
+      group.knownChecks += file.recorded
+    } else groupOf(folder).others.push(file)
   }
   for (const folder of folders) groupOf(folder)
 
   const digested: NotedFile[] = []
   let missing = ''
-  byFolder.forEach(({ unlisted, others }, { path, state }) => {
+  byFolder.forEach(({ unlisted, known, knownChecks, others }, { path, state }) => {
     const isThere = typeof state === 'object'
     if (isThere) {
       writeStamp(writer.u8(PATH_CHECKS.folder).text(path), state, state.period === undefined)
       writer.block(() => unlisted !== '' && writer.text(unlisted.slice(0, -1)))
+      writer.binary(knownChecks)
+      for (const file of known) digested.push(file)
     } else if (state === 'absent') missing += `${NO_FOLDER}${path}\0`
     for (const file of others) {
       const { stat, content } = file
@@ -76,8 +83,13 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
       if (stat === undefined) writer.u8(PATH_CHECKS.type).text(name).u8(PATH_TYPES[file.state])
       else if (content === undefined || readsTimes) writeFile(writer, name, stat)
       else {
-        writeByDigest(writer, name, stat, content, file.settled)
+        const start = writer.length
+        writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, file.settled)
+        writer.u8(1).hex(content.digest)
         digested.push(file)
+        if (!file.settled || !isThere) continue
+        file.recorded = writer.binaryFrom(start)
+        file.recordedVersion = file.version
       }
     }
   })
@@ -85,35 +97,18 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
   return digested
 }
 
+/** The noted files of one directory. */
 interface Group {
-  /** Each name ends with a NUL. */
+  /** The names that its listing lacks. Each ends with a NUL. */
   unlisted: string
+  /** The files that an earlier record has described, and their checks. */
+  readonly known: NotedFile[]
+  knownChecks: string
   readonly others: NotedFile[]
 }
 
-const newGroup = (): Group => ({ unlisted: '', others: [] })
+const newGroup = (): Group => ({ unlisted: '', known: [], knownChecks: '', others: [] })
 const NO_FOLDER = String.fromCharCode(PATH_CHECKS.noFolder)
-
-/** Most files are in many records. */
-const WRITTEN = new WeakMap<FileStat, { readonly name: string; readonly content: object; readonly bytes: Uint8Array }>()
-
-function writeByDigest(
-  writer: RecordWriter,
-  name: string,
-  stat: FileStat,
-  content: NonNullable<NotedFile['content']>,
-  isProof: boolean,
-): void {
-  const known = isProof ? WRITTEN.get(stat) : undefined
-  if (known?.content === content && known.name === name) {
-    writer.bytes(known.bytes)
-    return
-  }
-  const start = writer.length
-  writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, isProof)
-  writer.u8(1).hex(content.digest)
-  if (isProof) WRITTEN.set(stat, { name, content, bytes: writer.copyFrom(start) })
-}
 
 function resultOf(observation: Observation): string | number {
   if (observation.kind === 'stat') return observation.stat.ctimeMs
