@@ -67,6 +67,7 @@ export class Runner {
         find: async () => ({ kind: 'miss' }),
         look: async () => undefined,
         share: nothing,
+        repair: nothing,
         end: nothing,
         soleReplica: nothing,
       },
