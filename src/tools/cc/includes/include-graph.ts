@@ -47,7 +47,7 @@ export interface Resolution {
   readonly isAmbiguous: boolean
   /** Whether the name is absolute and outside the system's headers. */
   readonly mayMove: boolean
-  /** What a directory earlier on the search path needs to change this result. Undefined if the path is not searched. */
+  /** What a directory earlier on the search path needs to change this result. Undefined if none would be searched. */
   readonly hiddenBy: RelativeName | undefined
   /** The last traversal that visited this resolution. */
   mark: number
@@ -290,7 +290,8 @@ export class IncludeGraph {
     const { candidates, takesAll } = candidatesFor(this.#searchPath, includer, request.start, request.name)
     const first = firstFolderOf(request.name)
     const searched = searchedName(includer, request.name)
-    let searchesPath = !searched.startsWith('/')
+    const resumes = request.start === 'next' && includer.index !== -1
+    let searchesPath = !searched.startsWith('/') && !resumes
     for (const { folder, name, index } of candidates) {
       // One absent `llvm` stands for hundreds of failed lookups of `llvm/…`.
       const top = first !== undefined && name === request.name ? this.#lookup(folder, first, epoch) : undefined

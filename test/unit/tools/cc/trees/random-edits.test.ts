@@ -23,7 +23,7 @@ const LINES = [
 ] as const
 const TARGETS = ['i', '../j', 'deep', 'x.h', '../i/y.h', '/root/j/deep', 'link', '.'] as const
 
-for (const seed of seeds('1-6')) {
+for (const seed of seeds('21-26')) {
   test(`however files come and go, no tree shows what was there before (seed ${seed})`, async () => {
     const random = new SimRandom(seed)
     const { disk, edit, pass } = randomDisk(random)
