@@ -15,6 +15,9 @@ export interface NotedFile {
   readonly version: number
   /** Equal to the directory's `changes` if its listing lacks this name. */
   readonly listedAt: number
+  /** What input trees have for this file: `described` if `path` is a real path, and otherwise the route's `file`. */
+  readonly described?: object | undefined
+  readonly route?: { readonly file: object } | undefined
   notedBy: number
   /** How call records describe `recordedVersion`, which is the same in hundreds of them. */
   recorded: string
@@ -27,6 +30,17 @@ export interface NotedFolder {
   readonly state: FileStat | 'absent' | 'blocked'
   readonly turns: number
   readonly changes: number
+  notedBy: number
+}
+
+/** Failed lookups in one directory. */
+export interface NotedAbsences {
+  readonly folder: NotedFolder
+  readonly entries: readonly NotedFile[]
+  /** Whether the directory as it was last seen proves them all absent. If not, only the entries tell. */
+  readonly areUnlisted: boolean
+  /** The sum of the entries' versions. */
+  readonly versions: number
   notedBy: number
 }
 
@@ -78,6 +92,7 @@ export async function waitUnnoted<T>(work: () => Promise<T>): Promise<T> {
 export class Dependencies {
   readonly files: NotedFile[] = []
   readonly folders: NotedFolder[] = []
+  readonly absences: NotedAbsences[] = []
   readonly observations: Observation[] = []
   /** The results of the `real-path` observations. Each takes a system call for every part of its path. */
   readonly realPaths = new Map<string, string>()
@@ -126,6 +141,7 @@ export class Dependencies {
     let versions = 0
     for (const { version } of this.files) versions += version
     for (const { turns } of this.folders) versions += turns
+    for (const each of this.absences) versions += each.versions
     return !this.#wasInterrupted && versions === this.#versions
   }
 
@@ -141,6 +157,13 @@ export class Dependencies {
     folder.notedBy = this.#id
     this.folders.push(folder)
     this.#versions += folder.turns
+  }
+
+  addAbsences(absences: NotedAbsences): void {
+    if (absences.notedBy === this.#id) return
+    absences.notedBy = this.#id
+    this.absences.push(absences)
+    this.#versions += absences.versions
   }
 
   add(observation: Observation): void {

@@ -39,6 +39,8 @@ export interface Entry extends FileEntry, NotedFile {
   stat: FileStat | undefined
   version: number
   listedAt: number
+  route: FileRoute | undefined
+  described: RealFile | undefined
   /** The last epoch in which the path was checked. */
   epoch: number
   content: FileContent | undefined
@@ -48,6 +50,30 @@ export interface Entry extends FileEntry, NotedFile {
   skipsThreads: boolean
   /** Whether any change since the content was read would show in `stat`. */
   settled: boolean
+}
+
+/** An entry that has not been checked. */
+export function newEntry(path: string, folder: Folder): Entry {
+  return {
+    mark: -1,
+    epoch: -1,
+    folder,
+    listedAt: -1,
+    version: 0,
+    state: 'absent',
+    notedBy: 0,
+    name: path.slice(path.lastIndexOf('/') + 1),
+    path,
+    stat: undefined,
+    settled: true,
+    route: undefined,
+    recordedVersion: -1,
+    recorded: '',
+    described: undefined,
+    content: undefined,
+    tasks: undefined,
+    skipsThreads: false,
+  }
 }
 
 /** The cached state of the directory at a path. */

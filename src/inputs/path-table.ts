@@ -11,7 +11,7 @@ import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../bas
 import { fromDrives } from '../base/windows-path.ts'
 import { noting } from './dependencies.ts'
 import { filesAmongDrives } from './drives.ts'
-import type { Entry, FileContent, FileEntry, FileState, Folder } from './entries.ts'
+import { type Entry, type FileContent, type FileEntry, type FileState, type Folder, newEntry } from './entries.ts'
 import { Epochs } from './epochs.ts'
 import { Folders } from './folders.ts'
 import { Reads, type ReadsComponents } from './reads.ts'
@@ -89,6 +89,9 @@ export class PathTable extends Reads {
     // An entry is noted with its directory, which must not pass for missing.
     if (typeof entry.folder.state !== 'object') this.#folders.refresh(entry.folder, this.epochs.begin())
     this.#examine(entry)
+    // The directory has changed since it was listed, so no `AbsentNames` may rely on that any longer.
+    if (entry.state !== 'absent' && entry.version !== version && entry.folder.names?.lacks(entry.name))
+      entry.folder.changes += 1
     if (entry.version !== version && entry.epoch >= 0) this.#changedIn = this.epochs.begin()
     noting()?.addFile(entry)
     return entry
@@ -103,26 +106,7 @@ export class PathTable extends Reads {
   entry(path: string): FileEntry {
     const cached = this.#entries.get(path)
     if (cached !== undefined) return cached
-    const entry: Entry = {
-      path,
-      folder: this.#folders.folder(folderOf(path)),
-      name: path.slice(path.lastIndexOf('/') + 1),
-      state: 'absent',
-      stat: undefined,
-      version: 0,
-      listedAt: -1,
-      mark: -1,
-      route: undefined,
-      described: undefined,
-      notedBy: 0,
-      recorded: '',
-      recordedVersion: -1,
-      epoch: -1,
-      content: undefined,
-      tasks: undefined,
-      skipsThreads: false,
-      settled: true,
-    }
+    const entry = newEntry(path, this.#folders.folder(folderOf(path)))
     this.#entries.set(path, entry)
     return entry
   }

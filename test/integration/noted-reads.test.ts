@@ -101,9 +101,9 @@ async function pathsReadBy(work: () => Promise<unknown>): Promise<readonly strin
 }
 
 /** The directories above a path count too, because checking the path passes through them. */
-function pathsNotedIn({ files, folders, observations }: Dependencies): ReadonlySet<string> {
+function pathsNotedIn({ files, absences, folders, observations }: Dependencies): ReadonlySet<string> {
   const noted = new Set<string>()
-  for (const { path } of [...files, ...folders, ...observations])
+  for (const { path } of [...files, ...absences.flatMap(({ entries }) => entries), ...folders, ...observations])
     for (let at = path; !noted.has(at); at = dirname(at)) noted.add(at)
   return noted
 }

@@ -46,24 +46,29 @@ export function pathsObstacle(dependencies: Dependencies, began: number): PathsO
 
 /** Writes the checks for paths without an obstacle. Returns the files that `recordedFiles` will find. */
 export function writePaths(writer: RecordWriter, dependencies: Dependencies): readonly NotedFile[] {
-  const { files, folders, observations, readsTimes } = dependencies
+  const { files, absences, folders, observations, readsTimes } = dependencies
   const written = new Set<string>()
   for (const each of observations)
     if (written.size < written.add(`${each.kind}${each.path}${resultOf(each)}`).size) writeObservation(writer, each)
 
   const byFolder = new Map<NotedFolder, Group>()
   const groupOf = (folder: NotedFolder) => getOrInsert(byFolder, folder, newGroup)
-  for (const file of files) {
+  const outdated = absences.flatMap(({ areUnlisted, entries }) => (areUnlisted ? [] : entries))
+  for (const file of outdated.length === 0 ? files : files.concat(outdated)) {
     const { folder, state } = file
     if (state === 'absent' && folder.state === 'absent') {
       groupOf(folder)
     } else if (state === 'absent' && folder.state !== 'blocked' && file.listedAt === folder.changes) {
-      groupOf(folder).unlisted += `${file.name}\0`
+      groupOf(folder).unlisted.push(file.name)
     } else if (file.recordedVersion === file.version && !readsTimes && typeof folder.state === 'object') {
       const group = groupOf(folder)
       group.known.push(file)
       group.knownChecks += file.recorded
     } else groupOf(folder).others.push(file)
+  }
+  for (const { folder, entries, areUnlisted } of absences) {
+    const { unlisted } = groupOf(folder)
+    if (areUnlisted && folder.state !== 'absent') for (const { name } of entries) unlisted.push(name)
   }
   for (const folder of folders) groupOf(folder)
 
@@ -73,7 +78,7 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
     const isThere = typeof state === 'object'
     if (isThere) {
       writeStamp(writer.u8(PATH_CHECKS.folder).text(path), state, state.period === undefined)
-      writer.block(() => unlisted !== '' && writer.text(unlisted.slice(0, -1)))
+      writer.texts(unlisted)
       writer.binary(knownChecks)
       for (const file of known) digested.push(file)
     } else if (state === 'absent') missing += `${NO_FOLDER}${path}\0`
@@ -99,15 +104,15 @@ export function writePaths(writer: RecordWriter, dependencies: Dependencies): re
 
 /** The noted files of one directory. */
 interface Group {
-  /** The names that its listing lacks. Each ends with a NUL. */
-  unlisted: string
+  /** The names that its listing lacks. */
+  readonly unlisted: string[]
   /** The files that an earlier record has described, and their checks. */
   readonly known: NotedFile[]
   knownChecks: string
   readonly others: NotedFile[]
 }
 
-const newGroup = (): Group => ({ unlisted: '', known: [], knownChecks: '', others: [] })
+const newGroup = (): Group => ({ unlisted: [], known: [], knownChecks: '', others: [] })
 const NO_FOLDER = String.fromCharCode(PATH_CHECKS.noFolder)
 
 function resultOf(observation: Observation): string | number {

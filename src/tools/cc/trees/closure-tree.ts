@@ -1,6 +1,7 @@
 import type { InputTree } from '../../../action/input-tree.ts'
 import { sharedPath } from '../../../action/tree-files.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
+import { AbsentNames, isUnlisted } from '../../../inputs/absent-names.ts'
 import type { FileEntry, FileRoute, Folder, FolderRoute } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { fileRoute, folderRoute, inside } from '../../../inputs/routes.ts'
@@ -28,9 +29,16 @@ export interface TreeParts {
 /** The paths that a tree was derived from. It stays valid while these are unchanged. */
 export interface ExaminedPaths {
   readonly files: readonly FileEntry[]
-  /** Failed lookups. */
+  /** The failed lookups that their directories prove. */
+  readonly unlisted: readonly AbsentNames[]
+  /** The other failed lookups. */
   readonly probed: readonly FileEntry[]
   readonly folders: readonly Readonly<Folder>[]
+}
+
+/** The same paths, with all failed lookups in `probed`. */
+export function ungrouped({ files, unlisted, probed, folders }: ExaminedPaths): ExaminedPaths {
+  return { files, unlisted: [], probed: probed.concat(...unlisted.map(({ entries }) => entries)), folders }
 }
 
 export interface FoundTree {
@@ -48,6 +56,7 @@ export interface ClosureTreesComponents {
 interface MissedFolder {
   readonly route: FolderRoute
   readonly isChecked: boolean
+  readonly unlisted: FileEntry[]
 }
 
 /** Resolves the symlinks in a closure's paths, which are as the compiler opens them. Undefined if a file has disappeared. */
@@ -83,17 +92,22 @@ export function closureTree(components: ClosureTreesComponents, parts: TreeParts
     gathered.lookInto(route)
     if (mayBeShown(route.real, compiler)) gathered.addAbsent(route.real)
   }
-  addMissing(components, gathered, parts)
+  const { unlisted, probed } = addMissing(components, gathered, parts)
   // A copy has no spare capacity.
   return {
     tree: gathered.done(),
-    examined: { files: entries.slice(), probed: closure.missing, folders: gathered.folders() },
+    examined: { files: entries.slice(), unlisted, probed, folders: gathered.folders() },
   }
 }
 
-function addMissing(components: ClosureTreesComponents, gathered: GatheredTree, parts: TreeParts): void {
+function addMissing(
+  components: ClosureTreesComponents,
+  gathered: GatheredTree,
+  parts: TreeParts,
+): Pick<ExaminedPaths, 'unlisted' | 'probed'> {
   // There are thousands of candidates in a few dozen directories, and workers need to check only one or two of those.
   const missedFolders = new Map<Readonly<Folder>, MissedFolder>()
+  const probed: FileEntry[] = []
   for (const entry of parts.closure.missing) {
     let missedFolder = missedFolders.get(entry.folder)
     if (missedFolder === undefined) {
@@ -101,11 +115,18 @@ function addMissing(components: ClosureTreesComponents, gathered: GatheredTree, 
       missedFolders.set(entry.folder, missedFolder)
       gathered.lookInto(missedFolder.route)
     }
+    if (isUnlisted(entry)) missedFolder.unlisted.push(entry)
+    else probed.push(entry)
     if (!missedFolder.isChecked || entry.state !== 'absent') continue
     const { route } = missedFolder
     if (route.end === 'nowhere') gathered.addNowhere(route.real)
     else gathered.addAbsent(route.real === entry.folder.path ? entry.path : sharedPath(inside(route.real, entry.name)))
   }
+  const unlisted: AbsentNames[] = []
+  missedFolders.forEach(({ unlisted: entries }, folder) => {
+    if (entries.length > 0) unlisted.push(new AbsentNames(folder, entries.slice()))
+  })
+  return { unlisted, probed }
 }
 
 function missedIn(
@@ -115,5 +136,5 @@ function missedIn(
 ): MissedFolder {
   const route = folderRoute(files, folder, parts.epoch)
   const { real, end } = route
-  return { route, isChecked: mayBeShown(end === 'nowhere' ? real : inside(real, ''), parts.compiler) }
+  return { route, isChecked: mayBeShown(end === 'nowhere' ? real : inside(real, ''), parts.compiler), unlisted: [] }
 }

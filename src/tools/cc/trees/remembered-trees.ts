@@ -1,7 +1,7 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
-import type { ExaminedPaths } from './closure-tree.ts'
+import { type ExaminedPaths, ungrouped } from './closure-tree.ts'
 
 interface CacheEntry<T> {
   readonly value: T
@@ -44,7 +44,9 @@ export class RememberedTrees<T> {
   remember(key: string, examined: ExaminedPaths, value: T, draftFor?: number): void {
     const identities = () => examined.folders.map(({ identity }) => identity)
     const draft = draftFor === undefined ? undefined : { epoch: draftFor, identities: identities() }
-    this.#cache.set(key, { value, examined, versions: versionsOf(this.#files, examined, AS_LAST_SEEN), draft })
+    // A walk has noted most failed lookups one by one, and a record should not have them twice.
+    const versions = versionsOf(this.#files, draft ? examined : ungrouped(examined), AS_LAST_SEEN)
+    this.#cache.set(key, { value, examined, versions, draft })
   }
 
   #isValid(cached: CacheEntry<T>, epoch: number): boolean {
@@ -57,17 +59,23 @@ export class RememberedTrees<T> {
 }
 
 /** Revalidates and notes all paths. */
-export function versionsOf(table: PathTable, { files, probed, folders }: ExaminedPaths, epoch: number): number {
+export function versionsOf(
+  table: PathTable,
+  { files, unlisted, probed, folders }: ExaminedPaths,
+  epoch: number,
+): number {
   let sum = 0
   for (const folder of folders) sum += table.refreshFolder(folder, epoch).turns
   for (const entry of files) sum += table.refresh(entry, epoch).version
+  for (const names of unlisted) sum += names.refresh(table, epoch).versions
   for (const entry of probed) sum += table.refresh(entry, epoch).version
   return sum
 }
 
 /** An estimate. Files and paths are shared between trees, so a tree is mostly lists of pointers. */
-function bytesOf({ examined: { files, probed, folders } }: CacheEntry<unknown>): number {
-  return 4096 + 8 * (2 * files.length + probed.length + folders.length)
+function bytesOf({ examined: { files, unlisted, probed, folders } }: CacheEntry<unknown>): number {
+  const grouped = unlisted.reduce((sum, { entries }) => sum + 128 + 8 * entries.length, 0)
+  return 4096 + grouped + 8 * (2 * files.length + probed.length + folders.length)
 }
 
 /** An epoch before all others, for which nothing is checked again. */

@@ -11,7 +11,7 @@ import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { FileEntry, Folder } from '../../../inputs/entries.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 import type { IncludeClosure } from '../includes/include-closure.ts'
-import type { ExaminedPaths, FoundTree } from './closure-tree.ts'
+import { type ExaminedPaths, type FoundTree, ungrouped } from './closure-tree.ts'
 
 /** What can be asked about a built tree. */
 export interface TreeAccessors {
@@ -45,8 +45,8 @@ export function treeAccessors(disk: Pick<Reads, 'read'>, init: TreeAccessorsInit
       const bytes = file && disk.read(file.path, file.bytes)
       return bytes !== undefined && sha256(bytes) === file?.digest ? bytes : undefined
     },
-    inputs: () => examined,
-    pathStates: () => foundPathStates({ ...examined, folders: [...examined.folders, ...searched] }),
+    inputs: () => ungrouped(examined),
+    pathStates: () => foundPathStates({ ...ungrouped(examined), folders: [...examined.folders, ...searched] }),
     openedPaths: () => opened.map(({ path }) => path),
     openedNames: () => opened.map((entry) => foundAs.get(entry) ?? ''),
   }

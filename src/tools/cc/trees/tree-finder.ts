@@ -12,7 +12,7 @@ import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
-import { type ClosureTreesComponents, closureTree, type ExaminedPaths } from './closure-tree.ts'
+import { type ClosureTreesComponents, closureTree, type ExaminedPaths, ungrouped } from './closure-tree.ts'
 import { pathsAbove } from './frontend.ts'
 import { differsInCase, hardLinksAmong, withSymlinks } from './hard-links.ts'
 import { versionsOf } from './remembered-trees.ts'
@@ -96,20 +96,20 @@ export class TreeFinder {
       epoch,
     })
     if (found === undefined) return { built: unfit('unreadable') }
-    const { files, probed, folders } = found.examined
+    const { files, unlisted, probed, folders } = found.examined
     const hardLinks = identifiesFilesByInode ? hardLinksAmong(files, realPath) : []
     const usesPrecompiled = mode === 'precompile' || precompiled.length + included.precompiled.length > 0
     const usesRealPaths = usesPrecompiled || included.embeds || modules || question.showsRealPaths
     const unclear = usesRealPaths ? hardLinks[0] : hardLinks.find(differsInCase)
     if (unclear !== undefined) return { built: unfit('several-names', unclear.path) }
     const tree = Tree.of(withSymlinks(found.tree, hardLinks))
-    const examined = { files, probed: probed.concat(notThere, linked.absentLinkers), folders }
+    const examined = { files, unlisted, probed: probed.concat(notThere, linked.absentLinkers), folders }
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), epoch))
     const accessors = treeAccessors(this.#view, { tree, examined, searched, included })
     const isRevised = included.isRevised || told !== undefined
     const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision, isRevised } as const
     // The graph and the routes skip what another call has checked in this epoch, so they have not noted that.
-    if (closure.listsFolder) versionsOf(this.#view, examined, epoch)
+    if (closure.listsFolder) versionsOf(this.#view, ungrouped(examined), epoch)
     return closure.listsFolder ? { built } : { built, examined, reported: included.reported }
   }
 
