@@ -47,12 +47,18 @@ const isDetails = inJson(
 /** What the node seldom needs of a recorded call: its inputs, to explain a later miss and to compile on save. */
 export function encodeDetails(answer: string, description: ActionFacts, digested: readonly NotedFile[]): string {
   const { toolchain, compiler, cwd, args, env, pathStates, hasNoHeaders, usesTimestamp, tree } = description
-  const positions = new Map<string | undefined, number>()
-  for (let at = 0; at < digested.length; at += 1) positions.set(digested[at]?.content?.digest, at)
+  // A compile's files are the path table's own objects, which are found without reading their digests and paths.
+  const positions = new Map<object | string | undefined, number>()
+  digested.forEach((file, at) => {
+    positions.set(file.described ?? file.route?.file ?? file.content?.digest, at)
+  })
   const files = tree.files.map((file) => {
+    const known = positions.get(file)
+    if (known !== undefined && digested[known]?.described === file) return known
     const { path, digest, madeBy } = file
-    const at = madeBy === undefined ? positions.get(digest) : undefined
-    if (at === undefined) return { path, digest, bytes: file.bytes, mtimeSeconds: file.mtimeSeconds, madeBy }
+    const at = madeBy === undefined ? (known ?? positions.get(digest)) : undefined
+    if (at === undefined || digested[at]?.content?.digest !== digest)
+      return { path, digest, bytes: file.bytes, mtimeSeconds: file.mtimeSeconds, madeBy }
     return digested[at]?.path === path ? at : { at, path }
   })
   const facts = { toolchain, compiler, cwd, args, env, pathStates, hasNoHeaders, usesTimestamp }
