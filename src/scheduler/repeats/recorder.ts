@@ -32,20 +32,23 @@ interface Waiting {
 /** A call takes about 10 KB, and its plan ten times as much. */
 const WAITING_MAX = 4_096
 const PLANS_MAX = 256
-/** Storing a peer's result takes a few milliseconds. */
-const STORE_WAITS_MS = [5, 20, 100]
+/** A batch is written when it has this many calls, or when no other has ended for this long. */
+const BATCH_SIZE = 32
+const BATCH_GAP_MS = 100
 const STOP_MAX_MS = 3_000
 
 /**
- * Leaves a record of each call whose result is in the local store. Most are written as their calls end. The others wait until
- * the build pauses: for their results to be stored, or to be planned again with warm caches and settled files.
+ * Leaves a record of each call whose result is in the local store. Most are written soon after their calls end. The others
+ * wait until the build pauses: for their results to be stored, or to be planned again with warm caches and settled files.
  */
 export class Recorder implements Pick<CallRecorder, 'served'> {
   readonly #components: RecorderComponents & WriteRecordComponents
-  /** By the record's name, the oldest first. */
+  /** By the record's name, the oldest first. `storedAs` is the key of a result that may not be in the store yet. */
+  readonly #ready = new Map<Sha256Hex, Waiting & { readonly storedAs: ActionKey | undefined }>()
   readonly #waiting = new Map<Sha256Hex, Waiting>()
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
+  #isWriting = false
   #draining: Promise<void> | undefined
   #stopBy = Number.POSITIVE_INFINITY
 
@@ -73,32 +76,42 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   }
 
   async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, dependencies, ...own }: ServedCall): Promise<void> {
-    const { clock } = this.#components
-    const settledAt = clock.now() + TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS
+    const settledAt = this.#components.clock.now() + TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS
     if (await finished.stored) return
-    await nextTurn()
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
-    let plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
-    if (plan !== undefined && (await this.#isStored(key, finished))) {
-      if (isFinal(await this.#attempt(name, own.call.hello, plan))) return
-      plan = undefined
-    }
-    this.#waiting.delete(name)
-    if (this.#waiting.size >= WAITING_MAX) return
-    this.#waiting.set(name, {
-      hello: own.call.hello,
-      plan: this.#waiting.size < PLANS_MAX ? plan : undefined,
-      settledAt,
-    })
-    this.#draining ??= this.#drain()
+    const plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
+    const waiting = { hello: own.call.hello, plan, settledAt }
+    if (plan === undefined || this.#ready.size >= PLANS_MAX) return this.#postpone(name, waiting)
+    const isLocalHit = finished.place.at === 'cache' && finished.place.name === 'local'
+    this.#ready.set(name, { ...waiting, storedAs: isLocalHit ? undefined : key })
+    if (this.#isWriting) return
+    this.#isWriting = true
+    while (this.#ready.size > 0) await this.#writeBatch()
+    this.#isWriting = false
   }
 
-  async #isStored(key: ActionKey, { place }: ServedCall['finished']): Promise<boolean> {
+  /** The calls of a build read mostly the same headers, so a record costs half as much right after another. */
+  async #writeBatch(): Promise<void> {
     const { clock, records } = this.#components
-    if (place.at === 'cache' && place.name === 'local') return true
-    for (const ms of place.at === 'cache' ? STORE_WAITS_MS : [])
-      if (!records.resultFiles(key).exists) await pause(clock, ms, this.#stopping.signal)
-    return records.resultFiles(key).exists
+    for (let size = 0; size < this.#ready.size && this.#ready.size < BATCH_SIZE; ) {
+      size = this.#ready.size
+      await pause(clock, BATCH_GAP_MS, this.#stopping.signal)
+    }
+    const batch = [...this.#ready]
+    this.#ready.clear()
+    for (const [name, { storedAs, ...waiting }] of batch) {
+      await nextTurn()
+      if (storedAs !== undefined && !records.resultFiles(storedAs).exists) this.#postpone(name, waiting)
+      else if (!isFinal(await this.#attempt(name, waiting.hello, waiting.plan)))
+        this.#postpone(name, { ...waiting, plan: undefined })
+    }
+  }
+
+  #postpone(name: Sha256Hex, waiting: Waiting): void {
+    this.#waiting.delete(name)
+    if (this.#waiting.size >= WAITING_MAX) return
+    this.#waiting.set(name, this.#waiting.size < PLANS_MAX ? waiting : { ...waiting, plan: undefined })
+    this.#draining ??= this.#drain()
   }
 
   async #drain(): Promise<void> {
