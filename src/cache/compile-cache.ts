@@ -1,3 +1,4 @@
+import { Batcher } from '../base/batcher.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Sha256Hex } from '../base/digest.ts'
 import { messageOf } from '../base/errors.ts'
@@ -74,15 +75,17 @@ export class CompileCache {
   readonly #claims: LocalClaims
   readonly #storing = new RunningTasks()
   readonly #deferred: DeferredStores
+  readonly #batcher: Batcher
 
   constructor(components: CompileCacheComponents) {
     this.#components = components
     this.#claims = new LocalClaims(components)
+    this.#batcher = new Batcher(components)
     const { quiet, laterMaxBytes } = components
     this.#deferred = new DeferredStores({
       quiet,
       maxBytes: laterMaxBytes,
-      store: (...args) => this.store(...args, undefined, WITH_REPLICAS),
+      store: (...args) => this.#trackStore(() => this.#storeAndShare(...args, undefined, WITH_REPLICAS)),
     })
     components.rules.subscribe(() => this.#deferred.clear())
   }
@@ -103,6 +106,7 @@ export class CompileCache {
     const isRunning = this.#claims.has(key)
     if (!isRunning && where === 'here') return { kind: 'miss', end: this.#claims.claim(key) }
     if (!isRunning) return this.#lookUpInMesh(key, outputs, signal, { spares, sharing })
+    this.#batcher.release()
     await this.#claims.wait(key, signal)
     // The other compile may have failed, hung or been uncacheable. Its waiters then proceed in parallel.
     return (await this.#find(key, outputs, signal)) ?? { kind: 'miss', end: () => undefined }
@@ -147,12 +151,14 @@ export class CompileCache {
     from: PeerId | undefined,
     sharing: Sharing,
   ): Promise<void> {
-    return this.#trackStore(async () => {
-      const hashing = withLargeDigests(result)
-      if (!(await this.#store(key, this.#prevailing(key, hashing ? await hashing : result), costMs))) return
-      this.#mesh(sharing)?.share(key, from)
-      if (!result.isPrivate) sharing.storage?.upload(key)
-    })
+    return this.#trackStore(() => this.#storeAndShare(key, result, costMs, from, sharing), this.#batcher)
+  }
+
+  async #storeAndShare(...[key, result, costMs, from, sharing]: Parameters<CompileCache['store']>): Promise<void> {
+    const hashing = withLargeDigests(result)
+    if (!(await this.#store(key, this.#prevailing(key, hashing ? await hashing : result), costMs))) return
+    this.#mesh(sharing)?.share(key, from)
+    if (!result.isPrivate) sharing.storage?.upload(key)
   }
 
   /** Stores a result without replicating it. */
@@ -175,8 +181,14 @@ export class CompileCache {
     this.#storing.track(work)
   }
 
+  /** Resolves when the stores that have been asked for so far have ended, without hurrying them. */
+  stored(): Promise<void> {
+    return this.#storing.ended()
+  }
+
   /** Resolves when the results so far are in the local store. */
   async flush(): Promise<void> {
+    this.#batcher.release()
     await this.#storing.ended()
     await this.#deferred.flush()
   }
@@ -221,6 +233,7 @@ export class CompileCache {
 
   /** Resolves when all pending stores have finished. */
   async stop(): Promise<void> {
+    this.#batcher.release()
     await this.#deferred.stop()
     await this.#storing.ended()
   }
@@ -371,11 +384,11 @@ export class CompileCache {
       if (!(await storeEntry(localStore, key, cacheEntry))) return
       noteChecked(localStore, cacheEntry)
       mesh.repair(key, from)
-    })
+    }, this.#batcher)
   }
 
-  #trackStore(store: () => Promise<void>): Promise<void> {
-    const storing = store().catch((error: unknown) =>
+  #trackStore(store: () => Promise<void>, batcher?: Batcher): Promise<void> {
+    const storing = (batcher?.join()?.then(store) ?? store()).catch((error: unknown) =>
       this.#components.log.warn('a result could not be stored', { why: messageOf(error) }),
     )
     return this.#storing.track(storing)

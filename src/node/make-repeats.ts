@@ -21,7 +21,7 @@ export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
       subscribe(listener: () => void): unknown
     }
     readonly localStore: Pick<Cache, 'records' | 'blobs'>
-    readonly cache: Pick<CompileCache, 'flush'>
+    readonly cache: Pick<CompileCache, 'flush' | 'stored'>
   }
 
 export interface Repeats {
@@ -39,7 +39,7 @@ const READ_EVERY_MS = { busy: 250, idle: 2_000 } as const
 export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
   const { clock, log, settings, stateDirectory, statTrust, nodeState, reports, stops } = basics
   const { records, blobs } = parts.localStore
-  const components = { ...parts, records, blobs, nodeState, flushStores: () => parts.cache.flush() }
+  const components = { ...parts, records, blobs, nodeState }
   const recorder = new Recorder(components)
   const hits = new RepeatedHits(components)
   noteSettings(basics)

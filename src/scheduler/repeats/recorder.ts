@@ -1,3 +1,4 @@
+import { Batcher } from '../../base/batcher.ts'
 import { nextTurn } from '../../base/clock.ts'
 import type { Sha256Hex } from '../../base/digest.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -17,8 +18,7 @@ import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './w
 
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly quiet: Pick<QuietTimes, 'wait'>
-  /** Resolves when the results so far are in the local store. */
-  readonly flushStores: CompileCache['flush']
+  readonly cache: Pick<CompileCache, 'stored' | 'flush'>
 }
 
 interface Waiting {
@@ -32,9 +32,6 @@ interface Waiting {
 /** A call takes about 10 KB, and its plan ten times as much. */
 const WAITING_MAX = 4_096
 const PLANS_MAX = 256
-/** A batch is written when it has this many calls, or when no other has ended for this long. */
-const BATCH_SIZE = 32
-const BATCH_GAP_MS = 100
 const STOP_MAX_MS = 3_000
 
 /**
@@ -43,17 +40,19 @@ const STOP_MAX_MS = 3_000
  */
 export class Recorder implements Pick<CallRecorder, 'served'> {
   readonly #components: RecorderComponents & WriteRecordComponents
-  /** By the record's name, the oldest first. `storedAs` is the key of a result that may not be in the store yet. */
-  readonly #ready = new Map<Sha256Hex, Waiting & { readonly storedAs: ActionKey | undefined }>()
+  /** By the record's name, the oldest first. */
   readonly #waiting = new Map<Sha256Hex, Waiting>()
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
-  #isWriting = false
+  /** The calls of a build read mostly the same headers, so a record costs much less right after another. */
+  readonly #batcher: Batcher
+  #latest: Promise<void> = Promise.resolve()
   #draining: Promise<void> | undefined
   #stopBy = Number.POSITIVE_INFINITY
 
   constructor(components: RecorderComponents) {
     this.#components = { ...components, writer: new RecordWriter(), environments: new CallEnvironments(components) }
+    this.#batcher = new Batcher(components)
   }
 
   served(served: ServedCall): void {
@@ -71,6 +70,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   async stop(): Promise<void> {
     this.#stopBy = this.#components.clock.now() + STOP_MAX_MS
     this.#stopping.abort(new Error('the node is stopping'))
+    this.#batcher.release()
     await this.#tasks.ended()
     await this.#draining
   }
@@ -81,30 +81,18 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
     const plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
     const waiting = { hello: own.call.hello, plan, settledAt }
-    if (plan === undefined || this.#ready.size >= PLANS_MAX) return this.#postpone(name, waiting)
+    if (plan === undefined) return this.#postpone(name, waiting)
+    const { cache, records } = this.#components
     const isLocalHit = finished.place.at === 'cache' && finished.place.name === 'local'
-    this.#ready.set(name, { ...waiting, storedAs: isLocalHit ? undefined : key })
-    if (this.#isWriting) return
-    this.#isWriting = true
-    while (this.#ready.size > 0) await this.#writeBatch()
-    this.#isWriting = false
-  }
-
-  /** The calls of a build read mostly the same headers, so a record costs half as much right after another. */
-  async #writeBatch(): Promise<void> {
-    const { clock, records } = this.#components
-    for (let size = 0; size < this.#ready.size && this.#ready.size < BATCH_SIZE; ) {
-      size = this.#ready.size
-      await pause(clock, BATCH_GAP_MS, this.#stopping.signal)
-    }
-    const batch = [...this.#ready]
-    this.#ready.clear()
-    for (const [name, { storedAs, ...waiting }] of batch) {
-      await nextTurn()
-      if (storedAs !== undefined && !records.resultFiles(storedAs).exists) this.#postpone(name, waiting)
-      else if (!isFinal(await this.#attempt(name, waiting.hello, waiting.plan)))
+    if (finished.place.at === 'cache' && !isLocalHit) await cache.stored()
+    await this.#batcher.join()
+    // One at a time, because each takes notes of its own.
+    this.#latest = this.#latest.then(nextTurn).then(async () => {
+      if (!isLocalHit && !records.resultFiles(key).exists) this.#postpone(name, waiting)
+      else if (!isFinal(await this.#attempt(name, waiting.hello, plan)))
         this.#postpone(name, { ...waiting, plan: undefined })
-    }
+    })
+    await this.#latest
   }
 
   #postpone(name: Sha256Hex, waiting: Waiting): void {
@@ -115,7 +103,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   }
 
   async #drain(): Promise<void> {
-    const { clock, quiet, flushStores } = this.#components
+    const { clock, quiet, cache } = this.#components
     const { signal } = this.#stopping
     await nextTurn()
     for (const [name, { hello, plan, settledAt }] of this.#waiting) {
@@ -123,7 +111,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
       if (!signal.aborted) await whenQuiet()
       if (clock.now() > this.#stopBy) break
       this.#waiting.delete(name)
-      await flushStores()
+      await cache.flush()
       if (plan !== undefined && isFinal(await this.#attempt(name, hello, plan))) continue
       if (isFinal(await this.#attemptAnew(name, hello)) || clock.now() >= settledAt || signal.aborted) continue
       await pause(clock, settledAt - clock.now(), signal)

@@ -26,6 +26,7 @@ import type { LookAheadFinding } from './look-ahead-finding.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
 import { Pace } from './pace.ts'
+import { Reserve } from './reserve.ts'
 import { Waker } from './waker.ts'
 
 export type BuildSpeculationComponents = GuessComponents &
@@ -47,8 +48,6 @@ const SILENT_MS = 300_000
 const FAILURES_MAX = 3
 /** Attempts at one guess, if peers have no room for it or preempt it. */
 const TRIES_MAX = 3
-/** For each slot of the mesh, this many jobs should be ready in the queue. */
-const READY_PER_SLOT = 0.5
 /** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
 const WASTED_SCANS = { first: 64, perCompile: 16 }
 
@@ -75,6 +74,7 @@ export class BuildSpeculation {
   /** When a call last began or ended. */
   #calledAt = 0
   readonly #pace = new Pace()
+  readonly #reserve = new Reserve()
   #estimatedAt = Number.NEGATIVE_INFINITY
   /** The cost of the candidates, and the slots of the peers that could take them. */
   #backlog = { ms: 0, slots: 0 }
@@ -227,8 +227,8 @@ export class BuildSpeculation {
     const slots = sumOf(capacity)
     const free = sumOf((peer) => Math.max(0, freeSlots(peer)))
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
-    const reserve = READY_PER_SLOT * slots + (prefersBatches ? mostRunning : 0)
-    const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : free + reserve
+    const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
+    const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
     const isHopeful = failures < FAILURES_MAX && wastedScans < WASTED_SCANS.first + WASTED_SCANS.perCompile * compiles
