@@ -44,6 +44,7 @@ suite('settings', () => {
       overdueMarginMs: 2_000,
       lookupGraceMs: 0,
       idleExitMs: 0,
+      launcherHits: 'on',
     })
   })
 
