@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
+import { FORMAT_VERSIONS } from '../base/format-versions.ts'
 import { namesIn } from '../base/names-in.ts'
 import { privateFolder } from '../base/private-folder.ts'
+import { DIGESTS_NAME, REPORTS_NAME, STATE_NAME } from '../base/record-constants.ts'
 import { compilersRoots } from './wrappers/compilers-root.ts'
 
 /** A file or directory that hybridgrid created for a user outside its package. */
@@ -53,39 +55,24 @@ function oursIn(folder: string, isOurs: (name: string) => boolean, what: string)
 }
 
 const STATE = new Set([
+  ...Object.keys(FORMAT_VERSIONS).filter((name) => !name.includes(' ')), // Those with a space describe a file.
+  DIGESTS_NAME,
+  REPORTS_NAME,
+  STATE_NAME,
   'agent.sock',
-  'cache',
-  'cached-code-notice',
-  'compatible.cbor',
-  'groups.cbor',
   'compilers',
   'config.toml',
   'file-view',
-  'cache-layouts.cbor',
-  'cache-rules.cbor',
-  'distrusted-peers.cbor',
-  'files.json',
-  'notices.cbor',
-  'peer-names.cbor',
-  'first-meetings.cbor',
   'format',
   'logs',
   'machine',
   'mesh.key',
-  'networks.json',
-  'pause.json',
   'private-mesh',
-  'probed-linkers',
-  'sampling.cbor',
   'serial-builds.json', // Written by versions up to 0.3.0.
   'service-variables.cjs',
-  'service.env',
   'service.xml',
   'settings',
-  'shipped-toolchains',
   'start.lock',
-  'toolchains.json',
-  'unsent-uploads.cbor',
   'work',
 ])
 
