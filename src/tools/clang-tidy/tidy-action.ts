@@ -100,7 +100,12 @@ export function compileOf(
   const args = [...all.filter((arg) => !arg.startsWith(DRIVER_MODE)), '-c', '-o', `${cwd}/clang-tidy.o`]
   const folder = entry?.directory ?? cwd
   const call = { family: 'clang', tool: 'clang', toolchain: { ...toolchain, cxx }, args, cwd: folder, env } as const
-  const invocation = parseInvocation(call, { ...files, mayBeReplaced: () => true })
+  const invocation = parseInvocation(call, {
+    read: files.read.bind(files),
+    exists: files.exists.bind(files),
+    ...(files.identify && { identify: files.identify.bind(files) }),
+    mayBeReplaced: () => true,
+  })
   if (invocation.kind === 'local') return invocation.reason
   if (invocation.modules !== undefined) return 'modules'
   if (invocation.precompiled.length > 0) return 'precompiled-header'
