@@ -78,7 +78,7 @@ const REFUSED_TREES: Readonly<Record<string, () => Partial<RunTree>>> = {
   }),
   'a folder behind its own link': () => ({ folders: ['/a/b'], links: [{ path: '/a', target: '/usr' }] }),
   'a file that is a link, too': () => ({ files: [fileAt('/a')], links: [{ path: '/a', target: '/usr' }] }),
-  'content from beside the store': () => ({ files: [fileAt('/a')], sourceOf: () => '../work/secret' }),
+  'content from beside the store': () => ({ files: [fileAt('/a')], sourceOf: () => '../outside/secret' }),
   'content from anywhere': () => ({ files: [fileAt('/a')], sourceOf: () => '/etc/passwd' }),
 }
 

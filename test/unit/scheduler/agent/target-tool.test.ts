@@ -99,16 +99,16 @@ test('a call from Windows reaches the peer without drives and backslashes', asyn
   })
   const announcement = announcementOf({ makesPrograms: true, toolchains: [{ ...GCC, target: 'aarch64-linux-gnu' }] })
   Object.assign(agent.components, { peers: () => [{ id: PI, announcement }] })
-  agent.treeFiles.write('/X:/work/src/hello.c', '#include <a.h>\n')
+  agent.treeFiles.write('/X:/code/src/hello.c', '#include <a.h>\n')
   agent.treeFiles.write('/X:/include/a.h', '')
   const launcher = new FakeLauncher(
-    ['-IX:\\include', '-DEOL="\\n"', 'src\\hello.c', '-o', 'x:\\work\\out\\hello'],
+    ['-IX:\\include', '-DEOL="\\n"', 'src\\hello.c', '-o', 'x:\\code\\out\\hello'],
     [`${TARGET_VARIABLE}=arm64`],
   )
-  Object.assign(launcher.hello, { cwd: 'X:\\work' })
+  Object.assign(launcher.hello, { cwd: 'X:\\code' })
   await agent.serve(launcher)
   assert.deepEqual(sent, [
-    '/X/work',
+    '/X/code',
     ['-I../include', '-DEOL="\\n"', 'src/hello.c', '-o', 'out/hello'],
     ['src/hello.c', '../include/a.h'],
   ])
