@@ -1,6 +1,6 @@
 import { withDeadline } from '../base/deadline.ts'
 import { messageOf } from '../base/errors.ts'
-import { added, fields, type Shaped, text, word } from '../base/shape.ts'
+import { added, fields, flag, type Shaped, text, word } from '../base/shape.ts'
 import { runArchiveTask } from '../cache/archive.ts'
 import { type Connection, isUploading } from '../cache/remote/storages.ts'
 import type { JobLog } from '../scheduler/calls/job-log.ts'
@@ -31,6 +31,8 @@ const hasOwnKey = fields({ meshKey: isHexKey })
 const isStorageQuery = fields({
   waitFor: added(word('uploads', 'probe')),
   build: added(text),
+  /** Whether the build's last results must be among the pending uploads. */
+  afterStores: added(flag),
   named: added(isNamedDestinations),
 })
 
@@ -70,11 +72,11 @@ export function storageAnswers(
       if (query.waitFor === 'probe') {
         if (!probes.has(first)) probes.set(first, first.remote.probe())
         await probes.get(first)
-      } else if (query.waitFor === 'uploads') {
+      } else if (query.waitFor === 'uploads' || query.afterStores) {
         if (query.build !== undefined) await jobs.over(query.build)
         await compiles.flush()
-        await Promise.all(connections.map((each) => storages.flush(each)))
       }
+      if (query.waitFor === 'uploads') await Promise.all(connections.map((each) => storages.flush(each)))
       return true
     }
     const isSettled = (await poll(work())) ?? false

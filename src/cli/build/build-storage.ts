@@ -28,7 +28,7 @@ export async function finishStorage(
   const waits = mayWait && Boolean(env.CI) && !isOff(env.CI)
   const named = namedDestinations(env, cwd)
   const finish = async () => {
-    const before = await components.ask('storage', isStorageStatus, { build, named })
+    const before = await components.ask('storage', isStorageStatus, { build, named, afterStores: waits })
     if (!waits || before?.mode !== 'read-write' || isSilent(before)) return before
     const givesUp = (status: StorageStatus) => status.isSettled || isSilent(status) // A build waits for no retry.
     return flushStorage(components, { named, timeoutMs: STORAGE_FLUSH_BUILD_MS, build, givesUp })
