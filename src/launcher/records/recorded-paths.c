@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../text.h"
 #include "file-digests.h"
 #include "sha256.h"
 
@@ -21,15 +22,24 @@ struct pair {
   double then[2], now[2];
 };
 
+struct pairs {
+  struct bytes list;
+  bool has_changes;
+};
+
 struct comparison {
   struct fields paths;
   /* The directory of the names that follow. It is opened when the first of them is looked up. */
   const char *folder;
   int fd;
   /* Compilers treat files as one if they have the same inode, or the same contents and time. */
-  struct bytes inodes, times;
-  bool has_changes;
+  struct pairs inodes, times;
 };
+
+static void add_pair(struct pairs *pairs, struct pair pair) {
+  put(&pairs->list, &pair, sizeof pair);
+  pairs->has_changes |= memcmp(pair.then, pair.now, sizeof pair.now) != 0;
+}
 
 static int folder_fd(struct comparison *comparison) {
   if (comparison->fd < 0) comparison->fd = open(comparison->folder, O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -54,10 +64,8 @@ static bool stat_through(int folder, const char *name, const char *link, struct 
 static bool compare_stamp(struct comparison *comparison, const struct stamp *now, struct stamp *then) {
   bool is_proof = take_u8(&comparison->paths);
   take_into(&comparison->paths, then, sizeof *then);
-  put(&comparison->inodes, &(struct pair){{then->dev, then->ino}, {now->dev, now->ino}}, sizeof(struct pair));
-  bool is_same = memcmp(then, now, sizeof *now) == 0;
-  comparison->has_changes |= !is_same;
-  return is_proof && is_same;
+  add_pair(&comparison->inodes, (struct pair){{then->dev, then->ino}, {now->dev, now->ino}});
+  return is_proof && memcmp(then, now, sizeof *now) == 0;
 }
 
 static bool check_folder(struct comparison *comparison) {
@@ -87,7 +95,7 @@ static bool check_file(struct comparison *comparison) {
   if (!(times.then[1] >= 0 && times.then[1] < 1e15 && times.now[1] >= 0)) return false;
   times.then[1] = (double)(int64_t)times.then[1], times.now[1] = (double)(int64_t)times.now[1];
   memcpy(times.then, digest, sizeof *times.then), memcpy(times.now, digest, sizeof *times.now);
-  put(&comparison->times, &times, sizeof times);
+  add_pair(&comparison->times, times);
   /* Only the node can tell whether a stamp proves anything on another device. */
   bool may_be_equal = S_ISREG(found.st_mode) && now.dev == then.dev && now.size == then.size;
   return is_unchanged || (may_be_equal && has_digest(comparison->fd, name, &now, digest));
@@ -135,22 +143,28 @@ static bool (*const CHECKS[])(struct comparison *) = {
     [CHECK_NO_NAME] = check_no_name,
 };
 
-static int by_then(const void *a, const void *b) { return memcmp(a, b, offsetof(struct pair, now)); }
-
-static int by_now(const void *a, const void *b) {
-  return by_then(((const struct pair *)a)->now, ((const struct pair *)b)->now);
+/* Looks up the first pair with the same value as `pairs[at]` in a hash table of positions, and adds `at` if it is the first. */
+static uint32_t first_alike(uint32_t *table, size_t slots, const struct pair *pairs, uint32_t at, size_t field) {
+  uint64_t value[2];
+  memcpy(value, (const char *)&pairs[at] + field, sizeof value);
+  uint64_t hash = (value[0] ^ value[1] ^ value[1] >> 32) * 0x9e3779b97f4a7c15u;
+  for (size_t slot = (hash >> 32) * slots >> 32;; slot = (slot + 1) % slots) {
+    if (table[slot] == UINT32_MAX) table[slot] = at;
+    if (memcmp((const char *)&pairs[table[slot]] + field, value, sizeof value) == 0) return table[slot];
+  }
 }
 
 /* Whether the paths that were equal in this property are exactly those that are equal now. */
-static bool are_grouped_alike(struct bytes list) {
-  struct pair *pairs = (struct pair *)(void *)list.at;
-  size_t count = list.length / sizeof *pairs;
-  for (int pass = 0; pass < 2 && count > 1; pass++) {
-    qsort(pairs, count, sizeof *pairs, pass == 0 ? by_then : by_now);
-    for (size_t at = 1; at < count; at++)
-      if ((by_then(pairs + at - 1, pairs + at) == 0) != (by_now(pairs + at - 1, pairs + at) == 0)) return false;
-  }
-  return true;
+static bool are_grouped_alike(const struct pairs *all) {
+  if (!all->has_changes) return true;
+  const struct pair *pairs = (const struct pair *)(const void *)all->list.at;
+  size_t count = all->list.length / sizeof *pairs, slots = 2 * count, bytes = 2 * slots * sizeof(uint32_t);
+  uint32_t *tables = memset(reallocate(NULL, bytes), 0xff, bytes), at = 0;
+  while (at < count && first_alike(tables, slots, pairs, at, offsetof(struct pair, then)) ==
+                           first_alike(tables + slots, slots, pairs, at, offsetof(struct pair, now)))
+    at++;
+  free(tables);
+  return at == count;
 }
 
 bool paths_are_as_recorded(struct fields paths) {
@@ -161,8 +175,8 @@ bool paths_are_as_recorded(struct fields paths) {
     holds = check < sizeof CHECKS / sizeof *CHECKS && CHECKS[check](&comparison) && !comparison.paths.bad;
   }
   if (comparison.fd >= 0) close(comparison.fd);
-  if (holds && comparison.has_changes) holds = are_grouped_alike(comparison.inodes) && are_grouped_alike(comparison.times);
-  free(comparison.inodes.at);
-  free(comparison.times.at);
+  holds = holds && are_grouped_alike(&comparison.inodes) && are_grouped_alike(&comparison.times);
+  free(comparison.inodes.list.at);
+  free(comparison.times.list.at);
   return holds && !paths.bad;
 }
