@@ -108,8 +108,8 @@ export interface Folder {
 export interface Listing {
   /** Whether the directory certainly has no such entry. */
   lacks(name: string): boolean
-  /** The last list of which it has no name. */
-  lacking: readonly string[] | undefined
+  /** Whether no name passes this test, which must ignore case. The last answer is remembered. */
+  lacksAny(test: (name: string) => boolean): boolean
 }
 
 /** How a path resolves to a directory. It is replaced when any step changes, so routes can be compared by identity. */

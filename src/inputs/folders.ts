@@ -83,21 +83,22 @@ export class Folders {
     return folder.names?.lacks(name) === true
   }
 
-  /** Like `lacks`, for a list that is asked about again and again. */
-  lacksAll(folder: Folder, names: readonly string[], epoch: number): boolean {
-    if (this.refresh(folder, epoch).names?.lacking === names) return true
-    const lacksAll = names.every((name) => this.lacks(folder, name, epoch))
-    if (lacksAll && folder.names !== undefined) folder.names.lacking = names
-    return lacksAll
+  /** Like `lacks`, for all names that pass a test. Only a listing can tell, so it is made at once. */
+  lacksAny(folder: Folder, test: (name: string) => boolean, epoch: number): boolean {
+    const { state } = this.refresh(folder, epoch)
+    if (state === 'absent') return true
+    if (state === 'blocked' || (folder.names === undefined && !this.#list(folder, state, LIST_AFTER_LOOKUPS)))
+      return false
+    return folder.names?.lacksAny(test) === true
   }
 
-  #list(folder: Folder, stat: FileStat): boolean {
-    folder.lookups += 1
+  #list(folder: Folder, stat: FileStat, lookups = 1): boolean {
+    folder.lookups += lookups
     if (folder.lookups < LIST_AFTER_LOOKUPS || stat.size > INCLUDE_FOLDER_MAX_BYTES) return false
     // A change within the same timestamp tick would go unnoticed, so wait until the directory has settled.
     if (!isSettled(stat, this.#clock.wallTime())) return false
     const names = this.#files.list(folder.path, stat.dev)
-    if (names === undefined || !names.every(isAscii)) {
+    if (names === undefined || !isAscii(names.join(''))) {
       folder.lookups = Number.NEGATIVE_INFINITY // Do not retry until the directory changes.
       return false
     }
@@ -111,9 +112,20 @@ export class Folders {
  * so a listing proves nothing about those.
  */
 function listingOf(names: readonly string[]): Listing {
-  const folded = new Set(names.map((name) => name.toLowerCase()))
-  folded.add(UNSURE)
-  return { lacks: (name) => !folded.has(foldedName(name)), lacking: undefined }
+  // Most directories are only searched for markers, and one string takes the least memory.
+  const joined = names.join('/').toLowerCase()
+  let folded: ReadonlySet<string> | undefined
+  let last: { readonly test: unknown; readonly isLacking: boolean } | undefined
+  return {
+    lacks(name) {
+      folded ??= new Set([...joined.split('/'), UNSURE])
+      return !folded.has(foldedName(name))
+    },
+    lacksAny(test) {
+      if (last?.test !== test) last = { test, isLacking: !joined.split('/').some(test) }
+      return last.isLacking
+    },
+  }
 }
 
 const UNSURE = ''

@@ -157,9 +157,9 @@ export class PathTable extends Reads {
     return this.#folders.folder(path)
   }
 
-  /** Whether a directory has none of these entries in `epoch`. False if that is not known. This is not noted. */
-  lacks(path: string, names: readonly string[], epoch: number): boolean {
-    return this.#folders.lacksAll(this.#folders.folder(path), names, epoch)
+  /** Whether no name in a directory passes a test in `epoch`. False if that is not known. This is not noted. */
+  lacksAny(path: string, test: (name: string) => boolean, epoch: number): boolean {
+    return this.#folders.lacksAny(this.#folders.folder(path), test, epoch)
   }
 
   /** Revalidates a directory for `epoch` with at most one `stat`. */

@@ -90,7 +90,7 @@ export class CallInputs {
   /** Takes over what an earlier call with these arguments was found to read. Its headers are undefined if they are lost. */
   restore(args: readonly (readonly string[])[], { folders, files, headers }: RepeatedInputs): void {
     for (const each of args) this.#seen.add(each)
-    this.#lineage.addFolders(folders)
+    this.#lineage.restore(folders)
     this.#inherit(files, () => {
       const paths = headers()
       this.#lineage.isPrivate ||= paths === undefined

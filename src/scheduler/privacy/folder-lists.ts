@@ -10,8 +10,7 @@ export function foldersOf(tables: Tables, rows: readonly Row[]): readonly string
     .flatMap((row) => nulSeparated(row['paths']))
 }
 
-/** The id of a list of directories, which is added if it is new. */
-export function folderListId(tables: Tables, folders: readonly string[]): number {
+function folderListId(tables: Tables, folders: readonly string[]): number {
   const paths = folders.join('\0')
   const known = tables.get('SELECT id FROM folders WHERE paths = ?').get(paths)
   return Number(known?.['id'] ?? tables.get('INSERT INTO folders (paths) VALUES (?)').run(paths).lastInsertRowid)
@@ -30,11 +29,17 @@ export class RepeatedRows {
   readonly #markers: MarkerSearch
   readonly #lists = new Map<number, { readonly isMarked: boolean; readonly folders: readonly string[] }>()
   readonly #exists = new Map<string, boolean>()
+  readonly #ids = new Map<readonly string[], number>()
 
   constructor(tables: Tables, files: MarkerFiles) {
     this.#tables = tables
     this.#files = files
     this.#markers = new MarkerSearch(files)
+  }
+
+  /** The id of a list of directories, which is added if it is new. The outputs of one call share their list. */
+  listId(folders: readonly string[]): number {
+    return getOrInsert(this.#ids, folders, () => folderListId(this.#tables, folders))
   }
 
   /** `placesOf` gives the directories without which a row is obsolete. One that a marker covers never is. */

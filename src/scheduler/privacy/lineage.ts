@@ -1,3 +1,4 @@
+import { isBelow } from '../../base/is-below.ts'
 import type { Tables } from '../../base/tables.ts'
 import { parentOf } from './marker.ts'
 
@@ -12,14 +13,30 @@ export interface RecordedLineage {
 
 /** What a call or its output is made from, directly or through other outputs. It only grows. */
 export class Lineage {
-  /** The directories of all that was read, with their ancestors. A marker in any of them makes it private. */
-  readonly folders = new Set<string>()
   /** Whether it stays private without a marker, as after `--no-remote`. */
   isPrivate = false
   /** If there are any, the lineage is incomplete. */
   readonly deferred = new Set<DeferredLookup>()
+  readonly #folders = new Set<string>()
   readonly #innermost = new Set<string>()
   #sorted: readonly string[] | undefined
+  /** The innermost directories, as long as the two sets lack some of them. */
+  #restored: readonly string[] | undefined
+
+  /** The directories of all that was read, with their ancestors. A marker in any of them makes it private. */
+  get folders(): ReadonlySet<string> {
+    const restored = this.#restored ?? []
+    this.#restored = undefined
+    this.addFolders(restored)
+    return this.#folders
+  }
+
+  /** Adds what `innermostFolders` has returned for an earlier call. Usually that covers everything, and it is just kept. */
+  restore(innermost: readonly string[]): void {
+    const isCovered = (folder: string) => innermost.some((each) => isBelow(each, folder))
+    if (this.#restored === undefined && [...this.#innermost].every(isCovered)) this.#restored = innermost
+    else this.addFolders(innermost)
+  }
 
   inherit({ folders, isPrivate, deferred = [] }: RecordedLineage): void {
     this.addFolders(folders)
@@ -29,9 +46,10 @@ export class Lineage {
 
   addFolders(folders: Iterable<string>): void {
     for (const folder of folders) {
-      if (this.folders.has(folder)) continue
+      const known = this.#restored === undefined ? this.#folders : this.folders
+      if (known.has(folder)) continue
       let at = folder
-      for (; !this.folders.has(at); at = parentOf(at)) this.folders.add(at)
+      for (; !known.has(at); at = parentOf(at)) this.#folders.add(at)
       this.#innermost.delete(at)
       this.#innermost.add(folder)
       this.#sorted = undefined
@@ -40,6 +58,7 @@ export class Lineage {
 
   /** The shortest list from which `addFolders` restores them all. */
   innermostFolders(): readonly string[] {
+    if (this.#restored !== undefined) return this.#restored
     this.#sorted ??= [...this.#innermost].sort()
     return this.#sorted
   }

@@ -4,11 +4,11 @@ import { AgingMap } from '../../base/aging-map.ts'
 import { memoize } from '../../base/memoize.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
-import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, systemMarkerFiles } from './marker.ts'
+import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, resemblesMarker, systemMarkerFiles } from './marker.ts'
 
 /**
  * Looks for markers, cheaply enough for every call and every transfer. A marker is found as soon as it exists. Finding a
- * misspelt one takes a listing, so each instance lists a directory only once.
+ * misspelt one takes a listing. If the table has none, as for a directory that keeps changing, each instance makes one once.
  */
 export class MarkerSearch {
   readonly #files: MarkerFiles
@@ -22,8 +22,8 @@ export class MarkerSearch {
   findsIn(folders: Iterable<string>, lacked?: TreeShipment['lacked']): boolean {
     const isUnmarked = this.#files.beginSearch?.()
     for (const folder of folders) {
-      if (!lacked?.(folder, MARKER_NAMES) && !isUnmarked?.(folder) && this.#findsMarker(folder)) return true
-      if (this.#findsMisspelt(folder)) return true
+      if (lacked?.(folder, resemblesMarker) || isUnmarked?.(folder)) continue
+      if (this.#findsMarker(folder) || this.#findsMisspelt(folder)) return true
     }
     return false
   }
@@ -41,10 +41,10 @@ export class MarkerSearch {
 }
 
 /** Uses the table's listings, without noting them. On Windows it has none. */
-export function listedMarkerFiles(table: Pick<PathTable, 'epochs' | 'lacks'>): MarkerFiles {
+export function listedMarkerFiles(table: Pick<PathTable, 'epochs' | 'lacksAny'>): MarkerFiles {
   const beginSearch = () => {
     const epoch = table.epochs.begin()
-    return (folder: string) => table.lacks(folder, MARKER_NAMES, epoch)
+    return (folder: string) => table.lacksAny(folder, resemblesMarker, epoch)
   }
   return sep === '/' ? { ...systemMarkerFiles, beginSearch } : systemMarkerFiles
 }

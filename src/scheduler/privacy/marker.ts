@@ -44,10 +44,13 @@ export const systemMarkerFiles: MarkerFiles = {
   },
 }
 
-/** The given absolute directories and all directories above them, each once, the nearest first. */
-export function withAncestors(folders: Iterable<string>): ReadonlySet<string> {
+/**
+ * The given absolute directories and all directories above them, each once, the nearest first. It leaves out those in
+ * `known`, which has their ancestors too.
+ */
+export function withAncestors(folders: Iterable<string>, known?: ReadonlySet<string>): ReadonlySet<string> {
   const all = new Set<string>()
-  for (const folder of folders) for (let at = folder; !all.has(at); at = parentOf(at)) all.add(at)
+  for (const folder of folders) for (let at = folder; !known?.has(at) && !all.has(at); at = parentOf(at)) all.add(at)
   return all
 }
 
@@ -76,10 +79,11 @@ export function misspeltMarkers(files: MarkerFiles, folder: string): readonly st
 
 const MARKER_LETTERS = MARKER_NAME.replace(/[^a-z]/g, '')
 
-/** Forgives case, punctuation, an editor's extension, and one typing error. */
-function resemblesMarker(name: string): boolean {
+/** Whether a name counts as a marker. Forgives case, punctuation, an editor's extension, and one typing error. */
+export function resemblesMarker(name: string): boolean {
   if (name.length < MARKER_LETTERS.length - 1 || !/^[^a-z]*.?[hy]/i.test(name)) return false // Spares the comparison.
   const letters = name.toLowerCase().replace(/(?:\.(?:txt|rtf))+$|[^a-z]/g, '')
+  if (Math.abs(letters.length - MARKER_LETTERS.length) > 1) return false
   // After a dot, an added letter is an extension, as in `hybridgrid_local_only.c`.
   return !/\.[a-z]$/i.test(name) && nearest(letters, [MARKER_LETTERS], 1) !== undefined
 }

@@ -2,7 +2,7 @@ import { basename, dirname, sep } from 'node:path'
 import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Row, Tables } from '../../base/tables.ts'
 import { type FilePart, headDigest } from './file-parts.ts'
-import { folderListId, type RepeatedRows } from './folder-lists.ts'
+import type { RepeatedRows } from './folder-lists.ts'
 import type { RecordKind } from './record-file.ts'
 
 export const OUTPUT_TABLES: RecordKind = {
@@ -48,7 +48,7 @@ export function insertOutput(
   const values = [name, bytes, digest ?? null, Number(isPrivate)]
   tables
     .get('REPLACE INTO outputs (name, bytes, digest, private, path, folders) VALUES (?, ?, ?, ?, ?, ?)')
-    .run(...values, path, folderListId(tables, folders))
+    .run(...values, path, repeats.listId(folders))
   if (digest === '') return // Nothing shows that the other rows describe the same file.
   const condition = 'name = ? AND bytes = ? AND digest IS ? AND private = ?'
   repeats.trim({ table: 'outputs', condition, values }, (row) => [dirname(String(row['path']))])

@@ -164,7 +164,6 @@ export class Privacy {
     const allowed = this.destinationsOf({ call, action: { command: { args }, inputs: undefined }, batch })
     const isPrivate = typeof allowed === 'string'
     const lineage = inputs.lineage()
-    if (!isPrivate) for (const folder of lineage.folders) batch.unmarked.add(folder)
     batch.isNodeSafe ||= !isPrivate
     this.#components.outputs.addFinished(
       lineage,
@@ -228,17 +227,15 @@ export class Privacy {
       this.#isInPrivateBuild(() => [hello, command].flatMap((each) => foldersIn(hello.cwd, named(each))))
     )
       return 'remote-off'
-    const { folders, isPrivate } = this.#lineageOf(job)
-    if (
-      this.#markers.findsIn(
-        folders,
-        inputs?.kind === 'tree' ? inputs.lacked : (folder) => job.batch?.unmarked.has(folder) === true,
-      )
-    ) {
+    const lineage = this.#lineageOf(job)
+    const unmarked = job.batch?.unmarked
+    const folders = unmarked ? withAncestors(lineage.innermostFolders(), unmarked) : lineage.folders
+    if (this.#markers.findsIn(folders, inputs?.kind === 'tree' ? inputs.lacked : undefined)) {
       if (named(command).hidesOrigins) this.#hasMarkedBitcode = true
       return 'local-only'
     }
-    if (isPrivate) return 'private-input'
+    if (unmarked) for (const folder of folders) unmarked.add(folder)
+    if (lineage.isPrivate) return 'private-input'
     return !job.batch?.isNodeSafe && this.#components.isNodeUnsafe?.() ? 'node-unsafe' : undefined
   }
 

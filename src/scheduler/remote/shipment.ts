@@ -34,8 +34,8 @@ export interface TreeShipment {
   readonly tree: InputTree
   /** The contents of `tree.files[index]`. Undefined if they no longer match its digest. */
   contents(index: number): Uint8Array | undefined
-  /** Whether the scan that made `tree` found a directory without any of these entries. False if that is not known. */
-  readonly lacked?: ((folder: string, names: readonly string[]) => boolean) | undefined
+  /** Whether the scan that made `tree` found no name that passes the test in a directory. False if that is not known. */
+  readonly lacked?: ((folder: string, test: (name: string) => boolean) => boolean) | undefined
 }
 
 /** The project files that are sent to a peer of another platform. System files are left out. */

@@ -8,8 +8,8 @@ import type { TreeAccessors } from './tree-accessors.ts'
 export interface FitTree extends FileNaming, TreeAccessors {
   readonly kind: 'tree'
   readonly tree: InputTree
-  /** Whether this build of the tree found a directory without these entries. It spares a `stat`, and is false if unsure. */
-  lacked?(folder: string, names: readonly string[]): boolean
+  /** Whether this build of the tree found no name that passes the test in a directory. It spares a `stat`, and is false if unsure. */
+  lacked?(folder: string, test: (name: string) => boolean): boolean
   readonly decision?: TargetDecision | undefined
   readonly absoluteLookups?: IncludeClosure['absoluteLookups']
   /** Whether 0.6.0 and earlier may have stored a stale result for the same tree, which its key must not match. */

@@ -171,8 +171,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const built = after(found, (answer) =>
       after(look?.timeSlice?.(), () => this.#build(invocation, context, answer, epoch)),
     )
-    const lacked = (folder: string, names: readonly string[]) =>
-      this.#view.folder(folder).epoch >= epoch && this.#view.lacks(folder, names, epoch)
+    const lacked = (folder: string, test: (name: string) => boolean) =>
+      this.#view.folder(folder).epoch >= epoch && this.#view.lacksAny(folder, test, epoch)
     return after(built, (tree) => (tree.kind === 'tree' ? { ...tree, lacked } : tree))
   }
 

@@ -7,7 +7,7 @@ import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import { PathTable } from '../../../../src/inputs/path-table.ts'
 import { callOf } from '../../../../src/scheduler/calls/call.ts'
 import type { CalledWith } from '../../../../src/scheduler/calls/job-log.ts'
-import { MARKER_NAME, misspeltMarkers } from '../../../../src/scheduler/privacy/marker.ts'
+import { MARKER_NAME, misspeltMarkers, resemblesMarker } from '../../../../src/scheduler/privacy/marker.ts'
 import { listedMarkerFiles } from '../../../../src/scheduler/privacy/marker-search.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
 import { compilerTool } from '../../../../src/tools/cc/plans/compiler-tool.ts'
@@ -88,7 +88,7 @@ test('a listing proves that a directory has no marker only until the next search
 
 test('a scan vouches that a directory has no marker only while that is so', async () => {
   const { files, tree } = treeBench({ '/ws/a.c': '#include "sdk/x.h"\n', '/ws/sdk/x.h': '', '/other/y.h': '' })
-  const vouches = async (folder: string) => (await tree('-c', 'a.c')).lacked?.(folder, [MARKER_NAME])
+  const vouches = async (folder: string) => (await tree('-c', 'a.c')).lacked?.(folder, resemblesMarker)
   const answers = []
   for (let call = 0; call < 20; call += 1) answers.push([await vouches('/ws/sdk'), await vouches('/other')])
   assert.deepEqual(answers.at(-1), [true, false], 'only a directory that the scan checks')
