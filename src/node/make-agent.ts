@@ -159,6 +159,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     { stateDirectory },
   )
   await tools.start()
+  stops.add(() => parts.builds.stop())
   stops.add(() => server.stop())
   await server.start()
   repeats.start(server.folder)

@@ -1,8 +1,11 @@
 import { isAbsolute } from 'node:path'
-import type { Clock } from '../../base/clock.ts'
+import { encode } from 'cborg'
 import { fileView } from '../../base/file-view.ts'
 import { ENDED_BUILD } from '../../base/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
+import { SavedState, type SavedStateComponents } from '../../base/saved-state.ts'
+import { fields, list, text } from '../../base/shape.ts'
+import { decodeAs } from '../../protocols/notices.ts'
 import type { BuildLauncher, BuildStarter } from '../../scheduler/agent/build-launcher.ts'
 import { environmentOf } from '../../scheduler/calls/call.ts'
 import type { LauncherHello } from '../../scheduler/calls/launcher-connection.ts'
@@ -28,8 +31,7 @@ import { withNinjaJobs } from './ninja-jobs.ts'
 import { showsProgress } from './progress-line.ts'
 import { withProgress } from './watched-build.ts'
 
-export interface KnownBuildsComponents {
-  readonly clock: Clock
+export interface KnownBuildsComponents extends SavedStateComponents {
   readonly random: Random
 }
 
@@ -38,9 +40,11 @@ const BUILDS_MAX = 50
 /** After this, `hgbuild` runs in full again and marks its wrappers as used; unused ones are removed after a day. */
 const KNOWN_FOR_MS = 3_600_000
 
+const isFile = fields({ version: text, builds: list(isKnownBuild, BUILDS_MAX) })
+
 /**
  * Lets the node start a build the way `hgbuild` last did. Finding compilers and preparing wrappers takes Node.js and
- * about 0.2 s of CPU, longer than a small build, so `hgbuild` tells the node the outcome.
+ * about 0.2 s of CPU, longer than a small build, so `hgbuild` tells the node the outcome, which outlasts a restart.
  *
  * Next time, the launcher sends `build`. If the node knows the call, it answers with `run`. The launcher starts the
  * build, forwards signals, sends `exited`, prints what the agent sends until `exit`, and ends as the build did.
@@ -52,16 +56,25 @@ const KNOWN_FOR_MS = 3_600_000
  */
 export class KnownBuilds implements BuildStarter {
   readonly #components: KnownBuildsComponents
-  #builds: readonly KnownBuild[] = []
+  readonly #saved: SavedState
+  #builds: readonly KnownBuild[]
 
-  constructor(components: KnownBuildsComponents) {
+  constructor(components: KnownBuildsComponents, { version }: { readonly version: string }) {
     this.#components = components
+    this.#saved = new SavedState(components, () => encode({ version, builds: this.#builds }))
+    const stored = decodeAs(isFile, components.file.read())
+    this.#builds = stored?.version === version ? stored.builds : [] // `hgbuild` may have to say that the node is older.
+  }
+
+  stop(): Promise<void> {
+    return this.#saved.flush()
   }
 
   remember(build: unknown): void {
     if (!isKnownBuild(build)) return
     const others = this.#builds.filter(({ call }) => !isSame(call, build.call) || call.cwd !== build.call.cwd)
     this.#builds = [build, ...others].slice(0, BUILDS_MAX)
+    this.#saved.changed()
   }
 
   async serve(launcher: BuildLauncher, answer: (name: string, args: unknown) => Promise<unknown>): Promise<void> {
@@ -81,7 +94,9 @@ export class KnownBuilds implements BuildStarter {
     const { cwd, env: given } = launcher.hello
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
     const beginning = buildBeginning(build, { words, cwd, env })
-    if ((await ask('fit', isNodeFit, beginning.destinations))?.hasKey === false) return // The key file has changed.
+    const fit = await ask('fit', isNodeFit, beginning.destinations)
+    // The key file has changed, or another build has started this node, which `hgbuild` may replace.
+    if (fit !== undefined && (!fit.hasKey || (!fit.hasPeers && fit.isReplaceable))) return
     const status = await ask('status', isNodeStatus)
     if (status?.unsafe) return // `hgbuild` says why.
     const isQuiet = env['HG_QUIET'] !== undefined

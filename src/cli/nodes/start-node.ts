@@ -9,6 +9,7 @@ import { STATIC_PEERS_MAX } from '../../base/limits.ts'
 import { systemRandom } from '../../base/random.ts'
 import { pause } from '../../base/repeat.ts'
 import { settingsFolder } from '../../base/settings-folder.ts'
+import { stateFile } from '../../base/state-files.ts'
 import { temporaryFolder } from '../../base/temporary-folder.ts'
 import { openLog } from '../../node/logging.ts'
 import type { Starter } from '../../node/networks/network-trust.ts'
@@ -90,10 +91,10 @@ export async function runNode(
       renewsIdentity,
       starter: node === undefined ? starter : 'program', // The machine may have moved before a restart.
       answers,
-      builds: new KnownBuilds({
-        clock: systemClock,
-        random: systemRandom,
-      }),
+      builds: new KnownBuilds(
+        { clock: systemClock, random: systemRandom, log, file: stateFile(log, stateDirectory, 'known-builds.cbor') },
+        { version: packageVersion },
+      ),
     })
   }
   for (let renewsIdentity = true; ; ) {

@@ -16,7 +16,13 @@ export interface BuildStarter {
   remember(build: unknown): void
   /** Starts a recorded build again. Sends the launcher nothing if the build is new or anything has changed. */
   serve(launcher: BuildLauncher, answer: (name: string, args: unknown) => Promise<unknown>): Promise<void>
+  /** Saves the records. */
+  stop(): Promise<void>
 }
 
 /** Starts no builds, so that every launcher starts Node. */
-export const STARTS_NO_BUILDS: BuildStarter = { remember: () => undefined, serve: async () => undefined }
+export const STARTS_NO_BUILDS: BuildStarter = {
+  remember: () => undefined,
+  serve: async () => undefined,
+  stop: async () => undefined,
+}
