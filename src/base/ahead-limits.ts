@@ -22,6 +22,8 @@ export const WATCHED_FOLDERS_MAX = 2_000
 export const WATCHED_FOLDERS_ON_MAC_MAX = 500
 /** Delay before retrying a watch that the system refused: other programs may have released theirs. */
 export const WATCH_RETRY_MS = 600_000
+/** When a watched directory is deleted, all watching pauses for this long, in which `rm -r` removes a large project. */
+export const WATCH_PAUSE_MS = 1_000
 
 /** Debounce time for file changes: editors save several files at once, and some save in several steps. */
 export const SAVES_SETTLE_MS = 120

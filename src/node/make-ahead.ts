@@ -1,9 +1,11 @@
-import { rmSync } from 'node:fs'
+import { rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { WATCH_PAUSE_MS } from '../base/ahead-limits.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
+import { ifThere } from '../base/if-there.ts'
 import { namesIn } from '../base/names-in.ts'
-import { repeat } from '../base/repeat.ts'
+import { pause, repeat } from '../base/repeat.ts'
 import { allowsRemote } from '../base/switches.ts'
 import { FROM_LATER_VERSION, openTables } from '../base/tables-file.ts'
 import { inProcessSessions } from '../protocols/in-process-sessions.ts'
@@ -126,6 +128,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
       const found = client.treeFiles.stat(path)
       return typeof found === 'object' ? found.mtimeMs : undefined
     },
+    createdAt: (folder) => ifThere(() => statSync(folder, { throwIfNoEntry: false })?.birthtimeMs) ?? 0,
     saved: (path, at) => ahead.saved(path, at),
   })
   const watches = new Watches({
@@ -133,12 +136,21 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     log,
     watchFolder: basics.folderWatcher.watch,
     changed: (path) => folders.changed(path),
+    vanished: () => void pauseWatching(),
   })
-  const watchFolders = () => folders.watch(watches)
+  const stopping = new AbortController()
+  const watchFolders = () => (stopping.signal.aborted ? undefined : folders.watch(watches))
+  /** The rest of the project probably follows, and inotify would wake us for each file. Real saves are found again later. */
+  async function pauseWatching(): Promise<void> {
+    if (process.platform !== 'linux') return
+    watches.stop()
+    ahead.forgetSaves()
+    await pause(clock, WATCH_PAUSE_MS, stopping.signal)
+    watchFolders()
+  }
   memory.start()
   watchFolders()
   ahead.start()
-  const stopping = new AbortController()
   const looking = repeat(clock, { everyMs: DIRECTORY_CHECK_MS, stopping: stopping.signal }, watchFolders)
   stops.add(async () => {
     stopping.abort()

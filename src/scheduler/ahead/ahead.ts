@@ -131,6 +131,13 @@ export class Ahead implements BuildObserver {
     this.#awake.resolve()
   }
 
+  /** Forgets the saves whose dependents are not compiled yet. */
+  forgetSaves(): void {
+    this.#open.clear()
+    this.#isUnchanged.clear()
+    this.#round.abort(OUTDATED)
+  }
+
   /** A build starts in this directory. Compiles that it may need go on, and the others are cancelled. */
   buildBegins(folder: string): void {
     for (const { recipe, cancelled } of this.#running.values()) {

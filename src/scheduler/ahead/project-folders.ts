@@ -6,6 +6,8 @@ export interface ProjectFoldersComponents {
   readonly memory: Pick<BuildMemory, 'folders' | 'filesIn' | 'reads'>
   /** When a file was last written, in milliseconds since 1970. Undefined if it does not exist. */
   readonly writtenAt: (path: string) => number | undefined
+  /** When a directory was made, in milliseconds since 1970. Zero if that is not known. */
+  readonly createdAt: (folder: string) => number
   /** Called for each saved file that a compile reads, with the time of the save if that was earlier than now. */
   readonly saved: (path: string, at?: number) => void
 }
@@ -29,11 +31,13 @@ export class ProjectFolders {
 
   /** Call this after a build was stored. It finds unreported saves by their modification times. */
   watch(watches: Pick<Watches, 'set'>): void {
-    const { memory, writtenAt, saved } = this.#components
+    const { memory, writtenAt, createdAt, saved } = this.#components
     const fresh = watches.set(memory.folders())
     const folders = [...new Set([...fresh, ...this.#unclear])]
     this.#unclear.clear()
+    const created = new Map(folders.map((folder) => [folder, createdAt(folder)]))
     for (const [path, builtAt] of folders.length === 0 ? [] : memory.filesIn(folders)) {
+      if ((created.get(posix.dirname(path)) ?? 0) > builtAt) continue // A new checkout is no edit.
       const at = writtenAt(path)
       if (at !== undefined && at > builtAt) saved(path, at)
     }

@@ -18,6 +18,8 @@ export interface WatchesComponents {
   readonly watchFolder: WatchFolder
   /** Called with the path of each file that is written, renamed or removed. */
   readonly changed: (path: string) => void
+  /** Called when a watched directory was deleted or moved. */
+  readonly vanished: () => void
 }
 
 /** Watches as many directories as the operating system allows, without polling. */
@@ -62,11 +64,12 @@ export class Watches {
   }
 
   #begin(folder: string): void {
-    const { watchFolder, changed } = this.#components
+    const { watchFolder, changed, vanished } = this.#components
     const lost = (error?: unknown) => {
       const end = this.#open.get(folder)
       if (end !== undefined) this.#end(folder, end)
-      if (error !== undefined) this.#failed(error)
+      if (error === undefined) vanished()
+      else this.#failed(error)
     }
     try {
       this.#open.set(

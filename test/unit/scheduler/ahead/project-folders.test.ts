@@ -5,7 +5,7 @@ import { ProjectFolders } from '../../../../src/scheduler/ahead/project-folders.
 const BUILT_AT = 100
 
 /** A project in `/p`, whose build is written down when `known` says so. */
-function projectOf(written: Readonly<Record<string, number>>) {
+function projectOf(written: Readonly<Record<string, number>>, createdAt = 0) {
   const known = new Set<string>()
   const saved: string[] = []
   const watched = new Set<string>()
@@ -18,6 +18,7 @@ function projectOf(written: Readonly<Record<string, number>>) {
       reads: (path) => known.has(path),
     },
     writtenAt: (path) => written[path],
+    createdAt: () => createdAt,
     saved: (path, at) => saved.push(at === undefined ? path : `${path} at ${at}`),
   })
   const set = (all: readonly string[]) => {
@@ -55,4 +56,10 @@ test('so is what was saved in a watched folder before its compile was written do
   assert.deepEqual(saved, ['/p/all.h at 150'])
   writtenDown()
   assert.equal(saved.length, 1)
+})
+
+test('the files of a directory that is newer than its last build are no saves', () => {
+  const { saved, writtenDown } = projectOf({ '/p/a.c': 150 }, 140)
+  writtenDown('/p/a.c')
+  assert.deepEqual(saved, [])
 })

@@ -19,7 +19,8 @@ function watchesOf(granted: number, platform: NodeJS.Platform = 'linux') {
     return () => system.open.delete(folder)
   }
   const heard: string[] = []
-  const watches = new Watches({ clock, log: silentLog, watchFolder, changed: (path) => heard.push(path) }, platform)
+  const listeners = { changed: (path: string) => heard.push(path), vanished: () => heard.push('vanished') }
+  const watches = new Watches({ clock, log: silentLog, watchFolder, ...listeners }, platform)
   return { clock, system, watches, heard }
 }
 
@@ -36,9 +37,10 @@ test('files are told of by their paths, from the folders that are wanted now', (
 })
 
 test('a folder that was removed is watched again when it is there again', () => {
-  const { system, watches } = watchesOf(10)
+  const { system, watches, heard } = watchesOf(10)
   watches.set(['/a'])
   system.open.get('/a')?.lost()
+  assert.deepEqual(heard, ['vanished'])
   assert.equal(watches.size, 0)
   watches.set(['/a'])
   assert.equal(watches.size, 1)
