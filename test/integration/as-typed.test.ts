@@ -121,3 +121,12 @@ test('with --strict-jobs, ninja gets no -j', { skip }, async () => {
   const { plain, first, known } = await buildsOf(project, [...HGBUILD, '--strict-jobs'])
   assert.deepEqual([first, known], [plain, plain])
 })
+
+test('a build is still known after its node has restarted', { skip }, async () => {
+  const build = builderOf({ command: 'make', files: { Makefile: FLAGS } })
+  const plain = await build([])
+  await eventually('the node starts the build by itself', 60_000, async () => (await build(HGBUILD)).isKnown)
+  const restart = await runCommand([join(BIN, 'hg'), 'node', 'restart'], { env: { ...machineEnvironment(), ...node } })
+  assert.equal(restart.exitCode, 0, restart.stderr)
+  assert.deepEqual(await build(HGBUILD), { isKnown: true, seen: plain.seen })
+})

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { callOf } from '../../../../src/scheduler/calls/call.ts'
 import { REPEATS_KEPT } from '../../../../src/scheduler/privacy/folder-lists.ts'
+import { Lineage } from '../../../../src/scheduler/privacy/lineage.ts'
 import { systemMarkerFiles as files, MARKED_BUILD, MARKER_NAME } from '../../../../src/scheduler/privacy/marker.ts'
 import { OutputRecords } from '../../../../src/scheduler/privacy/output-records.ts'
 import { Privacy } from '../../../../src/scheduler/privacy/privacy.ts'
@@ -206,4 +207,19 @@ test('a call under sudo stays local unless it has chosen its mesh', (t) => {
   const { cwd, why } = project(t)
   const sudo = ['SUDO_UID=54321', `HOME=${cwd}`]
   assert.deepEqual([why('a.c', ...sudo), why('a.c', ...sudo, 'HG_HOME=/state')], ['other-mesh', undefined])
+})
+
+test('a restored lineage has the same directories as one that was given them', () => {
+  const recorded = ['/p/include/a', '/p/src']
+  for (const before of [[], ['/p'], ['/other/build']]) {
+    for (const after of [[], ['/p/include'], ['/p/src/deeper', '/opt']]) {
+      const [restored, given] = [new Lineage(), new Lineage()]
+      for (const lineage of [restored, given]) lineage.addFolders(before)
+      restored.restore(recorded)
+      given.addFolders(recorded)
+      for (const lineage of [restored, given]) lineage.addFolders(after)
+      assert.deepEqual(restored.innermostFolders(), given.innermostFolders())
+      assert.deepEqual(restored.folders, given.folders)
+    }
+  }
 })
