@@ -46,7 +46,8 @@ const POLL_MS = 200
 async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promise<Tool> {
   const hg = join(plan.checkout, 'bin/hg')
   const all = [...workers, ...clients]
-  const portOf = (machine: Machine) => FIRST_PORT + 2 * all.indexOf(machine)
+  const nodes = [...all]
+  const portOf = (machine: Machine) => FIRST_PORT + 2 * nodes.lastIndexOf(machine)
   const env = ({ folder }: Machine) => ({
     HG_HOME: join(folder, 'hg'),
     HG_MDNS: 'off',
@@ -68,8 +69,8 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
   const awaitNodes = (machine: Machine, count: number) => {
     const isComplete = async () => {
       const response = await fetch(`http://127.0.0.1:${portOf(machine) + 1}/workers`)
-      const nodes: unknown = await response.json()
-      return isWorkerList(nodes) && nodes.filter(({ toolchains }) => toolchains.length >= 2).length >= count
+      const seen: unknown = await response.json()
+      return isWorkerList(seen) && seen.filter(({ toolchains }) => toolchains.length >= 2).length >= count
     }
     return eventually(`${machine.name} sees ${count} nodes with gcc and g++`, START_MAX_MS, isComplete, POLL_MS)
   }
@@ -96,7 +97,10 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
     counts: async (client) => hybridgridCounts(await outputOf(client, [hg, 'stats', '--json'], env(client))),
     restart: async (state) => {
       await stopClients()
-      if (state === 'remove') for (const client of clients) rmSync(env(client).HG_HOME, { recursive: true })
+      for (const client of state === 'remove' ? clients : []) {
+        rmSync(env(client).HG_HOME, { recursive: true })
+        nodes.push(client) // It gets new ports, because 0.6.0 keeps dialing the old node at its address.
+      }
       await addToMesh(clients)
     },
     finish: async () => {

@@ -62,8 +62,7 @@ export class Dialer {
     this.#wanted = wanted
     this.#staticPeers = new StaticPeers({
       ...components,
-      peerAt: (address) =>
-        [...this.#contacts].find(([peer, { confirmed }]) => confirmed === address && components.connected(peer))?.[0],
+      peerAt: (address) => this.#peerAt(address),
       isInLargeMesh: () => this.#isInLargeMesh(),
     })
   }
@@ -162,6 +161,12 @@ export class Dialer {
     return this.missing === 0 || (isRecent && this.missing < this.#wanted / 2)
   }
 
+  /** The connected peer that is known to listen at this address. */
+  #peerAt(address: string): PeerId | undefined {
+    const { connected } = this.#components
+    return [...this.#contacts].find(([peer, { confirmed }]) => confirmed === address && connected(peer))?.[0]
+  }
+
   #contact(peer: PeerId, addresses: readonly string[]): Contact | undefined {
     const known = this.#contacts.get(peer)
     if (known !== undefined) {
@@ -216,6 +221,11 @@ export class Dialer {
     const giveUpAt = clock.now() + REDIAL_FOR_MS
     await this.#yieldTo(peer, 'lost')
     for (let attempt = 0; !connected(peer) && this.#contacts.get(peer) === contact; attempt++) {
+      // Each dial of a node that has taken its place would cost both sides a handshake.
+      const successor = contact.confirmed === undefined ? undefined : this.#peerAt(contact.confirmed)
+      const taken = successor === undefined ? [] : this.addressesOf(successor)
+      contact.addresses = contact.addresses.filter((address) => !taken.includes(address))
+      if (contact.addresses.length === 0) return void this.#contacts.delete(peer)
       if (await this.#dial(peer, contact)) return
       if (clock.now() >= giveUpAt && !connected(peer)) return void this.#contacts.delete(peer)
       // Random, so that a node that has lost all its peers at once tries one of them soon.
