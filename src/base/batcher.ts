@@ -1,9 +1,9 @@
 import type { Clock } from './clock.ts'
 
 /** Work is batched while it arrives at least this often in `WINDOW_MS`. */
-export const BUSY_COUNT = 24
+export const BUSY_COUNT = 10
 const WINDOW_MS = 1_000
-/** A batch runs when it is this large, or this old. */
+/** A batch runs when it is this large, or by default this old. */
 export const BATCH_SIZE = 16
 export const BATCH_MS = 200
 
@@ -13,12 +13,14 @@ export const BATCH_MS = 200
  */
 export class Batcher {
   readonly #clock: Clock
+  readonly #delayMs: number
   /** When the latest pieces of work arrived. */
   readonly #arrivals: number[] = []
   #waiting: (() => void)[] = []
 
-  constructor({ clock }: { readonly clock: Clock }) {
+  constructor({ clock }: { readonly clock: Clock }, { delayMs } = { delayMs: BATCH_MS }) {
     this.#clock = clock
+    this.#delayMs = delayMs
   }
 
   /** Resolves when the caller's batch may run. Undefined if it need not wait. */
@@ -27,7 +29,7 @@ export class Batcher {
     const oldest = this.#arrivals.push(now) > BUSY_COUNT ? this.#arrivals.shift() : undefined
     const batch = this.#waiting
     if (batch.length === 0 && (oldest === undefined || now - oldest > WINDOW_MS)) return undefined
-    if (batch.length === 0) void this.#clock.sleep(BATCH_MS).then(() => batch === this.#waiting && this.release())
+    if (batch.length === 0) void this.#clock.sleep(this.#delayMs).then(() => batch === this.#waiting && this.release())
     return new Promise((resolve) => batch.push(resolve) === BATCH_SIZE && this.release())
   }
 

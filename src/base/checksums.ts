@@ -9,8 +9,8 @@ export interface Checksums {
   readonly crc32: number
 }
 
-/** Up to this size (0.6 ms), hashing at once is quicker than waiting for another thread. */
-export const HASH_NOW_MAX_BYTES = 1024 * 1024
+/** Up to this size, hashing costs the main thread about as much as a trip to another thread. */
+export const HASH_NOW_MAX_BYTES = 128 * 1024
 
 /**
  * Computes both checksums. Large data is hashed in another thread, and only once, so `bytes` must never change again.

@@ -33,6 +33,8 @@ interface Waiting {
 const WAITING_MAX = 4_096
 const PLANS_MAX = 256
 const STOP_MAX_MS = 3_000
+/** Nothing waits for a record: until it is written, its call goes through the node. */
+const RECORD_DELAY_MS = 800
 
 /**
  * Leaves a record of each call whose result is in the local store. Most are written soon after their calls end. The others
@@ -52,7 +54,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
 
   constructor(components: RecorderComponents) {
     this.#components = { ...components, writer: new RecordWriter(), environments: new CallEnvironments(components) }
-    this.#batcher = new Batcher(components)
+    this.#batcher = new Batcher(components, { delayMs: RECORD_DELAY_MS })
   }
 
   served(served: ServedCall): void {
