@@ -189,3 +189,20 @@ test('a connected peer was found by mDNS, at a given address, or connected by it
   await clock.run(1_000)
   assert.equal(dialer.foundBy(YOUNGER), 'address')
 })
+
+test('a lost peer is not dialed at the addresses of a node that has taken its place', async () => {
+  const [wired, wireless] = ['/ip4/10.0.0.9/tcp/9000', '/ip4/10.0.0.77/tcp/9000']
+  for (const others of [[], [wireless]]) {
+    const { clock, dialer, connected, calls } = node()
+    dialer.remember(YOUNGER, others)
+    dialer.confirm(YOUNGER, wired)
+    dialer.lost(YOUNGER)
+    await clock.run(5_000)
+    assert.ok(calls.splice(0).every(({ addresses }) => addresses.includes(wired)))
+    connected.add(ELDER)
+    dialer.confirm(ELDER, wired)
+    await clock.run(10_000)
+    assert.deepEqual([...new Set(calls.flatMap(({ addresses }) => addresses))], others)
+    assert.equal(dialer.pendingDials, others.length)
+  }
+})
