@@ -85,7 +85,7 @@ suite('a team that follows `hg cache share`', {
       const [user] = team.checkOut()
       const project = text.replace('src/main.cpp', 'buildinfo.cpp')
       user.write({ ...SOURCES, 'buildinfo.cpp': SOURCES['src/main.cpp'], [file]: project })
-      const lines = linesBelow('Once for the team', await user.run(`${configure} >/dev/null; ${share}`))
+      const lines = linesBelow('Once for the team', await user.run(`${configure}; ${share}`))
       user.write({ [file]: project.replace('#PASTE', () => lines) })
       assert.doesNotMatch(await user.run(`${build} >/dev/null; strings $B/app`), /_buildinfo/)
     })
