@@ -31,6 +31,11 @@ import { withNinjaJobs } from './ninja-jobs.ts'
 import { showsProgress } from './progress-line.ts'
 import { withProgress } from './watched-build.ts'
 
+export interface KnownBuildsInit {
+  readonly version: string
+  readonly stateDirectory: string
+}
+
 export interface KnownBuildsComponents extends SavedStateComponents {
   readonly random: Random
 }
@@ -56,11 +61,13 @@ const isFile = fields({ version: text, builds: list(isKnownBuild, BUILDS_MAX) })
  */
 export class KnownBuilds implements BuildStarter {
   readonly #components: KnownBuildsComponents
+  readonly #stateDirectory: string
   readonly #saved: SavedState
   #builds: readonly KnownBuild[]
 
-  constructor(components: KnownBuildsComponents, { version }: { readonly version: string }) {
+  constructor(components: KnownBuildsComponents, { version, stateDirectory }: KnownBuildsInit) {
     this.#components = components
+    this.#stateDirectory = stateDirectory
     this.#saved = new SavedState(components, () => encode({ version, builds: this.#builds }))
     const stored = decodeAs(isFile, components.file.read())
     this.#builds = stored?.version === version ? stored.builds : [] // `hgbuild` may have to say that the node is older.
@@ -123,7 +130,8 @@ export class KnownBuilds implements BuildStarter {
     if (launcher.closed.aborted) return
     const storageLines = await finishStorage({ ask, clock }, { build, cwd, env, begun, mayWait: exitCode !== null })
     const durationMs = clock.now() - begun
-    const findMissed = () => missedCompiles({ words, env, cwd, catchesPaths: true, begunAt, durationMs })
+    const findMissed = () =>
+      missedCompiles({ words, env, cwd, stateDirectory: this.#stateDirectory, catchesPaths: true, begunAt, durationMs })
     if (!isQuiet) await printSummary(ask, build, durationMs, report, findMissed)
     for (const line of storageLines) report(line)
     await launcher.exit(0)

@@ -7,6 +7,8 @@ import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
 export interface MissedCompilesInit extends Pick<RoutedBuild, 'words' | 'env' | 'catchesPaths'> {
   readonly cwd: string
+  /** The objects in it are the node's own. */
+  readonly stateDirectory: string
   /** When the build began, in milliseconds since 1970. */
   readonly begunAt: number
   readonly durationMs: number
@@ -86,7 +88,8 @@ function textOf(file: string): string | undefined {
   return ifThere(() => readFileSync(file, 'utf8'))
 }
 
-function findNewFile(top: string, names: RegExp, { begunAt, durationMs }: MissedCompilesInit): string | undefined {
+function findNewFile(top: string, names: RegExp, build: MissedCompilesInit): string | undefined {
+  const { stateDirectory, begunAt, durationMs } = build
   const entriesMax = Math.min(ENTRIES_MAX, durationMs * ENTRIES_PER_BUILD_MS)
   const left = [top]
   let looked = 0
@@ -94,8 +97,8 @@ function findNewFile(top: string, names: RegExp, { begunAt, durationMs }: Missed
     const entries = ifThere(() => readdirSync(folder, { withFileTypes: true })) ?? []
     looked += entries.length
     for (const entry of entries) {
-      if (SKIPPED.test(entry.name)) continue
       const path = join(folder, entry.name)
+      if (SKIPPED.test(entry.name) || path === stateDirectory) continue
       if (entry.isDirectory()) left.push(path)
       else if (names.test(entry.name) && (ifThere(() => statSync(path).mtimeMs) ?? 0) >= begunAt) return path
     }

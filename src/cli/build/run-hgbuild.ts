@@ -276,8 +276,8 @@ async function runBuild(
   const durationMs = clock.now() - begun
   const last = await ask('status', isNodeStatus).catch(() => undefined)
   const hasRestarted = last !== undefined && last.startedAt !== node.status.startedAt
-  const findMissed = () =>
-    hasRestarted ? undefined : missedCompiles({ ...routed, words: command, env, cwd, begunAt, durationMs })
+  const searched = { ...routed, words: command, env, cwd, stateDirectory: init.stateDirectory, begunAt, durationMs }
+  const findMissed = () => (hasRestarted ? undefined : missedCompiles(searched))
   const counts = await printSummary(ask, build, durationMs, report, findMissed)
   for (const line of storageLines) report(line)
   if (counts !== undefined && hasRestarted) report(NODE_RESTARTED)

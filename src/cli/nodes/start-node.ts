@@ -93,7 +93,7 @@ export async function runNode(
       answers,
       builds: new KnownBuilds(
         { clock: systemClock, random: systemRandom, log, file: stateFile(log, stateDirectory, 'known-builds.cbor') },
-        { version: packageVersion },
+        { version: packageVersion, stateDirectory },
       ),
     })
   }

@@ -13,7 +13,7 @@ symlinkSync(join(scratch, 'ccache'), join(scratch, 'masked/gcc'))
 const gcc = join(scratch, 'gcc')
 
 /** The hint for `make -C tree` after a build that began at second 100, and made its object then or before. */
-function said(file: string, text: string, objectMadeAt = 101): string | undefined {
+function said(file: string, text: string, objectMadeAt = 101, state = 'state'): string | undefined {
   const tree = mkdtempSync(join(scratch, 'tree-'))
   mkdirSync(join(tree, 'sub'))
   writeFileSync(join(tree, file), text)
@@ -22,6 +22,7 @@ function said(file: string, text: string, objectMadeAt = 101): string | undefine
   return missedCompiles({
     words: ['make', '-C', tree],
     cwd: join(scratch, 'masked'),
+    stateDirectory: join(tree, state),
     env: {},
     catchesPaths: false,
     begunAt: 100_000,
@@ -41,6 +42,10 @@ suite('a build that made objects past the mesh', () => {
       said('CMakeCache.txt', `CMAKE_C_COMPILER:FILEPATH=${gcc}\n`),
       `${cause} reconfigure it with \`-DCMAKE_C_COMPILER_LAUNCHER=hgbuild -DCMAKE_CXX_COMPILER_LAUNCHER=hgbuild\``,
     )
+  })
+
+  test('gets no hint for the objects in a state directory below it', () => {
+    assert.equal(said('build.sh', '', 101, 'sub'), undefined)
   })
 
   test('gets a remedy even if no build file names the compiler', () => {
