@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import { inFolder } from '../../base/file-name.ts'
+import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
@@ -26,7 +27,7 @@ import type { LookAheadFinding } from './look-ahead-finding.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
 import { Pace } from './pace.ts'
-import { Reserve } from './reserve.ts'
+import { guessesBeside, Reserve } from './reserve.ts'
 import { Waker } from './waker.ts'
 
 export type BuildSpeculationComponents = GuessComponents &
@@ -85,6 +86,8 @@ export class BuildSpeculation {
   #batch: Batch | undefined
   #arrivals: LauncherConnection['arrivals']
   #hasFailed = false
+  /** Whether the build's own calls and its guesses fill the mesh. The end of one call then makes no room. */
+  #isSaturated = false
   /** Undefined as long as no peer could have helped. */
   finding: LookAheadFinding | undefined
   readonly #waker: Waker
@@ -113,10 +116,10 @@ export class BuildSpeculation {
     this.#asked.add(id)
     this.#candidates.delete(id)
     this.#calledAt = this.#components.clock.now()
-    this.#pace.noteCall(this.#calledAt)
     this.#hasFailed = false
     this.#arrivals ??= call.launcher?.arrivals
     this.#counts.running += 1
+    this.#pace.noteCall(this.#calledAt, this.#counts.running)
     this.#counts.mostRunning = Math.max(this.#counts.mostRunning, this.#counts.running)
     this.guesses.noteCall()
     return { guess: this.guesses.take(id), stored: this.guesses.takeStored(id) }
@@ -186,10 +189,13 @@ export class BuildSpeculation {
     try {
       while (!this.#stopping.signal.aborted && clock.now() - this.#calledAt < SILENT_MS) {
         const woken = this.#waker.next()
+        this.#isSaturated = false
         const isBusy = !this.#hasFailed && (await this.#step())
         if (!isBusy) this.#batch?.close()
         else await this.#arrivals?.batch() // A call needs several turns of the event loop.
-        await (isBusy ? clock.sleep(0) : woken) // Launchers come first.
+        if (isBusy)
+          await clock.sleep(0) // Launchers come first.
+        else await (this.#isSaturated ? pause(clock, TICK_MS, this.#stopping.signal) : woken)
       }
       this.guesses.dropAll()
       this.#loop = undefined
@@ -255,7 +261,12 @@ export class BuildSpeculation {
       (each) => accepts(each) || (exists(dirname(each.id)) === true && this.#localRoom(each, peers) > 0),
     )
     // Calls that are not planned yet will fill the queue too, and may be the very ones that would be guessed.
-    if (critical === undefined && dispatcher.waiting.size + (this.#arrivals?.waiting ?? 0) >= room) return false
+    const unplanned = this.#arrivals?.waiting ?? 0
+    const calls = this.#pace.expectedCalls(clock.now(), running + unplanned)
+    // A batch is preprocessed more cheaply than its calls, so it is worth guessing even what the build would send.
+    const sentCalls = prefersBatches ? 0 : calls - cores
+    this.#isSaturated = this.guesses.runningCount >= guessesBeside({ slots, sentCalls })
+    if (critical === undefined && (this.#isSaturated || dispatcher.waiting.size + unplanned >= room)) return false
     const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput(peers) : 0
     const leavesNone = prefersBatches && all[0]?.like.job.call.options.fallback === false
     const next =
@@ -266,7 +277,7 @@ export class BuildSpeculation {
         queuedMs,
         // While the peers are full, they set the pace, and this machine has to do its share.
         passingMs: (count) => (free > 0 ? Math.min(count, this.guesses.size) * this.#pace.intervalMs : 0),
-        localJobs,
+        jobs: localJobs + Math.min(Math.max(0, sentCalls), slots),
         hasIdleSlot: free > this.#waiting.size,
         speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
         accepts,

@@ -115,6 +115,12 @@ export class Guesses {
     return [...this.#held].flatMap(([id, { guess }]) => (guess.isRunning ? [[id, guess] as const] : [])).reverse()
   }
 
+  get runningCount(): number {
+    let count = 0
+    for (const { guess } of this.#held.values()) count += Number(guess.isRunning)
+    return count
+  }
+
   /** Removes a guess and returns it. */
   take(id: string): Guess | undefined {
     const held = this.#held.get(id)

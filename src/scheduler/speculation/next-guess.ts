@@ -14,8 +14,8 @@ export interface NextGuessInit<T> {
   readonly queuedMs?: number
   /** How long the build will take to collect the guesses among this many further compiles. */
   readonly passingMs?: (compiles: number) => number
-  /** How many compiles the build runs on this machine at once. */
-  readonly localJobs: number
+  /** How many of its own compiles the build runs at once, here and on peers. */
+  readonly jobs: number
   /** The speed of the fastest peer, divided by that of this machine. */
   readonly speed: number
   /** Whether it would start at once. */
@@ -49,7 +49,7 @@ export function criticalGuess<T extends Ordered>(
  * to the build, so that this machine compiles as well instead of waiting for peers.
  */
 export function nextGuess<T extends Ordered>(all: readonly T[], init: NextGuessInit<T>): T | undefined {
-  const { position, idleMs, queuedMs = 0, passingMs, localJobs, speed, hasIdleSlot, accepts } = init
+  const { position, idleMs, queuedMs = 0, passingMs, jobs, speed, hasIdleSlot, accepts } = init
   const inOrder = [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
   let askedInMs = idleMs
   let best: { readonly candidate: T; readonly slackMs: number } | undefined
@@ -58,8 +58,8 @@ export function nextGuess<T extends Ordered>(all: readonly T[], init: NextGuessI
     const slackMs = leadMs - queuedMs - (LEAD * candidate.costMs) / speed
     if (slackMs >= 0 && (best === undefined || slackMs < best.slackMs) && accepts(candidate))
       best = { candidate, slackMs }
-    if (best !== undefined && localJobs === 1) break // A single job keeps its core busier if it gets long compiles too.
-    askedInMs += candidate.costMs / localJobs
+    if (best !== undefined && jobs === 1) break // A single job keeps its core busier if it gets long compiles too.
+    askedInMs += candidate.costMs / jobs
   }
   if (best !== undefined) return best.candidate
   // The build will wait for the last ones. Of equals, it asks for the last one latest.

@@ -16,3 +16,11 @@ export class Reserve {
     return room
   }
 }
+
+/**
+ * How many guesses may run or wait beside the calls that a build sends to peers by itself. With a large enough `-j` there are
+ * none: a guess would only do the same compile a moment earlier, and the client would have to plan it twice.
+ */
+export function guessesBeside({ slots, sentCalls }: Record<'slots' | 'sentCalls', number>): number {
+  return sentCalls > 0 ? (1 + READY_PER_SLOT) * Math.max(0, slots - sentCalls) : Number.POSITIVE_INFINITY
+}

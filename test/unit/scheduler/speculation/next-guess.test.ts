@@ -7,7 +7,7 @@ function chosen(costs: readonly number[], changes = {}) {
   return nextGuess(all, {
     position: 0,
     idleMs: 0,
-    localJobs: 1,
+    jobs: 1,
     speed: 1,
     hasIdleSlot: true,
     accepts: () => true,
@@ -18,7 +18,7 @@ function chosen(costs: readonly number[], changes = {}) {
 const EVEN = Array.from({ length: 40 }, () => 100)
 
 test('the next compiles are left to the build, and more of them if it runs several at once', () => {
-  assert.deepEqual([chosen(EVEN), chosen(EVEN, { localJobs: 4 }), chosen(EVEN, { position: 10 })], [2, 8, 12])
+  assert.deepEqual([chosen(EVEN), chosen(EVEN, { jobs: 4 }), chosen(EVEN, { position: 10 })], [2, 8, 12])
 })
 
 test('a long compile starts out of order only if it could decide the end, or is an outlier', () => {
@@ -53,5 +53,5 @@ test('a compile is not left to the build if that has enough guesses to collect f
 })
 
 test('a long compile goes before nearer ones that can wait', () => {
-  assert.equal(chosen([100, 100, 500, 100], { localJobs: 4, idleMs: 1_000 }), 2)
+  assert.equal(chosen([100, 100, 500, 100], { jobs: 4, idleMs: 1_000 }), 2)
 })

@@ -36,6 +36,7 @@ function project({
   doomed = 'h',
   earlierBuilds = undefined as EarlierBuilds | undefined,
   announced = {},
+  stems = STEMS,
   preprocess = undefined as (() => string) | undefined,
   /** Replaces components of the agent. */
   changes = {} as Partial<Pick<CcComponents, 'toolchains' | 'compatible'>>,
@@ -66,7 +67,7 @@ function project({
     })
   }
   const { components, treeFiles: files, ended } = agentBench({ clock, compileOn, peers: [PI, BOX] })
-  const sources = Object.fromEntries([...STEMS, 'unused'].map((stem) => [`${stem}.c`, 'common.h']))
+  const sources = Object.fromEntries([...stems, 'unused'].map((stem) => [`${stem}.c`, 'common.h']))
   const buildFiles = projectFiles({ ...sources, 'common.h': '', ...contents }, files)
   const toolchains = [{ id: GCC.id, version: 'gcc 12', target: 'x86_64' }]
   const announcement = announcementOf({ slots: 2, running: 0, loadByOthers: 0, toolchains, ...announced })
@@ -124,6 +125,19 @@ function project({
     assert.ok(await clock.runUntil(() => ended.length > before, 60_000))
     return launcher.verbs.find((verb) => verb.startsWith('write'))?.replace(/^write \S+ /, '')
   }
+  /** Compiles all sources in order, `jobs` at a time. The build takes a moment to start each call. */
+  const build = async (jobs: number) => {
+    const left = [...stems]
+    const job = async () => {
+      for (let stem = left.shift(); stem !== undefined; stem = left.shift()) {
+        const launcher = new FakeLauncher(['-c', `${stem}.c`], ['HG_BUILD=1', 'HG_QUIET=1'])
+        await serveLauncher({ ...agent, executor: speculator }, launcher)
+        await clock.sleep(COMPILE_MS / 10)
+      }
+    }
+    void Promise.all(Array.from({ length: jobs }, job))
+    assert.ok(await clock.runUntil(() => ended.length === stems.length, 60_000))
+  }
   /** The first compiles of the build, and then a step that takes a second. */
   const begin = async (stems = 'a', call?: Parameters<typeof compile>[1]) => {
     for (const stem of stems) await compile(stem, call)
@@ -142,6 +156,7 @@ function project({
     peak,
     compile,
     begin,
+    build,
   }
 }
 
@@ -277,6 +292,24 @@ suite('a serial build', POSIX, () => {
     files.write(`${FOLDER}/common.h`, 'edited')
     await begin()
     assert.equal(stemsGuessed(), 'bcdef')
+  })
+})
+
+suite('a parallel build', POSIX, () => {
+  const stems = Array.from({ length: 100 }, (_, index) => `source${index}`)
+  const Makefile = `all: ${stems.map((stem) => `${stem}.o`).join(' ')}\n%.o: %.c ; gcc -c $<\n`
+
+  test('gets no guesses while its own calls fill the mesh', async () => {
+    const { build, guessed, peak } = project({ stems, contents: { Makefile } })
+    await build(5)
+    assert.deepEqual([guessed, peak.most >= 4], [[], true])
+  })
+
+  test('gets guesses for the slots that its own calls leave free', async () => {
+    const { build, speculator, peak } = project({ stems, contents: { Makefile }, announced: { slots: 8 } })
+    await build(3)
+    const { started, used } = speculator.totals
+    assert.ok(peak.most >= 16 && used > stems.length / 2 && used === started, JSON.stringify({ peak, started, used }))
   })
 })
 
