@@ -16,6 +16,14 @@ function folderListId(tables: Tables, folders: readonly string[]): number {
   return Number(known?.['id'] ?? tables.get('INSERT INTO folders (paths) VALUES (?)').run(paths).lastInsertRowid)
 }
 
+/**
+ * A condition for the rows that are far from being pruned, in a table that keeps `rowsMax`. A cached build would write the
+ * same rows again only to renew them.
+ */
+export function isRecentIn(table: string, rowsMax: number): string {
+  return `id > (SELECT max(id) FROM ${table}) - ${Math.floor(rowsMax / 10)}`
+}
+
 /** How many of the latest rows for one result or output stay, even if their directories have been deleted. */
 export const REPEATS_KEPT = 16
 

@@ -2,7 +2,7 @@ import { basename, dirname, sep } from 'node:path'
 import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Row, Tables } from '../../base/tables.ts'
 import { type FilePart, headDigest } from './file-parts.ts'
-import type { RepeatedRows } from './folder-lists.ts'
+import { isRecentIn, type RepeatedRows } from './folder-lists.ts'
 import type { RecordKind } from './record-file.ts'
 
 export const OUTPUT_TABLES: RecordKind = {
@@ -40,6 +40,8 @@ export function insertOutput(
   { path, bytes, digest, folders, isPrivate }: Output & { folders: readonly string[]; isPrivate: boolean },
 ): void {
   const name = basename(path)
+  const isPlain = bytes !== undefined && digest === undefined && !isPrivate
+  if (isPlain && tables.get(IS_UNCHANGED).get(name, path, bytes, repeats.listId(folders))) return
   // An archive may still hold the private file that was at this path before.
   tables
     .get('DELETE FROM outputs WHERE name = ? AND path = ? AND (+bytes = ? OR (+digest IS NULL AND ?))')
@@ -54,6 +56,10 @@ export function insertOutput(
   repeats.trim({ table: 'outputs', condition, values }, (row) => [dirname(String(row['path']))])
 }
 
+const LAST_AT_PATH = 'SELECT * FROM outputs WHERE name = ? AND path = ? ORDER BY id DESC LIMIT 1'
+const IS_UNCHANGED = `SELECT 1 FROM (${LAST_AT_PATH})
+  WHERE bytes = ? AND folders = ? AND digest IS NULL AND NOT private AND ${isRecentIn('outputs', OUTPUTS_MAX)}`
+
 export function pruneOutputs(tables: Tables): void {
   for (const kind of ['digest IS NULL', 'digest IS NOT NULL']) {
     const oldest = `SELECT id FROM outputs NOT INDEXED WHERE ${kind} ORDER BY id DESC LIMIT 1 OFFSET ?`
@@ -64,7 +70,7 @@ export function pruneOutputs(tables: Tables): void {
 
 /** The row of the latest output at a path, if there is one. */
 export function lastRowAt(tables: Tables, path: string): readonly Row[] {
-  return tables.all('SELECT * FROM outputs WHERE name = ? AND path = ? ORDER BY id DESC LIMIT 1', basename(path), path)
+  return tables.all(LAST_AT_PATH, basename(path), path)
 }
 
 /** A private project may have built the same library, so an equal object beside the archive comes first. */

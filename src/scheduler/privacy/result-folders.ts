@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts'
 import { damagedCopyOf, FORMAT_VERSIONS } from '../../base/format-versions.ts'
 import type { Logger } from '../../base/log.ts'
 import { nulSeparated, type Tables } from '../../base/tables.ts'
-import { foldersOf, RepeatedRows } from './folder-lists.ts'
+import { foldersOf, isRecentIn, RepeatedRows } from './folder-lists.ts'
 import { type MarkerFiles, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
 import type { RecordFailure } from './record-failure.ts'
@@ -117,10 +117,14 @@ function insert(tables: Tables, files: MarkerFiles, results: readonly NotedResul
   const repeats = new RepeatedRows(tables, files)
   for (const { key, folders } of results) {
     const bytes = Buffer.from(key, 'hex')
-    tables.get('REPLACE INTO results (folders, key) VALUES (?, ?)').run(repeats.listId(folders), bytes)
+    const row = [repeats.listId(folders), bytes]
+    if (tables.get(IS_UNCHANGED).get(...row)) continue
+    tables.get('REPLACE INTO results (folders, key) VALUES (?, ?)').run(...row)
     repeats.trim({ table: 'results', condition: 'key = ?', values: [bytes] }, (_row, listed) => listed)
   }
 }
+
+const IS_UNCHANGED = `SELECT 1 FROM results WHERE folders = ? AND key = ? AND ${isRecentIn('results', RESULTS_MAX)}`
 
 function prune(tables: Tables): void {
   tables

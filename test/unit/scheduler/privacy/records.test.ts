@@ -136,6 +136,27 @@ test('after damage, only results that were used since leave, until the damaged f
   assert.deepEqual(withheld(), [])
 })
 
+test('a result that is used again is not written again', (t) => {
+  const disk = recordDisk(t)
+  const results = new ResultFolders({ ...disk, files }, { stateDirectory: disk.folder })
+  const note = (key: string, folder: string) => {
+    results.note(key, [join(disk.folder, folder)])
+    results.check()
+  }
+  note('aa', 'one')
+  note('bb', 'one')
+  note('aa', 'one')
+  note('aa', 'two')
+  results.stop()
+  const database = new DatabaseSync(join(disk.folder, 'result-folders.sqlite'))
+  const rows = database.prepare('SELECT id, lower(hex(key)) AS key FROM results ORDER BY id').all()
+  database.close()
+  assert.deepEqual(
+    rows.map(({ id, key }) => `${id} ${key}`),
+    ['1 aa', '2 bb', '3 aa'],
+  )
+})
+
 test('a result keeps few rows of deleted directories, and all that exist or are marked', (t) => {
   const { folder, file, using, withheld } = results(t)
   using((record) => {
