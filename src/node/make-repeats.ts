@@ -32,8 +32,10 @@ export interface Repeats {
   start(socketFolder: string): void
 }
 
-/** While a build runs, reports are read often, so that few are left when it asks for its summary. */
+/** All reports are read at the longer interval. During a build, the shorter one keeps them from piling up. */
 const READ_EVERY_MS = { busy: 250, idle: 2_000 } as const
+/** Reports cost less in large batches. This is one or two hundred, which would delay a build's summary by a tenth of a second. */
+const READ_EARLY_FROM_BYTES = 512 * 1024
 
 /** Creates the parts that let launchers repeat hits. */
 export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
@@ -75,7 +77,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
     stopping.addEventListener('abort', () => wake.abort(stopping.reason))
     for (let tidiedAt = clock.now(); !stopping.aborted; wake = new AbortController()) {
       await pause(clock, parts.attention.isPaid ? READ_EVERY_MS.busy : READ_EVERY_MS.idle, wake.signal)
-      reports.catchUp()
+      if (reports.unreadBytes >= READ_EARLY_FROM_BYTES) reports.catchUp()
       if (clock.now() - tidiedAt < READ_EVERY_MS.idle) continue
       tidiedAt = clock.now()
       reports.tidy()

@@ -59,6 +59,12 @@ export class Reports {
     return this.#hasRead
   }
 
+  /** The size of the reports in the current file that have not been read. */
+  get unreadBytes(): number {
+    const current = this.#current
+    return current === undefined ? 0 : fstatSync(current.fd).size - current.offset
+  }
+
   /** Handles all reports so far. Call this before anything that depends on which calls have ended. */
   catchUp(): void {
     if (this.#isReading) return
