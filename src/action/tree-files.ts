@@ -25,6 +25,8 @@ interface FileFacts {
   /** For the last two ways to name it: as in its action's key, and as in a layout or an earlier version's key. */
   latest: FileRecord | undefined
   earlier: FileRecord | undefined
+  /** Its index in the list that was last numbered, set by whoever numbers it. This is cheaper than a map. */
+  position: number
 }
 
 interface FileRecord {
@@ -46,7 +48,7 @@ export function factsOf(file: TreeFile & { readonly [FACTS]?: FileFacts }): File
   if (known !== undefined) return known
   const { path } = file
   const isHeader = HEADER.test(path) && !isPrecompiledName(path) && !isOfMachine(path)
-  const value = { folder: sharedPath(folderOf(path)), isHeader, latest: undefined, earlier: undefined }
+  const value = { folder: sharedPath(folderOf(path)), isHeader, latest: undefined, earlier: undefined, position: -1 }
   Object.defineProperty(file, FACTS, { value }) // Not enumerable, so that a changed copy of the file starts without it.
   return value
 }

@@ -47,10 +47,9 @@ export async function openResult(
   return result
 }
 
-/** Spares the next hit from reading the large outputs of an entry that has just been checked and stored. */
+/** Spares the next hit and its record from reading the outputs of an entry that has just been checked and stored. */
 export function noteChecked({ blobs }: LocalStore, { result, crcs }: CacheEntry): void {
-  for (const [at, { digest, bytes }] of result.outputs.entries())
-    if (crcs !== undefined && bytes >= LAUNCHER_COPY_MIN_BYTES) blobs.checkable(digest, crcs[at])
+  if (crcs !== undefined) for (const [at, { digest }] of result.outputs.entries()) blobs.checkable(digest, crcs[at])
 }
 
 /** Moves the large ones among checked outputs from memory to the blob store. Nothing else may refer to their bytes. */

@@ -1,5 +1,6 @@
 import type { Sha256Hex } from '../base/digest.ts'
 import type { FileStat } from '../base/sync-files.ts'
+import type { RealFile } from './entries.ts'
 
 /** An entry of the path table. It changes in place, and `version` then grows. */
 export interface NotedFile {
@@ -16,7 +17,7 @@ export interface NotedFile {
   /** Equal to the directory's `changes` if its listing lacks this name. */
   readonly listedAt: number
   /** What input trees have for this file: `described` if `path` is a real path, and otherwise the route's `file`. */
-  readonly described?: object | undefined
+  readonly described?: RealFile | undefined
   readonly route?: { readonly file: object } | undefined
   notedBy: number
   /** How call records describe `recordedVersion`, which is the same in hundreds of them. */

@@ -146,4 +146,4 @@ export interface FileRoute {
 }
 
 type Symlink = { readonly path: string; readonly target: string }
-type RealFile = FileContent & { readonly path: string; readonly mtimeSeconds: number }
+export type RealFile = FileContent & { readonly path: string; readonly mtimeSeconds: number }

@@ -32,10 +32,12 @@ export interface Repeats {
   start(socketFolder: string): void
 }
 
-/** All reports are read at the longer interval. During a build, the shorter one keeps them from piling up. */
-const READ_EVERY_MS = { busy: 250, idle: 2_000 } as const
-/** Reports cost less in large batches. This is one or two hundred, which would delay a build's summary by a tenth of a second. */
-const READ_EARLY_FROM_BYTES = 512 * 1024
+const LOOK_EVERY_MS = { busy: 250, idle: 2_000 } as const
+/**
+ * Reports cost less in large batches, so they wait until they are this large or this old. That is one or two hundred, which
+ * would delay a build's summary by a tenth of a second.
+ */
+const BATCH = { bytes: 512 * 1024, ms: LOOK_EVERY_MS.idle } as const
 
 /** Creates the parts that let launchers repeat hits. */
 export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
@@ -75,11 +77,15 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
     let wake = new AbortController()
     parts.attention.subscribe(() => wake.abort(stopping.reason))
     stopping.addEventListener('abort', () => wake.abort(stopping.reason))
-    for (let tidiedAt = clock.now(); !stopping.aborted; wake = new AbortController()) {
-      await pause(clock, parts.attention.isPaid ? READ_EVERY_MS.busy : READ_EVERY_MS.idle, wake.signal)
-      if (reports.unreadBytes >= READ_EARLY_FROM_BYTES) reports.catchUp()
-      if (clock.now() - tidiedAt < READ_EVERY_MS.idle) continue
-      tidiedAt = clock.now()
+    let tidiedAt = clock.now()
+    for (let emptyAt = tidiedAt; !stopping.aborted; wake = new AbortController()) {
+      await pause(clock, parts.attention.isPaid ? LOOK_EVERY_MS.busy : LOOK_EVERY_MS.idle, wake.signal)
+      const { unreadBytes } = reports
+      if (unreadBytes > 0 && unreadBytes < BATCH.bytes && clock.now() - emptyAt < BATCH.ms) continue
+      emptyAt = clock.now()
+      reports.catchUp()
+      if (emptyAt - tidiedAt < LOOK_EVERY_MS.idle) continue
+      tidiedAt = emptyAt
       reports.tidy()
     }
   }

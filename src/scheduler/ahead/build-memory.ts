@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import type { SQLOutputValue } from 'node:sqlite'
 import { isBelowAny, isInstalled } from '../../action/shown-paths.ts'
+import { sharedPath } from '../../action/tree-files.ts'
 import {
   AHEAD_SKIPPED_BUILDS,
   RECIPE_ARGS_MAX_BYTES,
@@ -72,8 +73,9 @@ export class BuildMemory {
         this.#statements.all('SELECT id, path FROM files').map(({ id, path }) => [Number(id), String(path)]),
       )
       for (const [id, path] of paths) this.#files.set(path, id)
+      const folders = new Map(Array.from(paths, ([id, path]) => [id, posix.dirname(path)]))
       for (const { reads, built_at } of this.#statements.all('SELECT reads, built_at FROM recipes')) {
-        for (const id of numbersIn(reads)) this.#noteFolder(paths.get(id), Number(built_at))
+        for (const id of numbersIn(reads)) this.#noteFolder(folders.get(id), Number(built_at))
       }
     })
   }
@@ -248,7 +250,7 @@ export class BuildMemory {
     if (this.#unwritten.length > 0) return
     for (const [path, id] of this.#renewed.size > 0 ? this.#files : []) {
       const readAt = this.#renewed.get(id)
-      if (readAt !== undefined) this.#noteFolder(path, readAt)
+      if (readAt !== undefined) this.#noteFolder(posix.dirname(path), readAt)
     }
     this.#renewed.clear()
     this.#components.built()
@@ -263,8 +265,7 @@ export class BuildMemory {
     const own = files.map(factsOf).filter(({ isOwn }) => isOwn)
     if (files.length === 0 || words.length > RECIPE_ARGS_MAX_BYTES || own.length > RECIPE_READS_MAX) return
     const reads = new Uint32Array(own.map(({ path }) => this.#numberOf(path)))
-    const onePerFolder = new Map(own.map(({ folder, path }) => [folder, path]))
-    for (const path of onePerFolder.values()) this.#noteFolder(path, startedAt)
+    for (const folder of new Set(own.map((file) => file.folder))) this.#noteFolder(folder, startedAt)
     const env = [...(compile.env ?? []), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
     if (this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts).changes > 0)
@@ -311,10 +312,8 @@ export class BuildMemory {
     return id
   }
 
-  #noteFolder(path: string | undefined, builtAt: number): void {
-    if (path === undefined) return
-    const folder = posix.dirname(path)
-    this.#folders.set(folder, Math.max(builtAt, this.#folders.get(folder) ?? 0))
+  #noteFolder(folder: string | undefined, builtAt: number): void {
+    if (folder !== undefined) this.#folders.set(folder, Math.max(builtAt, this.#folders.get(folder) ?? 0))
   }
 
   /** Deletes recipes that are too old or too many. */
@@ -356,7 +355,7 @@ export function placeOf({ hello, invocation }: Pick<EndedCompile, 'hello' | 'inv
 /** The compiles of a build share nearly all their files. */
 const factsOf = oncePerObject(({ path }: { readonly path: string }) => ({
   path,
-  folder: posix.dirname(path),
+  folder: sharedPath(posix.dirname(path)),
   isOwn: !isInstalled(path),
 }))
 

@@ -1,7 +1,7 @@
 import { sep } from 'node:path'
 import { FOLDERS_MAX } from '../../action/tree-files.ts'
 import { AgingMap } from '../../base/aging-map.ts'
-import { memoize } from '../../base/memoize.ts'
+import { lazy, memoize } from '../../base/memoize.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
 import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, resemblesMarker, systemMarkerFiles } from './marker.ts'
@@ -43,8 +43,8 @@ export class MarkerSearch {
 /** Uses the table's listings, without noting them. On Windows it has none. */
 export function listedMarkerFiles(table: Pick<PathTable, 'epochs' | 'lacksAny'>): MarkerFiles {
   const beginSearch = () => {
-    const epoch = table.epochs.begin()
-    return (folder: string) => table.lacksAny(folder, resemblesMarker, epoch)
+    const epoch = lazy(() => table.epochs.begin())
+    return (folder: string) => table.lacksAny(folder, resemblesMarker, epoch())
   }
   return sep === '/' ? { ...systemMarkerFiles, beginSearch } : systemMarkerFiles
 }

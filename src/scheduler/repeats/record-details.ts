@@ -1,4 +1,5 @@
 import type { TreeFile } from '../../action/input-tree.ts'
+import { factsOf } from '../../action/tree-files.ts'
 import { isSha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
 import { parseJson } from '../../base/json.ts'
@@ -48,15 +49,16 @@ const isDetails = inJson(
 export function encodeDetails(answer: string, description: ActionFacts, digested: readonly NotedFile[]): string {
   const { toolchain, compiler, cwd, args, env, pathStates, hasNoHeaders, usesTimestamp, tree } = description
   // A compile's files are the path table's own objects, which are found without reading their digests and paths.
-  const positions = new Map<object | string | undefined, number>()
-  digested.forEach((file, at) => {
-    positions.set(file.described ?? file.route?.file ?? file.content?.digest, at)
+  const others = new Map<object | string | undefined, number>()
+  digested.forEach(({ described, route, content }, at) => {
+    if (described !== undefined) factsOf(described).position = at
+    else others.set(route?.file ?? content?.digest, at)
   })
   const files = tree.files.map((file) => {
-    const known = positions.get(file)
-    if (known !== undefined && digested[known]?.described === file) return known
+    const { position } = factsOf(file)
+    if (digested[position]?.described === file) return position
     const { path, digest, madeBy } = file
-    const at = madeBy === undefined ? (known ?? positions.get(digest)) : undefined
+    const at = madeBy === undefined ? (others.get(file) ?? others.get(digest)) : undefined
     if (at === undefined || digested[at]?.content?.digest !== digest)
       return { path, digest, bytes: file.bytes, mtimeSeconds: file.mtimeSeconds, madeBy }
     return digested[at]?.path === path ? at : { at, path }

@@ -10,7 +10,8 @@ import { RECORD_MAX_BYTES, REPORTS_NAME } from '../../base/record-constants.ts'
 //   afterwards                  start in µs, process ID, duration in µs or -1 if they could not be written
 
 const OFFSET_DIGITS = 15
-const CHUNK_BYTES = 256 * 1024
+/** Each chunk is one batch for the listener. */
+const CHUNK_BYTES = 1024 * 1024
 /** Replacing the file costs as much as reading a few reports. */
 const REPLACE_FROM_BYTES = 256 * 1024
 const NEWLINE = 10
