@@ -84,12 +84,18 @@ function realName(path: string): string {
   return basename(ifThere(() => realpathSync(path)) ?? '')
 }
 
+function realPath(path: string): string {
+  return ifThere(() => realpathSync(path)) ?? path
+}
+
 function textOf(file: string): string | undefined {
   return ifThere(() => readFileSync(file, 'utf8'))
 }
 
 function findNewFile(top: string, names: RegExp, build: MissedCompilesInit): string | undefined {
-  const { stateDirectory, begunAt, durationMs } = build
+  const { begunAt, durationMs } = build
+  // Either may be named through a symlink, and the search follows none.
+  const stateDirectory = join(top, relative(realPath(top), realPath(build.stateDirectory)))
   const entriesMax = Math.min(ENTRIES_MAX, durationMs * ENTRIES_PER_BUILD_MS)
   const left = [top]
   let looked = 0

@@ -25,10 +25,14 @@ export class Lineage {
 
   /** The directories of all that was read, with their ancestors. A marker in any of them makes it private. */
   get folders(): ReadonlySet<string> {
-    const restored = this.#restored ?? []
-    this.#restored = undefined
-    this.addFolders(restored)
+    this.#expandRestored()
     return this.#folders
+  }
+
+  #expandRestored(): void {
+    const restored = this.#restored
+    this.#restored = undefined
+    if (restored !== undefined) this.addFolders(restored)
   }
 
   /** Adds what `innermostFolders` has returned for an earlier call. Usually that covers everything, and it is just kept. */
@@ -46,10 +50,10 @@ export class Lineage {
 
   addFolders(folders: Iterable<string>): void {
     for (const folder of folders) {
-      const known = this.#restored === undefined ? this.#folders : this.folders
-      if (known.has(folder)) continue
+      this.#expandRestored() // Not for an empty list, which is all that most repeated hits inherit.
+      if (this.#folders.has(folder)) continue
       let at = folder
-      for (; !known.has(at); at = parentOf(at)) this.#folders.add(at)
+      for (; !this.#folders.has(at); at = parentOf(at)) this.#folders.add(at)
       this.#innermost.delete(at)
       this.#innermost.add(folder)
       this.#sorted = undefined

@@ -16,6 +16,7 @@ const gcc = join(scratch, 'gcc')
 function said(file: string, text: string, objectMadeAt = 101, state = 'state'): string | undefined {
   const tree = mkdtempSync(join(scratch, 'tree-'))
   mkdirSync(join(tree, 'sub'))
+  symlinkSync('sub', join(tree, 'link'))
   writeFileSync(join(tree, file), text)
   writeFileSync(join(tree, 'sub/one.o'), '')
   utimesSync(join(tree, 'sub/one.o'), objectMadeAt, objectMadeAt)
@@ -45,7 +46,7 @@ suite('a build that made objects past the mesh', () => {
   })
 
   test('gets no hint for the objects in a state directory below it', () => {
-    assert.equal(said('build.sh', '', 101, 'sub'), undefined)
+    for (const state of ['sub', 'link']) assert.equal(said('build.sh', '', 101, state), undefined, state)
   })
 
   test('gets a remedy even if no build file names the compiler', () => {
