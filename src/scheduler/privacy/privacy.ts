@@ -134,6 +134,12 @@ export class Privacy {
     return () => outputs.end()
   }
 
+  /** Makes a call count as made from all that another one has read so far. One of them is a part of the other. */
+  inherit(call: Call, from: Call): void {
+    this.ofJob({ call: from }) // Completes its lineage.
+    this.#inputsOf(call).lineage().inherit(this.#inputsOf(from).lineage())
+  }
+
   /** Call this with the contents of a private job's outputs, before its launcher ends. */
   noteOutputs(call: Call, outputs: ReadonlyMap<string, Uint8Array>): void {
     for (const [name, contents] of outputs)

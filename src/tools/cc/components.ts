@@ -21,6 +21,7 @@ import type { Decision, DecisionQuery } from './toolchain/driver-decisions.ts'
 import type { ImplicitOptions } from './toolchain/implicit-options.ts'
 import type { LinkedCompiles } from './toolchain/linked-compiles.ts'
 import type { NativeTuning } from './toolchain/native-tuning.ts'
+import type { UniversalCommands } from './toolchain/universal-commands.ts'
 
 /** What a node needs to use compatible compilers. */
 export interface CompatibleComponents {
@@ -53,6 +54,7 @@ export interface CcComponents extends ToolComponents {
   readonly compatible?: CompatibleComponents | undefined
   readonly groups?: GroupComponents | undefined
   readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
+  readonly universalCommands: Pick<UniversalCommands, 'confirm'>
   readonly driverDecisions: { of(query: DecisionQuery): Promise<Decision | undefined> }
   readonly nativeTuning: Pick<NativeTuning, 'concrete' | 'asTyped'>
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>

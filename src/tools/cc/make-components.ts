@@ -30,6 +30,7 @@ import { Drivers } from './toolchain/drivers.ts'
 import { ImplicitOptions } from './toolchain/implicit-options.ts'
 import { LinkedCompiles } from './toolchain/linked-compiles.ts'
 import { NativeTuning } from './toolchain/native-tuning.ts'
+import { UniversalCommands } from './toolchain/universal-commands.ts'
 import { StoredIncludeReports } from './trees/include-reports.ts'
 import { readMemory, ScanCacheSaver } from './trees/scan-cache-saver.ts'
 import { mayBeShown } from './trees/shown-folders.ts'
@@ -86,6 +87,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     },
     ltoCompilers: new LtoCompilers(host),
     linkedCompiles: new LinkedCompiles({ clock, processes }),
+    universalCommands: new UniversalCommands(host),
     driverDecisions: { of: (query: DecisionQuery) => driverDecision(drivers, query) },
     nativeTuning: new NativeTuning({ drivers, files: disk }),
     implicitOptions: new ImplicitOptions({ clock, drivers, files: disk }),

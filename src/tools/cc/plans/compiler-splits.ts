@@ -83,7 +83,7 @@ async function launcherOfLink(real: LauncherConnection, args: readonly string[])
 }
 
 /** Whether the driver itself printed a message, in any language: `gcc: warning: …`. The whole call would print it only once. */
-function hasDriverMessage({ stdout, stderr }: BufferedResult): boolean {
+export function hasDriverMessage({ stdout, stderr }: BufferedResult): boolean {
   return [stdout, stderr].some((text) => DRIVER.test(Buffer.from(text).toString('latin1').replace(COLOURS, '')))
 }
 

@@ -6,6 +6,7 @@ import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
+import { compilesByArchitecture } from '../calls/architectures.ts'
 import type { CompileInvocation, Invocation, LocalInvocation } from '../calls/invocation.ts'
 import { apparentReason, parseInvocation } from '../calls/parse-invocation.ts'
 import { RELATIVE_COMPILER } from '../cause-advice.ts'
@@ -18,6 +19,7 @@ import type { OptionsCall } from '../toolchain/config-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
+import { splitArchitectures } from './architecture-split.ts'
 import { allowsCompatible } from './compatible-plan.ts'
 import { planCompile } from './compile-plan.ts'
 import { splitCompiles } from './compiler-splits.ts'
@@ -49,9 +51,15 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   }
 
   const args = await concreteArgs(components, call, toolchain)
-  const parse = (given: readonly string[]) =>
-    parseInvocation({ family: toolchain.family, toolchain, tool, args: given, cwd, env }, components.files)
+  const concrete = { family: toolchain.family, toolchain, tool, args, cwd, env }
+  const parse = (given: readonly string[]) => parseInvocation({ ...concrete, args: given }, components.files)
   let parsed = parse(args)
+  if (parsed.kind === 'local' && parsed.reason === 'several-architectures' && !isElsewhere) {
+    const compiles = compilesByArchitecture(concrete, components.files)
+    const split =
+      compiles && splitArchitectures(components, { ...compiles, toolchain, plan: (part) => plan(components, part) })
+    return { ...untouched(call, parsed), split }
+  }
   if (parsed.kind === 'local' && parsed.reason === 'host-specific')
     parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args }, parse)) ?? parsed
   const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])

@@ -150,6 +150,7 @@ export function agentBench({
     },
     ltoCompilers: new LtoCompilers({ clock, table, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
+    universalCommands: { confirm: async () => undefined },
     driverDecisions: { of: async () => ({ digest: GCC.id, dependsOnGcc: false }) },
     nativeTuning: { concrete: ({ args }) => args, asTyped: async () => undefined },
     implicitOptions: { plain: async ({ args }) => args, withInputs: async (_call, invocation) => invocation },

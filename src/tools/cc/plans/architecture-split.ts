@@ -1,0 +1,108 @@
+import { inFolder } from '../../../base/file-name.ts'
+import { OUTPUT_MAX_BYTES, PRINTED_MAX_BYTES } from '../../../base/limits.ts'
+import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
+import type { BufferedResult } from '../../../scheduler/calls/buffered-launcher.ts'
+import type { Call, LauncherCall } from '../../../scheduler/calls/call.ts'
+import { printAll } from '../../../scheduler/calls/launcher-connection.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import { type Part, runParts } from '../../../scheduler/planning/parts.ts'
+import type { RunPart, Split, Tool } from '../../../scheduler/planning/tool.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { ArchitectureCompiles } from '../calls/architectures.ts'
+import type { CcComponents } from '../components.ts'
+import { endAsDriver, hasDriverMessage } from './compiler-splits.ts'
+
+export interface ArchitectureSplitInit extends ArchitectureCompiles {
+  readonly toolchain: Toolchain
+  /** Plans one of the compiles. */
+  readonly plan: Tool['plan']
+}
+
+/** Serves a call as one compile for each architecture, and joins their objects with the driver's own `lipo`. */
+export function splitArchitectures(components: CcComponents, init: ArchitectureSplitInit): Split {
+  return {
+    logsParts: true,
+    async serve(call, run) {
+      const { launcher } = call
+      const confirmed = await components.universalCommands.confirm(launcher, init.toolchain, init)
+      if (confirmed === undefined) return false
+      if (confirmed.join === undefined) {
+        const results = await compileAll(components, call, init, run)
+        return results !== undefined && endAsDriver(launcher, results)
+      }
+      const claim = components.pendingOutputs.begin(launcher.hello.cwd, [init.prefix])
+      try {
+        // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
+        if (claim.unlessShared(() => true) === undefined) return false
+        for (const { object, dependencyFile } of init.compiles) {
+          launcher.temporary(object)
+          if (dependencyFile !== undefined) launcher.temporary(dependencyFile)
+        }
+        const results = await compileAll(components, call, init, run)
+        // After a failure the driver skips the other architectures, and leaves the dependency file of that one.
+        if (!results?.every((result) => result.exitCode === 0 && !hasDriverMessage(result))) return false
+        if (!(await writeJoined(components, call, init, results, confirmed.join))) return false
+        for (const result of results) printAll(launcher, result)
+        return await launcher.exit(0)
+      } finally {
+        claim.end()
+      }
+    },
+  }
+}
+
+/** Each part is as private as the call, which may name more than the part does. The call then inherits all that they read. */
+async function compileAll(
+  { privacy }: CcComponents,
+  call: LauncherCall,
+  { compiles, plan }: ArchitectureSplitInit,
+  run: RunPart,
+): Promise<readonly BufferedResult[] | undefined> {
+  const begun: Call[] = []
+  const planPart: Part['plan'] = (part) => {
+    privacy.inherit(part, call)
+    begun.push(part)
+    return plan(part)
+  }
+  const parts = compiles.map(({ args }) => ({ args, plan: planPart }))
+  const results = await runParts(call, parts, parts.length, run)
+  for (const part of begun) privacy.inherit(call, part)
+  return results
+}
+
+/** Writes the call's dependency file, and then its object. False if that fails, or if `lipo` has anything to say. */
+async function writeJoined(
+  { privacy, pendingOutputs, lightSlots, files }: CcComponents,
+  call: LauncherCall,
+  { output, dependencyFile, compiles }: ArchitectureCompiles,
+  results: readonly BufferedResult[],
+  argv: readonly string[],
+): Promise<boolean> {
+  const { launcher, hello } = call
+  const outputs = dependencyFile === undefined ? [output] : [output, dependencyFile]
+  const slot = await slotFor(launcher, lightSlots)
+  const writing = pendingOutputs.begin(hello.cwd, outputs)
+  const outputsEnded = privacy.trackOutputs(call, outputs)
+  try {
+    privacy.ofJob({ call }) // Records private outputs before they exist.
+    // A compile that ran locally has written its own files.
+    const held = results.flatMap((result) => result.files)
+    const objects = held.filter(({ path }) => compiles.some(({ object }) => object === path))
+    // Each of the driver's compiles overwrites the dependency file.
+    const last = compiles.at(-1)?.dependencyFile
+    if (dependencyFile !== undefined && last !== undefined) {
+      const bytes =
+        held.find(({ path }) => path === last)?.bytes ?? files.read(inFolder(hello.cwd, last), OUTPUT_MAX_BYTES)
+      if (bytes === undefined) return false
+      await launcher.write(dependencyFile, 0o666 | KEEPS_RIGHTS, bytes)
+    }
+    for (const { path, mode, bytes } of objects) await launcher.write(path, mode, bytes)
+    launcher.commit()
+    const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
+    return child?.exitCode === 0 && child.stdout.length + child.stderr.length === 0
+  } finally {
+    outputsEnded()
+    writing.end()
+    slot.release()
+  }
+}

@@ -1,0 +1,89 @@
+import { isAbsolute } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { AgingMap } from '../../../base/aging-map.ts'
+import { sha256 } from '../../../base/digest.ts'
+import { baseName } from '../../../base/file-name.ts'
+import { TOOLCHAIN_ANSWER_MAX_BYTES } from '../../../base/limits.ts'
+import type { Slots } from '../../../base/slots.ts'
+import type { LauncherConnection } from '../../../scheduler/calls/launcher-connection.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { ArchitectureCompiles } from '../calls/architectures.ts'
+import { splitCommand } from '../links/linker-call.ts'
+
+type Command = readonly string[]
+
+/** Sets of options, one digest each. */
+const CONFIRMED_MAX = 1_024
+const NAMES_OUTPUT: ReadonlySet<string> = new Set(['-o', '-dependency-file'])
+
+/**
+ * Asks the driver whether one compile for each architecture does the same as a call, and how it would join their objects.
+ * The call itself is shown to the driver every time, because its `lipo` depends on PATH and on several directories.
+ */
+export class UniversalCommands {
+  readonly #lightSlots: Pick<Slots, 'acquire'>
+  readonly #confirmed = new AgingMap<string, true>(CONFIRMED_MAX)
+
+  constructor({ lightSlots }: { readonly lightSlots: Pick<Slots, 'acquire'> }) {
+    this.#lightSlots = lightSlots
+  }
+
+  /** The command that joins the objects; none for a single one. Undefined if the call has to run as one. */
+  async confirm(
+    launcher: LauncherConnection,
+    toolchain: Pick<Toolchain, 'id'>,
+    split: ArchitectureCompiles,
+  ): Promise<{ readonly join: Command | undefined } | undefined> {
+    const { compiles, output } = split
+    const commands = await this.#commands(launcher, launcher.hello.args)
+    const isJoined = compiles.length > 1
+    if (commands?.length !== compiles.length + (isJoined ? 1 : 0)) return undefined
+    const [whole, [lipo = '', ...lipoArgs] = []] = [commands.slice(0, compiles.length), commands[compiles.length]]
+    const joining = ['-create', '-output', output]
+    const objects = whole.map((command) => command[command.indexOf('-o') + 1])
+    if (isJoined && !(isAbsolute(lipo) && isDeepStrictEqual(lipoArgs, [...joining, ...objects]))) return undefined
+
+    const expected = whole.map(withoutOutputs)
+    const key = keyOf(toolchain, split, expected)
+    if (!this.#confirmed.get(key)) {
+      for (const [at, { args }] of compiles.entries()) {
+        const apart = await this.#commands(launcher, args)
+        if (!isDeepStrictEqual(apart?.map(withoutOutputs), [expected[at]])) return undefined
+      }
+      this.#confirmed.set(key, true)
+    }
+    return { join: isJoined ? [lipo, ...joining, ...compiles.map(({ object }) => object)] : undefined }
+  }
+
+  /** Undefined if the driver has a message of its own, which only the whole call would print as it should. */
+  async #commands(launcher: LauncherConnection, args: readonly string[]): Promise<readonly Command[] | undefined> {
+    const argv = [launcher.hello.compiler, '-###', ...args]
+    const slot = await slotFor(launcher, this.#lightSlots)
+    const child = await launcher
+      .run({ argv, stdout: 'discard', stderr: 'send', maxBytes: TOOLCHAIN_ANSWER_MAX_BYTES })
+      .finally(() => slot.release())
+    if (child?.exitCode !== 0) return undefined
+    const lines = Buffer.from(child.stderr).toString().split('\n')
+    const isCommand = (line: string) => line.startsWith(' "')
+    const hasMessage = lines.some((line) => !isCommand(line) && /(?:warning|error|note|remark): /.test(line))
+    return hasMessage ? undefined : lines.filter(isCommand).map(splitCommand)
+  }
+}
+
+function withoutOutputs(command: Command): Command {
+  return command.filter((_, at) => !NAMES_OUTPUT.has(command[at - 1] ?? ''))
+}
+
+/** Leaves out the names of files, so that the sources of a build share it. */
+function keyOf(
+  toolchain: Pick<Toolchain, 'id'>,
+  { source, output, compiles }: ArchitectureCompiles,
+  expected: readonly Command[],
+): string {
+  const written = compiles.flatMap(({ object, dependencyFile }) => [object, dependencyFile])
+  const names = [source, baseName(source), output, ...written]
+  const commands = [...expected, ...compiles.map(({ args }) => args)]
+  const general = commands.map((command) => command.map((arg) => (names.includes(arg) ? names.indexOf(arg) : arg)))
+  return sha256(JSON.stringify([toolchain.id, general]))
+}
