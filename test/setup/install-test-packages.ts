@@ -25,6 +25,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   clang: ['clang', BOTH],
   'clang-19': ['clang-19 libclang-rt-19-dev', BOTH],
   'ld64.lld-19': ['lld-19', BOTH],
+  'llvm-lipo-19': ['llvm-19', BOTH],
   cmake: ['cmake', BOTH],
   ninja: ['ninja-build', BOTH],
   strip: ['binutils', BOTH],

@@ -72,7 +72,7 @@ const OWN = {
     remedy: 'Check that the file exists, is text in UTF-8, and does not name itself.',
   },
   'several-architectures': {
-    why: 'it compiles for several architectures at once',
+    why: 'it compiles for several architectures at once, and could not be split',
     brief: 'several architectures at once',
     counted: 'for several architectures',
     remedy: 'Compile for one architecture at a time.',
