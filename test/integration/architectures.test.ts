@@ -64,10 +64,10 @@ class Project {
     writeFileSync(join(this.root, name), text, { mode })
   }
 
-  options({ bin = 'bin', stderr = 'pipe' }: RunInit = {}): CommandOptions {
+  options({ bin = 'bin', stderr = 'pipe', env: more }: RunInit = {}): CommandOptions {
     const { PATH, ...env } = machineEnvironment()
     const own = { PATH: join(this.root, bin) + delimiter + PATH, TMPDIR: join(this.root, 'tmp'), TERM: 'xterm' }
-    return { cwd: this.cwd, env: { ...env, ...own, ...this.nodeEnv }, stderr }
+    return { cwd: this.cwd, env: { ...env, ...own, ...more, ...this.nodeEnv }, stderr }
   }
 
   /** Removes all files but the sources, and returns their modes and contents. */
@@ -107,6 +107,7 @@ interface RunInit {
   /** The directory that comes first in PATH. */
   readonly bin?: string
   readonly stderr?: 'pipe' | 'terminal'
+  readonly env?: Readonly<Record<string, string>>
   /** For hgbuild. */
   readonly flags?: readonly string[]
   /** What the plain command does. */
@@ -159,6 +160,11 @@ suite('a call with several architectures', { skip }, () => {
     const command = (value: number) => `${UNIVERSAL} -Xarch_x86_64 -DWHICH=3 -Xarch_arm64 -DWHICH=${value} -c which.c`
     await project.compare(command(4))
     assert.deepEqual(kindsOf(await project.compare(command(5))), ['cache', 'remote'])
+  })
+
+  test('takes its deployment target from the environment', async () => {
+    const command = 'clang-19 --target=arm64-apple-darwin -arch x86_64 -arch arm64 -c a.c'
+    assert.deepEqual(await project.compare(command, { env: { MACOSX_DEPLOYMENT_TARGET: '12.0' } }), REMOTE)
   })
 
   test('needs no lipo if it names only one', async () => {

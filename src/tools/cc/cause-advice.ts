@@ -98,7 +98,7 @@ const ADVICE: { readonly [Reason in LocalReason]?: readonly (readonly [RegExp | 
       /^-(?:foffload|fopenmp-targets|Xopenmp-target|Xcuda|-offload|fsycl)/,
       { why: 'it may also compile for an accelerator', remedy: 'Pass the option only to the sources that need it.' },
     ],
-    [/^-Xarch_/, { remedy: 'Compile for one architecture at a time, and pass the option without `-Xarch_`.' }],
+    [/^-Xarch_/, { remedy: 'Name each architecture with `-arch`, or pass the option without `-Xarch_`.' }],
   ],
   'response-file': [
     [

@@ -5,9 +5,8 @@ import { LAUNCHER_FILES_MAX } from '../../../base/limits.ts'
 import { FAMILIES } from '../families/families.ts'
 import { matchOption } from '../option-allowlist/option.ts'
 import { needsOneCall } from './compile-and-link.ts'
-import type { CompileInvocation, CompilerCall } from './invocation.ts'
+import type { CompileInvocation, CompilerCall, Invocation } from './invocation.ts'
 import type { FileReader } from './local-files.ts'
-import { parseInvocation } from './parse-invocation.ts'
 import { expandResponseFiles } from './response-file.ts'
 
 /** A call with several `-arch` options or with `-Xarch_`, as one compile for each architecture. */
@@ -34,37 +33,48 @@ const ARCHITECTURES_MAX = LAUNCHER_FILES_MAX / 2 - 1
 /** `-Xarch_host` and `-Xarch_device` are for offloading. */
 const FOR_ONE_ARCHITECTURE = /^-Xarch_(?!host$|device$)(.+)$/s
 
-/**
- * Splits a call by architecture, if each part is a plain compile. Only the driver can confirm that the parts do the same.
- * Their outputs are hidden files beside the call's, whose names go into cache keys and so are the same in every build.
- */
-export function compilesByArchitecture(call: CompilerCall, files: FileReader): ArchitectureCompiles | undefined {
+/** The command line of each architecture, by its name. Undefined unless the call has several `-arch` options or `-Xarch_`. */
+export function linesOfArchitectures(
+  call: Pick<CompilerCall, 'family' | 'args' | 'cwd'>,
+  files: FileReader,
+): ReadonlyMap<string, readonly string[]> | undefined {
   if (!FAMILIES[call.family].driver.joinsArchitectures) return undefined
   const args = expandResponseFiles(call.args, call.cwd, files)
   // The driver's commands are read line by line.
   if (typeof args === 'string' || args.some((arg) => arg.includes('\n'))) return undefined
   const groups = optionsAndInputs(call, args)
-  const names = new Set(groups.flatMap(([option, name]) => (option === '-arch' && name ? [name] : [])))
-  if (names.size > ARCHITECTURES_MAX) return undefined
-  const invocations = [...names].map((name) => parseInvocation({ ...call, args: argsFor(name, groups) }, files))
-  const plain = invocations.filter((each) => each.kind === 'compile').filter(writesOnlyObject)
-  const [first] = plain
-  if (first === undefined || plain.length < names.size) return undefined
-  if (!plain.every((each) => isDeepStrictEqual(filesOf(each), filesOf(first)))) return undefined
+  const names = groups.flatMap(([option, name]) => (option === '-arch' && name ? [name] : []))
+  const isWanted = names.length > 1 || groups.some(([option = '']) => FOR_ONE_ARCHITECTURE.test(option))
+  if (!isWanted || names.length > ARCHITECTURES_MAX) return undefined
+  return new Map(names.map((name) => [name, argsFor(name, groups)]))
+}
+
+/**
+ * Makes the parts of a call from those lines, if each is a plain compile. Only the driver can confirm that they do the same.
+ * Their outputs are hidden files beside the call's, whose names go into cache keys and so are the same in every build.
+ */
+export function compilesByArchitecture(parsed: ReadonlyMap<string, Invocation>): ArchitectureCompiles | undefined {
+  const plain = [...parsed].flatMap(([name, each]) => (isPlainCompile(each) ? [{ name, invocation: each }] : []))
+  const first = plain[0]?.invocation
+  if (first === undefined || plain.length < parsed.size) return undefined
+  if (!plain.every(({ invocation }) => isDeepStrictEqual(filesOf(invocation), filesOf(first)))) return undefined
 
   const { source, output, dependency } = first
   const dependencyFile = dependency === undefined || isDevice(dependency.path) ? undefined : dependency.path
   const prefix = `${output.slice(0, -baseName(output).length)}.hg-${sha256(baseName(output)).slice(0, 12)}`
-  const compiles = [...names].map((name, at) => {
-    const object = names.size === 1 ? output : `${prefix}-${name}`
-    const ownFile = names.size === 1 ? dependencyFile : dependencyFile && `${object}-dependencies`
-    return { args: withOutputs(plain[at] ?? first, object, ownFile), object, dependencyFile: ownFile }
+  const compiles = plain.map(({ name, invocation }) => {
+    const object = plain.length === 1 ? output : `${prefix}-${name}`
+    const ownFile = plain.length === 1 ? dependencyFile : dependencyFile && `${object}-dependencies`
+    return { args: withOutputs(invocation, object, ownFile), object, dependencyFile: ownFile }
   })
   return { source, output, dependencyFile, compiles, prefix }
 }
 
 /** Groups each option with its value. */
-function optionsAndInputs({ family }: CompilerCall, args: readonly string[]): readonly (readonly string[])[] {
+function optionsAndInputs(
+  { family }: Pick<CompilerCall, 'family'>,
+  args: readonly string[],
+): readonly (readonly string[])[] {
   const groups: (readonly string[])[] = []
   for (let at = 0; at < args.length; ) {
     const takesOption = FOR_ONE_ARCHITECTURE.test(args[at] ?? '')
@@ -87,7 +97,9 @@ function argsFor(architecture: string, groups: readonly (readonly string[])[]): 
   return ['-arch', architecture, '-Qunused-arguments', ...chosen]
 }
 
-function writesOnlyObject({ mode, extraOutputs, options }: CompileInvocation): boolean {
+function isPlainCompile(invocation: Invocation): invocation is CompileInvocation {
+  if (invocation.kind !== 'compile') return false
+  const { mode, extraOutputs, options } = invocation
   return mode === 'object' && extraOutputs.length === 0 && !options.some(needsOneCall)
 }
 

@@ -8,18 +8,36 @@ import { slotFor } from '../../../scheduler/calls/suspension.ts'
 import { type Part, runParts } from '../../../scheduler/planning/parts.ts'
 import type { RunPart, Split, Tool } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import type { ArchitectureCompiles } from '../calls/architectures.ts'
+import { type ArchitectureCompiles, compilesByArchitecture, linesOfArchitectures } from '../calls/architectures.ts'
+import type { Invocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 import { endAsDriver, hasDriverMessage } from './compiler-splits.ts'
+import { concreteArgs } from './concrete-call.ts'
 
-export interface ArchitectureSplitInit extends ArchitectureCompiles {
+export interface ArchitectureSplitInit {
   readonly toolchain: Toolchain
-  /** Plans one of the compiles. */
+  /** These parse and plan one of the compiles. */
+  readonly parse: (args: readonly string[]) => Invocation
   readonly plan: Tool['plan']
 }
 
-/** Serves a call as one compile for each architecture, and joins their objects with the driver's own `lipo`. */
-export function splitArchitectures(components: CcComponents, init: ArchitectureSplitInit): Split {
+type Compiles = ArchitectureCompiles & ArchitectureSplitInit
+
+/** Splits a call into one compile for each architecture, whose objects the driver's own `lipo` joins. */
+export async function splitArchitectures(
+  components: CcComponents,
+  call: Call,
+  init: ArchitectureSplitInit,
+): Promise<Split | undefined> {
+  const { toolchain, parse } = init
+  const parsed = new Map<string, Invocation>()
+  for (const [name, args] of linesOfArchitectures({ ...call.hello, family: toolchain.family }, components.files) ?? [])
+    parsed.set(name, parse(await concreteArgs(components, { ...call, hello: { ...call.hello, args } }, toolchain)))
+  const compiles = compilesByArchitecture(parsed)
+  return compiles && splitOf(components, { ...compiles, ...init })
+}
+
+function splitOf(components: CcComponents, init: Compiles): Split {
   return {
     logsParts: true,
     async serve(call, run) {
@@ -55,7 +73,7 @@ export function splitArchitectures(components: CcComponents, init: ArchitectureS
 async function compileAll(
   { privacy }: CcComponents,
   call: LauncherCall,
-  { compiles, plan }: ArchitectureSplitInit,
+  { compiles, plan }: Compiles,
   run: RunPart,
 ): Promise<readonly BufferedResult[] | undefined> {
   const begun: Call[] = []

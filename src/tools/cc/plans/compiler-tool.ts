@@ -6,7 +6,6 @@ import { leaveToCompiler } from '../../../scheduler/planning/delivery.ts'
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../scheduler/planning/tool.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
-import { compilesByArchitecture } from '../calls/architectures.ts'
 import type { CompileInvocation, Invocation, LocalInvocation } from '../calls/invocation.ts'
 import { apparentReason, parseInvocation } from '../calls/parse-invocation.ts'
 import { RELATIVE_COMPILER } from '../cause-advice.ts'
@@ -51,14 +50,17 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   }
 
   const args = await concreteArgs(components, call, toolchain)
-  const concrete = { family: toolchain.family, toolchain, tool, args, cwd, env }
-  const parse = (given: readonly string[]) => parseInvocation({ ...concrete, args: given }, components.files)
+  const parse = (given: readonly string[]) =>
+    parseInvocation({ family: toolchain.family, toolchain, tool, args: given, cwd, env }, components.files)
   let parsed = parse(args)
-  if (parsed.kind === 'local' && parsed.reason === 'several-architectures' && !isElsewhere) {
-    const compiles = compilesByArchitecture(concrete, components.files)
-    const split =
-      compiles && splitArchitectures(components, { ...compiles, toolchain, plan: (part) => plan(components, part) })
-    return { ...untouched(call, parsed), split }
+  if (parsed.kind === 'local' && MAY_NAME_ARCHITECTURES.has(parsed.reason) && !isElsewhere) {
+    const split = await splitArchitectures(components, call, {
+      toolchain,
+      parse,
+      plan: (part) => plan(components, part),
+    })
+    const cause = parsed.reason === 'several-architectures' ? parsed.cause : undefined
+    if (split !== undefined) return { ...untouched(call, local('several-architectures', cause)), split }
   }
   if (parsed.kind === 'local' && parsed.reason === 'host-specific')
     parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args }, parse)) ?? parsed
@@ -98,6 +100,9 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     toolchain,
   )
 }
+
+/** Configuration files and `-march=native` can be resolved only for one architecture at a time. */
+const MAY_NAME_ARCHITECTURES: ReadonlySet<LocalReason> = new Set(['several-architectures', 'host-specific'])
 
 /**
  * Restricts a call whose compiler's relative path may show in its outputs. Only an input tree reproduces that path, and
