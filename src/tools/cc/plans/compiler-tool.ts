@@ -18,6 +18,7 @@ import type { OptionsCall } from '../toolchain/config-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
+import { splitArchitectures } from './architecture-split.ts'
 import { allowsCompatible } from './compatible-plan.ts'
 import { planCompile } from './compile-plan.ts'
 import { splitCompiles } from './compiler-splits.ts'
@@ -52,6 +53,15 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   const parse = (given: readonly string[]) =>
     parseInvocation({ family: toolchain.family, toolchain, tool, args: given, cwd, env }, components.files)
   let parsed = parse(args)
+  if (parsed.kind === 'local' && MAY_NAME_ARCHITECTURES.has(parsed.reason) && !isElsewhere) {
+    const split = await splitArchitectures(components, call, {
+      toolchain,
+      parse,
+      plan: (part) => plan(components, part),
+    })
+    const cause = parsed.reason === 'several-architectures' ? parsed.cause : undefined
+    if (split !== undefined) return { ...untouched(call, local('several-architectures', cause)), split }
+  }
   if (parsed.kind === 'local' && parsed.reason === 'host-specific')
     parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args }, parse)) ?? parsed
   const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])
@@ -90,6 +100,9 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     toolchain,
   )
 }
+
+/** Configuration files and `-march=native` can be resolved only for one architecture at a time. */
+const MAY_NAME_ARCHITECTURES: ReadonlySet<LocalReason> = new Set(['several-architectures', 'host-specific'])
 
 /**
  * Restricts a call whose compiler's relative path may show in its outputs. Only an input tree reproduces that path, and
