@@ -1,6 +1,13 @@
 import type { Sha256Hex } from '../base/digest.ts'
 import type { FileStat } from '../base/sync-files.ts'
-import type { RealFile } from './entries.ts'
+
+/** A file as input trees describe it. */
+export interface RealFile {
+  readonly path: string
+  readonly digest: Sha256Hex
+  readonly bytes: number
+  readonly mtimeSeconds: number
+}
 
 /** An entry of the path table. It changes in place, and `version` then grows. */
 export interface NotedFile {

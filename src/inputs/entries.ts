@@ -1,6 +1,6 @@
 import type { Sha256Hex } from '../base/digest.ts'
 import type { FileStat } from '../base/sync-files.ts'
-import type { NotedFile } from './dependencies.ts'
+import type { NotedFile, RealFile } from './dependencies.ts'
 
 /** The digest and size of a file when it was read. */
 export interface FileContent {
@@ -146,4 +146,3 @@ export interface FileRoute {
 }
 
 type Symlink = { readonly path: string; readonly target: string }
-export type RealFile = FileContent & { readonly path: string; readonly mtimeSeconds: number }

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import { inFolder } from '../../base/file-name.ts'
+import { memoize } from '../../base/memoize.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
 import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
@@ -10,7 +11,7 @@ import type { ExecutorComponents } from '../execution/components.ts'
 import type { Attention } from '../peers/attention.ts'
 import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
 import type { PlacementPeer } from '../placing/peer-loads.ts'
-import { capacity, freeSlots, throughput } from '../placing/placement.ts'
+import { capacity, throughput } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BATCH_MAX, Batch } from './batch.ts'
@@ -18,7 +19,7 @@ import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import { type GuessedJob, planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
-import { type GuessPeers, guessPeers } from './guess-peers.ts'
+import { type GuessPeers, guessPeers, sumOver } from './guess-peers.ts'
 import { Guesses } from './guesses.ts'
 import { inSlices } from './in-slices.ts'
 import type { ListingsComponents, ObservedCommand } from './listings.ts'
@@ -226,12 +227,9 @@ export class BuildSpeculation {
   }
 
   /** Resolves to whether a guess was started. */
-  async #guessOne({ peers, prefersBatches, mayGet }: GuessPeers): Promise<boolean> {
+  async #guessOne({ peers, slots, free, prefersBatches, mayGet }: GuessPeers): Promise<boolean> {
     const { clock, costs, cores, dispatcher, relativeSpeeds, treeFiles } = this.#components
     const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
-    const sumOf = (figure: (peer: PlacementPeer) => number) => peers.reduce((sum, peer) => sum + figure(peer), 0)
-    const slots = sumOf(capacity)
-    const free = sumOf((peer) => Math.max(0, freeSlots(peer)))
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
     const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
     const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
@@ -248,18 +246,14 @@ export class BuildSpeculation {
     }
     this.#backlog = { ms: totalCost(all), slots }
     const localJobs = Math.min(mostRunning, cores)
-    const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + sumOf(({ remainingMs }) => remainingMs)
+    const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + sumOver(peers, (peer) => peer.remainingMs)
     // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
-    const folders = new Map<string, boolean>()
-    const exists = (folder: string) =>
-      folders.get(folder) ?? folders.set(folder, treeFiles.stat(folder) !== undefined).get(folder)
+    const exists = memoize((folder: string) => treeFiles.stat(folder) !== undefined, PREDICTIONS_MAX)
     const accepts = ({ id, like, costMs, basis }: Candidate) =>
-      this.guesses.mayAdd(basis, { slots, compiles }) && exists(dirname(id)) === true && mayGet(like, costMs)
-    const critical = criticalGuess(
-      all,
-      workMs / (throughput(peers) + localJobs),
-      (each) => accepts(each) || (exists(dirname(each.id)) === true && this.#localRoom(each, peers) > 0),
-    )
+      this.guesses.mayAdd(basis, { slots, compiles }) && exists(dirname(id)) && mayGet(like, costMs)
+    const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#localRoom(each, peers) > 0
+    const leftMs = workMs / (throughput(peers) + localJobs)
+    const critical = criticalGuess(all, leftMs, (each) => accepts(each) || mayRunHere(each))
     // Calls that are not planned yet will fill the queue too, and may be the very ones that would be guessed.
     const unplanned = this.#arrivals?.waiting ?? 0
     const calls = this.#pace.expectedCalls(clock.now(), running + unplanned)
@@ -284,10 +278,8 @@ export class BuildSpeculation {
       })
     if (next === undefined) return false
     if (!prefersBatches) this.#batch?.close()
-    if (!this.#batch?.isOpen)
-      this.#batch = prefersBatches
-        ? new Batch(clock, { guessed, slots: sumOf((peer) => capacity(peer) * peer.speed) })
-        : undefined
+    const weighted = sumOver(peers, (peer) => capacity(peer) * peer.speed)
+    if (!this.#batch?.isOpen) this.#batch = prefersBatches ? new Batch(clock, { guessed, slots: weighted }) : undefined
     await this.#start(next, critical && { isLocal: this.#localRoom(critical, peers) > 0 })
     return true
   }

@@ -2,7 +2,7 @@ import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { Dispatcher } from '../placing/dispatcher.ts'
 import type { PlacementPeer } from '../placing/peer-loads.ts'
-import { usablePeers } from '../placing/placement.ts'
+import { capacity, freeSlots, usablePeers } from '../placing/placement.ts'
 import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { Seen } from './candidate.ts'
 
@@ -14,6 +14,9 @@ type GuessPeersComponents = ExecutorComponents & {
 export interface GuessPeers {
   /** The peers that may get any guess. */
   readonly peers: readonly PlacementPeer[]
+  /** Their slots, and how many of those are free. */
+  readonly slots: number
+  readonly free: number
   /** Whether some guesses cost less in batches, whichever of these peers gets them. */
   readonly prefersBatches: boolean
   /** Whether one of them may get a compile that is like one of the build's calls. */
@@ -37,9 +40,15 @@ export function guessPeers(components: GuessPeersComponents, examples: readonly 
   const peers = [...new Set([...placements.keys()].flatMap((like) => peersFor(like)))]
   return {
     peers,
+    slots: sumOver(peers, capacity),
+    free: sumOver(peers, (peer) => Math.max(0, freeSlots(peer))),
     prefersBatches: examples.some(({ job }) => peers.every(({ id }) => job.remote?.prefersBatches?.(id))),
     mayGet: (like, costMs) => peersFor(like, costMs).length > 0,
   }
+}
+
+export function sumOver(peers: readonly PlacementPeer[], figure: (peer: PlacementPeer) => number): number {
+  return peers.reduce((sum, peer) => sum + figure(peer), 0)
 }
 
 const NOBODY: ReadonlySet<never> = new Set()
