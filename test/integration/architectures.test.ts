@@ -263,6 +263,20 @@ suite('a call with several architectures', { skip }, () => {
       assert.match(place, /^local (?:local-only|private-input)$/)
     })
   }
+
+  test('like one with several sources, has objects that a later marker covers', async () => {
+    const places = async (command: string) =>
+      placesIn((await runCommand([HGBUILD, '-v', ...command.split(' ')], project.options())).stderr)
+    for (const name of ['first', 'second']) project.write(`several/${name}.c`, `int ${name};\n`)
+    project.write('use/embeds-first.c', 'const char object[] = {\n#embed "../src/first.o"\n};\n')
+    await nextFileTime()
+    assert.deepEqual(kindsOf(await places(`${CLANG} -c ../several/first.c ../several/second.c`)), ['remote', 'remote'])
+    project.write(`several/${MARKER_NAME}`, '')
+    await nextFileTime()
+    const embeds = `${CLANG} -std=c23 -c ../use/embeds-first.c -o ../use/embeds.o`
+    assert.deepEqual(await places(embeds), ['local local-only'])
+    project.takeOutputs()
+  })
 })
 
 test('each architecture is compiled locally and cached if the worker lacks the compiler', {

@@ -142,7 +142,7 @@ async function runAndRecord(
   const ended = jobs.begin(running)
   try {
     const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
-    const isPrivate = outputsEnded() || running.isPrivate
+    const isPrivate = outputsEnded(call.launcher.heldFiles) || running.isPrivate
     record(components, call, { ...planned, isPrivate }, finished)
     return isPrivate ? undefined : finished
   } finally {

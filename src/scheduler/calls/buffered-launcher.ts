@@ -69,6 +69,10 @@ export class BufferedLauncher implements LauncherConnection {
     return this.#exitCode === undefined ? undefined : { ...this.#output(), exitCode: this.#exitCode }
   }
 
+  get heldFiles(): LauncherConnection['heldFiles'] {
+    return this.#isReleased ? undefined : new Map(this.#files.map(({ path, bytes }) => [path, bytes]))
+  }
+
   /** Passes what was held back to the real launcher, and all further commands too. */
   async release(): Promise<void> {
     if (this.#isReleased) return

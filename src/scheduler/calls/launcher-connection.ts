@@ -60,6 +60,8 @@ export interface LauncherConnection {
   readonly suspension?: Suspension | undefined
   /** Set if it only keeps its commands, and writes no file. */
   readonly isRecording?: boolean
+  /** The files that it has been told to write and holds back, as the launcher of a part does. */
+  readonly heldFiles?: ReadonlyMap<string, Uint8Array> | undefined
   /** Runs a child of the launcher. Undefined when it could not be started. */
   run(request: ChildRequest): Promise<ChildResult | undefined>
   /** Whether the launcher finds the same files at these paths as the node did. */

@@ -48,8 +48,8 @@ export interface RunningOutputs {
   provedPrivate(): void
   /** Records the contents of a private one while the build still waits: its next step may move the file. */
   wrote(path: string, contents: Uint8Array): void
-  /** Returns whether they have proved private. Safe to repeat. */
-  end(): boolean
+  /** Returns whether they have proved private. `held` has those that will be written later. Safe to repeat. */
+  end(held?: ReadonlyMap<string, Uint8Array>): boolean
 }
 
 interface NotedOutput extends Output {
@@ -118,8 +118,13 @@ export class OutputRecords {
         if (mayBePrivate() && paths.includes(path))
           this.#add(lineage, [{ path, bytes: contents.length, digest: headDigestOf(contents) }])
       },
-      end: () => {
-        if (this.#running.delete(lineage)) this.#add(lineage, paths.flatMap(examine))
+      end: (held) => {
+        const describe = (path: string, at: number): readonly Output[] => {
+          const contents = held?.get(path)
+          if (contents === undefined) return examine(path, at)
+          return [{ path, bytes: contents.length, digest: mayBePrivate() ? headDigestOf(contents) : undefined }]
+        }
+        if (this.#running.delete(lineage)) this.#add(lineage, paths.flatMap(describe))
         return isPrivate
       },
     }

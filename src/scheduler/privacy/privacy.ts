@@ -122,8 +122,11 @@ export class Privacy {
     return this.#hasMarkedBitcode
   }
 
-  /** Gives the files that a call may write its lineage. The returned function ends that, and tells whether they are private. */
-  trackOutputs(call: Call, names: readonly string[]): () => boolean {
+  /**
+   * Gives the files that a call may write its lineage. The returned function ends that, and tells whether they are private.
+   * It takes the files that the call's launcher still holds back, by name.
+   */
+  trackOutputs(call: Call, names: readonly string[]): (held?: ReadonlyMap<string, Uint8Array>) => boolean {
     const inputs = this.#inputsOf(call)
     const realFolders = new Map<string, string>()
     const outputs = this.#components.outputs.begin(
@@ -131,7 +134,8 @@ export class Privacy {
       names.map((name) => this.#outputPath(call, name, realFolders)),
     )
     this.#outputsOfCalls.set(call.times, outputs)
-    return () => outputs.end()
+    const pathOf = (name: string) => this.#outputPath(call, name, realFolders)
+    return (held) => outputs.end(held && new Map(Array.from(held, ([name, contents]) => [pathOf(name), contents])))
   }
 
   /** Makes a call count as made from all that another one has read so far. One of them is a part of the other. */

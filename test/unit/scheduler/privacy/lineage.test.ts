@@ -54,6 +54,15 @@ test('a marker covers all that was made from its files, from when it is set unti
   assert.equal(why('all.o'), undefined)
 })
 
+test('a later marker covers an object that was held back until its whole call had ended', (t) => {
+  const { write, begin, why } = project(t)
+  begin('later/a.c', 'a.o').end(new Map([['a.o', Buffer.from('object')]]))
+  write('a.o', 'object')
+  assert.equal(why('a.o'), undefined)
+  write(`later/${MARKER_NAME}`)
+  assert.equal(why('a.o'), 'local-only')
+})
+
 test('a source is looked up once an output has its name, or any output is private', (t) => {
   const { cwd, start, call, write, compile, why } = project(t)
   compile('-E later/a.c', 'made.c', 'text')
