@@ -4,6 +4,7 @@ export const TOOL_PROGRAMS = {
   "cc": {"names":["cc","gcc","c++","g++","clang","clang++"],"isCompiler":true,"startedBy":[]},
   "clang-tidy": {"names":["clang-tidy"],"isCompiler":false,"startedBy":[]},
   "rustc": {"names":["rustc","clippy-driver"],"isCompiler":true,"startedBy":["cargo","rustup","cargo-*","build-script-*","build_script_*"]},
+  "nvcc": {"names":["nvcc"],"isCompiler":true,"startedBy":[]},
 }
 // biome-ignore format: generated
 export const GUESSED_EXTENSIONS = new Set(["c","cc","cp","cpp","cxx","c++","C","CPP","i","ii","m","mm","M","mi","mii","S","sx","s","cppm","ccm","cxxm","c++m"])

@@ -68,7 +68,7 @@
 #define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_VERBOSE", "HG_QUIET", NULL}
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
-#define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", NULL}
+#define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}
 #define WRAPPED_BUILD_TOOL_NAMES {"cargo", "rustup", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7 };

@@ -3,6 +3,7 @@ import type { ToolName } from '../base/tool-names.ts'
 import { CC_REASONS } from './cc/reasons.ts'
 import { TIDY_REASONS } from './clang-tidy/reasons.ts'
 import type { ToolReasons } from './definition.ts'
+import { NVCC_REASONS } from './nvcc/reasons.ts'
 import { RUSTC_REASONS } from './rustc/reasons.ts'
 
 /** Apart from the registry, because the web page loads them too. */
@@ -10,6 +11,7 @@ export const TOOL_REASONS: Readonly<Record<ToolName, ToolReasons>> = {
   cc: CC_REASONS,
   'clang-tidy': TIDY_REASONS,
   rustc: RUSTC_REASONS,
+  nvcc: NVCC_REASONS,
 }
 
 export const LOCAL_REASONS: Readonly<Record<LocalReason, ReasonText>> = {
@@ -17,6 +19,7 @@ export const LOCAL_REASONS: Readonly<Record<LocalReason, ReasonText>> = {
   ...CC_REASONS.own,
   ...TIDY_REASONS.own,
   ...RUSTC_REASONS.own,
+  ...NVCC_REASONS.own,
 }
 
 /** A reason in the words of a tool for that cause, or else in words that fit all tools. */

@@ -7,10 +7,11 @@ import { CC } from './cc/definition.ts'
 import { CLANG_TIDY } from './clang-tidy/definition.ts'
 import type { ToolClient, ToolDefinition } from './definition.ts'
 import type { ClientHost } from './host.ts'
+import { NVCC } from './nvcc/definition.ts'
 import { RUSTC } from './rustc/definition.ts'
 
 /** After a change here or to a tool's `programs`, run scripts/write-generated-sources.ts. */
-export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY, rustc: RUSTC } as const
+export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY, rustc: RUSTC, nvcc: NVCC } as const
 
 /** Creates the client's half of every tool, and combines them. */
 export function createClients(host: ClientHost) {

@@ -1,5 +1,6 @@
 import { installAppleLinker } from './apple-linker.ts'
 import { condaForgeObstacle, installBuildTools } from './build-tools.ts'
+import { installCuda } from './cuda-toolkit.ts'
 import { debianMachinesObstacle, installDebianMachines } from './debian-machines.ts'
 import { installObstacle, installPackages, missingPrograms, packagesObstacle } from './install-packages.ts'
 import { installMacTools, macToolsObstacle } from './mac-tools.ts'
@@ -78,6 +79,7 @@ const TOOLS: readonly Requirement[] = [
   { name: 'Wine and compilers for other systems', levels: BOTH, install: preparePackages, obstacle: preparingObstacle },
   { name: 'the tools of the simulated Mac', levels: BOTH, install: installMacTools, obstacle: macToolsObstacle },
   { name: 'Rust', levels: INTEGRATION, install: installRust, obstacle: condaForgeObstacle },
+  { name: 'nvcc', levels: INTEGRATION, install: installCuda, obstacle: condaForgeObstacle },
   { name: 'MinIO', levels: INTEGRATION, install: installStorageTools, obstacle: condaForgeObstacle },
   { name: "Apple's ld64", levels: ['lan'], install: installAppleLinker, obstacle: condaForgeObstacle },
   {

@@ -75,8 +75,8 @@ function mayImport(folder: string, target: string): boolean {
 
 /** The directories that may import from a tool, besides its own and its commands in `src/cli`. */
 const TOOL_USERS: Readonly<Record<string, readonly string[]>> = {
-  // clang-tidy parses C, and the self-test compiles it.
-  cc: ['src/tools/clang-tidy/', 'src/cli/selftest/'],
+  // clang-tidy parses C, nvcc runs a C++ compiler, and the self-test compiles C.
+  cc: ['src/tools/clang-tidy/', 'src/tools/nvcc/', 'src/cli/selftest/'],
 }
 
 /** Everything else reaches a tool through the lists of definitions and of reasons. */

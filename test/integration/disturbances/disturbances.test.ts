@@ -159,10 +159,12 @@ const skip = rustMissing || programsMissing('gcc', 'clang++', 'clang-tidy-19', '
 suite('after a disturbed build, the next one ends like a plain one and no job is left', { skip }, () => {
   for (let seed = FIRST; seed <= LAST; seed += 1) {
     const setting = SETTINGS[seed % SETTINGS.length] ?? assert.fail()
-    test(`seed ${seed}: ${setting.folder.project.name}, ${setting.node === alone ? 'alone' : 'with a worker'}`, (t) =>
+    const { name, skip = false } = setting.folder.project
+    test(`seed ${seed}: ${name}, ${setting.node === alone ? 'alone' : 'with a worker'}`, { skip }, (t) =>
       disturb(setting, seed, (story) => t.diagnostic(story)).catch(async (error) => {
         await killNodes() // A job that is left must not fail the following seeds.
         throw error
-      }))
+      }),
+    )
   }
 })

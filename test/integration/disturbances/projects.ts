@@ -1,4 +1,5 @@
 import type { TOOLS } from '../../../src/tools/registry.ts'
+import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 
 /** A small build whose result depends on `board/INPUT`. `board` is a link to `one`, and `two` has another version of the input. */
 export interface Project {
@@ -11,6 +12,8 @@ export interface Project {
   /** Matches an argument of the call to disturb. */
   readonly call: RegExp
   readonly isDistributable: boolean
+  /** Why this machine cannot build it. */
+  readonly skip?: string | false
 }
 
 const HEADERS = `echo '#define VALUE 1' > one/value.h; echo '#define VALUE 2' > two/value.h`
@@ -62,5 +65,19 @@ export const PROJECTS: Record<keyof typeof TOOLS, readonly [Project, ...Project[
   rustc: [
     crate('rust-library', '[lib]', 'pub fn value() -> u32 { board::VALUE + $N }'),
     crate('rust-program', '[[bin]]', 'fn main() { std::process::exit((board::VALUE + $N) as i32) }'),
+  ],
+  nvcc: [
+    {
+      name: 'cuda',
+      input: 'value.h',
+      // Only the symbol table has nvcc's process ID.
+      setup: `${HEADERS}
+        printf '#include "value.h"\\n__global__ void a(int *x) { *x = VALUE + %s; }\\n' $N > a.cu
+        printf 'all:\\n\\t${NVCC} -arch=sm_80 -MD -Ifirst -Iboard -c a.cu -o out/a.o\\n\\tstrip --strip-unneeded out/a.o\\n' > Makefile`,
+      command: 'make -s',
+      call: /^a\.cu$/,
+      isDistributable: false,
+      skip: cudaMissing(),
+    },
   ],
 }

@@ -3,7 +3,6 @@ import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { zstdDecompressSync } from 'node:zlib'
 import { systemClock } from '../../../src/base/clock.ts'
 import { ifThere } from '../../../src/base/if-there.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
@@ -13,10 +12,10 @@ import { eventually } from '../../lab/eventually.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { RUST_PATH, skip, Workspace } from '../rust/workspace.ts'
 import { undo } from '../undo.ts'
+import { plantedIn } from './planted-text.ts'
 import { startRecordingStorage } from './recording-storage.ts'
 
 const WAIT_MS = 60_000
-const ZSTD_MAGIC = Buffer.from('28b52ffd', 'hex')
 const KINDS = [
   'source',
   'header',
@@ -31,14 +30,6 @@ const KINDS = [
   'value',
   'outside',
 ]
-
-/** The planted texts in some bytes, and in all that is compressed within them. */
-function plantedIn(bytes: Buffer): readonly string[] {
-  const found: string[] = [...(bytes.toString('latin1').match(/(?:OPEN|SECRET)_[a-z]+_/g) ?? [])]
-  for (let at = bytes.indexOf(ZSTD_MAGIC); at >= 0; at = bytes.indexOf(ZSTD_MAGIC, at + 1))
-    found.push(...(ifThere(() => plantedIn(zstdDecompressSync(bytes.subarray(at)))) ?? []))
-  return found
-}
 
 /** Each kind of input gets a library of its own, so that no kind is kept local by another. Only `inner` may be marked. */
 function plant(project: Workspace, prefix: 'OPEN' | 'SECRET'): void {

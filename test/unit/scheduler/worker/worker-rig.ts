@@ -21,6 +21,7 @@ import type { WorkerHealth } from '../../../../src/scheduler/worker/worker-healt
 import type { Toolchain, ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { ccRules } from '../../../../src/tools/cc/worker/compile-rules.ts'
 import { TIDY_RULES } from '../../../../src/tools/clang-tidy/tidy-requests.ts'
+import { NVCC_RULES } from '../../../../src/tools/nvcc/definition.ts'
 import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { sessionPair } from '../../status/session-pair.ts'
@@ -131,6 +132,7 @@ export function workerBench({
     cc: ccRules({ clock, ltoCompilers: { digestOf: async () => LTO1 } }),
     'clang-tidy': TIDY_RULES,
     rustc: RUSTC_RULES,
+    nvcc: NVCC_RULES,
   }
   const compiles = compileRequests({
     rulesOf: (driver) => rules[toolOf(driver)],

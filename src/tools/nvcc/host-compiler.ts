@@ -1,0 +1,91 @@
+import assert from 'node:assert'
+import { inFolder } from '../../base/file-name.ts'
+import { disk } from '../../inputs/reads.ts'
+import { Variables } from '../../inputs/variables.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import { pathFolders } from '../../toolchain/program-folders.ts'
+import { findInPath } from '../../toolchain/toolchain-driver.ts'
+import { shippedEnvironment } from '../cc/calls/environment.ts'
+import type { CompileInvocation } from '../cc/calls/invocation.ts'
+import { parseInvocation } from '../cc/calls/parse-invocation.ts'
+import type { CcComponents } from '../cc/components.ts'
+import { concreteArgs } from '../cc/plans/concrete-call.ts'
+import type { PackedTree } from '../cc/plans/tree-packer.ts'
+import type { DryRun } from './dry-run.ts'
+import type { NvccCommand, Refusal } from './nvcc-command.ts'
+import { SEARCH_VARIABLES } from './variables.ts'
+
+/** One run of the host compiler within a call of nvcc, with all that it reads. */
+export interface HostRun {
+  readonly compiler: string
+  /** As if it wrote the outputs of the whole call. */
+  readonly invocation: CompileInvocation
+  readonly tree: PackedTree
+}
+
+/** The generated host code includes these, and no dependency file names them. */
+const GENERATED_INCLUDES = ['crt/host_runtime.h', 'fatbinary_section.h']
+
+/** Scans each run of the host compiler like a compile of its own, since macros can decide what an `#include` names. */
+export async function scanHostRuns(
+  components: CcComponents,
+  call: Call,
+  { source, output, dependencies }: NvccCommand,
+  { variables, hostCompiler, preprocessing, compiling }: DryRun,
+): Promise<readonly [HostRun, ...HostRun[]] | Refusal> {
+  const { toolchains, implicitOptions, treePacker, files } = components
+  const { cwd } = call.hello
+  const searched = [...variables].filter(([name]) => SEARCH_VARIABLES.includes(name))
+  const env = new Variables(new Map([...Variables.unnoted(call.env), ...searched]))
+  const compiler = hostCompiler.includes('/')
+    ? inFolder(cwd, hostCompiler)
+    : findInPath(hostCompiler, pathFolders(env.get('PATH'), cwd))
+  const toolchain = compiler && (await toolchains.byDriver(compiler, { cwd, env }))
+  if (!compiler || !toolchain) return { reason: 'unknown-compiler', cause: hostCompiler }
+  // The generated code looks in its own directory first, and `-include` in the working directory.
+  const shadowing = [cwd, inFolder(cwd, env.get('TMPDIR') || '/tmp')]
+    .flatMap((folder) => GENERATED_INCLUDES.map((name) => `${folder}/${name}`))
+    .find((path) => disk.exists(path))
+  if (shadowing !== undefined) return { reason: 'extra-input', cause: shadowing }
+
+  const outputs = ['-c', '-o', output, ...(dependencies ? ['-MD', '-MF', dependencies.path] : [])]
+  const ofGenerated = [...compiling, ...GENERATED_INCLUDES.flatMap((name) => ['-include', name])]
+  // The generated code does not exist yet. nvcc's profile stands in for it, as a file without includes.
+  const scans = [
+    ...preprocessing.map((options) => ({ options, scanned: source })),
+    { options: ofGenerated, scanned: inFolder(cwd, `${variables.get('_HERE_')}/nvcc.profile`) },
+  ]
+  const look = { timeSlice: call.timeSlice }
+  const runs: HostRun[] = []
+  for (const { options, scanned } of scans) {
+    const ownOutput = options.find((arg) => /^(?:-Wp,(?:.*,)?)?-M|^-[ESco]$|^@/.test(arg))
+    if (ownOutput !== undefined) return { reason: 'unknown-option', cause: ownOutput }
+    const hello = { ...call.hello, compiler, tool: hostCompiler, args: [...options, scanned, ...outputs] }
+    const args = await concreteArgs(components, { ...call, hello, env }, toolchain)
+    const concrete = { ...hello, family: toolchain.family, toolchain, args, env }
+    if (toolchains.runsOtherPrograms(concrete)) return { reason: 'other-programs' }
+    const parsed = parseInvocation(concrete, files)
+    const invocation = parsed.kind === 'compile' ? await implicitOptions.withInputs(concrete, parsed) : parsed
+    if (invocation.kind === 'local') return invocation
+    const refusal = refusalOf(invocation)
+    if (refusal !== undefined) return refusal
+    let cause: string | undefined
+    const onNoTree = (why: { readonly reason: string; readonly cause?: string | undefined }) => {
+      cause = why.cause ?? why.reason
+    }
+    const shippedEnv = shippedEnvironment(env)
+    const tree = await treePacker.packLocalOnly({ hello, invocation, toolchain, env, shippedEnv, look, onNoTree })
+    if (tree === undefined) return { reason: 'cuda-inputs-unknown', cause }
+    runs.push({ compiler, invocation, tree })
+  }
+  const [first, ...others] = runs
+  assert(first !== undefined, 'the generated code is always scanned')
+  return [first, ...others]
+}
+
+/** The names of such files may follow from those of nvcc's temporary files. */
+function refusalOf({ extraOutputs, extraInputs, modules }: CompileInvocation): Refusal | undefined {
+  if (modules !== undefined) return { reason: 'modules' }
+  if (extraOutputs.length > 0) return { reason: 'extra-output', cause: extraOutputs[0] }
+  return extraInputs.length > 0 ? { reason: 'extra-input', cause: extraInputs[0] } : undefined
+}

@@ -1,0 +1,110 @@
+import { bytesOf } from '../../base/content.ts'
+import { inFolder } from '../../base/file-name.ts'
+import { whyNotStored } from '../../cache/cacheable.ts'
+import { InputCheck } from '../../cache/inputs/input-check.ts'
+import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
+import type { Call } from '../../scheduler/calls/call.ts'
+import type { CachingPlan, DiagnosticsReader } from '../../scheduler/execution/action.ts'
+import { sizeOf } from '../../scheduler/placing/job-costs.ts'
+import { leaveToCompiler, VERBATIM_READER } from '../../scheduler/planning/delivery.ts'
+import type { Described, Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
+import { expectedOutputs } from '../cc/calls/expected-outputs.ts'
+import { CAUSE_MAX_LENGTH } from '../cc/calls/invocation.ts'
+import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
+import { actionKey } from '../cc/keys/action-key.ts'
+import { identityOf } from '../cc/keys/identity.ts'
+import { writeOutputs } from '../cc/plans/delivery.ts'
+import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
+import { apparentSource, type Refusal } from './nvcc-command.ts'
+import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
+
+/** nvcc: a whole call is one action, for the host and all architectures. On a miss, nvcc runs as it was called. */
+export function nvccTool(components: NvccComponents): Tool {
+  return {
+    plan: (call) => plan(components, call),
+    giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
+  }
+}
+
+export function describeNvcc({ hello }: Call): Described {
+  const source = apparentSource(hello.args)
+  return { subject: source ?? hello.tool, isCompile: source !== undefined }
+}
+
+async function plan(components: NvccComponents, call: Call): Promise<Planned | Untouched> {
+  const scanned = await scanCall(components, call)
+  if ('reason' in scanned) return untouched(call, scanned)
+  const { command, runs, shipment, description } = scanned
+  const { toolchain, args, cwd, env, outputs } = description
+  const { source, output } = command
+  const { invocation } = runs[0]
+  call.times.treeMs = components.clock.now() - call.began.now
+  return {
+    kind: 'action',
+    subject: source,
+    isCompile: true,
+    isStateless: true,
+    action: {
+      command: { toolchain, args, cwd, env, outputs, tool: 'nvcc' },
+      inputs: shipment,
+      outputs: expectedOutputs(invocation, outputs),
+      origins: command.optionsFiles.map(({ path }) => path),
+      size: { source: inFolder(cwd, source), bytes: sizeOf(shipment.tree) },
+      identity: { ...identityOf(description), step: { cwd, source, output } },
+    },
+    policy: { where: 'local', priority: 'build', localReason: 'cuda', cache: { lookup: 'mesh', store: 'now' } },
+    reader: readerOf(call),
+    caching: cachingPlan(components, call, scanned),
+    deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
+  }
+}
+
+function untouched(call: Call, { reason, cause }: Refusal): Untouched {
+  const described = describeNvcc(call)
+  const light = call.hello.args.length === 1 && !described.isCompile // Such as `--version`.
+  const isProbe = reason === 'configure-test'
+  return { kind: 'untouched', ...described, isProbe, reason, cause: cause?.slice(0, CAUSE_MAX_LENGTH), light }
+}
+
+/** At a terminal, nvcc's programs colour their messages, and no option makes them do that in a pipe. */
+function readerOf({ hello, env }: Call): DiagnosticsReader {
+  const show = async (stderr: Uint8Array) => (stderr.length > 0 && hello.stderrIsTerminal ? undefined : stderr)
+  return { ...VERBATIM_READER, isCommon: async () => isEnglishLocale(env), show, showOwn: show }
+}
+
+function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCall): CachingPlan {
+  const { command, runs, description } = scanned
+  const { dependencies } = command
+  const check = new InputCheck(components, call.began)
+
+  const change = async () => {
+    const again = await scanCall(components, { ...call, timeSlice: undefined })
+    if ('reason' in again || actionKey(again.description) !== actionKey(description))
+      return { reason: 'changed' } as const
+    return uncachedFor(await check.doubt(again.inputs()))
+  }
+
+  const unlistedInput = async (rule: Uint8Array | undefined) => {
+    const listed = rule ? filesOfRule(rule) : await components.nvccQueries.inputs(call, command)
+    const { files } = scanned.inputs()
+    if (listed.length === 0 || hasUnspellableName(files)) return UNPROVEN
+    const cause = firstUnknown(components.table, call.hello.cwd, listed, files)
+    return cause === undefined ? undefined : ({ reason: 'unlisted-input', cause } as const)
+  }
+
+  return {
+    watchInputs: () => check.watch(scanned.inputs()),
+    async objection({ result, exitCode }, ended) {
+      const run = { exitCode, stdoutBytes: result.stdout.length, began: call.began, ended }
+      const [reason] = runs.flatMap(({ tree }) => whyNotStored({ ...run, clock: tree.clocks }) ?? [])
+      if (reason !== undefined) return { reason }
+      if (!description.outputs.every((name) => result.outputs.has(name))) return { reason: 'outputs-unclear' }
+      const rule = dependencies?.listsAll ? bytesOf(result.outputs.get(dependencies.path)) : undefined
+      try {
+        return (await change()) ?? (await unlistedInput(rule))
+      } catch {
+        return UNPROVEN // Then it is not known.
+      }
+    },
+  }
+}

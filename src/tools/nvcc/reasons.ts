@@ -1,0 +1,57 @@
+import { CC_REASONS } from '../cc/reasons.ts'
+import type { ToolReasons } from '../definition.ts'
+
+declare module '../../action/local-reason.ts' {
+  interface ReasonCodes {
+    nvcc: keyof typeof OWN
+  }
+}
+
+const SEE_MANUAL = 'No action needed: docs/cuda.md says which calls of nvcc are cached.'
+
+const OWN = {
+  cuda: {
+    why: 'CUDA compiles are cached, but not sent to other machines',
+    brief: 'CUDA compiles',
+    one: 'CUDA compile',
+    remedy: 'No action needed: the same call will come from the cache.',
+    isExpected: true,
+  },
+  'cuda-needs-linux': {
+    why: 'nvcc is supported only on Linux',
+    brief: 'CUDA outside Linux',
+    counted: 'with CUDA outside Linux',
+    remedy: SEE_MANUAL,
+    isExpected: true,
+  },
+  'cuda-steps-unknown': {
+    why: 'nvcc rejects its options, or would run steps whose inputs are not known',
+    brief: 'unknown steps of nvcc',
+    counted: 'with unknown steps of nvcc',
+    remedy: 'Add `--dryrun` to the call to see its steps. If it works, please report it with the version of nvcc.',
+  },
+  'cuda-inputs-unknown': {
+    why: 'the files that its CUDA source includes could not be listed',
+    brief: 'CUDA sources with unknown inputs',
+    counted: 'with unknown CUDA inputs',
+    remedy: SEE_MANUAL,
+  },
+}
+
+export const NVCC_REASONS = {
+  own: OWN,
+  misses: CC_REASONS.misses,
+  reworded: {
+    'not-a-compile': { why: 'it links, queries nvcc, or writes something other than an object' },
+    'unknown-language': { why: 'its source is not CUDA', remedy: SEE_MANUAL },
+    'unknown-option': { why: 'it has an option whose inputs and outputs are not known' },
+    'host-specific': { remedy: 'Name the architecture, as in `-arch=sm_86`.' },
+    'response-file': {
+      why: 'its options file is unreadable, names another, or has quotes or characters that are not understood',
+      remedy: SEE_MANUAL,
+    },
+    'extra-input': { why: 'it reads extra files that are not part of its cache key', remedy: SEE_MANUAL },
+    'extra-output': { why: 'it writes extra files that the cache would not return', remedy: SEE_MANUAL },
+    'tells-time': { why: 'it may use the time or the age of a file' },
+  },
+} satisfies ToolReasons

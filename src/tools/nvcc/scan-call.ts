@@ -1,0 +1,115 @@
+import { inFolder } from '../../base/file-name.ts'
+import { isProcessPath } from '../../base/process-path.ts'
+import { type InputPaths, joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
+import { noting } from '../../inputs/dependencies.ts'
+import { disk } from '../../inputs/reads.ts'
+import { type Call, hasOtherView } from '../../scheduler/calls/call.ts'
+import type { TreeShipment } from '../../scheduler/remote/shipment.ts'
+import { pathFolders } from '../../toolchain/program-folders.ts'
+import type { AnyToolchain } from '../../toolchain/toolchain.ts'
+import { findInPath } from '../../toolchain/toolchain-driver.ts'
+import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
+import { refusedVariable } from '../cc/calls/refused-environment.ts'
+import type { CcComponents } from '../cc/components.ts'
+import { type ActionDescription, actionKey } from '../cc/keys/action-key.ts'
+import { actionOf } from '../cc/plans/tree-packer.ts'
+import type { DryRun } from './dry-run.ts'
+import { type HostRun, scanHostRuns } from './host-compiler.ts'
+import { type NvccCommand, parseNvccCommand, type Refusal } from './nvcc-command.ts'
+import type { NvccQueries } from './nvcc-queries.ts'
+import { filesOf, type Part, partOf } from './toolkit.ts'
+import { keyedVariables, refusedNvccVariable } from './variables.ts'
+
+export type NvccComponents = CcComponents & {
+  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
+  readonly nvccQueries: NvccQueries
+}
+
+/** A call with all that its result depends on. */
+export interface ScannedCall {
+  readonly command: NvccCommand
+  readonly runs: readonly [HostRun, ...HostRun[]]
+  readonly shipment: TreeShipment
+  readonly description: ActionDescription & { readonly outputs: readonly string[] }
+  inputs(): InputPaths
+}
+
+/** Finds the inputs of a call, or the reason why they cannot be proven. */
+export async function scanCall(components: NvccComponents, call: Call): Promise<ScannedCall | Refusal> {
+  const { hello, env } = call
+  const { compiler, args, cwd } = hello
+  if (process.platform !== 'linux') return { reason: 'cuda-needs-linux' }
+  if (hasOtherView(components, call)) return { reason: 'other-files' }
+  const command = parseNvccCommand(args, { env, read: (path) => disk.read(inFolder(cwd, path))?.toString() })
+  if ('reason' in command) return command
+  const variable = refusedNvccVariable(env) ?? refusedVariable(env) ?? (isProcessPath(env.get('PWD')) && 'PWD')
+  if (variable) return { reason: 'environment', cause: variable }
+  const toolchain = await components.toolchains.ofProgram(compiler)
+  const profile = toolchain && disk.read(partOf(toolchain.driver, 'profile'))?.toString()
+  if (toolchain === undefined || profile === undefined) return { reason: 'unknown-compiler' }
+  if (components.toolchains.runsOtherPrograms({ ...hello, env })) return { reason: 'other-programs' }
+  const keyed = keyedVariables(env, profile)
+  const dryRun = await components.nvccQueries.dryRun(call, toolchain, command, keyed)
+  if (dryRun === undefined) return { reason: 'cuda-steps-unknown' }
+  const kept = command.forwarded.find((option) => !dryRun.compiling.includes(option))
+  if (kept !== undefined) return { reason: 'unknown-option', cause: kept }
+  const other = otherPart(toolchain, dryRun, cwd)
+  if (other !== undefined) return { reason: 'other-programs', cause: other }
+  const runs = await scanHostRuns(components, call, command, dryRun)
+  if ('reason' in runs) return runs
+  const described = runs.flatMap(({ tree }) => actionOf(tree, call.began) ?? [])
+  if (described.length < runs.length) return { reason: 'tells-time' }
+
+  const { output, dependencies, optionsFiles, recordsTimes } = command
+  const noted = noting()
+  if (noted !== undefined && recordsTimes) noted.readsTimes = true
+  const shipment = joinedShipment(compiler, runs)
+  const description = {
+    ...{ toolchain: toolchain.id, compiler, cwd, args, tree: shipment.tree },
+    env: [...keyed.map((name) => `${name}=${env.get(name)}`), ...(described[0]?.env ?? [])],
+    outputs: [output, ...(dependencies ? [dependencies.path] : [])],
+    date: described.find(({ date }) => date !== undefined)?.date,
+    usesTimestamp: recordsTimes,
+    facts: [...described.map((each) => actionKey(each)), ...optionsFiles.map(({ text }) => text)],
+  }
+  const programs = [compiler, ...filesOf(toolchain.driver), ...runs.map((run) => run.compiler)]
+  const probed = pathsIn(cwd, [...new Set(programs), ...optionsFiles.map(({ path }) => path)])
+  const inputs = () => {
+    const all = joinPaths(...runs.map(({ tree }) => tree.inputs()), { probed })
+    return { files: [...new Set(all.files)], probed: [...new Set(all.probed)] }
+  }
+  return { command, runs, shipment, description, inputs }
+}
+
+/** A part for which nvcc would use another file than the one in its identity. */
+function otherPart({ driver }: AnyToolchain, { variables }: DryRun, cwd: string): Part | undefined {
+  const inPath = (name: string) => findInPath(name, pathFolders(variables.get('PATH'), cwd))
+  const below = (variable: string, name: string) => inFolder(cwd, `${variables.get(variable)}/${name}`)
+  const used: readonly (readonly [Part, string | undefined])[] = [
+    ['profile', below('_HERE_', 'nvcc.profile')],
+    ['libdevice', below('NVVMIR_LIBRARY_DIR', 'libdevice.10.bc')],
+    ['cicc', variables.has('CICC_PATH') ? below('CICC_PATH', 'cicc') : inPath('cicc')],
+    ...(['cudafe++', 'ptxas', 'fatbinary'] as const).map((part) => [part, inPath(part)] as const),
+  ]
+  return used.find(([part, path]) => !path || disk.realPath(path) !== disk.realPath(partOf(driver, part)))?.[0]
+}
+
+/** One tree with the inputs of all runs. The source stays first. */
+function joinedShipment(compiler: string, runs: readonly HostRun[]): TreeShipment {
+  const shipments = runs.map(({ tree }) => tree.shipment)
+  const trees = shipments.map(({ tree }) => tree)
+  const files = uniqueByPath(trees.flatMap((tree) => tree.files))
+  const links = uniqueByPath(trees.flatMap((tree) => tree.links))
+  const folders = [...new Set(trees.flatMap((tree) => tree.folders))]
+  const absent = [...new Set(trees.flatMap((tree) => tree.absent))]
+  const contents = (index: number) => {
+    const indexIn = ({ tree }: TreeShipment) => tree.files.findIndex(({ path }) => path === files[index]?.path)
+    const owner = shipments.find((shipment) => indexIn(shipment) >= 0)
+    return owner?.contents(indexIn(owner))
+  }
+  return { kind: 'tree', compiler, tree: { files, links, folders, absent }, contents }
+}
+
+function uniqueByPath<T extends { readonly path: string }>(all: readonly T[]): readonly T[] {
+  return [...new Map(all.map((each) => [each.path, each])).values()]
+}

@@ -1,0 +1,72 @@
+import { machine } from 'node:os'
+import { basename, dirname, join } from 'node:path'
+import { sha256 } from '../../base/digest.ts'
+import { hasText } from '../../base/large-files.ts'
+import { disk } from '../../inputs/reads.ts'
+import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
+import { isBinary } from '../../toolchain/toolchain-driver.ts'
+import { digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
+import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
+import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
+import { askToIdentify, broken } from '../../toolchain/toolchain-question.ts'
+
+/** The files besides nvcc that take part in a compile, relative to its directory. */
+const PARTS = {
+  profile: 'nvcc.profile',
+  'cudafe++': 'cudafe++',
+  cicc: '../nvvm/bin/cicc',
+  ptxas: 'ptxas',
+  fatbinary: 'fatbinary',
+  libdevice: '../nvvm/libdevice/libdevice.10.bc',
+} as const
+
+export type Part = keyof typeof PARTS
+
+export function partOf(driver: string, part: Part): string {
+  return join(dirname(driver), PARTS[part])
+}
+
+export function filesOf(driver: string): readonly string[] {
+  return [driver, ...Object.values(PARTS).map((path) => join(dirname(driver), path))]
+}
+
+/** It needs no headers, which a sandbox would lack. */
+const PROBE: ToolchainProbe = {
+  input: 'probe.ptx',
+  source: '.version 7.0\n.target sm_80\n.address_size 64\n.visible .entry probe() { ret; }\n',
+  args: ['-cubin', '-arch=sm_80', 'probe.ptx', '-o', 'probe.cubin'],
+  output: 'probe.cubin',
+  digest: sha256,
+}
+
+export const NVCC_TOOLCHAINS: ToolchainKind = {
+  // Its programs have about 200 MB, and compiles that do not wait for their digests are not cached.
+  patienceMs: 60_000,
+  identify,
+  probe: PROBE,
+  shippingProbe: PROBE,
+  // Workers take no CUDA compiles, so a toolkit is identified only when a build calls it.
+  findOnDemand: () => [],
+}
+
+/** Identifies a toolkit by the contents of its programs, wherever it is installed. */
+async function identify(
+  { processes, table, temporaryFolder: cwd }: ToolchainComponents,
+  driver: string,
+): Promise<IdentifiedToolchain<AnyToolchain> | undefined> {
+  if (process.platform !== 'linux' || !isBinary(driver) || !(await hasText(driver, 'nvcc.profile'))) return undefined
+  const paths = filesOf(driver)
+  const files = paths.flatMap((path) => stampFile(path) ?? [])
+  if (files.length < paths.length) throw broken(`its toolkit lacks ${paths.find((path) => !disk.exists(path))}`)
+  const script = (['cudafe++', 'cicc', 'ptxas', 'fatbinary'] as const).find((part) => !isBinary(partOf(driver, part)))
+  if (script !== undefined) throw broken(`its ${script} is a script`)
+  const { stdout } = await askToIdentify(processes, [driver, '--version'], { cwd, env: {} })
+  const [, version] = /^Cuda compilation tools, .* V([\d.]+)$/m.exec(stdout) ?? []
+  if (version === undefined) throw broken('it does not report its version', stdout)
+  const lines = ['nvcc']
+  for (const file of files) lines.push(`${basename(file.path)} ${await digestOfFile(table, file)}`)
+  const identity = lines.join('\n')
+  const id = sha256(identity) as ToolchainId
+  const toolchain = { id, version: `nvcc ${version}`, target: `${machine()}-linux-gnu`, driver }
+  return { toolchain, identity, files, absent: [], configFolders: [], fromPath: [] }
+}

@@ -1,0 +1,22 @@
+/** These add arguments to nvcc's programs, past the allowlist, or make those read other files. */
+const REFUSED =
+  /^(?:(?:CUDAFE|NVVM|PTXAS|OCG|LLVMC|LLVMDIS|NVASM|NVDISASM)_FLAGS|NV_NVVM_VERSION|EDG_\w+|USR_INCLUDE|compiler-bindir)$/
+
+/** What nvcc's programs read, with room for the names of later versions. */
+const KEYED = /^(?:NVCC|NVVM|LIBNVVM|CICC|CUDAFE|PTXAS|FATBIN|NOCOLOR$|(?:SYSTEM_)?INCLUDES$|_TARGET_)/
+
+/** nvcc extends these. What counts is which programs they lead to. */
+export const SEARCH_VARIABLES: readonly string[] = ['PATH', 'LD_LIBRARY_PATH']
+
+/** The name of a variable with which a call has to run untouched, if any. */
+export function refusedNvccVariable(env: ReadonlyMap<string, string>): string | undefined {
+  return [...env.keys()].find((name) => REFUSED.test(name) && env.get(name) !== '')
+}
+
+/** The variables that belong in the key, in sorted order. nvcc's profile can refer to any variable. */
+export function keyedVariables(env: ReadonlyMap<string, string>, profile: string): readonly string[] {
+  const inProfile = new Set(profile.match(/\w+/g))
+  return [...env.keys()]
+    .filter((name) => (KEYED.test(name) || inProfile.has(name)) && !SEARCH_VARIABLES.includes(name))
+    .sort()
+}
