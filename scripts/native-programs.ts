@@ -69,6 +69,12 @@ const NATIVE: readonly NativeProgram[] = [
     without: 'compilers behind wrapper scripts then run locally',
   },
   {
+    name: 'cuda-steps.so',
+    kind: 'library',
+    sources: (platform) => (platform === 'linux' ? ['src/tools/nvcc/steps/redirect.c'] : []),
+    without: 'the steps of CUDA compiles then run locally',
+  },
+  {
     name: 'observe',
     kind: 'program',
     sources: (platform) => (platform === 'linux' ? ['src/tools/rustc/observer/{observe,system-calls}.c'] : []),

@@ -226,6 +226,10 @@ export class CompileCache {
     return this.#components.rules.restricts(key)
   }
 
+  distrusted(): string {
+    return this.#components.rules.distrusted()
+  }
+
   /** Whether earlier results for the key have been cleared or overruled. */
   isOverruled(key: ActionKey): boolean {
     return this.#components.rules.hasRule(key)

@@ -97,6 +97,11 @@ export class ResultRules {
     return this.#onlyProducer !== undefined || this.#producers.size > 0 || this.hasRule(key)
   }
 
+  /** Changes whenever the results of another producer are refused. Empty if there is none. */
+  distrusted(): string {
+    return [...this.#producers, ...(this.#onlyProducer ? [this.#onlyProducer] : [])].sort().join()
+  }
+
   /** Whether a rule requires a result other than this one. */
   requiresOther(key: ActionKey, fingerprint: number): boolean {
     const required = this.#keys.get(prefixOf(key))?.[1] ?? NO_FINGERPRINT

@@ -4,7 +4,14 @@ import { basename, dirname, join } from 'node:path'
 const REPOSITORY = join(import.meta.dirname, '../..')
 
 /** The native programs that are built only on Linux. */
-const LINUX_PROGRAMS: readonly string[] = ['sandbox', 'preload.so', 'follow.so', 'observe', 'observe.so']
+const LINUX_PROGRAMS: readonly string[] = [
+  'sandbox',
+  'preload.so',
+  'follow.so',
+  'observe',
+  'observe.so',
+  'cuda-steps.so',
+]
 
 /**
  * Copies the built package without `LINUX_PROGRAMS`, and makes its entry points load the module `prelude` first. No

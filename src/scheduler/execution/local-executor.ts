@@ -24,10 +24,10 @@ export function localExecutor(components: ExecutorComponents): Executor {
       // At a terminal, a compiler whose diagnostics format is unknown needs the real stderr.
       const canCapture = reader.format !== undefined || !call.hello.stderrIsTerminal
       const captures = job.onResult !== undefined && !policy.cache?.remoteOnly && canCapture
-      const run = async (writing: Writing, command: Command) => {
+      const run = async (writing: Writing, prepared: Prepared) => {
         job.caching?.watchInputs()
         if (job.capture) return job.capture({ launcher, writing, onResult: job.onResult })
-        return runCaptured(components, job, launcher, writing, command)
+        return runCaptured(components, job, launcher, writing, prepared)
       }
       const capture =
         captures || job.capture ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
@@ -39,7 +39,9 @@ export function localExecutor(components: ExecutorComponents): Executor {
   }
 }
 
-type Command = PreparedRun['command']
+type Prepared = Pick<PreparedRun, 'command' | 'run'>
+
+const AS_CALLED: Prepared = { command: (argv) => argv }
 
 export interface LocalRun {
   readonly reason: LocalReason
@@ -49,7 +51,7 @@ export interface LocalRun {
   readonly hintFor?: Job['hintFor']
   /** Runs the compiler as a child. Without it, the launcher becomes the compiler. */
   readonly capture?:
-    | { readonly outputs: readonly string[]; run(writing: Writing, command: Command): Promise<CapturedEnd> }
+    | { readonly outputs: readonly string[]; run(writing: Writing, prepared: Prepared): Promise<CapturedEnd> }
     | undefined
 }
 
@@ -86,11 +88,11 @@ async function runInSlot(
   let prepared: PreparedRun | undefined
   try {
     prepared = await prepareLocalRun?.(slot)
-    const command: Command = prepared?.command ?? ((argv) => argv)
+    const { command } = prepared ?? AS_CALLED
     if (options.announces) launcher.print('stderr', announcedReason(reason, text, cause))
     const hint = options.announces ? hintFor?.(reason) : undefined
     if (hint !== undefined) launcher.print('stderr', `  hint: ${hint}\n`)
-    if (capture !== undefined) return { ...finished, ...(await capture.run(writing, command)) }
+    if (capture !== undefined) return { ...finished, ...(await capture.run(writing, prepared ?? AS_CALLED)) }
     await launcher.become(command([compiler, ...args]))
     return finished
   } finally {
@@ -119,7 +121,7 @@ async function runCaptured(
   { call, action, policy, reader, remote, onResult, resultMemory: memory }: Job,
   launcher: LauncherConnection,
   writing: Writing,
-  command: Command,
+  { command, run = (request) => launcher.run(request) }: Prepared,
 ): Promise<CapturedEnd> {
   const { compiler, args, cwd } = launcher.hello
   const { outputs: names } = action.command
@@ -135,7 +137,7 @@ async function runCaptured(
   )
   const { ownFormat: format = PLAIN_FORMAT } = reader
   const argv = command([compiler, ...format.args, ...(action.localArgs ?? []), ...args])
-  const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
+  const child = await run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
   if (child === undefined || child.overflowed) {
     await launcher.become(command([compiler, ...args]))
     return { uncached: child?.overflowed ? { reason: 'prints-much' } : UNPROVEN }

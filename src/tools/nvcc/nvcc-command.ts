@@ -18,6 +18,9 @@ export interface NvccCommand {
   readonly hostCompiler: string | undefined
   /** Whether the object may hold the modification times of its sources. */
   readonly recordsTimes: boolean
+  readonly hasThreads: boolean
+  /** Whether ptxas reports on each kernel. */
+  readonly printsStatistics: boolean
 }
 
 interface OptionsFile {
@@ -79,6 +82,10 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
     forwarded: unknown.flatMap(({ words }) => words),
     hostCompiler: valueFor('host-compiler') ?? context.env.get('NVCC_CCBIN'),
     recordsTimes: withRole(all, 'records-times').length > 0,
+    hasThreads: withRole(all, 'threads').length > 0,
+    printsStatistics: all.some(
+      ({ option, value = '' }) => option?.name === '-res-usage' || (option?.name === '-Xptxas' && /-v/.test(value)),
+    ),
   }
 }
 

@@ -4,24 +4,25 @@ import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
-import type { CachingPlan, DiagnosticsReader } from '../../scheduler/execution/action.ts'
+import type { CachingPlan } from '../../scheduler/execution/action.ts'
 import { sizeOf } from '../../scheduler/placing/job-costs.ts'
-import { leaveToCompiler, VERBATIM_READER } from '../../scheduler/planning/delivery.ts'
+import { leaveToCompiler } from '../../scheduler/planning/delivery.ts'
 import type { Described, Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
 import { expectedOutputs } from '../cc/calls/expected-outputs.ts'
 import { CAUSE_MAX_LENGTH } from '../cc/calls/invocation.ts'
-import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
 import { actionKey } from '../cc/keys/action-key.ts'
 import { identityOf } from '../cc/keys/identity.ts'
 import { writeOutputs } from '../cc/plans/delivery.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
+import { readerOf } from './messages.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
+import type { RunningCalls } from './steps/running-calls.ts'
 
-/** nvcc: a whole call is one action, for the host and all architectures. On a miss, nvcc runs as it was called. */
-export function nvccTool(components: NvccComponents): Tool {
+/** nvcc: a whole call is one action, for the host and all architectures. On a miss, its slow steps go to peers. */
+export function nvccTool(components: NvccComponents, running: RunningCalls): Tool {
   return {
-    plan: (call) => plan(components, call),
+    plan: (call) => plan(components, running, call),
     giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
   }
 }
@@ -31,7 +32,8 @@ export function describeNvcc({ hello }: Call): Described {
   return { subject: source ?? hello.tool, isCompile: source !== undefined }
 }
 
-async function plan(components: NvccComponents, call: Call): Promise<Planned | Untouched> {
+async function plan(components: NvccComponents, running: RunningCalls, call: Call): Promise<Planned | Untouched> {
+  if (running.isStep(call)) return { ...untouched(call, { reason: 'not-a-compile' }), split: running.ofSteps }
   const scanned = await scanCall(components, call)
   if ('reason' in scanned) return untouched(call, scanned)
   const { command, runs, shipment, description } = scanned
@@ -55,6 +57,7 @@ async function plan(components: NvccComponents, call: Call): Promise<Planned | U
     policy: { where: 'local', priority: 'build', localReason: 'cuda', cache: { lookup: 'mesh', store: 'now' } },
     reader: readerOf(call),
     caching: cachingPlan(components, call, scanned),
+    prepareLocalRun: async (slot) => running.begin(call, scanned, slot),
     deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
   }
 }
@@ -64,12 +67,6 @@ function untouched(call: Call, { reason, cause }: Refusal): Untouched {
   const light = call.hello.args.length === 1 && !described.isCompile // Such as `--version`.
   const isProbe = reason === 'configure-test'
   return { kind: 'untouched', ...described, isProbe, reason, cause: cause?.slice(0, CAUSE_MAX_LENGTH), light }
-}
-
-/** At a terminal, nvcc's programs colour their messages, and no option makes them do that in a pipe. */
-function readerOf({ hello, env }: Call): DiagnosticsReader {
-  const show = async (stderr: Uint8Array) => (stderr.length > 0 && hello.stderrIsTerminal ? undefined : stderr)
-  return { ...VERBATIM_READER, isCommon: async () => isEnglishLocale(env), show, showOwn: show }
 }
 
 function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCall): CachingPlan {

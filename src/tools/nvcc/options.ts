@@ -10,6 +10,7 @@ export type Role =
   | 'host-compiler'
   | 'architecture'
   | 'records-times'
+  | 'threads'
 
 export interface NvccOption {
   /** Its short name. */
@@ -64,6 +65,7 @@ const ROWS: readonly (Omit<NvccOption, 'name'> & { readonly names: string })[] =
     role: 'architecture',
   },
   { names: '-G,--device-debug -lineinfo,--generate-line-info', role: 'records-times' },
+  { names: '-t,--threads', value: WORD, role: 'threads' },
   // These reach the host compiler, whose own allowlist then applies.
   {
     names: `-I,--include-path -isystem,--system-include -include,--pre-include -D,--define-macro -U,--undefine-macro
@@ -76,7 +78,7 @@ const ROWS: readonly (Omit<NvccOption, 'name'> & { readonly names: string })[] =
   { names: '-Xcudafe,--cudafe-options', value: FOR_FRONT_END },
   { names: '-Xfatbin,--fatbin-options', value: FOR_FATBINARY },
   {
-    names: `-O,--optimize -std -m,--machine -t,--threads -rdc,--relocatable-device-code -maxrregcount -ftz -prec-div
+    names: `-O,--optimize -std -m,--machine -rdc,--relocatable-device-code -maxrregcount -ftz -prec-div
       -prec-sqrt -fmad -default-stream -Werror -diag-error -diag-suppress -diag-warn -dopt -Ofc,--Ofast-compile
       -ftemplate-backtrace-limit -ftemplate-depth -compress-mode -static-global-template-stub -frandom-seed
       -device-entity-has-hidden-visibility -brief-diag,--brief-diagnostics -jtd,--jump-table-density

@@ -11,7 +11,7 @@ const SEE_MANUAL = 'No action needed: docs/cuda.md says which calls of nvcc are 
 
 const OWN = {
   cuda: {
-    why: 'CUDA compiles are cached, but not sent to other machines',
+    why: 'nvcc itself always runs locally, and only its slow steps go to other machines',
     brief: 'CUDA compiles',
     one: 'CUDA compile',
     remedy: 'No action needed: the same call will come from the cache.',

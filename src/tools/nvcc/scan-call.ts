@@ -1,5 +1,6 @@
 import { inFolder } from '../../base/file-name.ts'
 import { isProcessPath } from '../../base/process-path.ts'
+import type { CompileCache } from '../../cache/compile-cache.ts'
 import { type InputPaths, joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
 import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
@@ -22,12 +23,15 @@ import { keyedVariables, refusedNvccVariable } from './variables.ts'
 
 export type NvccComponents = CcComponents & {
   readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
+  readonly cache: Pick<CompileCache, 'distrusted'>
   readonly nvccQueries: NvccQueries
 }
 
 /** A call with all that its result depends on. */
 export interface ScannedCall {
   readonly command: NvccCommand
+  readonly toolchain: AnyToolchain
+  readonly architectures: number
   readonly runs: readonly [HostRun, ...HostRun[]]
   readonly shipment: TreeShipment
   readonly description: ActionDescription & { readonly outputs: readonly string[] }
@@ -70,7 +74,12 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
     outputs: [output, ...(dependencies ? [dependencies.path] : [])],
     date: described.find(({ date }) => date !== undefined)?.date,
     usesTimestamp: recordsTimes,
-    facts: [...described.map((each) => actionKey(each)), ...optionsFiles.map(({ text }) => text)],
+    // A result names only one producer, although any peer may have run its steps.
+    facts: [
+      components.cache.distrusted(),
+      ...described.map((each) => actionKey(each)),
+      ...optionsFiles.map(({ text }) => text),
+    ],
   }
   const programs = [compiler, ...filesOf(toolchain.driver), ...runs.map((run) => run.compiler)]
   const probed = pathsIn(cwd, [...new Set(programs), ...optionsFiles.map(({ path }) => path)])
@@ -78,7 +87,7 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
     const all = joinPaths(...runs.map(({ tree }) => tree.inputs()), { probed })
     return { files: [...new Set(all.files)], probed: [...new Set(all.probed)] }
   }
-  return { command, runs, shipment, description, inputs }
+  return { command, toolchain, architectures: dryRun.preprocessing.length - 1, runs, shipment, description, inputs }
 }
 
 /** A part for which nvcc would use another file than the one in its identity. */

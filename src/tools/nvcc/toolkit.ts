@@ -45,8 +45,15 @@ export const NVCC_TOOLCHAINS: ToolchainKind = {
   identify,
   probe: PROBE,
   shippingProbe: PROBE,
-  // Workers take no CUDA compiles, so a toolkit is identified only when a build calls it.
-  findOnDemand: () => [],
+  findOnDemand,
+}
+
+function findOnDemand(pathFolders: readonly string[]): readonly string[] {
+  const toolkits = disk.namesIn('/usr/local').filter((name) => /^cuda(?:-|$)/.test(name))
+  const folders = [...pathFolders, ...toolkits.map((name) => `/usr/local/${name}/bin`), '/opt/cuda/bin']
+  return process.platform === 'linux'
+    ? folders.map((folder) => `${folder}/nvcc`).filter((path) => disk.exists(path))
+    : []
 }
 
 /** Identifies a toolkit by the contents of its programs, wherever it is installed. */

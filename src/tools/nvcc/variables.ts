@@ -13,6 +13,11 @@ export function refusedNvccVariable(env: ReadonlyMap<string, string>): string | 
   return [...env.keys()].find((name) => REFUSED.test(name) && env.get(name) !== '')
 }
 
+/** Whether cicc or ptxas may read one of these variables. A worker gives them none. */
+export function changesDeviceSteps(env: ReadonlyMap<string, string>): boolean {
+  return [...env.keys()].some((name) => /^(?:NVVM|LIBNVVM|CICC|PTXAS)/.test(name))
+}
+
 /** The variables that belong in the key, in sorted order. nvcc's profile can refer to any variable. */
 export function keyedVariables(env: ReadonlyMap<string, string>, profile: string): readonly string[] {
   const inProfile = new Set(profile.match(/\w+/g))

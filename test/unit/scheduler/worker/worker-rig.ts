@@ -21,7 +21,7 @@ import type { WorkerHealth } from '../../../../src/scheduler/worker/worker-healt
 import type { Toolchain, ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { ccRules } from '../../../../src/tools/cc/worker/compile-rules.ts'
 import { TIDY_RULES } from '../../../../src/tools/clang-tidy/tidy-requests.ts'
-import { NVCC_RULES } from '../../../../src/tools/nvcc/definition.ts'
+import { NVCC_RULES } from '../../../../src/tools/nvcc/steps/step-rules.ts'
 import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { sessionPair } from '../../status/session-pair.ts'

@@ -35,6 +35,8 @@ test("CMake's command line is a compile with a dependency file", () => {
     forwarded: ['-fPIC'],
     hostCompiler: 'g++',
     recordsTimes: false,
+    hasThreads: false,
+    printsStatistics: false,
   })
 })
 

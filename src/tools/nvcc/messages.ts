@@ -1,0 +1,10 @@
+import type { Call } from '../../scheduler/calls/call.ts'
+import type { DiagnosticsReader } from '../../scheduler/execution/action.ts'
+import { VERBATIM_READER } from '../../scheduler/planning/delivery.ts'
+import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
+
+/** At a terminal, nvcc's programs colour their messages, and no option makes them do that in a pipe. */
+export function readerOf({ hello, env }: Call): DiagnosticsReader {
+  const show = async (stderr: Uint8Array) => (stderr.length > 0 && hello.stderrIsTerminal ? undefined : stderr)
+  return { ...VERBATIM_READER, isCommon: async () => isEnglishLocale(env), show, showOwn: show }
+}

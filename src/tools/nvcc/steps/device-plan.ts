@@ -1,0 +1,75 @@
+import type { TreeFile } from '../../../action/input-tree.ts'
+import { isGuarded, NOTHING_MORE } from '../../../action/shown-paths.ts'
+import { sha256 } from '../../../base/digest.ts'
+import { inFolder } from '../../../base/file-name.ts'
+import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { disk } from '../../../inputs/reads.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { CostSample } from '../../../scheduler/placing/job-costs.ts'
+import { writeFiles } from '../../../scheduler/planning/delivery.ts'
+import type { Planned, ToolComponents } from '../../../scheduler/planning/tool.ts'
+import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
+import { readerOf } from '../messages.ts'
+import type { DeviceProgram, DeviceStep } from './device-step.ts'
+
+/** The first estimates. cicc takes a second for the toolkit's headers alone. */
+const COSTS: Readonly<Record<DeviceProgram, CostSample>> = {
+  cicc: { cpuMs: 3_000, bytes: 1_500_000, compiles: 1 },
+  ptxas: { cpuMs: 1_000, bytes: 1_000, compiles: 1 },
+}
+
+export interface DevicePlanInit {
+  readonly step: DeviceStep
+  readonly toolchain: AnyToolchain
+  /** As the call of nvcc names it. */
+  readonly source: string
+}
+
+/** Plans a run of cicc or ptxas. It is not cached, because its files have nvcc's process ID in their names and contents. */
+export function planDeviceStep(
+  components: ToolComponents,
+  call: Call,
+  { step, toolchain, source }: DevicePlanInit,
+): Planned | undefined {
+  const { program, args, inputs, outputs, architecture } = step
+  const { cwd } = call.hello
+  if ([cwd, ...inputs, ...outputs].some((path) => isGuarded(path, NOTHING_MORE))) return undefined
+  const contents = inputs.flatMap((path) => disk.read(path, INPUT_MAX_BYTES) ?? [])
+  if (contents.length < inputs.length) return undefined
+  const files = contents.map(
+    (bytes, at): TreeFile => ({ path: inputs[at] ?? '', digest: sha256(bytes), bytes: bytes.length, mtimeSeconds: 0 }),
+  )
+  const tree = { files, links: [], folders: [cwd], absent: [] }
+  const subject = `${source} (${program} for ${architecture})`
+  return {
+    kind: 'action',
+    subject,
+    isCompile: true,
+    action: {
+      command: { tool: 'nvcc', toolchain: toolchain.id, args: [program, ...args], cwd, env: [], outputs },
+      inputs: { kind: 'tree', compiler: toolchain.driver, tree, contents: (index) => contents[index] },
+      outputs: outputs.map((path) => ({ path, kind: program === 'ptxas' ? 'object' : 'optional' })),
+      size: { source: inFolder(cwd, subject), bytes: files[0]?.bytes ?? 0, prior: COSTS[program] },
+    },
+    policy: { where: 'any', priority: 'build', retries: true, hedges: call.options.peer === undefined },
+    reader: readerOf(call),
+    remote: {
+      placement: (job) => ({ ...job, only: peersWithToolkit(components, toolchain) }),
+      actionFor: (action) => action,
+      accept({ exitCode, outputs: written, stdout, stderr }) {
+        if (exitCode !== 0 || !outputs.every((path) => written.has(path))) return 'remote-failed'
+        return { result: { outputs: written, stdout, stderr }, readFrom: 'copies' }
+      },
+    },
+    deliver: (...delivery) => writeFiles(components, () => 0o666, ...delivery),
+  }
+}
+
+/** Older releases announce no toolkits, so they are never among these. */
+function peersWithToolkit({ peers }: ToolComponents, toolchain: AnyToolchain): ReadonlySet<PeerId> {
+  const able = peers().filter(
+    ({ announcement: { takesTrees, tools } }) => takesTrees && tools?.nvcc?.includes(toolchain.id),
+  )
+  return new Set(able.map(({ id }) => id))
+}

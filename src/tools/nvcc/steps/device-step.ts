@@ -1,0 +1,84 @@
+import { isNormalPath } from '../../../base/normal-path.ts'
+
+/** A run of cicc or ptxas that reads and writes only the files that it names. */
+export interface DeviceStep {
+  readonly program: DeviceProgram
+  readonly args: readonly string[]
+  /** The code comes first. */
+  readonly inputs: readonly string[]
+  readonly outputs: readonly string[]
+  readonly architecture: string
+}
+
+export type DeviceProgram = keyof typeof SYNTAX
+
+interface Syntax {
+  /** The options that are one argument. */
+  readonly flags: RegExp
+  /** The options that take the next argument. A `name` is only written into the outputs. */
+  readonly valued: Readonly<Record<string, 'input' | 'output' | 'name' | 'word'>>
+}
+
+function anyOf(options: string): RegExp {
+  return new RegExp(`^(?:${options.trim().split(/\s+/).join('|')})$`)
+}
+
+/** Debug information and line tables are missing on purpose: ptxas then examines the sources. */
+const SYNTAX = {
+  cicc: {
+    flags: anyOf(String.raw`
+      --c\+\+\d\d --(?:gnu|clang)_version=\d+ --clang --static-host-stub --device-hidden-visibility --allow_managed
+      --display_error_number --promote_warnings -w --diag_(?:suppress|remark|warning|error)=[\w,]+ --extended-lambda
+      --relaxed_constexpr --device-c --unsigned_chars --unsigned_wchar_t --no_exceptions --pending_instantiations=\d+
+      -m64 --no-version-ident -(?:ftz|prec_div|prec_sqrt|fmad)=[01] -fast-math --gen_div_approx_ftz -tused -O[0-3]`),
+    valued: {
+      '-arch': 'word',
+      '-maxreg': 'word',
+      '--diag_suppress': 'word',
+      '--diag_warning': 'word',
+      '--diag_error': 'word',
+      '--orig_src_file_name': 'name',
+      '--orig_src_path_name': 'name',
+      '--include_file_name': 'name',
+      '--module_id_file_name': 'input',
+      '--gen_c_file_name': 'output',
+      '--stub_file_name': 'output',
+      '--gen_device_file_name': 'output',
+      '-olto': 'output',
+      '-o': 'output',
+    },
+  },
+  ptxas: {
+    flags: anyOf(String.raw`
+      -arch=sm_\w+ -m64 -w --warning-as-error --compile-only --?maxrregcount=\d+ -O[0-3] -v --verbose -dlcm=[a-z]{2}
+      -warn-spills --warn-on-spills -warn-lmem-usage --warn-on-local-memory-usage`),
+    valued: { '-o': 'output' },
+  },
+} satisfies Record<string, Syntax>
+
+const VALUES = { word: /^\w[\w,]*$/, name: /^[^-@\0][^\0]*$/, input: /^\//, output: /^\// } as const
+
+/** Parses a program's name and arguments, from nvcc or from a peer. Undefined unless the allowlist has all of them. */
+export function parseDeviceStep([program, ...args]: readonly string[]): DeviceStep | undefined {
+  if (program !== 'cicc' && program !== 'ptxas') return undefined
+  const { flags, valued }: Syntax = SYNTAX[program]
+  const code: string[] = []
+  const named: Record<keyof typeof VALUES, string[]> = { input: [], output: [], name: [], word: [] }
+  for (let at = 0; at < args.length; at += 1) {
+    const arg = args[at] ?? ''
+    const kind = Object.hasOwn(valued, arg) ? valued[arg] : undefined
+    if (kind !== undefined) {
+      at += 1
+      const value = args[at] ?? ''
+      if (!VALUES[kind].test(value)) return undefined
+      named[kind].push(value)
+    } else if (arg.startsWith('/')) code.push(arg)
+    else if (!flags.test(arg)) return undefined
+  }
+  const inputs = [...code, ...named.input]
+  const files = [...inputs, ...named.output]
+  const architecture = args.map((arg) => /^(?:-arch=)?((?:sm|compute)_\w+)$/.exec(arg)?.[1]).find(Boolean)
+  const arePlain = files.every((path) => isNormalPath(path) && !path.includes('\0'))
+  if (code.length !== 1 || !args.includes('-o') || !arePlain || new Set(files).size < files.length) return undefined
+  return architecture === undefined ? undefined : { program, args, inputs, outputs: named.output, architecture }
+}

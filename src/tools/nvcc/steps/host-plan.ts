@@ -1,0 +1,48 @@
+import type { Call } from '../../../scheduler/calls/call.ts'
+import { PendingOutputs } from '../../../scheduler/execution/pending-outputs.ts'
+import type { Planned } from '../../../scheduler/planning/tool.ts'
+import type { CcComponents } from '../../cc/components.ts'
+import { compilerTool } from '../../cc/plans/compiler-tool.ts'
+
+/**
+ * Plans the compile of the generated host code like any C++ compile, except that it is neither cached nor repeated. Its
+ * object becomes the result of the whole call, so only an exact one will do.
+ */
+export async function planHostStep(components: CcComponents, call: Call, source: string): Promise<Planned | undefined> {
+  const options = { ...call.options, compatible: false }
+  // The call of nvcc has registered the object. A second writer would keep its result out of the cache.
+  const pendingOutputs = new PendingOutputs({ files: components.table })
+  const planned = await compilerTool({ ...components, pendingOutputs }).plan({ ...call, options })
+  if (planned.kind !== 'action' || planned.remote === undefined || planned.action.inputs?.kind !== 'tree')
+    return undefined
+  const { action, policy, reader, remote, deliver } = planned
+  const toolchain = await components.toolchains.byDriver(call.hello.compiler)
+  if (toolchain === undefined) return undefined
+  const subject = `${source} (host code)`
+  const takingTrees = () => components.peers().filter(({ id }) => components.treePacker.mayGoTo(id, toolchain))
+  return {
+    kind: 'action',
+    subject,
+    isCompile: true,
+    action: { ...action, identity: undefined, localOutputs: [] },
+    policy: { ...policy, cache: undefined },
+    reader,
+    remote: {
+      ...remote,
+      placement: (job, tried) => {
+        const placed = remote.placement?.(job, tried) ?? job
+        const able = takingTrees().filter(({ id }) => placed.only?.has(id) ?? true)
+        return { ...placed, only: new Set(able.map(({ id }) => id)) }
+      },
+      actionFor(given, peer) {
+        const sent = remote.actionFor(given, peer)
+        return sent?.inputs?.kind === 'tree' ? sent : undefined
+      },
+    },
+    deliver,
+    async capture({ launcher }) {
+      await launcher.become([launcher.hello.compiler, ...launcher.hello.args])
+      return {}
+    },
+  }
+}

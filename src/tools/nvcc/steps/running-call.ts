@@ -1,0 +1,125 @@
+import { basename } from 'node:path'
+import { asBuffer } from '../../../base/bytes.ts'
+import { inFolder } from '../../../base/file-name.ts'
+import type { Slot } from '../../../base/slots.ts'
+import { disk } from '../../../inputs/reads.ts'
+import type { Call, LauncherCall, LocalLimit } from '../../../scheduler/calls/call.ts'
+import type { ChildRequest, ChildResult, LauncherConnection } from '../../../scheduler/calls/launcher-connection.ts'
+import { slotFor } from '../../../scheduler/calls/suspension.ts'
+import { Lanes } from '../../../scheduler/planning/lanes.ts'
+import type { Planned, RunPart } from '../../../scheduler/planning/tool.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { findInPath } from '../../../toolchain/toolchain-driver.ts'
+import type { NvccComponents, ScannedCall } from '../scan-call.ts'
+import { partOf } from '../toolkit.ts'
+import { changesDeviceSteps } from '../variables.ts'
+import { planDeviceStep } from './device-plan.ts'
+import { parseDeviceStep } from './device-step.ts'
+import { planHostStep } from './host-plan.ts'
+
+export interface RunningCallInit {
+  readonly call: Call
+  readonly launcher: LauncherConnection
+  readonly scanned: ScannedCall
+  /** The local slot in which nvcc runs. */
+  readonly slot: Slot
+}
+
+/** nvcc prints these itself, before any step. */
+const OWN_WARNINGS = /^nvcc warning .*\n/gm
+
+/** A run of nvcc whose slow steps come to the node. */
+export class RunningCall {
+  readonly #components: NvccComponents
+  readonly #init: RunningCallInit
+  readonly #localLimit: LocalLimit | undefined
+  /** Set while nvcc runs with threads that the user has not asked for. */
+  #parallel: { printed: string; hasReachedHostCode: boolean } | undefined
+
+  constructor(components: NvccComponents, init: RunningCallInit) {
+    this.#components = components
+    this.#init = init
+    // Without `--threads`, the plain call runs one step at a time.
+    const lanes = new Lanes()
+    lanes.add(init.launcher, 1)
+    const oneAtATime: LocalLimit = { hold: lanes.hold, room: (idleCores) => Math.min(idleCores, lanes.room) }
+    this.#localLimit = init.scanned.command.hasThreads ? undefined : oneAtATime
+  }
+
+  /**
+   * Runs nvcc with a thread for each architecture. Threads change the order of messages and what is printed after an
+   * error, so nvcc runs again as it was called if it fails, or prints anything before its last step.
+   */
+  async run(request: ChildRequest): Promise<ChildResult | undefined> {
+    const { launcher, scanned } = this.#init
+    const { hasThreads, printsStatistics, recordsTimes } = scanned.command
+    if (scanned.architectures < 2 || hasThreads || printsStatistics || recordsTimes) return launcher.run(request)
+    const parallel = { printed: '', hasReachedHostCode: false }
+    this.#parallel = parallel
+    const onOutput = (_: unknown, bytes: Uint8Array) => {
+      if (!parallel.hasReachedHostCode && !this.#isSpoiled()) parallel.printed += asBuffer(bytes).toString('latin1')
+    }
+    const argv = [...request.argv, `--threads=${scanned.architectures}`]
+    const child = await launcher.run({ ...request, argv, onOutput })
+    const isAsPlain = child?.exitCode === 0 && !this.#isSpoiled()
+    this.#parallel = undefined
+    return isAsPlain ? child : launcher.run(request)
+  }
+
+  #isSpoiled(): boolean {
+    return (this.#parallel?.printed.replace(OWN_WARNINGS, '') ?? '').includes('\n')
+  }
+
+  /** Runs one step, and ends its launcher. The step's arguments begin with its program. */
+  async serve(inner: LauncherCall, run: RunPart): Promise<void> {
+    const { launcher, hello } = inner
+    // A failed step ends nvcc, which then removes its temporary files. A signal would leave them.
+    if (this.#isSpoiled()) return void (await launcher.exit(1))
+    this.#init.slot.release()
+    const step = { ...inner, localLimit: this.#localLimit }
+    const planned = await this.#plan(step)
+    if (planned !== undefined) return run(step, async () => this.#withOrigins(planned))
+    const runLocally = async () => {
+      const slot = await slotFor(launcher, this.#components.localSlots)
+      await launcher.become([hello.compiler, ...hello.args]).finally(() => slot.release())
+    }
+    await (this.#localLimit?.hold(runLocally, launcher.closed) ?? runLocally())
+  }
+
+  /** Undefined for a step that has to run locally. */
+  async #plan(inner: Call): Promise<Planned | undefined> {
+    const { call, scanned } = this.#init
+    const { toolchain, command, runs } = scanned
+    const { hello, env } = inner
+    const [program = '', ...args] = hello.args
+    const path = program.includes('/')
+      ? inFolder(hello.cwd, program)
+      : findInPath(program, pathFolders(env.get('PATH'), hello.cwd))
+    if (path === runs[0].compiler && this.#parallel) this.#parallel.hasReachedHostCode = true
+    if (path === undefined || this.#components.privacy.ofJob({ call })) return undefined
+    if (path === runs[0].compiler) {
+      const host = { ...inner, hello: { ...hello, compiler: path, tool: program, args } }
+      return planHostStep(this.#components, host, command.source)
+    }
+    const step = parseDeviceStep([basename(path), ...args])
+    if (step === undefined || changesDeviceSteps(call.env)) return undefined
+    if (disk.realPath(path) !== disk.realPath(partOf(toolchain.driver, step.program))) return undefined
+    return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source })
+  }
+
+  /** A step's temporary files do not show where their text came from, so it is private whenever the call is. */
+  #withOrigins(planned: Planned): Planned {
+    const { call, scanned } = this.#init
+    const { files, links } = scanned.shipment.tree
+    const origins = [...files, ...links, ...scanned.command.optionsFiles].map(({ path }) => path)
+    const { action, remote } = planned
+    return {
+      ...planned,
+      action: { ...action, origins },
+      remote: remote && {
+        ...remote,
+        prepare: async (peer) => this.#components.privacy.ofJob({ call }) ?? remote.prepare?.(peer),
+      },
+    }
+  }
+}

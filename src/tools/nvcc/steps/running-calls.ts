@@ -1,0 +1,89 @@
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { ifThere } from '../../../base/if-there.ts'
+import type { Slot } from '../../../base/slots.ts'
+import { disk } from '../../../inputs/reads.ts'
+import type { Call } from '../../../scheduler/calls/call.ts'
+import type { PreparedRun } from '../../../scheduler/execution/action.ts'
+import type { Split } from '../../../scheduler/planning/tool.ts'
+import type { NvccComponents, ScannedCall } from '../scan-call.ts'
+import { RunningCall } from './running-call.ts'
+
+export interface RunningCallsInit {
+  readonly launcherPath: string | undefined
+  readonly stateDirectory: string
+}
+
+/** Tells which call a step belongs to. */
+const CALL_VARIABLE = 'HG_NVCC_CALL'
+const ENV_PROGRAM = '/usr/bin/env'
+/** A step's launcher takes this for its compiler. Its name selects this tool, and without a node it runs the step. */
+const SCRIPT = { path: 'steps/nvcc', text: '#!/bin/sh\nexec "$@"\n' }
+
+/** Has the slow steps of nvcc call the launcher (redirect.c), and finds the call that each belongs to. */
+export class RunningCalls {
+  readonly #components: NvccComponents
+  readonly #launcherPath: string | undefined
+  readonly #script: string
+  readonly #running = new Map<string, RunningCall>()
+
+  constructor(components: NvccComponents, { launcherPath, stateDirectory }: RunningCallsInit) {
+    this.#components = components
+    this.#launcherPath = launcherPath
+    this.#script = join(stateDirectory, SCRIPT.path)
+  }
+
+  isStep({ hello }: Call): boolean {
+    return hello.compiler === this.#script
+  }
+
+  /** A step's call may be unknown: the node was restarted, or nvcc was killed. */
+  readonly ofSteps: Split = {
+    logsParts: true,
+    serve: async (inner, run) => {
+      const { launcher, hello, env } = inner
+      const running = this.#running.get(env.get(CALL_VARIABLE) ?? '')
+      await (running?.serve(inner, run) ?? launcher.become([hello.compiler, ...hello.args]))
+      return true
+    },
+  }
+
+  /** Undefined if no peer could help, so that nvcc runs just as it was called. */
+  begin(call: Call, scanned: ScannedCall, slot: Slot): PreparedRun | undefined {
+    const { peers, privacy, random } = this.#components
+    const { hello, env, options, launcher } = call
+    const launcherPath = this.#launcherPath
+    if (launcher === undefined || launcherPath === undefined || options.verify || env.has('LD_PRELOAD'))
+      return undefined
+    if (!peers().some(({ announcement }) => announcement.takesTrees) || privacy.ofJob({ call })) return undefined
+    const library = join(dirname(launcherPath), 'cuda-steps.so')
+    // LD_PRELOAD splits at spaces and colons, and expands `$`. `env` would take a path with `=` for a variable.
+    if (/[\s:$]/.test(library) || hello.compiler.includes('=')) return undefined
+    if (!disk.exists(library) || !disk.exists(ENV_PROGRAM) || !this.#hasScript()) return undefined
+    const id = random.hex(8)
+    const running = new RunningCall(this.#components, { call, launcher, scanned, slot })
+    this.#running.set(id, running)
+    const variables = [
+      `LD_PRELOAD=${library}`,
+      `HG_NVCC_LAUNCHER=${launcherPath}`,
+      `HG_NVCC_SCRIPT=${this.#script}`,
+      `${CALL_VARIABLE}=${id}`,
+    ]
+    return {
+      command: (argv) => [ENV_PROGRAM, ...variables, ...argv],
+      run: (request) => running.run(request),
+      end: async () => void this.#running.delete(id),
+    }
+  }
+
+  #hasScript(): boolean {
+    const isWritten = () => disk.read(this.#script)?.toString() === SCRIPT.text
+    if (isWritten()) return true
+    ifThere(() => {
+      mkdirSync(dirname(this.#script), { recursive: true })
+      writeFileSync(`${this.#script}.new`, SCRIPT.text, { mode: 0o755 })
+      renameSync(`${this.#script}.new`, this.#script)
+    })
+    return isWritten()
+  }
+}

@@ -1,0 +1,30 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
+import { refused } from '../../../scheduler/worker/worker-tool.ts'
+import { partOf } from '../toolkit.ts'
+import { parseDeviceStep } from './device-step.ts'
+
+/** A worker runs only cicc and ptxas of its own toolkit. nvcc itself would hand a peer's arguments to a shell. */
+export const NVCC_RULES: WorkerRules = {
+  refusal({ args, env, input, outputs, format, earlyOutput }, { manifest }, tree) {
+    const step = parseDeviceStep(args)
+    const isPlain = input.kind === 'tree' && env.length === 0 && format === undefined && earlyOutput === undefined
+    if (step === undefined || !isPlain || manifest !== undefined) return 'arguments-refused'
+    const paths = tree.files.map(({ path }) => path)
+    const hasNamedFiles = isDeepStrictEqual([paths.toSorted(), outputs], [step.inputs.toSorted(), step.outputs])
+    return hasNamedFiles ? undefined : 'arguments-refused'
+  },
+
+  ignoresLocation: () => true,
+
+  async run({ args, cwd, outputs }, { toolchain: { driver }, runner, ended }, placed, signal) {
+    const step = parseDeviceStep(args)
+    if (step === undefined) throw refused('arguments-refused')
+    const compiler = partOf(driver, step.program)
+    const result = await runner.run({ ...placed, compiler, args: step.args, cwd, env: [], outputs }, signal)
+    // An error in the code says nothing about this machine.
+    const isReported = result.exitCode !== undefined && /\berror\b|fatal/.test(Buffer.from(result.stderr).toString())
+    if (!(await ended(isReported ? 0 : result.exitCode))) throw refused('toolchain-missing')
+    return result
+  },
+}
