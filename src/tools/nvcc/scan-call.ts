@@ -5,6 +5,7 @@ import { type InputPaths, joinPaths, pathsIn } from '../../cache/inputs/input-pa
 import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
 import { type Call, hasOtherView } from '../../scheduler/calls/call.ts'
+import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
 import type { TreeShipment } from '../../scheduler/remote/shipment.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
@@ -24,6 +25,7 @@ import { keyedVariables, refusedNvccVariable } from './variables.ts'
 export type NvccComponents = CcComponents & {
   readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
   readonly cache: Pick<CompileCache, 'distrusted'>
+  readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
   readonly nvccQueries: NvccQueries
 }
 

@@ -47,19 +47,20 @@ export class RunningCall {
   }
 
   /**
-   * Runs nvcc with a thread for each architecture. Threads change the order of messages and what is printed after an
+   * Runs nvcc with a thread for each architecture that peers have a slot for. Threads change the order of messages and what is printed after an
    * error, so nvcc runs again as it was called if it fails, or prints anything before its last step.
    */
   async run(request: ChildRequest): Promise<ChildResult | undefined> {
     const { launcher, scanned } = this.#init
     const { hasThreads, printsStatistics, recordsTimes } = scanned.command
-    if (scanned.architectures < 2 || hasThreads || printsStatistics || recordsTimes) return launcher.run(request)
+    const threads = Math.min(scanned.architectures, this.#components.dispatcher.slotsFor(scanned.toolchain.id))
+    if (threads < 2 || hasThreads || printsStatistics || recordsTimes) return launcher.run(request)
     const parallel = { printed: '', hasReachedHostCode: false }
     this.#parallel = parallel
     const onOutput = (_: unknown, bytes: Uint8Array) => {
       if (!parallel.hasReachedHostCode && !this.#isSpoiled()) parallel.printed += asBuffer(bytes).toString('latin1')
     }
-    const argv = [...request.argv, `--threads=${scanned.architectures}`]
+    const argv = [...request.argv, `--threads=${threads}`]
     const child = await launcher.run({ ...request, argv, onOutput })
     const isAsPlain = child?.exitCode === 0 && !this.#isSpoiled()
     this.#parallel = undefined

@@ -1,6 +1,7 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ifThere } from '../../../base/if-there.ts'
+import { makeFolder } from '../../../base/make-folder.ts'
 import type { Slot } from '../../../base/slots.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
@@ -80,7 +81,7 @@ export class RunningCalls {
     const isWritten = () => disk.read(this.#script)?.toString() === SCRIPT.text
     if (isWritten()) return true
     ifThere(() => {
-      mkdirSync(dirname(this.#script), { recursive: true })
+      makeFolder(dirname(this.#script))
       writeFileSync(`${this.#script}.new`, SCRIPT.text, { mode: 0o755 })
       renameSync(`${this.#script}.new`, this.#script)
     })
