@@ -1,0 +1,21 @@
+import { ccComponents } from '../cc/make-components.ts'
+import type { ToolDefinition } from '../definition.ts'
+import { nvccPaths } from './named-paths.ts'
+import { NvccQueries } from './nvcc-queries.ts'
+import { describeNvcc, nvccTool } from './nvcc-tool.ts'
+import { RunningCalls } from './steps/running-calls.ts'
+import { NVCC_RULES } from './steps/step-rules.ts'
+import { NVCC_TOOLCHAINS } from './toolkit.ts'
+
+export const NVCC: ToolDefinition = {
+  programs: { names: ['nvcc'], isCompiler: true, startedBy: [] },
+  toolchains: NVCC_TOOLCHAINS,
+  client(host) {
+    const components = { ...ccComponents(host), nvccQueries: new NvccQueries(host) }
+    const tool = nvccTool(components, new RunningCalls(components, host))
+    return { toolFor: () => tool }
+  },
+  describe: describeNvcc,
+  worker: () => ({ rules: NVCC_RULES }),
+  namedPaths: nvccPaths,
+}
