@@ -54,7 +54,8 @@ async function plan(components: NvccComponents, running: RunningCalls, call: Cal
       size: { source: inFolder(cwd, source), bytes: sizeOf(shipment.tree) },
       identity: { ...identityOf(description), step: { cwd, source, output } },
     },
-    policy: { where: 'local', priority: 'build', localReason: 'cuda', cache: { lookup: 'mesh', store: 'now' } },
+    // No two runs give the same object, so a second one would displace the result of the first.
+    policy: { where: 'local', priority: 'build', localReason: 'cuda', cache: { lookup: 'exclusive', store: 'now' } },
     reader: readerOf(call),
     caching: cachingPlan(components, call, scanned),
     prepareLocalRun: async (slot) => running.begin(call, scanned, slot),
