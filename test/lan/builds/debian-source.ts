@@ -65,6 +65,8 @@ async function fetch(name: string, folder: string, suite: string | undefined): P
     const source = ['source', '--download-only', ...(suite === undefined ? [] : ['--tar-only'])]
     let download = await run(...source, name)
     for (const version of download.exitCode === 0 ? [] : await versions(name, options)) {
+      // A failed download leaves its description file behind.
+      for (const left of await readdir(folder)) await rm(join(folder, left))
       download = await run(...source, `${name}=${version}`)
       if (download.exitCode === 0) break
     }
