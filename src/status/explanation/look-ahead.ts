@@ -12,9 +12,11 @@ const OBSTACLES: Readonly<Record<LookAheadFinding, string>> = {
 /** What looking ahead gained for a build, or why it gained nothing. Undefined if there was nothing to gain. */
 export function lookAheadOf({ lookAhead }: RecordedBuild, { compiled }: Timeline): LookAhead | undefined {
   const early = compiled.filter(({ call }) => call.startedEarly)
-  const sparedMs = sumOf(early, ({ call: { phases } }) =>
-    Math.max(0, (phases['totalMs'] ?? 0) - (phases['callMs'] ?? 0)),
-  )
+  // The time that a guess waited for a slot is no gain.
+  const sparedMs = sumOf(early, ({ call: { phases } }) => {
+    const { totalMs = 0, remoteMs = totalMs, queueMs = 0, callMs = 0 } = phases
+    return Math.max(0, remoteMs - queueMs - callMs)
+  })
   const counts = { compiles: compiled.length, startedEarly: early.length, sparedMs: Math.round(sparedMs) }
   if (early.length > 0) return { ...counts, obstacle: null }
   const isKnown = lookAhead !== undefined && Object.hasOwn(OBSTACLES, lookAhead)

@@ -187,6 +187,8 @@ test('says what looking ahead gained, or why it gained nothing', () => {
   const early = { startedEarly: true, peer: 'pc', phases: { totalMs: 2_000, callMs: 500 } }
   const gained = explainBuild({ ...play({ sources: times(3, 2), facts: early }), lookAhead: 'not-used' }).lookAhead
   assert.deepEqual(gained, { compiles: 3, startedEarly: 3, sparedMs: 4_500, obstacle: null })
+  const queued = { ...early, phases: { totalMs: 2_000, remoteMs: 1_200, queueMs: 200, callMs: 500 } }
+  assert.equal(explainBuild(play({ sources: times(3, 2), facts: queued })).lookAhead?.sparedMs, 1_500)
   const unlisted = explainBuild({ ...play({}), lookAhead: 'not-listed' }).lookAhead
   assert.match(unlisted?.obstacle ?? '', /build files did not reveal/)
   assert.equal(explainBuild(play({})).lookAhead, undefined)
