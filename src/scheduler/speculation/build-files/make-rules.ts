@@ -130,7 +130,8 @@ export class MakeRules {
       return { prerequisites, orderOnly: rule.orderOnly.map(named), recipe: rule.recipe, stem: prefix + stem }
     })
     matching.sort((a, b) => a.stem.length - b.stem.length)
-    const isThere = (file: string) => file.includes(UNKNOWN) || this.has(file) || this.located(file) !== undefined
+    const isTarget = (file: string) => this.has(file) || this.#phony.has(file)
+    const isThere = (file: string) => file.includes(UNKNOWN) || isTarget(file) || this.located(file) !== undefined
     const canBeMade = (file: string) => isThere(file) || this.#implicitRule(file, chain + 1) !== undefined
     return (
       matching.find(({ prerequisites }) => prerequisites.every(isThere)) ??

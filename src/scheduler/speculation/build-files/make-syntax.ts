@@ -1,9 +1,14 @@
 import { AgingMap } from '../../../base/aging-map.ts'
 import { KEPT_BYTES } from './build-file.ts'
 
-/** A logical line of a makefile, as far as it can be understood without variables. */
+/** A logical line of a makefile. */
 export interface MakeLine {
   readonly raw: string
+  parsed: ParsedLine | undefined
+}
+
+/** A line, as far as it can be understood without variables. */
+interface ParsedLine {
   /** Without its comment. */
   readonly text: string
   readonly conditional: Conditional | undefined
@@ -44,15 +49,14 @@ export class MakeSyntax {
   readonly #lines = new AgingMap<string, { lines: MakeLine[]; length: number }>(KEPT_BYTES, ({ length }) => length)
   readonly #templates = new AgingMap<string, Template>(KEPT_BYTES, ({ length }) => length)
 
-  /** Parses each line only when it is reached, so that the caller can pause. */
   linesOf(text: string): IterableIterator<MakeLine> {
-    return this.#lines.get(text)?.lines.values() ?? this.#parseLines(text)
+    return this.#lines.get(text)?.lines.values() ?? this.#splitLines(text)
   }
 
-  *#parseLines(text: string): Generator<MakeLine, undefined> {
+  *#splitLines(text: string): Generator<MakeLine, undefined> {
     const lines: MakeLine[] = []
     for (const raw of text.split(/(?<!(?<!\\)\\)\n/)) {
-      const line = lineOf(raw)
+      const line = { raw, parsed: undefined }
       if (text.length <= KEPT_BYTES) lines.push(line)
       yield line
     }
@@ -79,11 +83,17 @@ export class MakeSyntax {
   }
 }
 
-function lineOf(raw: string): MakeLine {
+/** Parses a line when it is first needed. Most lines of a generated makefile belong to recipes, and never are. */
+export function parsed(line: MakeLine): ParsedLine {
+  line.parsed ??= parseLine(line.raw)
+  return line.parsed
+}
+
+function parseLine(raw: string): ParsedLine {
   const text = withoutComment(raw)
   const [, modifiers, name, operator = '='] = /^((?:\w+\s+)?)define\s+(.*?)([:+?]?=)?$/.exec(text.trimEnd()) ?? []
   const assignment = assignmentIn(name === undefined ? text : `${modifiers}${name}${operator}`)
-  return { raw, text, conditional: conditionalIn(text), assignment, isDefinition: name !== undefined }
+  return { text, conditional: conditionalIn(text), assignment, isDefinition: name !== undefined }
 }
 
 /** `ifeq` and its relatives, `else` and `endif`. */
@@ -118,19 +128,25 @@ export function definition(lines: Iterator<MakeLine>): string {
     const { raw } = next.value
     if (/^ *define\s/.test(raw)) depth += 1
     if (/^ *endef\b/.test(raw) && --depth === 0) break
-    body.push(raw)
+    body.push(withoutContinuations(raw))
   }
   return body.join('\n')
 }
 
 /** Also joins continued lines. Blanks at the end stay, because they belong to a variable's value. */
 function withoutComment(raw: string): string {
-  const joined = raw
-    .split('\\\n')
-    .map((part, at, all) => (at < all.length - 1 ? part.trim() : part.trimStart()))
-    .join(' ')
+  const joined = withoutContinuations(raw)
   const at = joined.includes('#') ? indexOutsideReferences(joined.replaceAll('\\#', '  '), '#') : -1
   return (at < 0 ? joined : joined.slice(0, at)).replaceAll('\\#', '#').trimStart()
+}
+
+/** Replaces each backslash and newline, with the blanks around it, by one space. */
+function withoutContinuations(raw: string): string {
+  const trimmed = (part: string, at: number, all: readonly string[]) => {
+    const rest = at > 0 ? part.trimStart() : part
+    return at < all.length - 1 ? rest.trimEnd() : rest
+  }
+  return raw.split('\\\n').map(trimmed).join(' ')
 }
 
 /** The first of these characters that is not inside `$(…)`. A colon before a slash is a Windows drive's. */

@@ -14,6 +14,7 @@ import {
   definition,
   indexOutsideReferences,
   type MakeSyntax,
+  parsed,
   splitArguments,
 } from './make-syntax.ts'
 import { shellOutput } from './shell-output.ts'
@@ -163,7 +164,8 @@ export class Makefile {
     const lines = this.#syntax.linesOf(text)
     const branches: Branch[] = []
     let recipe: string[] | undefined
-    for (const { raw, text: line, conditional, assignment, isDefinition } of lines) {
+    for (const next of lines) {
+      const { raw } = next
       if (this.#reader.takesPause()) yield
       this.#reader.spend(WORK.line)
       const isActive = (branches.at(-1) ?? 'active') === 'active'
@@ -171,6 +173,7 @@ export class Makefile {
         if (isActive) recipe.push(raw.slice(1).replaceAll('\\\n\t', '\\\n'))
         continue
       }
+      const { text: line, conditional, assignment, isDefinition } = parsed(next)
       if (conditional !== undefined) this.#branch(conditional, branches, scope)
       if (line === '' || conditional !== undefined) continue
       const value = isDefinition ? definition(lines) : undefined
@@ -264,7 +267,9 @@ export class Makefile {
       }
       return undefined
     }
-    const recipe = semicolon < 0 ? [] : [rest.slice(semicolon + 1)]
+    const inline = rest.slice(semicolon + 1)
+    // If the whole rule comes from a variable, only its recipe is expanded a second time.
+    const recipe = semicolon < 0 ? [] : [text === line ? inline : expand(inline)]
     const [listed = '', pattern] = expand(head)
       .split(/:(?!\/)/)
       .reverse()

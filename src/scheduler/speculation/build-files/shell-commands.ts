@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { baseName, withSuffix } from '../../../base/file-name.ts'
+import { baseName, slashed, withSuffix } from '../../../base/file-name.ts'
 import { programName } from '../../../base/program-name.ts'
 import { isSourceName } from '../../privacy/source-records.ts'
 import { type ListedCompile, UNKNOWN } from './build-file.ts'
@@ -22,6 +22,8 @@ export interface ShellCommand {
 /** One token each: blanks, a redirection, an operator, or a part of a word. Unbalanced quotes end the script. */
 const TOKEN =
   /[ \t]+|\\\n|\d?[<>][>&]?|&&|\|\||[;&|()\n]|'[^']*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\$\((?:[^()]|\([^()]*\))*\)|\$\{[^}]*\}|\$(?:\w+|[@*#?$!])?|\\.|[^\s;&|()<>'"`$\\]+/gsy
+/** The tokens that stand for the working directory. */
+const OWN_FOLDER = /^("?)(?:`pwd`|\$\(pwd\)|\$PWD|\$\{PWD\})\1$/
 const KEYWORDS = new Set(['if', 'then', 'elif', 'else', 'for', 'while', 'until', 'do', 'case'])
 
 /** Splits a script into its simple commands, as a POSIX shell would, and follows `cd`. Runs nothing. */
@@ -64,7 +66,7 @@ export function shellCommands(script: string, folder: string): readonly ShellCom
       if (/^(?:&&|\|)/.test(token)) own.after = token
       if (token === '(') outer.push(cwd)
       if (token === ')' && outer.length > 0) cwd = outer.pop()
-    } else word = (word ?? '') + unquoted(token)
+    } else word = (word ?? '') + (cwd !== undefined && OWN_FOLDER.test(token) ? slashed(cwd) : unquoted(token))
   }
   endCommand()
   return commands

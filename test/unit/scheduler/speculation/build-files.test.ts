@@ -56,6 +56,26 @@ suite('a makefile lists', POSIX, () => {
       'all: a.x b.x\ndefine RULE\n$(1).x: $(1).c\n\tcc -D$(1) -c $$< -o $$@\nendef\n$(foreach n,a b,$(eval $(call RULE,$n)))',
       ['cc -Da -c a.c -o a.x', 'cc -Db -c b.c -o b.x'],
     ],
+    [
+      'by a definition with continued lines',
+      'define ARGS\nX=1$(if $(NONE),,\\\n-C lib)\nendef\nall: ; $(MAKE) $(ARGS) -f ../Makefile c.o',
+      ['lib: cc -c -o c.o c.c'],
+    ],
+    [
+      'with the directory that a recipe passes on',
+      'all: ; $(MAKE) -C lib -f ../Makefile CFLAGS=-I`pwd`/x CPPFLAGS=-I"$$PWD" c.o',
+      [`lib: cc -I${FOLDER}/x -I${FOLDER} -c -o c.o c.c`],
+    ],
+    [
+      'by a rule that is the value of a variable',
+      'RULE = $o.x: $o.c; $$(COMMAND)\nCOMMAND = cc -c $< -o $@\nall: a.x\no = a\n$(RULE)',
+      ['cc -c a.c -o a.x'],
+    ],
+    [
+      'by a pattern rule whose phony prerequisite has no rule',
+      'all: a.o\n.PHONY: setup\n%.o: %.c setup ; cc -g -c $<',
+      ['cc -g -c a.c'],
+    ],
     ['a source that it generates', 'all: p.o\n%.c: %.y ; yacc $<\np.y: ; touch $@', ['cc -c -o p.o p.c']],
     ['what find would print', "S = $(shell find lib -name '*.c')\nall: $(S:.c=.o)", ['cc -c -o lib/c.o lib/c.c']],
     ['the output of other commands as unknown', 'CFLAGS != pkg-config x\nall: a.o', ['cc ? -c -o a.o a.c']],
