@@ -2,7 +2,7 @@ import type { NodeActivity } from '../status/activity.ts'
 import type { JobStatus } from '../status/job-listing.ts'
 import { showsAsFailed } from '../status/reasons.ts'
 
-export type BarOutcome = 'peer' | 'cache' | 'here' | 'failed' | 'running'
+export type BarOutcome = 'peer' | 'cache' | 'here' | 'failed' | 'running' | 'guess'
 
 /** One compile on the timeline. Times are in milliseconds since 1970. */
 export interface Bar {
@@ -21,7 +21,7 @@ export interface Bar {
   readonly count: number
 }
 
-export function outcomeOf(job: JobStatus): Exclude<BarOutcome, 'running'> {
+export function outcomeOf(job: JobStatus): Exclude<BarOutcome, 'running' | 'guess'> {
   const { peer, cache } = job
   if (showsAsFailed(job)) return 'failed'
   if (peer !== null) return 'peer'
@@ -49,12 +49,12 @@ export function endedBar({ id, name }: Pick<NodeActivity, 'id' | 'name'>, job: J
   }
 }
 
-/** The bars of a node's running compiles. */
+/** The bars of a node's running compiles and guesses. */
 export function runningBars({ name, running, now }: NodeActivity): readonly Bar[] {
   return running
     .filter(({ runs }) => runs)
-    .map(({ startedAt, runsMs = now - startedAt, subject, peer }) => {
+    .map(({ startedAt, runsMs = now - startedAt, subject, peer, guess }) => {
       const place = { machine: peer ?? name, from: now - Math.max(0, runsMs), to: now, isRemote: peer !== null }
-      return { ...place, client: name, outcome: 'running', label: subject, link: undefined, count: 1 }
+      return { ...place, client: name, outcome: guess ? 'guess' : 'running', label: subject, link: undefined, count: 1 }
     })
 }

@@ -42,7 +42,9 @@ export class TimelineLanes {
     const running = nodes.flatMap(runningBars).map((bar) => ({ bar, row: rowBefore(bar) }))
     this.#running = running.flatMap(({ bar, row }) => (row === undefined ? [] : { ...bar, row }))
     const ended = nodes.flatMap((node) => this.#newlyEnded(node)).sort((a, b) => a.from - b.from)
-    for (const bar of ended) this.#keep(this.#place(bar, rowBefore(bar)))
+    for (const bar of ended) if (!this.#replaceGuess(bar)) this.#keep(this.#place(bar, rowBefore(bar)))
+    // A finished guess is not reported again until its build asks for it.
+    for (const bar of earlier) if (bar.outcome === 'guess') this.#keep(bar)
     this.#running = this.#running.map((bar) => this.#afterEnded(bar))
     for (const { bar } of running.filter(({ row }) => row === undefined)) {
       const placed = this.#place(bar)
@@ -63,6 +65,21 @@ export class TimelineLanes {
     const first = node.jobs.findLastIndex(({ id = 0 }) => id <= last) + 1
     this.#last.set(node.id, node.jobs.at(-1)?.id ?? last)
     return node.jobs.slice(first).map((job) => endedBar(node, job))
+  }
+
+  /** Puts a compile in the place of the guess that it began as. Returns whether there was one. */
+  #replaceGuess(bar: Bar): boolean {
+    const isIt = ({ outcome, client, label, to }: Bar) =>
+      outcome === 'guess' && client === bar.client && label === bar.label && to > bar.from
+    for (const [row, bars] of (this.#machines.get(bar.machine) ?? []).entries()) {
+      const last = bars.findLastIndex((each) => each.to <= bar.from || isIt(each))
+      const guess = bars[last]
+      if (guess === undefined || !isIt(guess)) continue
+      const to = Math.max(guess.to, Math.min(bar.to, bars[last + 1]?.from ?? bar.to))
+      bars[last] = { ...bar, row, from: guess.from, to }
+      return true
+    }
+    return false
   }
 
   /** A worker runs one compile per slot, so a bar that fits no slot's row was waiting until one became free. */

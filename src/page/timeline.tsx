@@ -173,7 +173,7 @@ function Legend({ clients }: { readonly clients: readonly (readonly [name: strin
           for {name}
         </li>
       ))}
-      {(['cache', 'here', 'failed', 'running'] as const).map((outcome) => (
+      {(['cache', 'here', 'failed', 'running', 'guess'] as const).map((outcome) => (
         <li key={outcome}>
           <i class={`dot ${outcome}`} />
           {OUTCOME_LABELS[outcome]}
@@ -201,6 +201,7 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
     here: colour('here'),
     failed: colour('failed'),
     running: colour('running'),
+    guess: colour('guess'),
   }
   const [text, muted, line] = [colour('text'), colour('muted'), colour('line')]
   const ofClients = new Map([...clientColours].map(([client, name]) => [client, colour(name)]))
@@ -219,19 +220,20 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
       shape,
       style: { fill: (bar.outcome === 'peer' && ofClients.get(bar.client)) || colours[bar.outcome] },
     } as const
-    if (label === '') return { ...rect, textContent: false } // Clears any previous label.
+    // The chart reuses its elements for other bars, and keeps a label unless it gets a new one.
+    const fill = bar.outcome === 'guess' ? text : onBar
     return {
       ...rect,
       textContent: {
         type: 'text',
-        style: { text: label, fill: onBar, fontSize: 10, width: wide - 6, overflow: 'truncate', ellipsis: '' },
+        style: { text: label, fill, fontSize: 10, width: Math.max(0, wide - 6), overflow: 'truncate', ellipsis: '' },
       },
       textConfig: { position: 'insideLeft', distance: 4 },
     }
   }
   return {
     animation: false,
-    grid: { left: 28, right: 12, top: HEAD, bottom: FOOT, outerBoundsMode: 'none' },
+    grid: { left: 28, right: 26, top: HEAD, bottom: FOOT, outerBoundsMode: 'none' },
     tooltip: {
       confine: true,
       backgroundColor: colour('card'),

@@ -98,3 +98,14 @@ test('neighbours of another colour or far away stay apart', () => {
   lanes.add([activity(9_001, [job(1, 0, 1), job(2, 5, 6, { exitCode: 1 }), job(3, 9_000, 9_001)])], 9_001)
   assert.equal(joinNarrow(lanes.between(0, 9_001), 100).length, 3)
 })
+
+test('a finished guess stays on the timeline until its build asks for it', () => {
+  const lanes = new TimelineLanes()
+  const shown = () => lanes.between(0, 9_000).map(({ label, row, outcome }) => `${label} ${row} ${outcome}`)
+  const guess = (subject: string) => atWork(subject, 900, { guess: true })
+  lanes.add([activity(1_000, [], [guess('1.c'), guess('2.c')])], 1_000)
+  lanes.add([activity(2_000, [], [guess('3.c')])], 2_000)
+  assert.deepEqual(shown(), ['1.c 0 guess', '2.c 1 guess', '3.c 0 guess'])
+  lanes.add([activity(3_000, [job(1, 100, 1_050, { subject: '2.c' })])], 3_000)
+  assert.deepEqual(shown(), ['1.c 0 guess', '3.c 0 guess', '2.c 1 peer'])
+})
