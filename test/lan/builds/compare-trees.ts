@@ -16,7 +16,7 @@ export interface TreeComparison {
 export async function objectsIn(tree: string): Promise<readonly string[]> {
   const entries = await readdir(tree, { recursive: true, withFileTypes: true })
   return entries
-    .filter((entry) => entry.isFile() && /\.(o|lo|a)$/.test(entry.name))
+    .filter((entry) => entry.isFile() && /\.(os?|lo|a)$/.test(entry.name))
     .map((entry) => relative(tree, join(entry.parentPath, entry.name)))
     .sort()
 }
