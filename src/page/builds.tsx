@@ -90,8 +90,8 @@ function Running({ node, build, now }: { readonly node: string; readonly build: 
         <progress aria-label={`Progress of ${build.command}`} {...(progress && { value: progress.share })} max={1} />
         <span>
           {build.compiles}
-          {build.expected ? ` of ${build.expected.compiles}` : ''} compiles, {span(now - build.startedAt)}
-          {progress ? `, about ${span(progress.leftMs)} left` : ''}
+          {progress ? ` of ${progress.total}` : ''} compiles, {span(now - build.startedAt)}
+          {progress?.leftMs === undefined ? '' : `, about ${span(progress.leftMs)} left`}
         </span>
       </div>
       <small>{countsByPlace(build, node, PEERS_LISTED)}</small>

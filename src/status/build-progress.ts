@@ -5,7 +5,7 @@ import { type BuildStatus, buildProgress } from './history/builds.ts'
 /** The progress of a running build. */
 export const isBuildProgress = fields({
   compiles: number,
-  /** The compile count of the last similar build, and the time left estimated from it; null if there was none. */
+  /** The compile count of the build files or of the last similar build, and the time left; null if unknown. */
   expected: nullable(number),
   leftMs: nullable(number),
   /** Running compiles by node name; `here` is the client. */
@@ -29,10 +29,11 @@ export function progressOf(
     const place = progress.at === 'here' ? 'here' : nameOf(progress.at)
     byPlace.set(place, (byPlace.get(place) ?? 0) + 1)
   }
+  const estimate = build && buildProgress(build, now)
   return {
     compiles: build?.compiles ?? 0,
-    expected: build?.expected?.compiles ?? null,
-    leftMs: (build && buildProgress(build, now)?.leftMs) ?? null,
+    expected: estimate?.total ?? null,
+    leftMs: estimate?.leftMs ?? null,
     running: Object.fromEntries(byPlace),
     ...(linking > 0 && { linking }),
   }

@@ -65,8 +65,8 @@ function buildsOf(activity: readonly NodeActivity[]): readonly MachineBuild[] {
 
 function runningLine(build: MachineBuild, now: number, columns: number): string {
   const progress = buildProgress(build, now)
-  const left = progress === undefined ? '' : `, about ${elapsed(progress.leftMs)} left`
-  const all = build.expected === null ? '' : ` of ${build.expected.compiles}`
+  const left = progress?.leftMs === undefined ? '' : `, about ${elapsed(progress.leftMs)} left`
+  const all = progress === undefined ? '' : ` of ${progress.total}`
   const counts = `: ${build.compiles}${all} compiles, ${build.cached} cached${left}`
   return cut(`${build.machine}: ${build.command}`, columns - counts.length) + counts
 }
@@ -78,8 +78,8 @@ function endedLine({ machine, command, compiles, cached, startedAt, endedAt, exi
 }
 
 function filesOn(machine: string, activity: readonly NodeActivity[], now: number): readonly string[] {
-  return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client }) => {
+  return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client, guess }) => {
     const from = client === machine ? '' : `  for ${client}`
-    return `${elapsed(Math.max(0, runsMs)).padStart(8)}  ${subject}${from}`
+    return `${elapsed(Math.max(0, runsMs)).padStart(8)}  ${subject}${from}${guess ? '  (started early)' : ''}`
   })
 }

@@ -5,6 +5,7 @@ import { baseName, withSuffix } from '../../base/file-name.ts'
 import { LISTED_COMPILES_MAX, PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import type { ListedCompile, Steps } from './build-files/build-file.ts'
 import { type Listing, Listings, type ListingsComponents, type ObservedCommand, type SeenCall } from './listings.ts'
+import { Obstacles } from './obstacles.ts'
 import { type CompileCommandLine, predictedCall } from './predicted-call.ts'
 
 /** A call that a build will probably make. */
@@ -37,9 +38,12 @@ interface Example<Call> {
 const EXAMPLES_MAX = 32
 /** More compiles than libtool has under way at once. */
 const RECENT_MAX = 64
+/** If more of the listed compiles have no prediction, a count of the others would mislead. */
+const UNPREDICTED_SHARE_MAX = 0.1
 
 /** Predicts the calls of one build, from the compiles that are listed for it and from the calls that it has made. */
 export class Forecast<Call extends SeenCall> {
+  readonly obstacles: Obstacles
   readonly #components: ListingsComponents
   readonly #listings: Listings
   /** The array is replaced when they change. */
@@ -53,11 +57,14 @@ export class Forecast<Call extends SeenCall> {
   readonly #realFolders = new Map<string, string>()
   /** What the present examples predict. */
   #predicted = new AgingMap<Entry, readonly Prediction<Call>[]>(PREDICTIONS_MAX)
+  /** The calls beyond the last predictions, extrapolated from those. Undefined if too many could not be predicted. */
+  #furtherCalls: number | undefined
   /** The order of the compile that the build asked for last. */
   position = 0
 
   constructor(components: ListingsComponents, command: ObservedCommand) {
     this.#components = components
+    this.obstacles = new Obstacles(components.buildFiles)
     this.#listings = new Listings(components, command)
   }
 
@@ -79,7 +86,9 @@ export class Forecast<Call extends SeenCall> {
       const matching = this.#bySource.get(source)?.filter(({ listed }) => isIt(listed)) ?? []
       return matching.find(({ listed }) => this.pathOf(listed.cwd, listed.output) === output) ?? matching[0]
     }
-    const ofCommand = yield* this.#listings.ofCommand(call, { output, isIt, listed: find()?.listed })
+    const expected = find()
+    this.obstacles.note(call, expected === undefined ? [] : this.#predict(expected))
+    const ofCommand = yield* this.#listings.ofCommand(call, { output, isIt, listed: expected?.listed })
     if (ofCommand !== this.#ofCommand) yield* this.#replace(ofCommand)
     const around = find() === undefined ? yield* this.#listings.around(call, { output, isIt }) : undefined
     if (around !== undefined) yield* this.#add(around)
@@ -103,12 +112,29 @@ export class Forecast<Call extends SeenCall> {
   /** The next calls that `keep` accepts, from the build's position onwards. Then come those that it has passed over. */
   *predictions<T>(keep: (prediction: Prediction<Call>) => T | undefined): Steps<readonly T[]> {
     const kept: T[] = []
-    for (const entry of [...this.#entries.slice(this.position), ...this.#entries.slice(0, this.position)]) {
+    const ahead = this.#entries.slice(this.position)
+    let [tried, unpredicted] = [0, 0]
+    for (const entry of [...ahead, ...this.#entries.slice(0, this.position)]) {
       if (kept.length >= PREDICTIONS_MAX) break
-      kept.push(...this.#predict(entry).flatMap((prediction) => keep(prediction) ?? []))
+      const predictions = this.#predict(entry)
+      tried += 1
+      if (predictions.length === 0) unpredicted += 1
+      kept.push(...predictions.flatMap((prediction) => keep(prediction) ?? []))
       yield
     }
+    const further = Math.round((Math.max(0, ahead.length - tried) * kept.length) / Math.max(1, tried))
+    this.#furtherCalls = unpredicted > UNPREDICTED_SHARE_MAX * tried ? undefined : further
     return kept
+  }
+
+  /**
+   * About how many more compiles the build will ask for, given those of the last predictions that it has not asked for
+   * yet. Undefined unless the build files tell.
+   */
+  compilesLeft(open: readonly { readonly basis: Listing['basis']; readonly isMaybe: boolean }[]): number | undefined {
+    if (this.#furtherCalls === undefined || !this.#listings.isCommandListed) return undefined
+    const areCertain = open.every(({ basis, isMaybe }) => basis === 'goals' && !isMaybe)
+    return areCertain ? open.length + this.#furtherCalls : undefined
   }
 
   /** Replaces the command's compiles, which come first. A sub-make's compiles appear in the middle of them. */
@@ -116,6 +142,7 @@ export class Forecast<Call extends SeenCall> {
     const [old, at] = [new Set(this.#ofCommand), this.#entries[this.position]]
     const others = this.#entries.filter(({ listed }) => !old.has(listed))
     this.#ofCommand = compiles
+    this.#furtherCalls = undefined
     this.#entries = []
     this.#bySource.clear()
     yield* this.#add({ compiles, basis: 'goals' })

@@ -16,7 +16,7 @@ import { isMake, makeRunOf } from './build-files/make-run.ts'
 import { MakeSyntax } from './build-files/make-syntax.ts'
 import { NinjaCompiles } from './build-files/ninja-compiles.ts'
 import { type EarlierBuilds, earlierCompiles } from './earlier-compiles.ts'
-import type { CompileCommandLine } from './predicted-call.ts'
+import type { AskedCompile } from './obstacles.ts'
 
 /** The command that the user gave `hgbuild`. */
 export interface ObservedCommand {
@@ -27,7 +27,7 @@ export interface ObservedCommand {
 }
 
 /** A call that a build has made. */
-export interface SeenCall extends CompileCommandLine {
+export interface SeenCall extends AskedCompile {
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   readonly series?: Series | undefined
@@ -84,6 +84,12 @@ export class Listings {
     if (!(this.#ofCommand instanceof MakeListing)) return this.#ofCommand
     yield* this.#ofCommand.follow(sought)
     return this.#ofCommand.compiles
+  }
+
+  /** Whether `ofCommand` has listed something, and has no sub-make left to read. */
+  get isCommandListed(): boolean {
+    const listed = this.#ofCommand ?? []
+    return listed instanceof MakeListing ? listed.isComplete && listed.compiles.length > 0 : listed.length > 0
   }
 
   *#readCommand({ env }: SeenCall): Steps<MakeListing | readonly ListedCompile[]> {

@@ -34,16 +34,19 @@ const isLookAhead = fields({
   sparedMs: number,
   /** Why none began early. */
   obstacle: nullable(text),
+  /** Why many did not, if some did. */
+  limit: added(text),
 })
 export type LookAhead = Shaped<typeof isLookAhead>
 
-/** A sentence on what looking ahead did for a build. */
+/** What looking ahead did for a build, in words. */
 export function lookAheadText(
-  { compiles, startedEarly, sparedMs, obstacle }: LookAhead,
+  { compiles, startedEarly, sparedMs, obstacle, limit }: LookAhead,
   span: (ms: number) => string,
 ): string {
-  if (obstacle !== null) return `No compile was started early, because ${obstacle}.`
-  return `${startedEarly} of ${compiles} compiles began before the build asked for them, which spared its jobs ${span(sparedMs)} of waiting.`
+  if (obstacle !== null) return `No compiles were started early, because ${obstacle}.`
+  const gain = `${startedEarly} of ${compiles} compiles began before the build asked for them, which spared its jobs ${span(sparedMs)} of waiting.`
+  return limit === undefined ? gain : `${gain} Many did not, because ${limit}.`
 }
 
 /** Why a build took as long as it did. */

@@ -4,12 +4,17 @@ import type { RecordedBuild } from './recorded-build.ts'
 import { sumOf, type Timeline } from './timeline.ts'
 
 const OBSTACLES: Readonly<Record<LookAheadFinding, string>> = {
-  'not-listed': 'the build files did not reveal these compiles',
-  'no-room': 'the build reached each compile before another machine had room for it',
+  'not-listed': 'the build files did not reveal them',
+  'other-options': 'the build used other options than its build files revealed',
+  'generated-inputs': 'the build generated their sources or headers just before it compiled them',
+  'no-room': 'the build reached them before another machine had room',
   'not-used': 'the guesses failed, or had other options or inputs than the build’s calls',
 }
 
-/** What looking ahead gained for a build, or why it gained nothing. Undefined if there was nothing to gain. */
+/** A build that started this share of its compiles early needs no explanation. */
+const ENOUGH_SHARE = 0.7
+
+/** What looking ahead gained for a build, and why not more. Undefined if there was nothing to gain. */
 export function lookAheadOf({ lookAhead }: RecordedBuild, { compiled }: Timeline): LookAhead | undefined {
   const early = compiled.filter(({ call }) => call.startedEarly)
   // The time that a guess waited for a slot is no gain.
@@ -18,7 +23,10 @@ export function lookAheadOf({ lookAhead }: RecordedBuild, { compiled }: Timeline
     return Math.max(0, remoteMs - queueMs - callMs)
   })
   const counts = { compiles: compiled.length, startedEarly: early.length, sparedMs: Math.round(sparedMs) }
-  if (early.length > 0) return { ...counts, obstacle: null }
-  const isKnown = lookAhead !== undefined && Object.hasOwn(OBSTACLES, lookAhead)
-  return isKnown ? { ...counts, obstacle: OBSTACLES[lookAhead as LookAheadFinding] } : undefined
+  const finding = Object.hasOwn(OBSTACLES, lookAhead ?? '') ? (lookAhead as LookAheadFinding) : undefined
+  if (early.length === 0) return finding && { ...counts, obstacle: OBSTACLES[finding] }
+  const isEnough = finding === undefined || early.length >= ENOUGH_SHARE * compiled.length
+  // Every build that has started a guess has at least the finding `not-used`.
+  const limit = isEnough ? undefined : OBSTACLES[finding === 'not-used' ? 'no-room' : finding]
+  return { ...counts, obstacle: null, ...(limit && { limit }) }
 }

@@ -9,7 +9,7 @@ import type { ExplainedBuild, Explanation } from '../explanation/explanation.ts'
 import { PeerWatch } from '../explanation/peer-watch.ts'
 import type { RecordedBuild } from '../explanation/recorded-build.ts'
 import type { BuildStatus } from './builds.ts'
-import type { BuildEnd, History } from './history.ts'
+import type { BuildBeginning, BuildEnd, History } from './history.ts'
 
 export interface BuildRecorderComponents {
   readonly clock: Clock
@@ -41,7 +41,7 @@ export class BuildRecorder {
     this.#components = components
   }
 
-  begin(build: Pick<BuildStatus, 'id' | 'command' | 'cwd'>, startedAt?: number): void {
+  begin(build: BuildBeginning, startedAt?: number): void {
     this.#components.history.beginBuild(build, startedAt)
     const [oldest = ''] = this.#watches.keys()
     if (this.#watches.size >= WATCHED_MAX) this.#watches.delete(oldest)

@@ -24,6 +24,8 @@ export const isBuildStatus = fields({
   savedMs: nullable(number),
   /** The compile count and duration of a similar earlier build; null if there is none, or this build has ended. */
   expected: nullable(fields({ compiles: number, ms: number })),
+  /** About how many compiles a running build will have in the end, if its build files tell. */
+  listed: added(number),
 })
 export type BuildStatus = Shaped<typeof isBuildStatus>
 
@@ -48,16 +50,25 @@ function withoutJobs(command: string): string {
   return command.replace(/ (?:-j ?\d*|--jobs(?:[= ]\d+)?)(?= |$)/g, '')
 }
 
-/** Estimates a running build's progress and remaining time; undefined without a similar earlier build. */
+/** Below this share, a build's own rate says more about its start than about its end. */
+const RATE_SHARE_MIN = 0.1
+
+/**
+ * Estimates a running build's number of compiles, progress and remaining time, from its build files or else from a
+ * similar earlier build. Undefined without either.
+ */
 export function buildProgress(
-  { compiles, expected, startedAt }: Pick<BuildStatus, 'compiles' | 'expected' | 'startedAt'>,
+  { compiles, expected, listed, startedAt }: Pick<BuildStatus, 'compiles' | 'expected' | 'listed' | 'startedAt'>,
   now: number,
-): { readonly share: number; readonly leftMs: number } | undefined {
-  if (expected === null || expected.compiles === 0) return undefined
-  const share = Math.min(0.99, compiles / expected.compiles)
-  const spent = Math.max(0, now - startedAt)
+): { readonly total: number; readonly share: number; readonly leftMs: number | undefined } | undefined {
+  const total = listed ?? expected?.compiles ?? 0
+  if (total === 0) return undefined
+  const share = Math.min(0.99, compiles / total)
+  const byRate = share > 0 ? (Math.max(0, now - startedAt) * (1 - share)) / share : undefined
+  // The build files can reveal that the earlier build had much more or less to do.
+  if (expected === null || Math.abs(expected.compiles - total) > total / 2)
+    return { total, share, leftMs: share < RATE_SHARE_MIN ? undefined : byRate }
   // Trust the earlier build's duration at first, and this build's own rate as it progresses.
   const byLast = (1 - share) * expected.ms
-  const byRate = share > 0 ? (spent * (1 - share)) / share : byLast
-  return { share, leftMs: (1 - share) * byLast + share * byRate }
+  return { total, share, leftMs: (1 - share) * byLast + share * (byRate ?? byLast) }
 }

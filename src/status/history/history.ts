@@ -1,9 +1,11 @@
+import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { HISTORY_PRUNE_MS, HISTORY_WRITE_MS } from '../../base/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { repeat } from '../../base/repeat.ts'
 import type { Shape } from '../../base/shape.ts'
+import { GUESSED_BUILDS_MAX } from '../../base/speculation-limits.ts'
 import { nulSeparated, type Row, type Tables } from '../../base/tables.ts'
 import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
 import type { Uncached } from '../../cache/uncached.ts'
@@ -45,6 +47,11 @@ interface QueuedJob {
   id?: number
 }
 
+export interface BuildBeginning extends Pick<BuildStatus, 'id' | 'command' | 'cwd'> {
+  /** How many of its compiles have not ended yet, if its build files tell. */
+  readonly compilesLeft?: () => number | undefined
+}
+
 export interface BuildEnd {
   readonly endedAt?: number | undefined
   readonly peers?: RecordedBuild['peers']
@@ -60,6 +67,7 @@ export class History {
   readonly #components: HistoryComponents
   readonly #tables: Tables
   readonly #sums = new BuildSumsCache()
+  readonly #compilesLeft = new AgingMap<string, BuildBeginning['compilesLeft']>(GUESSED_BUILDS_MAX)
   #unwritten: QueuedJob[] = []
   /** Amounts that are yet to be added to today's counts. */
   #amounts: Amount[] = []
@@ -150,7 +158,8 @@ export class History {
     this.#transaction(() => pruneHistory(this.#tables, this.#components.clock.wallTime()))
   }
 
-  beginBuild({ id, command, cwd }: Pick<BuildStatus, 'id' | 'command' | 'cwd'>, startedAt?: number): void {
+  beginBuild({ id, command, cwd, compilesLeft }: BuildBeginning, startedAt?: number): void {
+    this.#compilesLeft.set(id, compilesLeft)
     const now = startedAt ?? this.#components.clock.wallTime()
     this.#transaction(() => {
       this.#tables
@@ -162,6 +171,7 @@ export class History {
   /** A command that could not be started, such as a mistyped one, is forgotten. */
   endBuild(id: string, exitCode: number | null, { endedAt, peers, lookAhead }: BuildEnd = {}): void {
     const now = endedAt ?? this.#components.clock.wallTime()
+    this.#compilesLeft.delete(id)
     const wasNotRun = (exitCode === 126 || exitCode === 127) && this.jobsOf(id, 1).length === 0
     this.#transaction(() => {
       if (wasNotRun) this.#tables.get('DELETE FROM builds WHERE id = ?').run(id)
@@ -305,6 +315,7 @@ export class History {
   #build({ id, command, cwd, started_at, ended_at, exit_code }: Row): BuildStatus {
     const { helpedMs, ...sums } = this.#sumsOf(String(id))
     const times = { startedAt: Number(started_at), endedAt: numberOrNull(ended_at) }
+    const left = this.#compilesLeft.get(String(id))?.()
     return {
       id: String(id),
       command: String(command),
@@ -314,6 +325,7 @@ export class History {
       ...sums,
       savedMs: savedMs({ ...times, ...sums, helpedMs }, this.#components.cores) ?? null,
       expected: ended_at === null ? this.#expected(String(command), String(cwd), sums.compiles) : null,
+      ...(left !== undefined && { listed: sums.compiles + left }),
     }
   }
 

@@ -194,6 +194,17 @@ test('says what looking ahead gained, or why it gained nothing', () => {
   assert.equal(explainBuild(play({})).lookAhead, undefined)
 })
 
+test('says why many compiles did not start early, although some did', () => {
+  const build = play({ sources: times(10, 2) })
+  const limitWith = (early: number, lookAhead: string) => {
+    const calls = build.calls.map((call, at) => ({ ...call, startedEarly: at < early }))
+    return explainBuild({ ...build, calls, lookAhead }).lookAhead?.limit
+  }
+  assert.match(limitWith(4, 'generated-inputs') ?? '', /generated their sources/)
+  assert.match(limitWith(4, 'not-used') ?? '', /before another machine had room/)
+  assert.equal(limitWith(8, 'generated-inputs'), undefined)
+})
+
 test('a result that is never stored is explained by that, and not by the size of the cache', () => {
   const facts = { miss: 'expired', uncached: { reason: 'changed', cause: '/p/stamp.h' } }
   const { misses } = explainBuild(play({ facts }))

@@ -70,6 +70,11 @@ export class MakeListing {
     return this.#compiles
   }
 
+  /** Whether all sub-makes that the goals need have been read. */
+  get isComplete(): boolean {
+    return !this.#steps.some((step) => !isCompile(step) && step.isNeeded)
+  }
+
   /** Reads on from a call that the build has had to compile. */
   *follow(call: SoughtCall): Steps<void> {
     const { reader } = this.#components

@@ -52,6 +52,17 @@ pi        1/2  [#.]
   )
 })
 
+test('a first build has the progress that its build files tell, and guesses are marked', () => {
+  const activity = ACTIVITY.map((node) => ({
+    ...node,
+    running: node.running.map((job) => ({ ...job, guess: true })),
+    builds: node.builds.map((build) => ({ ...build, expected: null, listed: 200 })),
+  }))
+  const screen = topScreen({ now: 10_000, nodes: NODES, activity, last: undefined }, { columns: 80, rows: 24 })
+  assert.match(screen, /50 of 200 compiles, 0 cached, about 15(?:\.0)? s left/)
+  assert.match(screen, /src\/server\.c {2}for desk {2}\(started early\)$/)
+})
+
 test('nothing is wider or higher than the terminal', () => {
   const lines = topScreen(
     { now: 10_000, nodes: NODES, activity: ACTIVITY, last: undefined },

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
+import { PREDICTIONS_MAX } from '../../../../src/base/speculation-limits.ts'
 import { Forecast } from '../../../../src/scheduler/speculation/forecast.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { FOLDER, finished, POSIX, projectFiles } from './project-files.ts'
@@ -38,7 +39,9 @@ function build(contents: Record<string, string>, { words = ['make'], variables =
   }
   const predicted = () => finished(forecast.predictions(({ output }) => output))
   const partsRead = () => [...read].filter((path) => path.endsWith('list.mk')).length
-  return { files, compile, predicted, partsRead }
+  const left = (facts = { isMaybe: false }) =>
+    forecast.compilesLeft(finished(forecast.predictions(({ basis }) => ({ basis, ...facts }))))
+  return { files, compile, predicted, partsRead, left }
 }
 
 suite('of many sub-makes', POSIX, () => {
@@ -113,5 +116,30 @@ suite('a makefile', POSIX, () => {
     files.write(`${FOLDER}/lib/Makefile`, '')
     compile('e', { cwd: `${FOLDER}/lib` })
     assert.deepEqual(predicted(), ['e.o', 'd.o', 'a.o'])
+  })
+})
+
+suite('the number of compiles', POSIX, () => {
+  test('is known once all sub-makes have been read', () => {
+    const { compile, left } = build(TREE)
+    compile('part0/a')
+    assert.equal(left(), undefined)
+    for (const part of PARTS.slice(1, PARTS.length / 2)) compile(`${part}/a`)
+    assert.equal(left(), 2 * PARTS.length)
+    assert.equal(left({ isMaybe: true }), undefined, 'not if it depends on their headers')
+  })
+
+  test('includes those beyond the predictions', () => {
+    const stems = Array.from({ length: PREDICTIONS_MAX + 500 }, (_, at) => `s${at}`)
+    const Makefile = `all: ${stems.map((stem) => `${stem}.o`).join(' ')}`
+    const { compile, left } = build({ Makefile, ...Object.fromEntries(stems.map((stem) => [`${stem}.c`, ''])) })
+    compile('s0')
+    assert.equal(left(), stems.length)
+  })
+
+  test('is not known if a script started make', () => {
+    const { compile, left } = build(TREE, { words: ['./build.sh'] })
+    compile('part0/a')
+    assert.equal(left(), undefined)
   })
 })

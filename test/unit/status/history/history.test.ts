@@ -177,9 +177,9 @@ test('numbers of jobs only grow, also when a history is lost', async (context) =
 test('the time left follows the last build at first, and the rate of this one in the end', () => {
   const expected = { compiles: 100, ms: 60_000 }
   assert.equal(buildProgress({ compiles: 5, expected: null, startedAt: 0 }, 1), undefined)
-  assert.deepEqual(buildProgress({ compiles: 0, expected, startedAt: 0 }, 0), { share: 0, leftMs: 60_000 })
+  assert.deepEqual(buildProgress({ compiles: 0, expected, startedAt: 0 }, 0), { total: 100, share: 0, leftMs: 60_000 })
   const slow = buildProgress({ compiles: 90, expected, startedAt: 0 }, 180_000)
-  assert.ok(slow !== undefined && slow.leftMs > 15_000 && slow.leftMs < 20_000)
+  assert.ok(slow?.leftMs !== undefined && slow.leftMs > 15_000 && slow.leftMs < 20_000)
 })
 
 test('a file is found by its path or the end of it, and the last compile counts', async (context) => {
@@ -288,4 +288,28 @@ test('old days are added up when a node stops, and the totals stay', async (cont
   const second = open()
   assert.partialDeepStrictEqual(second.stats(), { calls, cached })
   await second.stop()
+})
+
+test('a running build has the progress that its build files tell', async (context) => {
+  const history = historyIn(context).open()
+  let left: number | undefined
+  history.beginBuild({ id: 'b', command: 'make', cwd: '/project', compilesLeft: () => left })
+  history.add(record({ build: 'b' }), CALLED)
+  const progressAfter = (ms: number) => {
+    const build = history.build('b') ?? assert.fail()
+    return buildProgress(build, build.startedAt + ms)
+  }
+  assert.equal(progressAfter(1_000), undefined)
+  left = 99
+  assert.deepEqual(progressAfter(1_000), { total: 100, share: 0.01, leftMs: undefined })
+  left = 3
+  assert.deepEqual(progressAfter(1_000), { total: 4, share: 0.25, leftMs: 3_000 })
+  history.endBuild('b', 0)
+  assert.equal(progressAfter(1_000), undefined)
+  await history.stop()
+})
+
+test('an earlier build that had much less to do says nothing about the time left', () => {
+  const build = { compiles: 50, listed: 100, startedAt: 0, expected: { compiles: 2, ms: 900 } }
+  assert.deepEqual(buildProgress(build, 60_000), { total: 100, share: 0.5, leftMs: 60_000 })
 })
