@@ -13,6 +13,14 @@ export const LISTED_COMPILES_MAX = 50_000
 export const PREDICTIONS_MAX = 2_000
 /** How long a worker lets a guess wait for an idle slot. Clients send one only if they expect a slot much sooner. */
 export const GUESS_WAIT_MAX_MS = 3_000
+/** A build that has called no compiler for this long was killed, or is doing something else. */
+export const SILENT_MS = 300_000
+/** After this many failed guesses in a row, the others probably lack the same generated header. */
+export const FAILURES_MAX = 3
+/** Attempts at one guess, if peers have no room for it or preempt it. */
+export const TRIES_MAX = 3
+/** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
+export const WASTED_SCANS = { first: 64, perCompile: 16 }
 
 /** The size of all files of one build description. LLVM's build.ninja has about 30 MiB. */
 export const BUILD_FILE_BYTES_MAX = 64 * 1024 ** 2

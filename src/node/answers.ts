@@ -50,7 +50,7 @@ export interface AnswersComponents {
   readonly toolchains: { unidentified(): UnidentifiedList }
   /** Undefined if ahead-of-time compilation is off. */
   readonly ahead: AheadPart | undefined
-  readonly speculator?: Pick<Speculator, 'buildBegins' | 'buildEnded' | 'totals'> | undefined
+  readonly speculator?: Pick<Speculator, 'buildBegins' | 'buildEnded' | 'compilesLeft' | 'totals'> | undefined
   readonly tools?: Pick<ToolClient, 'buildBegins'> | undefined
   readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
   /** Undefined with a mesh key. */
@@ -120,7 +120,7 @@ export function answers({
       'build-begins',
       (args) => {
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
-        if (id !== '') recorder.begin({ id, command, cwd })
+        if (id !== '') recorder.begin({ id, command, cwd, compilesLeft: () => speculator?.compilesLeft(id) })
         const named = field(args, 'destinations')
         privacy.buildBegins(id, texts(args, 'keptLocal'), {
           cwd,

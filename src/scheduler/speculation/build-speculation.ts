@@ -4,7 +4,7 @@ import { inFolder } from '../../base/file-name.ts'
 import { memoize } from '../../base/memoize.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
-import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
+import { FAILURES_MAX, PREDICTIONS_MAX, SILENT_MS, TRIES_MAX, WASTED_SCANS } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
@@ -44,14 +44,6 @@ export type BuildSpeculationComponents = GuessComponents &
 
 /** How often to look for room, or for an output's directory, without an event. */
 const TICK_MS = 100
-/** A build that has called no compiler for this long was killed, or is doing something else. */
-const SILENT_MS = 300_000
-/** After this many failures in a row, the others probably lack the same generated header. */
-const FAILURES_MAX = 3
-/** Attempts at one guess, if peers have no room for it or preempt it. */
-const TRIES_MAX = 3
-/** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
-const WASTED_SCANS = { first: 64, perCompile: 16 }
 
 /** Keeps the peers busy with the compiles that one build will probably ask for. */
 export class BuildSpeculation {
@@ -132,13 +124,14 @@ export class BuildSpeculation {
     const { hello, env } = job.call
     const { cwd, tool, args, stderrIsTerminal } = hello
     const files = { source: inFolder(cwd, source), output: inFolder(cwd, output) }
-    const isNewReason = this.#outdated.note(files, job.action.identity?.description.tree.files ?? [])
+    const asked = { at: job.call.began.wallTime, inputs: job.action.identity?.description.tree.files ?? [] }
+    const isNewReason = this.#outdated.note(files, asked.inputs)
     this.#mustPredict ||= isNewReason
     this.#counts.compiles += 1
     this.#counts.failures = Math.min(this.#counts.failures, FAILURES_MAX - 1)
     // A build's first calls have no compatible compilers while those are being probed.
     const context = [stderrIsTerminal, job.action.alternatives?.length]
-    this.#unlearned.push({ job, cwd, env, source, output, series: job.series, context, words: [tool, ...args] })
+    this.#unlearned.push({ job, cwd, env, source, output, series: job.series, context, asked, words: [tool, ...args] })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
     // One edited source is usually the whole build.
     if (isNewReason || this.#counts.compiles > 1) this.#loop ??= this.#components.tasks.track(this.#run())
@@ -167,6 +160,12 @@ export class BuildSpeculation {
     return this.#local.size === 0 ? Number.POSITIVE_INFINITY : cores - localSlots.used - lightSlots.used - 1
   }
 
+  /** Including those that are running. Undefined unless the build files tell. */
+  get compilesLeft(): number | undefined {
+    const left = this.#forecast.compilesLeft([...this.#predicted.values()].filter(({ id }) => !this.#asked.has(id)))
+    return left === undefined ? undefined : left + this.#counts.running
+  }
+
   /** Cancels guesses for as long as that is needed. They are made again later. */
   giveWay(isNeeded: () => boolean): void {
     for (const [id, guess] of this.guesses.running()) if (isNeeded()) this.#redo(id, guess)
@@ -180,6 +179,7 @@ export class BuildSpeculation {
   /** Cancels all guesses that no launcher has taken over. Safe to repeat. */
   stop(): void {
     this.#stopping.abort(STOPPED)
+    this.finding = this.#forecast.obstacles.main ?? this.finding
     this.#backlog.ms = 0
     this.guesses.dropAll()
     this.wake()

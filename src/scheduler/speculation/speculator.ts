@@ -48,6 +48,11 @@ export class Speculator implements Executor {
     return build?.finding
   }
 
+  /** How many compiles of a running build have not ended yet, if its build files tell. */
+  compilesLeft(id: string): number | undefined {
+    return this.#builds.get(id)?.compilesLeft
+  }
+
   /** A launcher has served this compile from the cache by itself, so a guess at it is of no use. */
   noteRepeated(call: Call, files: CallFiles): void {
     const build = this.#builds.get(call.options.build ?? '')

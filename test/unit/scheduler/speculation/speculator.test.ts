@@ -171,6 +171,15 @@ suite('a serial build', POSIX, () => {
     assert.ok(ended.every(({ place, phases }) => place.at === 'peer' && phases.compileMs === COMPILE_MS))
   })
 
+  test('knows how many compiles are left', async () => {
+    const { begin, compile, speculator } = project()
+    assert.equal(speculator.compilesLeft('1'), undefined)
+    await begin()
+    assert.equal(speculator.compilesLeft('1'), STEMS.length - 1)
+    await compile('b')
+    assert.equal(speculator.compilesLeft('1'), STEMS.length - 2)
+  })
+
   test('shows its guesses while they run, and counts those that it used', async () => {
     const { begin, compile, jobs, speculator } = project({ fate: 'hangs' })
     await begin('ab')
