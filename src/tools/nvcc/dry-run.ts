@@ -10,6 +10,8 @@ export interface DryRun {
   readonly preprocessing: readonly (readonly string[])[]
   /** Its options for the generated host code. */
   readonly compiling: readonly string[]
+  /** The architecture of each image of device code in the object, such as 86. */
+  readonly images: readonly number[]
 }
 
 /** The names that a dry run is given, so that its answer holds for every source. */
@@ -23,6 +25,8 @@ const OF_TOOLKIT = /^(?:cudafe\+\+|cicc|"\$CICC_PATH\/cicc"|ptxas|fatbinary|rm) 
 const REDIRECTION = / > [\w/.+-]+_stdout 2>[\w/.+-]+_stderr$/
 /** The variables with which a profile adds options to one of nvcc's programs. */
 const OF_PROGRAM = /^(?!NVCC_).*_FLAGS$/
+/** An argument of fatbinary, in its newer and its older form. */
+const IMAGE = /--image\d*=(?:kind=\w+,sm=|profile=[a-z]+_)(\d+)/g
 
 /** Undefined if any step is not understood, because that might read anything. */
 export function parseDryRun(printed: string): DryRun | undefined {
@@ -30,12 +34,14 @@ export function parseDryRun(printed: string): DryRun | undefined {
   const compilers = new Set<string>()
   const preprocessing: (readonly string[])[] = []
   const compiling: (readonly string[])[] = []
+  const images: number[] = []
   for (const line of printed.split('\n')) {
     if (line === '' || line.startsWith('nvcc warning ')) continue
     if (!line.startsWith(STEP_PREFIX)) return undefined
     const step = line.slice(STEP_PREFIX.length).replace(REDIRECTION, '')
     const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(step) ?? []
     if (name !== undefined) variables.set(name, value)
+    if (step.startsWith('fatbinary ')) images.push(...Array.from(step.matchAll(IMAGE), ([, number]) => Number(number)))
     if (name !== undefined || OF_TOOLKIT.test(step)) continue
     const [compiler = '', ...args] = shellWords(step) ?? []
     const [input, flag, output] = args.slice(-3)
@@ -50,5 +56,5 @@ export function parseDryRun(printed: string): DryRun | undefined {
   const [last, another] = compiling
   if (hostCompiler === undefined || compilers.size > 1 || preprocessing.length === 0) return undefined
   if ([...variables].some(([name, value]) => OF_PROGRAM.test(name) && value.trim() !== '')) return undefined
-  return last && !another ? { variables, hostCompiler, preprocessing, compiling: last } : undefined
+  return last && !another ? { variables, hostCompiler, preprocessing, compiling: last, images } : undefined
 }

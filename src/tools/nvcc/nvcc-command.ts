@@ -18,6 +18,8 @@ export interface NvccCommand {
   readonly hostCompiler: string | undefined
   /** Whether the object may hold the modification times of its sources. */
   readonly recordsTimes: boolean
+  /** Whether it may compile for the GPUs of this machine. */
+  readonly isNative: boolean
   readonly hasThreads: boolean
   /** Whether ptxas reports on each kernel. */
   readonly printsStatistics: boolean
@@ -58,8 +60,6 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
     otherModes[0] ??
     SINGLE_ROLES.flatMap((role) => withRole(all, role).slice(1))[0]
   if (refused !== undefined) return { reason: 'unknown-option', cause: refused.words.join(' ') }
-  const native = withRole(all, 'architecture').find(({ value }) => value?.includes('native'))
-  if (native !== undefined) return { reason: 'host-specific', cause: native.words.join(' ') }
 
   const [source, another] = given.filter(isInput).flatMap(({ words }) => words)
   if (another !== undefined) return { reason: 'several-sources' }
@@ -82,6 +82,7 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
     forwarded: unknown.flatMap(({ words }) => words),
     hostCompiler: valueFor('host-compiler') ?? context.env.get('NVCC_CCBIN'),
     recordsTimes: withRole(all, 'records-times').length > 0,
+    isNative: withRole(all, 'architecture').some(({ value }) => value?.includes('native')),
     hasThreads: withRole(all, 'threads').length > 0,
     printsStatistics: all.some(
       ({ option, value = '' }) => option?.name === '-res-usage' || (option?.name === '-Xptxas' && /-v/.test(value)),

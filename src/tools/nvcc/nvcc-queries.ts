@@ -1,15 +1,20 @@
+import { asBuffer } from '../../base/bytes.ts'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { inFolder } from '../../base/file-name.ts'
 import { DRIVER_RUNS_MAX, PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { getOrInsert } from '../../base/memoize.ts'
+import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
+import type { LauncherHello } from '../../scheduler/calls/launcher-connection.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import { filesOfRule } from '../cc/plans/reported-inputs.ts'
 import { QueryCache } from '../cc/toolchain/query-cache.ts'
 import { type DryRun, PLACEHOLDERS, parseDryRun } from './dry-run.ts'
+import { agreesWith, findDeviceQuery, type NativeArchitectures, parseDeviceQuery } from './native.ts'
 import type { NvccCommand } from './nvcc-command.ts'
 import { SEARCH_VARIABLES } from './variables.ts'
 
@@ -26,18 +31,42 @@ const LISTING_MAX_MS = 600_000
 export class NvccQueries {
   readonly #components: NvccQueriesComponents
   readonly #dryRuns: QueryCache<DryRun | undefined>
+  readonly #deviceAnswers = new WeakMap<LauncherHello, Promise<string | undefined>>()
 
   constructor(components: NvccQueriesComponents) {
     this.#components = components
     this.#dryRuns = new QueryCache(components.clock, DRIVER_RUNS_MAX)
   }
 
-  /** One dry run serves all sources with the same options. `keyed` names the variables that nvcc reads. */
+  /** Asks once for each call, because no file or variable shows that the GPUs have changed. */
+  async nativeArchitectures(call: Call, { driver }: AnyToolchain): Promise<NativeArchitectures | undefined> {
+    noting()?.addObstacle('the GPUs may change')
+    const query = findDeviceQuery(call.hello.compiler, driver)
+    if (query === undefined || call.launcher?.isRecording) return undefined
+    const answer = await getOrInsert(this.#deviceAnswers, call.hello, () => this.#devicesOfCall(call, query))
+    return answer === undefined ? undefined : { query, answer }
+  }
+
+  /** A call may have access to other GPUs than the node, as under a batch system. */
+  async #devicesOfCall(call: Call, query: string): Promise<string | undefined> {
+    if (call.launcher === undefined) return this.#devicesOfNode(call, query)
+    const argv = [query, '--silent']
+    const child = await call.launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
+    return child && parseDeviceQuery(child.exitCode, String(asBuffer(child.stdout)), String(asBuffer(child.stderr)))
+  }
+
+  async #devicesOfNode({ hello, env }: Call, query: string): Promise<string | undefined> {
+    const answer = await this.#ask([query, '--silent'], hello.cwd, [...env])
+    return answer && parseDeviceQuery(answer.exitCode, answer.stdout, answer.stderr)
+  }
+
+  /** One dry run serves all sources with the same options and GPUs. `keyed` names the variables that nvcc reads. */
   dryRun(
     call: Call,
     { id }: AnyToolchain,
     { mode, options, optionsFiles, hostCompiler }: NvccCommand,
     keyed: readonly string[],
+    native?: NativeArchitectures,
   ): DryRun | undefined | Promise<DryRun | undefined> {
     const { compiler, cwd } = call.hello
     const env = [...keyed, ...SEARCH_VARIABLES].flatMap((name) => {
@@ -46,12 +75,16 @@ export class NvccQueries {
     })
     const argv = [compiler, '--dryrun', ...options, mode, PLACEHOLDERS.source, '-o', PLACEHOLDERS.output]
     const isFolder = hostCompiler !== undefined && disk.typeOf(inFolder(cwd, hostCompiler)) === 'folder'
-    const key = sha256(JSON.stringify([id, disk.realPath(compiler), argv, cwd, env, optionsFiles, isFolder]))
+    const key = sha256(JSON.stringify([id, disk.realPath(compiler), argv, cwd, env, optionsFiles, isFolder, native]))
     return this.#dryRuns.get(key, async () => {
-      const answer = await this.#ask(argv, cwd, env)
+      // Any variable may tell the driver which GPUs to show.
+      const answer = await this.#ask(argv, cwd, native ? [...call.env] : env)
+      if (native && (await this.#devicesOfNode(call, native.query)) !== native.answer) return undefined
       // nvcc has read the options files later than the plan.
       const isCurrent = optionsFiles.every(({ path, text }) => disk.read(inFolder(cwd, path))?.toString() === text)
-      return answer?.exitCode === 0 && isCurrent ? parseDryRun(answer.stderr) : undefined
+      if (answer?.exitCode !== 0 || !isCurrent) return undefined
+      const dryRun = parseDryRun(answer.stderr)
+      return dryRun && native && !agreesWith(native, dryRun.images, answer.stderr) ? undefined : dryRun
     })
   }
 

@@ -15,6 +15,7 @@ import { identityOf } from '../cc/keys/identity.ts'
 import { writeOutputs } from '../cc/plans/delivery.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
 import { readerOf } from './messages.ts'
+import { hasImagesFor } from './native.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
 import type { RunningCalls } from './steps/running-calls.ts'
@@ -99,6 +100,9 @@ function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCal
       if (!description.outputs.every((name) => result.outputs.has(name))) return { reason: 'outputs-unclear' }
       const rule = dependencies?.listsAll ? bytesOf(result.outputs.get(dependencies.path)) : undefined
       try {
+        // nvcc has asked for the GPUs itself, and may have had another answer.
+        const object = scanned.nativeImages && bytesOf(result.outputs.get(command.output))
+        if (object && !hasImagesFor(object, scanned.nativeImages)) return { reason: 'changed', cause: '-arch=native' }
         return (await change()) ?? (await unlistedInput(rule))
       } catch {
         return UNPROVEN // Then it is not known.

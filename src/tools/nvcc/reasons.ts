@@ -45,7 +45,10 @@ export const NVCC_REASONS = {
     'not-a-compile': { why: 'it links, queries nvcc, or writes something other than an object' },
     'unknown-language': { why: 'its source is not CUDA', remedy: SEE_MANUAL },
     'unknown-option': { why: 'it has an option whose inputs and outputs are not known' },
-    'host-specific': { remedy: 'Name the architecture, as in `-arch=sm_86`.' },
+    'host-specific': {
+      why: 'what `native` stands for could not be determined, or nvcc rejects its options',
+      remedy: 'Name the architecture, as in `-arch=sm_86`.',
+    },
     'response-file': {
       why: 'its options file is unreadable, names another, or has quotes or characters that are not understood',
       remedy: SEE_MANUAL,

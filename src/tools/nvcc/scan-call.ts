@@ -17,6 +17,7 @@ import { type ActionDescription, actionKey } from '../cc/keys/action-key.ts'
 import { actionOf } from '../cc/plans/tree-packer.ts'
 import type { DryRun } from './dry-run.ts'
 import { type HostRun, scanHostRuns } from './host-compiler.ts'
+import { DEVICE_QUERY, type NativeArchitectures } from './native.ts'
 import { type NvccCommand, parseNvccCommand, type Refusal } from './nvcc-command.ts'
 import type { NvccQueries } from './nvcc-queries.ts'
 import { filesOf, type Part, partOf } from './toolkit.ts'
@@ -34,11 +35,15 @@ export interface ScannedCall {
   readonly command: NvccCommand
   readonly toolchain: AnyToolchain
   readonly architectures: number
+  /** For `-arch=native`, the images of device code that the key stands for. */
+  readonly nativeImages: readonly number[] | undefined
   readonly runs: readonly [HostRun, ...HostRun[]]
   readonly shipment: TreeShipment
   readonly description: ActionDescription & { readonly outputs: readonly string[] }
   inputs(): InputPaths
 }
+
+const NATIVE_UNKNOWN: Refusal = { reason: 'host-specific', cause: '-arch=native' }
 
 /** Finds the inputs of a call, or the reason why they cannot be proven. */
 export async function scanCall(components: NvccComponents, call: Call): Promise<ScannedCall | Refusal> {
@@ -55,8 +60,11 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   if (toolchain === undefined || profile === undefined) return { reason: 'unknown-compiler' }
   if (components.toolchains.runsOtherPrograms({ ...hello, env })) return { reason: 'other-programs' }
   const keyed = keyedVariables(env, profile)
-  const dryRun = await components.nvccQueries.dryRun(call, toolchain, command, keyed)
-  if (dryRun === undefined) return { reason: 'cuda-steps-unknown' }
+  const native = command.isNative ? await components.nvccQueries.nativeArchitectures(call, toolchain) : undefined
+  if (command.isNative && native === undefined) return NATIVE_UNKNOWN
+  const dryRun = await components.nvccQueries.dryRun(call, toolchain, command, keyed, native)
+  if (dryRun === undefined) return native ? NATIVE_UNKNOWN : { reason: 'cuda-steps-unknown' }
+  if (native && !isAskedByNvcc(native, dryRun, cwd)) return { reason: 'other-programs', cause: DEVICE_QUERY }
   const kept = command.forwarded.find((option) => !dryRun.compiling.includes(option))
   if (kept !== undefined) return { reason: 'unknown-option', cause: kept }
   const other = otherPart(toolchain, dryRun, cwd)
@@ -70,9 +78,11 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const noted = noting()
   if (noted !== undefined && recordsTimes) noted.readsTimes = true
   const shipment = joinedShipment(compiler, runs)
+  // As a variable, a miss is explained by a changed environment.
+  const devices = native ? [`${DEVICE_QUERY}=${native.answer}`] : []
   const description = {
     ...{ toolchain: toolchain.id, compiler, cwd, args, tree: shipment.tree },
-    env: [...keyed.map((name) => `${name}=${env.get(name)}`), ...(described[0]?.env ?? [])],
+    env: [...keyed.map((name) => `${name}=${env.get(name)}`), ...(described[0]?.env ?? []), ...devices],
     outputs: [output, ...(dependencies ? [dependencies.path] : [])],
     date: described.find(({ date }) => date !== undefined)?.date,
     usesTimestamp: recordsTimes,
@@ -89,7 +99,15 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
     const all = joinPaths(...runs.map(({ tree }) => tree.inputs()), { probed })
     return { files: [...new Set(all.files)], probed: [...new Set(all.probed)] }
   }
-  return { command, toolchain, architectures: dryRun.preprocessing.length - 1, runs, shipment, description, inputs }
+  const architectures = dryRun.preprocessing.length - 1
+  const nativeImages = native && dryRun.images
+  return { command, toolchain, architectures, nativeImages, runs, shipment, description, inputs }
+}
+
+/** nvcc looks for the query in its own directory first. */
+function isAskedByNvcc({ query }: NativeArchitectures, { variables }: DryRun, cwd: string): boolean {
+  const own = findInPath(DEVICE_QUERY, pathFolders(variables.get('_HERE_'), cwd))
+  return own !== undefined && disk.realPath(own) === disk.realPath(query)
 }
 
 /** A part for which nvcc would use another file than the one in its identity. */

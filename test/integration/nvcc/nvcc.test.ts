@@ -87,7 +87,6 @@ test('errors are reported as without hgbuild, and calls that are not understood 
   assert.deepEqual(await inTerminal('hgbuild -q'), await inTerminal(''))
   for (const [options, place, env] of [
     ['-c --keep', 'unknown-option'],
-    ['-c -arch=native', 'host-specific'],
     ['-c -Xcompiler --coverage', 'extra-output'],
     ['-c', 'environment', { PTXAS_FLAGS: '-O0' }],
     ['-dlink', 'not-a-compile'],

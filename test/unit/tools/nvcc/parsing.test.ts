@@ -35,6 +35,7 @@ test("CMake's command line is a compile with a dependency file", () => {
     forwarded: ['-fPIC'],
     hostCompiler: 'g++',
     recordsTimes: false,
+    isNative: false,
     hasThreads: false,
     printsStatistics: false,
   })
@@ -45,7 +46,6 @@ test('calls whose inputs or outputs are not known are refused', () => {
     'not-a-compile': ['a.cu', '-dlink a.o', '-ptx a.cu', '--version'],
     'unknown-language': ['-c a.cpp', '-c -x c++ a.cu'],
     'several-sources': ['-c a.cu b.cu'],
-    'host-specific': ['-c a.cu -arch=native', '-c a.cu --gpu-architecture native'],
     'response-file': ['-c a.cu -optf absent'],
     'no-source': ['-c', '-c $a.cu'],
     'unknown-option': [
@@ -58,11 +58,20 @@ test('calls whose inputs or outputs are not known are refused', () => {
 })
 
 test('the allowlist also applies to options files and variables', () => {
-  for (const text of ['--keep', '-o b.o', 'b.cu', '-MD', '-arch=native', '-optf more', "-D'a'", '-I$HOME']) {
+  for (const text of ['--keep', '-o b.o', 'b.cu', '-MD', '-optf more', "-D'a'", '-I$HOME']) {
     assert(reasonOf('-c a.cu -optf file', { file: text, more: '-optf more' }), text)
     assert(reasonOf('-c a.cu', { more: '-optf more' }, { NVCC_PREPEND_FLAGS: text }), text)
     assert(reasonOf('-c a.cu', { more: '-optf more' }, { NVCC_APPEND_FLAGS: text }), text)
   }
+})
+
+test('-arch=native is noticed wherever it is given', () => {
+  for (const command of [
+    parse('-c a.cu --gpu-architecture native'),
+    parse('-c a.cu -optf file', { file: '-arch=native' }),
+    parse('-c a.cu', {}, { NVCC_APPEND_FLAGS: '-arch=native' }),
+  ])
+    assert('isNative' in command && command.isNative)
 })
 
 test('variables are part of the key if nvcc or its profile reads them', () => {
@@ -84,13 +93,14 @@ const DRY_RUN = [
   '#$ NVCC_APPEND_FLAGS="-O2"',
   `#$ "/opt/bin"/g++ -E -x c++ -D "NAME=\\"a b\\"" '-fPIC' "${PLACEHOLDERS.source}" -o "/tmp/1.ii"  > /tmp/1_stdout 2>/tmp/1_stderr`,
   '#$ "$CICC_PATH/cicc" "/tmp/1.ii" -o "/tmp/1.ptx"',
+  '#$ fatbinary "--image3=kind=elf,sm=86,file=/tmp/1.cubin" "--image=profile=compute_80,file=/tmp/1.ptx"',
   `#$ "/opt/bin"/g++ -c -x c++ "/tmp/1.cpp" -o "${PLACEHOLDERS.output}" `,
 ]
 
 test('a dry run tells how the host compiler is called, unless it has an unknown step', () => {
   const { variables: _, ...run } = parseDryRun(DRY_RUN.join('\n')) ?? assert.fail()
   const preprocessing = [['-x', 'c++', '-D', 'NAME="a b"', '-fPIC']]
-  assert.deepEqual(run, { hostCompiler: '/opt/bin/g++', preprocessing, compiling: ['-x', 'c++'] })
+  assert.deepEqual(run, { hostCompiler: '/opt/bin/g++', preprocessing, compiling: ['-x', 'c++'], images: [86, 80] })
   for (const line of [
     '#$ newtool "/tmp/1.ii" -o "/tmp/2"',
     '#$ PTXAS_FLAGS=-O0',
