@@ -30,7 +30,7 @@ export const FORMAT_VERSIONS = {
   'scanner-checks.cbor': 1,
   'unsent-uploads.cbor': 1,
   'networks.json': 1,
-  'shipped-toolchains': 1,
+  'shipped-toolchains': 2,
   // A field named `version`. Also raise it when the inputs to a toolchain's identity change.
   'toolchains.json': 3,
   // Part of its tag. Each release rebuilds this file, whoever wrote it.

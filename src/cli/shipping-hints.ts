@@ -37,11 +37,12 @@ const TEXTS: { readonly [State in GapState]: (group: Group) => readonly [problem
   pending: ({ lack, peers }) => [`${lack} so far`, `if that lasts, \`hg toolchains\` on ${peers} shows why`],
   'does-not-fetch': ({ lack }) => [lack, 'to fetch it, a node needs version 0.3 and a `--toolchain-size` above 0'],
   'not-offered': ({ lack }) => [lack, 'it is not sent because of `--no-ship-toolchains`'],
+  'needs-opt-in': ({ lack }) => [lack, 'NVIDIA’s programs are sent only with a mesh key and `--ship-cuda`'],
 }
 
 /** The other states follow from somebody's settings, so no build repeats them. */
 const AFTER_BUILDS: readonly GapState[] = ['fetching', 'too-old', 'needs-key', 'no-sandbox', 'unshippable', 'pending']
-const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-offered']
+const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-offered', 'needs-opt-in']
 
 /** The local reasons that more workers would have avoided. */
 const WANTED_WORKERS = ['no-toolchain', 'toolchain-in-transit', 'peers-busy']

@@ -6,6 +6,7 @@ import { toolOf } from '../base/tool-names.ts'
 import { TOOL_PROGRAMS } from '../base/tool-programs.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import type { Mesh } from '../protocols/mesh.ts'
+import type { FileRequest } from '../protocols/toolchain-transfer.ts'
 import { createShippedRunner } from '../sandbox/sandbox-runner.ts'
 import type { ShippedRoot } from '../sandbox/sandboxes.ts'
 import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
@@ -56,21 +57,28 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
   const isClosed = settings.meshKey !== undefined
   const machine = { arch: arch(), os: platform() }
 
-  const ships = isClosed && settings.shipToolchains && machine.os === 'linux'
+  const canShip = isClosed && settings.shipToolchains && machine.os === 'linux'
+  const lacksOptIn = ({ driver }: ToolchainReference): boolean => {
+    const { shippingOptIn } = kindOf(driver)
+    return shippingOptIn !== undefined && !(settings.shipToolchains && settings[shippingOptIn])
+  }
+  const ships = (toolchain: ToolchainReference) => canShip && !lacksOptIn(toolchain)
   const peers = trustedPeers(parts)
   const isUnshippable = ({ driver }: ToolchainReference): boolean => own?.failures.has(driver) === true
   const inUse = new ToolchainsInUse({ clock, peers, machine, ships, isUnshippable, changed })
   const offered = () => inUse.offered()
   const temporaryFolder = scratchParent(stateDirectory)
-  const own = ships
-    ? new OwnManifests({ log, kindOf, processes, table, toolchains, temporaryFolder, offered })
+  const own = canShip
+    ? new OwnManifests({ log, kindOf, processes, table, toolchains, temporaryFolder, offered, ships })
     : undefined
 
   const isConfined = runner.sandbox.kind === 'namespaces' && runner.takesTrees
   const canFetch = isConfined && settings.toolchainSize > 0
   const shipped = isClosed && canFetch ? makeShipped(basics, parts) : undefined
   const isBlocked = (peer: string) => distrusted.isBlocked(peer)
-  if (isClosed) new ToolchainServer({ clock, mesh, isBlocked, own, shipped: (request) => shipped?.file(request) })
+  const passedOn = (request: FileRequest) =>
+    shipped?.withId(request.id).some(({ manifest }) => lacksOptIn(manifest)) ? undefined : shipped?.file(request)
+  if (isClosed) new ToolchainServer({ clock, mesh, isBlocked, own, shipped: passedOn })
   const announced = () => ({
     shipsToolchains: offered(),
     fetchesToolchains: canFetch && parts.isAvailable(),
@@ -85,7 +93,7 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
     })
     const workers = peers.schedulable().map(({ announcement }) => announcement)
     const mayShip = settings.shipToolchains
-    return toolchainGaps(workers, { machine, installed, used, hasKey: isClosed, mayShip, isUnshippable })
+    return toolchainGaps(workers, { machine, installed, used, hasKey: isClosed, mayShip, lacksOptIn, isUnshippable })
   }
   const answers = toolchainAnswers({
     stateDirectory,

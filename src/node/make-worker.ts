@@ -5,7 +5,7 @@ import { TOOLCHAINS_MAX } from '../base/limits.ts'
 import type { SyncFiles } from '../base/sync-files.ts'
 import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/tool-names.ts'
 import type { Cache } from '../cache/cache.ts'
-import type { NodeDescription, ToolOffers } from '../protocols/announcement.ts'
+import type { NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import { sandboxProof } from '../sandbox/sandbox-proof.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
@@ -63,15 +63,19 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const host = { ...basics, ...parts, processes, toolchains, blobs: cache.blobs, scratchFolder: proved.temporaryFolder }
   const tools = forEachTool((tool) => tool.worker(host))
   const identified = identifyOnDemand({ ...parts, toolchains })
+  // A path from a peer is looked up only among known compilers, since identifying a program runs it.
+  const knownAt = async (driver: string) => {
+    const own = toolchains.knows(driver) ? await toolchains.ofProgram(driver) : undefined
+    return own?.driver === driver ? own : undefined
+  }
   const shipping = makeShipping(basics, {
     ...parts,
     distrusted: shared.provenance.distrusted,
     contentFolder: cache.blobs.folder,
     isInstalled: async ({ id, driver }) => {
       await identified()
-      // A path from a peer is looked up only among known compilers, since identifying a program runs it.
-      const own = toolchains.knows(driver) ? await toolchains.ofProgram(driver) : undefined
-      return own?.id === id && own.driver === driver && (await fitness.objection(own)) !== 'toolchain-missing'
+      const own = kindOf(driver).isRelocatable ? await toolchains.byId(id) : await knownAt(driver)
+      return own?.id === id && (await fitness.objection(own)) !== 'toolchain-missing'
     },
   })
   const { members, claims, sent } = shared
@@ -128,16 +132,17 @@ interface ToolsOnDemandComponents {
 function identifyOnDemand({ peers, toolchains, isAvailable, changed }: ToolsOnDemandComponents): () => Promise<void> {
   const unused = new Set(TOOL_NAMES.filter((tool) => TOOLS[tool].toolchains.findOnDemand))
   let identifying = Promise.resolve()
-  const look = (offers: ToolOffers | undefined) => {
+  const heard = (peer: PeerId) => {
+    const { tools, shipsToolchains = [] } = peers.get(peer)?.announcement ?? {}
     for (const tool of unused) {
-      if (!offers?.[tool]?.length || !isAvailable()) continue
+      const hasOne = tools?.[tool]?.length || shipsToolchains.some(({ driver }) => toolOf(driver) === tool)
+      if (!hasOne || !isAvailable()) continue
       unused.delete(tool)
       const folders = searchFolders((process.env['PATH'] ?? '').split(delimiter))
       for (const driver of TOOLS[tool].toolchains.findOnDemand?.(folders) ?? [])
         identifying = identifying.then(() => toolchains.ofProgram(driver)).then(changed)
     }
   }
-  const heard = (peer: PeerId) => look(peers.get(peer)?.announcement.tools)
   peers.subscribe({ joined: heard, changed: heard })
   return () => identifying
 }

@@ -19,11 +19,15 @@ export interface ToolchainKind {
   readonly patienceMs?: number
   /** Shows that an installed toolchain works the same in the sandbox. */
   readonly probe: ToolchainProbe
-  /** Shows that a shipped copy works like the original. Its messages are compared too. */
-  readonly shippingProbe: ToolchainProbe
+  /** Show that a shipped copy works like the original. Their messages are compared too. */
+  readonly shippingProbes: readonly ToolchainProbe[]
+  /** Set if its licence restricts copying: the setting without which a node sends none of its files. */
+  readonly shippingOptIn?: 'shipCuda'
+  /** Whether a worker's own copy serves all clients, in whatever directory they have theirs. */
+  readonly isRelocatable?: boolean
   /** The files to ship besides those of its identity and their shared libraries. */
   shippedWith?(toolchain: AnyToolchain, parts: readonly string[]): readonly string[]
-  /** The names of the programs that a worker fetches only when a client needs them. */
+  /** The names of the programs or other files that a worker fetches only when a client needs them. */
   optionalPrograms?(toolchain: AnyToolchain): readonly string[]
 }
 

@@ -7,6 +7,8 @@ import { askToIdentify, broken } from './toolchain-question.ts'
 
 /** A small test compile. Its files are in the working directory. */
 export interface ToolchainProbe {
+  /** The program to run, if not the driver. */
+  program?(driver: string): string
   readonly input: string
   readonly source: string
   readonly args: readonly string[]
@@ -32,7 +34,8 @@ export function runProbe(
   return inScratchFolder(temporaryFolder, async (cwd) => {
     await writeFile(join(cwd, probe.input), probe.source)
     const env = { PATH: pathFolders.join(delimiter), LC_ALL: locale, TMPDIR: cwd }
-    const { exitCode, stderr } = await askToIdentify(processes, [driver, ...probe.args], { cwd, env })
+    const argv = [probe.program?.(driver) ?? driver, ...probe.args]
+    const { exitCode, stderr } = await askToIdentify(processes, argv, { cwd, env })
     if (exitCode !== 0) throw broken('it cannot compile a test file', stderr)
     return { digest: probe.digest(await readFile(join(cwd, probe.output))), stderr }
   })

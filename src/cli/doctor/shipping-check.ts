@@ -6,7 +6,7 @@ import type { CheckContext, Diagnosis } from './diagnosis.ts'
 export async function checkShipping({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
   const gaps = shippingHints(await toolchainGapsOf(ask)).map(
     ({ state, problem, hint }): Diagnosis => ({
-      verdict: state === 'fetching' || state === 'not-offered' ? 'ok' : 'warn',
+      verdict: state === 'fetching' || state === 'not-offered' || state === 'needs-opt-in' ? 'ok' : 'warn',
       found: problem,
       todo: hint,
     }),

@@ -194,6 +194,16 @@ export const SETTINGS = {
     fallback: () => true,
     help: 'Do not let machines with your mesh key fetch a copy of your compiler. Its licence may forbid that.',
   }),
+  shipCuda: setting({
+    flag: 'ship-cuda',
+    usage: '--ship-cuda',
+    shape: 'switch',
+    variable: 'HG_SHIP_CUDA',
+    key: 'ship-cuda',
+    kind: onOff,
+    fallback: () => false,
+    help: 'Let machines with your mesh key fetch the programs of your [CUDA toolkit](cuda.md#peers-without-the-toolkit). Check first that NVIDIA’s licence allows you that.',
+  }),
   sharedDebugInfo: setting({
     flag: 'shared-debug-info',
     usage: '--shared-debug-info',

@@ -15,6 +15,8 @@ export interface OwnManifestsComponents extends ManifestComponents {
   }
   /** The toolchains that this node has announced for shipping. */
   readonly offered: () => readonly ToolchainReference[]
+  /** Whether a toolchain may leave this machine. */
+  readonly ships: (toolchain: ToolchainReference) => boolean
 }
 
 /** Makes the manifests of this machine's compilers when a worker first asks, and again when one of their files changes. */
@@ -47,6 +49,7 @@ export class OwnManifests {
   }
 
   async #current(toolchain: AnyToolchain): Promise<ToolchainManifest | undefined> {
+    if (!this.#components.ships(toolchain)) return undefined
     const key = referenceKey(toolchain)
     const cached = this.#made.get(key)
     const known = await cached

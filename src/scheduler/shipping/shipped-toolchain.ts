@@ -94,7 +94,7 @@ export class ShippedToolchain {
       this.#stopping.signal.throwIfAborted()
       const files = manifest.files.map((file) => ({ path: file.path, from: store.pathOf(file) }))
       runner = await startRunner({ ...manifest, files })
-      this.failure = await probeShipped(runner, manifest, kindOf(manifest.driver).shippingProbe, this.#stopping.signal)
+      this.failure = await probeShipped(runner, manifest, kindOf(manifest.driver).shippingProbes, this.#stopping.signal)
       if (this.failure === undefined) {
         this.isComplete = true
         return { runner, root: new ToolchainRoot(manifest), isUnchanged: () => areUnchanged(stamps) }

@@ -34,7 +34,7 @@ export interface ShippedToolchainsComponents extends ShippedToolchainComponents 
   readonly distrusted: { has(peer: string): boolean; subscribe(listener: () => void): () => void }
   /** This machine's platform, as announced. */
   readonly machine: Pick<Announcement, 'arch' | 'os'>
-  /** Whether this machine has the toolchain at the same path, and it works in the sandbox. */
+  /** Whether this machine has the toolchain at a path that serves the client, and it works in the sandbox. */
   readonly isInstalled: (toolchain: ToolchainReference) => Promise<boolean>
   /** Whether the machine takes work from others at present. By default it does. */
   readonly isAvailable?: () => boolean
@@ -277,7 +277,7 @@ export class ShippedToolchains {
   }
 
   async #fetch({ client, toolchain: reference }: Wanted): Promise<void> {
-    const { clock, log, store, fetcher, distrusted, changed } = this.#components
+    const { clock, log, store, fetcher, distrusted, kindOf, changed } = this.#components
     const { signal } = this.#stopping
     this.#fetching = null
     changed()
@@ -291,7 +291,8 @@ export class ShippedToolchains {
     signal.throwIfAborted()
     if (distrusted.has(client.id)) return
     const { name } = client.announcement
-    const toolchain = this.#add({ manifest, from: client.id, fromName: name, usedAt: Math.floor(clock.wallTime()) })
+    const stored = { manifest, from: client.id, fromName: name, usedAt: Math.floor(clock.wallTime()) }
+    const toolchain = this.#add(kindOf(manifest.driver).shippingOptIn ? { ...stored, isRestricted: true } : stored)
     toolchain.replaced = earlier
     toolchain.isComplete = false // Until its probe has passed.
     this.#fetching = toolchain

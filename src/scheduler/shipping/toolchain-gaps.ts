@@ -15,6 +15,8 @@ export type GapState =
   | 'does-not-fetch'
   /** This node is set to ship nothing. */
   | 'not-offered'
+  /** Its licence restricts copying, and the setting that allows it is off. */
+  | 'needs-opt-in'
   | 'unshippable'
 
 export interface Gap {
@@ -31,6 +33,7 @@ export interface OwnCompilers {
   readonly hasKey: boolean
   /** The setting `ship-toolchains`. */
   readonly mayShip: boolean
+  readonly lacksOptIn: (compiler: AnyToolchain) => boolean
   readonly isUnshippable: (compiler: AnyToolchain) => boolean
 }
 
@@ -55,10 +58,11 @@ export function toolchainGaps(peers: readonly Announcement[], own: OwnCompilers)
 function stateOf(
   peer: Announcement,
   compiler: AnyToolchain,
-  { hasKey, mayShip, isUnshippable }: OwnCompilers,
+  { hasKey, mayShip, lacksOptIn, isUnshippable }: OwnCompilers,
 ): GapState {
   if (peer.sandboxed && !knowsToolOf(peer, compiler.driver)) return 'too-old'
   if (!mayShip) return 'not-offered'
+  if (lacksOptIn(compiler)) return 'needs-opt-in'
   if (!peer.fetchesToolchains) return peer.sandboxed ? 'does-not-fetch' : 'no-sandbox'
   if (!hasKey) return 'needs-key'
   if (isUnshippable(compiler)) return 'unshippable'

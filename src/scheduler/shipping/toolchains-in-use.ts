@@ -16,7 +16,7 @@ export interface ToolchainsInUseComponents {
   /** This machine's platform, as announced. */
   readonly machine: Platform
   /** Whether a toolchain is offered at all. If not, its use is still noted, for hints. */
-  readonly ships: boolean
+  readonly ships: (toolchain: ToolchainReference) => boolean
   readonly isUnshippable: (toolchain: ToolchainReference) => boolean
   /** Called when there is a new toolchain to announce. */
   readonly changed: () => void
@@ -55,12 +55,12 @@ export class ToolchainsInUse {
       this.#used.set(key, { id, driver, programs, since: now, at: now })
       const [oldest] = [...this.#used.values()].sort((one, other) => one.at - other.at)
       if (oldest && this.#used.size > SHIPPED_TOOLCHAINS_MAX) this.#used.delete(referenceKey(oldest))
-      if (this.#components.ships) this.#components.changed()
+      if (this.#components.ships({ id, driver })) this.#components.changed()
     }
   }
 
   offered(): readonly UsedToolchain[] {
-    return this.#components.ships ? this.recent() : []
+    return this.recent().filter(this.#components.ships)
   }
 
   recent(): readonly UsedToolchain[] {
@@ -73,8 +73,7 @@ export class ToolchainsInUse {
   /** Whether some worker will probably have this toolchain soon. */
   isOnItsWay(toolchain: ToolchainId): boolean {
     const { clock, peers, machine, ships, isUnshippable } = this.#components
-    if (!ships) return false
-    const used = [...this.#used.values()].filter((each) => each.id === toolchain && !isUnshippable(each))
+    const used = [...this.#used.values()].filter((each) => each.id === toolchain && ships(each) && !isUnshippable(each))
     const isNew = used.some(({ since }) => clock.now() - since < NOTICE_MS)
     const fetches = ({ announcement }: KnownPeer) =>
       couldFetchFrom(announcement, machine) &&

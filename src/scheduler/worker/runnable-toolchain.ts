@@ -33,9 +33,11 @@ export async function findRunnable(
     ({ manifest }) => rulesOf(manifest.driver).suitsCopy?.(request, manifest) ?? true,
   )
   const driver = input.kind === 'tree' ? (input.driver ?? input.compiler) : undefined
-  const copy = copies.find(({ manifest }) => driver === undefined || manifest.driver === driver)
+  const atSamePath = copies.find(({ manifest }) => driver === undefined || manifest.driver === driver)
+  const copy = atSamePath ?? copies.find(({ manifest }) => rulesOf(manifest.driver).ignoresLocation?.(request))
   // The id of a shipped toolchain is only its sender's word, and preprocessed source does not depend on the path.
-  const prefersInstalled = copy !== undefined && input.kind === 'text' && (await isInstalledAndFit(components, id))
+  const suitsAnyPath = input.kind === 'text' || copy !== atSamePath
+  const prefersInstalled = copy !== undefined && suitsAnyPath && (await isInstalledAndFit(components, id))
   const started = prefersInstalled ? undefined : await copy?.start()
   if (copy !== undefined && started !== undefined) {
     const { runner, root, isUnchanged } = started

@@ -31,7 +31,7 @@ export async function makeManifest(components: ManifestComponents, toolchain: An
   const parts = [...own, ...(kind.shippedWith?.(toolchain, own) ?? [])]
   const [libraries, probe] = await Promise.all([
     librariesOf(components, parts),
-    probeInstalled(components, toolchain, kind.shippingProbe),
+    probeInstalled(components, toolchain, kind.shippingProbes),
   ])
   const found = new FoundPaths()
   for (const path of [...parts, ...libraries.files]) found.add(path)

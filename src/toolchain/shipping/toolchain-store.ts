@@ -9,7 +9,7 @@ import { readJson } from '../../base/json.ts'
 import { sha256OfFile } from '../../base/large-files.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { replaceFile } from '../../base/replace-file.ts'
-import { count, fields, text } from '../../base/shape.ts'
+import { added, count, fields, flag, text } from '../../base/shape.ts'
 import { type FileStamp, stampFile } from '../toolchain-files.ts'
 import {
   distinctFiles,
@@ -28,9 +28,13 @@ export interface StoredToolchain {
   readonly fromName: string
   /** When it last compiled, or else arrived, in milliseconds since 1970. */
   readonly usedAt: number
+  /** Whether its licence restricts copying. */
+  readonly isRestricted?: boolean | undefined
 }
 
 const FORMAT = FORMAT_VERSIONS['shipped-toolchains']
+/** Versions up to 0.6.0 read only this format. They would pass a restricted toolchain on to any peer. */
+const UNRESTRICTED_FORMAT = 1
 /** Ends the name of a file that is still arriving. */
 const PARTIAL = '.part'
 /** The compile may run as another user, and nobody may change the file. */
@@ -43,7 +47,13 @@ export class DiskFullError extends HybridgridError<{ readonly code: 'TOOLCHAIN_D
   }
 }
 
-const isStored = fields<StoredToolchain>({ manifest: isManifest, from: text, fromName: text, usedAt: count })
+const isStored = fields<StoredToolchain>({
+  manifest: isManifest,
+  from: text,
+  fromName: text,
+  usedAt: count,
+  isRestricted: added(flag),
+})
 
 /**
  * Keeps shipped toolchains across restarts: a JSON file per toolchain, and its files by digest in `files`, where
@@ -81,7 +91,8 @@ export class ToolchainStore {
     const path = this.#recordOf(toolchain.manifest)
     if (this.newerRecords.includes(path)) throw new Error(`${path} belongs to a newer version of hybridgrid`)
     makeFolder(this.#files, 0o700)
-    await replaceFile(path, JSON.stringify({ ...toolchain, format: FORMAT }))
+    const format = toolchain.isRestricted ? FORMAT : UNRESTRICTED_FORMAT
+    await replaceFile(path, JSON.stringify({ ...toolchain, format }))
   }
 
   /** Removes a toolchain's record. `sweep` removes its files. */

@@ -39,12 +39,32 @@ const PROBE: ToolchainProbe = {
   digest: sha256,
 }
 
+/** A shipped toolkit has no shell and no host compiler, so nvcc cannot run there. */
+const STEP_PROBES: readonly ToolchainProbe[] = [
+  {
+    program: (driver) => partOf(driver, 'cicc'),
+    input: 'probe.ii',
+    // It has a warning, and calls a function of libdevice, of which cicc has its own copy.
+    source: `extern "C" __attribute__((device)) float __nv_sinf(float);
+__attribute__((device)) float probe(float x) { int unused; return __nv_sinf(x); }
+`,
+    args: ['--device-c', '-arch', 'compute_80', '-m64', 'probe.ii', '-o', 'probe.ptx'],
+    output: 'probe.ptx',
+    digest: sha256,
+  },
+  { ...PROBE, program: (driver) => partOf(driver, 'ptxas'), args: ['-arch=sm_80', 'probe.ptx', '-o', 'probe.cubin'] },
+]
+
 export const NVCC_TOOLCHAINS: ToolchainKind = {
   // Its programs have about 200 MB, and compiles that do not wait for their digests are not cached.
   patienceMs: 60_000,
   identify,
   probe: PROBE,
-  shippingProbe: PROBE,
+  shippingProbes: STEP_PROBES,
+  shippingOptIn: 'shipCuda',
+  isRelocatable: true,
+  // No step that runs on a worker needs these.
+  optionalPrograms: () => [PARTS.profile, PARTS['cudafe++'], PARTS.fatbinary, basename(PARTS.libdevice)],
   findOnDemand,
 }
 

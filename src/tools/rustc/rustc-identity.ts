@@ -25,7 +25,7 @@ export const RUSTC_TOOLCHAINS: ToolchainKind = {
   patienceMs: 60_000,
   identify,
   probe: PROBE,
-  shippingProbe: PROBE,
+  shippingProbes: [PROBE],
   findOnDemand,
 }
 

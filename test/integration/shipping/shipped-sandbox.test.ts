@@ -76,9 +76,9 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
   })
 
   test('reproduces the client’s probe, and notices if it does not', async () => {
-    assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbe, signal), undefined)
+    assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbes, signal), undefined)
     assert.match(
-      (await probeShipped(runner, { ...manifest, probe: manifest.id }, CC_PROBES.shippingProbe, signal)) ?? '',
+      (await probeShipped(runner, { ...manifest, probe: manifest.id }, CC_PROBES.shippingProbes, signal)) ?? '',
       /another result/,
     )
   })
@@ -112,7 +112,7 @@ suite('the sandbox of a shipped gcc', { skip }, () => {
     for (const change of changes) assert.equal(await shell(`(${change}) || echo refused`), 'refused\n', change)
     await shell(`rm -f ${manifest.links.map(({ path }) => path).join(' ')}`)
     assert.notEqual(await store.verify(manifest), undefined)
-    assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbe, signal), undefined)
+    assert.equal(await probeShipped(runner, manifest, CC_PROBES.shippingProbes, signal), undefined)
   })
 
   test('keeps a client’s headers, also beside its own files', async () => {

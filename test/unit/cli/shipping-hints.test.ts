@@ -22,7 +22,7 @@ function peer(name: string, facts: Partial<Announcement> = {}): Announcement {
 /** The node of a client that has built with gcc, in a mesh with a key. */
 function clientOf(peers: readonly Announcement[], facts: Partial<OwnCompilers> = {}): AskAgent {
   const own = { machine: announcementOf(), installed: [GCC, CLANG], used: [GCC], hasKey: true, mayShip: true }
-  const gaps = () => toolchainGaps(peers, { ...own, isUnshippable: () => false, ...facts })
+  const gaps = () => toolchainGaps(peers, { ...own, lacksOptIn: () => false, isUnshippable: () => false, ...facts })
   const unused = { stateDirectory: '', maxBytes: 0, installed: () => [], own: undefined, shipped: undefined }
   return async (name, shape) => {
     const answer = toolchainAnswers({ isAvailable: () => true, ...unused, gaps }).get(name)?.(undefined)
@@ -76,6 +76,7 @@ test('what follows from settings is told by hg doctor, and not after every build
   for (const [ask, todo] of [
     [clientOf([peer('pi', { fetchesToolchains: false })]), /--toolchain-size/],
     [clientOf([peer('pi')], { mayShip: false }), /--no-ship-toolchains/],
+    [clientOf([peer('pi')], { lacksOptIn: () => true }), /--ship-cuda/],
   ] as const) {
     assert.deepEqual(await shippingLines(ask, MISSING), [])
     assert.match((await checkShipping({ ask }))[0]?.todo ?? '', todo)

@@ -46,11 +46,11 @@ unsigned long long mix(unsigned long long value) {
 export function probesInC(
   argsFor: (options: readonly string[]) => readonly string[],
   digest: ToolchainProbe['digest'],
-): Pick<ToolchainKind, 'probe' | 'shippingProbe'> {
+): Pick<ToolchainKind, 'probe' | 'shippingProbes'> {
   const probe = { input: 'probe.c', source: SOURCE, args: argsFor([]), output: 'probe.o', digest }
   // A warning's quotes show whether the UTF-8 locale came along. Without `-nostdinc`, gcc would look for stdc-predef.h.
   const warning = { source: `${SOURCE}\nstatic int unused;\n`, args: argsFor(['-Wall', '-nostdinc']) }
-  return { probe, shippingProbe: { ...probe, ...warning } }
+  return { probe, shippingProbes: [{ ...probe, ...warning }] }
 }
 
 const compileArgs = (options: readonly string[]) => [...options, '-x', 'c', '-O2', '-c', 'probe.c', '-o', 'probe.o']

@@ -66,10 +66,15 @@ export function planDeviceStep(
   }
 }
 
-/** Older releases announce no toolkits, so they are never among these. */
-function peersWithToolkit({ peers }: ToolComponents, toolchain: AnyToolchain): ReadonlySet<PeerId> {
+/**
+ * Offers the toolkit for shipping, and returns the peers that have it or might fetch it while a step waits. Placement
+ * chooses only among those that have it. Older releases do not announce nvcc, so they are never among these.
+ */
+function peersWithToolkit({ peers, toolchainsInUse }: ToolComponents, toolchain: AnyToolchain): ReadonlySet<PeerId> {
+  toolchainsInUse?.note(toolchain)
   const able = peers().filter(
-    ({ announcement: { takesTrees, tools } }) => takesTrees && tools?.nvcc?.includes(toolchain.id),
+    ({ announcement: { takesTrees, fetchesToolchains, tools } }) =>
+      takesTrees && tools?.nvcc !== undefined && (fetchesToolchains || tools.nvcc.includes(toolchain.id)),
   )
   return new Set(able.map(({ id }) => id))
 }

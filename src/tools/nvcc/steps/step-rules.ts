@@ -4,12 +4,12 @@ import { refused } from '../../../scheduler/worker/worker-tool.ts'
 import { partOf } from '../toolkit.ts'
 import { parseDeviceStep } from './device-step.ts'
 
-/** A worker runs only cicc and ptxas of its own toolkit. nvcc itself would hand a peer's arguments to a shell. */
+/** A worker runs only cicc and ptxas of a toolkit. nvcc itself would hand a peer's arguments to a shell. */
 export const NVCC_RULES: WorkerRules = {
-  refusal({ args, env, input, outputs, format, earlyOutput }, { manifest }, tree) {
+  refusal({ args, env, input, outputs, format, earlyOutput }, _, tree) {
     const step = parseDeviceStep(args)
     const isPlain = input.kind === 'tree' && env.length === 0 && format === undefined && earlyOutput === undefined
-    if (step === undefined || !isPlain || manifest !== undefined) return 'arguments-refused'
+    if (step === undefined || !isPlain) return 'arguments-refused'
     const paths = tree.files.map(({ path }) => path)
     const hasNamedFiles = isDeepStrictEqual([paths.toSorted(), outputs], [step.inputs.toSorted(), step.outputs])
     return hasNamedFiles ? undefined : 'arguments-refused'

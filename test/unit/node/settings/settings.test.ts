@@ -34,6 +34,7 @@ suite('settings', () => {
       sharedDebugInfo: false,
       compatible: false,
       shipToolchains: true,
+      shipCuda: false,
       toolchainSize: 2 * 1024 ** 3,
       cacheHttp: 'loopback',
       ahead: 'peers',

@@ -21,7 +21,7 @@ function client({ free = 0, ships = true, isUnshippable = false } = {}) {
     return [{ id: 'pi' as PeerId, announcement, connected: true, silentMs: 0, failures: 0 }]
   }
   const peers = { alive: known, schedulable: known, subscribe: () => () => undefined }
-  const shipping = { ships, isUnshippable: () => isUnshippable, changed: () => undefined }
+  const shipping = { ships: () => ships, isUnshippable: () => isUnshippable, changed: () => undefined }
   const toolchains = new ToolchainsInUse({ clock, peers, machine: announcementOf(), ...shipping })
   const dispatcher = new Dispatcher({
     clock,
