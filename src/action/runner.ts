@@ -26,6 +26,8 @@ export interface RunRequest {
   readonly early?: { readonly path: string; readonly send: OnEarlyOutput } | undefined
   /** The outputs need not equal a local compiler's, so they may contain the sandbox's path. */
   readonly mayRecordPaths?: boolean
+  /** Whether it gets `HEAVY_LIMITS`. Only the native sandbox supports them. */
+  readonly isHeavy?: boolean | undefined
 }
 
 export type OnEarlyOutput = (bytes: Uint8Array) => Promise<void>

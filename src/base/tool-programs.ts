@@ -7,4 +7,4 @@ export const TOOL_PROGRAMS = {
   "nvcc": {"names":["nvcc"],"isCompiler":true,"startedBy":[]},
 }
 // biome-ignore format: generated
-export const GUESSED_EXTENSIONS = new Set(["c","cc","cp","cpp","cxx","c++","C","CPP","i","ii","m","mm","M","mi","mii","S","sx","s","cppm","ccm","cxxm","c++m"])
+export const GUESSED_EXTENSIONS = new Set(["c","cc","cp","cpp","cxx","c++","C","CPP","i","ii","m","mm","M","mi","mii","S","sx","s","cppm","ccm","cxxm","c++m","cu"])

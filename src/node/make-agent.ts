@@ -76,6 +76,8 @@ export interface AgentParts {
   readonly processor: Processor
   /** The number of idle cores. */
   readonly freeCores: () => number
+  /** The memory that further compiles may take. */
+  readonly usableMemoryBytes: () => number
   /** This node's own worker, for ahead-of-time compiles. */
   readonly own: AheadParts['own']
   readonly countedAhead: AheadParts['counted']
@@ -227,6 +229,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     dispatcher,
     costs,
     memory: new JobMemory(),
+    usableMemoryBytes: parts.usableMemoryBytes,
     relativeSpeeds,
     overdueMarginMs: settings.overdueMarginMs,
     reputation: peers,

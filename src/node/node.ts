@@ -25,6 +25,7 @@ import { gatheringOf } from './gathering.ts'
 import { joinMesh, portOf, startTrust } from './join-mesh.ts'
 import { recordJoinTimes } from './join-times.ts'
 import { coreSpeed, cpuModel } from './machine/core-speed.ts'
+import { usableBytes } from './machine/load.ts'
 import { machineCpu } from './machine/machine-cpu.ts'
 import { MachineLoad } from './machine/machine-load.ts'
 import { machineMemory, memoryBytes } from './machine/machine-memory.ts'
@@ -153,7 +154,10 @@ async function startParts(
     changed,
   })
   const running = () => worker.running + localSlots.used
-  const machine = new MachineLoad({ clock, cpu, memory, running: () => running() + lentSlots.lent }, availability)
+  const machine = new MachineLoad(
+    { clock, cpu, memory, running: () => running() + lentSlots.lent, onLowMemory: () => worker.evictHeavy() },
+    availability,
+  )
 
   let httpPort = 0
   const describe = (): NodeDescription => ({
@@ -251,6 +255,7 @@ async function startParts(
       freeMemoryBytes: () => machine.freeMemoryBytes,
       toolchains: () => fitness.offered().map(({ id }) => id),
     },
+    usableMemoryBytes: () => usableBytes(memory()),
     countedAhead: (change) => history.addAhead(change),
     attention,
     compilers,

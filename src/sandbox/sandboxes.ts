@@ -9,6 +9,7 @@ export interface SandboxCommand {
   readonly env: readonly string[]
   /** Whether the sandbox's root contains a tree list to process first. */
   readonly placing: boolean
+  readonly isHeavy?: boolean | undefined
 }
 
 /** The result of a run. A run that hits its time limit rejects instead. */

@@ -2,6 +2,7 @@ import { closeSync, constants, fstatSync, openSync, rmSync, statSync } from 'nod
 import { constants as system } from 'node:os'
 import { join } from 'node:path'
 import { RunnerError } from '../action/runner.ts'
+import { HEAVY_LIMITS } from '../base/limits.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxCommand, SandboxEnd } from './sandboxes.ts'
 import type { SandboxReport, Supervisor } from './supervisor.ts'
@@ -87,7 +88,11 @@ async function run(
   signal.throwIfAborted()
   const kill = () => supervisor.kill(number)
   signal.addEventListener('abort', kill, { once: true })
-  const report = await supervisor.run(number, { ...command, spare }, limits)
+  const report = await supervisor.run(
+    number,
+    { ...command, spare },
+    { ...limits, ...(command.isHeavy && HEAVY_LIMITS) },
+  )
   signal.removeEventListener('abort', kill)
   signal.throwIfAborted()
   return endOf(report)

@@ -30,7 +30,7 @@ interface Host {
   readonly stops: { add(step: () => unknown): void }
 }
 
-export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponents, 'costs' | 'compileOn'> {
+export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponents, 'costs' | 'memory' | 'compileOn'> {
   readonly self: PeerId
   readonly version: string
   /** `hg config` changes some of them while the node runs. Add one that affects answers to `noteSettings` too. */
@@ -46,6 +46,8 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
   readonly cache: CompileCache
   readonly localStore: Pick<Cache, 'results' | 'blobs'>
   readonly dispatcher: Dispatcher
+  /** The memory that further compiles may take on this machine. */
+  readonly usableMemoryBytes: () => number
   readonly quiet: { readonly isQuiet: boolean }
   /** The peers that run on other machines. */
   readonly elsewhere: Pick<PeerTable, 'schedulable' | 'subscribe'>

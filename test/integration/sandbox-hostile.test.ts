@@ -203,6 +203,11 @@ hostile('memory is limited', async () => {
   assert.notEqual(exitCode, 0)
 })
 
+hostile('a heavy job gets more time and memory, but not without end', async () => {
+  const { stdout } = await bench.shell('ulimit -t; ulimit -v', { isHeavy: true })
+  assert.equal(Buffer.from(stdout).toString(), `3600\n${32 * 1024 * 1024}\n`)
+})
+
 hostile('endless file writes fill only the sandbox', async () => {
   const large = await bench.shell('cat /dev/zero > x')
   assert.notEqual(large.exitCode, 0)

@@ -42,8 +42,17 @@ export function offeredSlots(slots: number, running: number, memory: Memory): nu
 }
 
 /** The free memory without the reserve. */
-export function usableBytes({ totalBytes, freeBytes }: Memory): number {
-  return Math.max(0, freeBytes - Math.min(MEMORY_RESERVE_BYTES, MEMORY_RESERVE_SHARE * totalBytes))
+export function usableBytes(memory: Memory): number {
+  return Math.max(0, memory.freeBytes - reserveBytes(memory))
+}
+
+/** Whether half of the reserve is gone, so that the machine will soon swap. */
+export function isRunningOut(memory: Memory): boolean {
+  return memory.freeBytes < reserveBytes(memory) / 2
+}
+
+function reserveBytes({ totalBytes }: Memory): number {
+  return Math.min(MEMORY_RESERVE_BYTES, MEMORY_RESERVE_SHARE * totalBytes)
 }
 
 function clamp(value: number, min: number, max: number): number {

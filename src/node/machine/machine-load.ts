@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts'
 import { ANNOUNCE_INTERVAL_MS } from '../../base/limits.ts'
 import { repeat } from '../../base/repeat.ts'
-import { busyWithOthers, type CpuTimes, type Memory, offeredSlots, smoothedLoad } from './load.ts'
+import { busyWithOthers, type CpuTimes, isRunningOut, type Memory, offeredSlots, smoothedLoad } from './load.ts'
 import type { MachineCpu } from './machine-cpu.ts'
 
 export interface MachineLoadComponents {
@@ -10,6 +10,8 @@ export interface MachineLoadComponents {
   readonly memory: () => Memory
   /** The number of compiles running on this machine, for peers and for local builds. */
   readonly running: () => number
+  /** Called for each sample in which memory is running out. */
+  readonly onLowMemory?: () => void
 }
 
 /** Samples the machine's spare capacity once a second. */
@@ -56,12 +58,13 @@ export class MachineLoad {
   }
 
   #sample(): void {
-    const { cpu } = this.#components
+    const { cpu, memory, onLowMemory } = this.#components
     const after = cpu.times()
     const running = this.#components.running()
     const newest = busyWithOthers(this.#before, after, cpu.loadCores, (running + this.#runningBefore) / 2)
     this.loadByOthers = smoothedLoad(this.loadByOthers, newest)
     this.#before = after
     this.#runningBefore = running
+    if (onLowMemory !== undefined && isRunningOut(memory())) onLowMemory()
   }
 }

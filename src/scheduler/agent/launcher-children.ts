@@ -90,7 +90,14 @@ export class LauncherChildren {
     }
   }
 
-  #exited({ run, exitCode, signal, userMicros, systemMicros }: Extract<FromLauncher, { type: 'exited' }>): void {
+  #exited({
+    run,
+    exitCode,
+    signal,
+    userMicros,
+    systemMicros,
+    maxRssKib,
+  }: Extract<FromLauncher, { type: 'exited' }>): void {
     const child = this.#children.get(run)
     this.#children.delete(run)
     child?.settle({
@@ -100,6 +107,7 @@ export class LauncherChildren {
       stderr: Buffer.concat(child.stderr),
       overflowed: child.overflowed,
       cpuMs: (userMicros + systemMicros) / 1000,
+      maxRssBytes: 1024 * maxRssKib,
     })
   }
 }

@@ -36,6 +36,8 @@ export interface ChildResult {
   readonly stderr: Uint8Array
   readonly overflowed: boolean
   readonly cpuMs: number
+  /** The peak memory of its largest process. Zero or undefined if that is not known. */
+  readonly maxRssBytes?: number
   /** Whether `cpuMs` is only the elapsed time. */
   readonly isElapsed?: boolean | undefined
 }

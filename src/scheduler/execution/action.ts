@@ -128,6 +128,13 @@ export interface Plan {
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
   readonly prepareLocalRun?: PrepareLocalRun | undefined
+  /**
+   * Makes a guess at a call that runs locally but sends its steps to peers. It is called in place of a request to a peer,
+   * when one has room.
+   */
+  readonly runsAhead?: Executor['execute'] | undefined
+  /** Called when inputs of the job go to a peer. */
+  readonly onSent?: ((peer: PeerId) => void) | undefined
   /** Runs the call locally and ends its launcher, for a tool that learns the inputs from that run. */
   readonly capture?: ((run: CapturedRun) => Promise<CapturedEnd>) | undefined
   /** What the tool can add to the scheduler's reasons to run it locally. */

@@ -16,7 +16,7 @@ export function fallbackExecutor(
 ): Executor {
   return {
     async execute(job, signal) {
-      if (job.policy.where === 'local') return local.execute(job, signal)
+      if (job.policy.where === 'local' && job.started === undefined) return local.execute(job, signal)
       const early = job.startedLocally && (await untilAborted(job.startedLocally, signal))
       const answered = early && ({ kind: 'answered', produced: early, place: GUESSED_LOCALLY } as const)
       let outcome = answered ?? (await remote.execute(job, signal))

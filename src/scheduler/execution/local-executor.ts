@@ -117,8 +117,8 @@ export async function refuseFallback(
 
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(
-  { clock, costs, relativeSpeeds, treeFiles, privacy }: ExecutorComponents,
-  { call, action, policy, reader, remote, onResult, resultMemory: memory }: Job,
+  { clock, costs, memory, relativeSpeeds, treeFiles, privacy }: ExecutorComponents,
+  { call, action, policy, reader, remote, onResult, resultMemory }: Job,
   launcher: LauncherConnection,
   writing: Writing,
   { command, run = (request) => launcher.run(request) }: Prepared,
@@ -146,11 +146,17 @@ async function runCaptured(
   relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
   // Otherwise compiles that look too short to send would never correct that estimate.
   if (exitCode === 0 && remote !== undefined && !policy.light) costs.learn(action.size, cpuMs)
+  if (exitCode === 0 && action.size.isHeavy) memory.learn(action.size, child.maxRssBytes ?? 0)
 
   // The outputs are read before the launcher exits, because the build's next step may change them.
   const hasRoom =
     exitCode !== 0 ||
-    (await reserveForOutputs({ files: treeFiles, memory }, cwd, action.localOutputs ?? files, launcher.closed))
+    (await reserveForOutputs(
+      { files: treeFiles, memory: resultMemory },
+      cwd,
+      action.localOutputs ?? files,
+      launcher.closed,
+    ))
   const outputs = hasRoom
     ? writing.unlessShared(() =>
         exitCode === 0 || policy.cache?.isProbe ? freshOutputs(exitCode) : new Map<string, Uint8Array>(),

@@ -14,6 +14,7 @@ export function peerExecutor(components: ExecutorComponents): Executor {
     async execute(job, signal) {
       const { clock, compileOn, reputation, nameOf } = components
       const { lease, remote, policy } = job
+      if (job.runsAhead !== undefined) return job.runsAhead(job, signal)
       assert(lease !== undefined && remote !== undefined, 'the job has a lease and may run remotely')
       const { peer } = lease
       // A hedged or a sampled attempt may be the first that goes to this kind of peer.
@@ -29,6 +30,7 @@ export function peerExecutor(components: ExecutorComponents): Executor {
       const command = { ...action.command, ...PRIORITY_FIELDS[lease.keepsSlot ? 'build' : policy.priority] }
       const send = (until: AbortSignal) =>
         compileOn(peer, command, inputs, until, action.outputs, remote.onEarlyOutput, job.resultMemory?.reserve)
+      job.onSent?.(peer)
       const since = clock.now()
       let answer: RemoteResult
       try {

@@ -77,11 +77,10 @@ export function guessPrivacyExecutor({ sources, nameOf }: Components, inner: Exe
       const answers = paths.map((path) => sources.isPrivate(path))
       if (answers.includes(true)) return { kind: 'declined', reason: 'remote-off' }
       if (answers.includes(undefined)) return { kind: 'declined', reason: 'records-unavailable' }
-      const onAttempt: Job['onAttempt'] = (attempt) => {
-        job.onAttempt?.(attempt)
-        for (const path of paths) sources.noteGuess(path, nameOf(attempt.lease.peer))
+      const onSent = (peer: PeerId) => {
+        for (const path of paths) sources.noteGuess(path, nameOf(peer))
       }
-      return inner.execute({ ...job, onAttempt }, signal)
+      return inner.execute({ ...job, onSent }, signal)
     },
   }
 }

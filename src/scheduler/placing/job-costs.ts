@@ -1,6 +1,6 @@
 import type { InputTree } from '../../action/input-tree.ts'
 import { AgingMap } from '../../base/aging-map.ts'
-import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES } from '../../base/limits.ts'
+import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES, HEAVY_LIMITS } from '../../base/limits.ts'
 import { oncePerObject } from '../../base/memoize.ts'
 
 /** Sources whose cost and memory are remembered; a large project has some ten thousand. */
@@ -26,6 +26,8 @@ export interface CompileSize {
   readonly bytes: number
   /** Set where a byte costs more or less than in a compile of C. Sizes with the same object are averaged together. */
   readonly prior?: CostSample
+  /** Whether it may take many minutes and gigabytes, as the steps of a CUDA compile do. */
+  readonly isHeavy?: boolean
 }
 
 /** How much work an input tree is for a compiler, in bytes of source. */
@@ -53,8 +55,9 @@ export class JobCosts {
   }
 
   /** Records the CPU time of a compile, on this machine or as a peer reported it. */
-  learn({ source, bytes, prior = FIRST }: CompileSize, cpuMs: number): void {
-    if (!(cpuMs >= 0 && cpuMs <= 1000 * COMPILE_CPU_MAX_SECONDS)) return // No honest worker reports this.
+  learn({ source, bytes, prior = FIRST, isHeavy }: CompileSize, cpuMs: number): void {
+    const maxSeconds = isHeavy ? HEAVY_LIMITS.cpuSeconds : COMPILE_CPU_MAX_SECONDS
+    if (!(cpuMs >= 0 && cpuMs <= 1000 * maxSeconds)) return // No honest worker reports this.
     this.#known.set(source, cpuMs)
     if (!(bytes > 0)) return
     const latest = this.#latest.get(prior) ?? prior
@@ -68,6 +71,8 @@ export class JobCosts {
 
 /** The prior: cc1plus on ordinary sources. */
 const FIRST_BYTES = 256 * 1024 ** 2
+/** The prior for heavy jobs. A higher one would keep them from small machines before any has been measured. */
+const FIRST_HEAVY_BYTES = 2 * 1024 ** 3
 /** The decay of the moving average per compile. About the last ten count. */
 const MEMORY_DECAY = 0.9
 
@@ -75,15 +80,20 @@ const MEMORY_DECAY = 0.9
 export class JobMemory {
   readonly #known = new AgingMap<string, number>(SOURCES_MAX)
   #typicalBytes = FIRST_BYTES
+  /** Heavy jobs differ tenfold, so this follows their recent maximum instead of their average. */
+  #heavyBytes = FIRST_HEAVY_BYTES
 
-  estimate({ source }: Pick<CompileSize, 'source'>): number {
-    return this.#known.get(source) ?? this.#typicalBytes
+  estimate({ source, isHeavy }: Pick<CompileSize, 'source' | 'isHeavy'>): number {
+    return this.#known.get(source) ?? (isHeavy ? this.#heavyBytes : this.#typicalBytes)
   }
 
-  /** Records the peak memory that a peer reported for the largest process of a compile. */
-  learn({ source }: Pick<CompileSize, 'source'>, bytes: number): void {
-    if (!(bytes > 0 && bytes <= COMPILE_MEMORY_MAX_BYTES)) return // Not reported, or not plausible.
+  /** Records the peak memory of the largest process of a compile. */
+  learn({ source, isHeavy }: Pick<CompileSize, 'source' | 'isHeavy'>, bytes: number): void {
+    const maxBytes = isHeavy ? HEAVY_LIMITS.memoryBytes : COMPILE_MEMORY_MAX_BYTES
+    if (!(bytes > 0 && bytes <= maxBytes)) return // Not reported, or not plausible.
     this.#known.set(source, bytes)
-    this.#typicalBytes = MEMORY_DECAY * this.#typicalBytes + (1 - MEMORY_DECAY) * bytes
+    const averaged = (before: number) => MEMORY_DECAY * before + (1 - MEMORY_DECAY) * bytes
+    if (isHeavy) this.#heavyBytes = Math.max(bytes, averaged(this.#heavyBytes))
+    else this.#typicalBytes = averaged(this.#typicalBytes)
   }
 }

@@ -1,7 +1,7 @@
 import type { OnEarlyOutput } from '../../action/runner.ts'
 import type { Clock } from '../../base/clock.ts'
 import { withDeadline } from '../../base/deadline.ts'
-import { COMPILE_WALL_MAX_MS } from '../../base/limits.ts'
+import { COMPILE_QUEUE_MAX_MS, COMPILE_WALL_MAX_MS, HEAVY_LIMITS } from '../../base/limits.ts'
 import { oncePerObject } from '../../base/memoize.ts'
 import { COMPILE_PROTOCOL } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -28,14 +28,12 @@ export interface RemoteCompileComponents {
   readonly sessions: Pick<SessionPool, 'use'>
 }
 
-/** Waiting in a worker's queue comes on top of the compile itself. */
-const REMOTE_MAX_MS = 2 * COMPILE_WALL_MAX_MS
-
 export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents): RemoteCompile {
   /** The tree entries that each session has already defined. */
   const encoderFor = oncePerObject(() => new TreeEncoder())
   return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined, reserve = undefined) => {
-    const reply = await withDeadline(clock, REMOTE_MAX_MS, signal, (deadline) =>
+    const wallMs = shipment.kind === 'tree' && shipment.isHeavy ? HEAVY_LIMITS.wallMs : COMPILE_WALL_MAX_MS
+    const reply = await withDeadline(clock, COMPILE_QUEUE_MAX_MS + wallMs, signal, (deadline) =>
       sessions.use(
         peer,
         shipment.kind === 'project' ? PROGRAM_PROTOCOL : COMPILE_PROTOCOL,

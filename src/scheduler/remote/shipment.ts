@@ -36,6 +36,8 @@ export interface TreeShipment {
   contents(index: number): Uint8Array | undefined
   /** Whether the scan that made `tree` found no name that passes the test in a directory. False if that is not known. */
   readonly lacked?: ((folder: string, test: (name: string) => boolean) => boolean) | undefined
+  /** Whether workers give its job `HEAVY_LIMITS`, so that the client has to wait longer. */
+  readonly isHeavy?: boolean
 }
 
 /** The project files that are sent to a peer of another platform. System files are left out. */

@@ -7,13 +7,18 @@ import { type Moment, momentOf } from '../../cache/cacheable.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
 import { type Call, callOf, type EarlyText, type GuessedCall } from '../calls/call.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
-import type { CachingPlan, Executor, Job, Outcome, Policy, Produced } from '../execution/action.ts'
+import type { CachingPlan, Executor, Job, Outcome, Plan, Policy, Produced } from '../execution/action.ts'
 import type { Planned, PlanningComponents } from '../planning/tool.ts'
 import { type FileNames, fileFinder } from '../privacy/scanned-files.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
 
 /** A call that no launcher has made yet, with its plan. */
 export type GuessedJob = Planned & { readonly call: Call }
+
+/** Whether a peer may run a job, or its steps. */
+export function usesPeers({ policy, runsAhead }: Plan): boolean {
+  return policy.where === 'any' || runsAhead !== undefined
+}
 
 /** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
 export async function planGuess(
@@ -25,7 +30,7 @@ export async function planGuess(
   try {
     const tool = components.toolFor(call)
     const planned = await (tool.planGuess?.(call) ?? tool.plan(call))
-    const isUsable = planned.kind === 'action' && planned.policy.where === 'any' && planned.action.identity
+    const isUsable = planned.kind === 'action' && usesPeers(planned) && planned.action.identity
     return isUsable && (planned.invocation ?? planned.series) ? { ...planned, call } : undefined
   } catch (error) {
     components.log.debug('a guess could not be planned', { args: hello.args, why: messageOf(error) })

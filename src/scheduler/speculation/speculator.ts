@@ -7,6 +7,7 @@ import type { Attempt, Executor, Job, Outcome } from '../execution/action.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
+import { usesPeers } from './early-compile.ts'
 import type { Guess, GuessTotals } from './guess.ts'
 import type { ObservedCommand } from './listings.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
@@ -77,8 +78,7 @@ export class Speculator implements Executor {
     }
     if (build === undefined || files === undefined) return executor.execute({ ...job, onMiss }, signal)
     const { guess, stored } = build.begins(job, files)
-    const isEligible =
-      policy.where === 'any' && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
+    const isEligible = usesPeers(job) && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
     const missed = () => isEligible && build.missed(job, files)
     const { key, step, description } = job.action.identity ?? {}
     const isStored = stored !== undefined && stored.key === key
@@ -143,7 +143,7 @@ export class Speculator implements Executor {
   #isHopeless({ since, lease }: Attempt, job: Job): boolean {
     const { clock, dispatcher, relativeSpeeds } = this.#components
     const fastest = Math.max(relativeSpeeds.local, ...this.#components.peers().map(({ id }) => relativeSpeeds.of(id)))
-    if (fastest <= GIVE_UP_TIMES * relativeSpeeds.of(lease.peer)) return false
+    if (job.runsAhead !== undefined || fastest <= GIVE_UP_TIMES * relativeSpeeds.of(lease.peer)) return false
     const placement = placementOf(this.#components, job)
     const leftMs = since + placement.costMs / relativeSpeeds.of(lease.peer) - clock.now()
     const other = dispatcher.look(placement)

@@ -9,6 +9,8 @@ import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 
 /** How a worker validates and runs the requests of one tool. It does not trust the client. */
 export interface WorkerRules {
+  /** Whether its jobs may take many minutes and gigabytes. They get higher limits, and give way when memory runs out. */
+  readonly isHeavy?: boolean
   /** Checks arguments, variables and outputs before any file is received. Undefined if the request may run. */
   refusal(
     request: CompileRequest,
@@ -19,7 +21,7 @@ export interface WorkerRules {
   run(
     request: CompileRequest,
     runnable: RunnableToolchain,
-    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early'>,
+    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early' | 'isHeavy'>,
     signal: AbortSignal,
   ): Promise<RunResult>
   /** Where the cache has the result of a request, if that follows from the request alone. */

@@ -28,6 +28,7 @@ export interface WorkRequest {
 export interface ReadyAction {
   readonly run: (signal: AbortSignal) => Promise<RunResult>
   readonly release?: () => void
+  readonly isHeavy?: boolean | undefined
 }
 
 /** An error that the worker answers with this refusal. */

@@ -9,6 +9,7 @@ import {
   COMPILE_QUEUE_MAX_MS,
   COMPILE_TRANSFER_MAX_MS,
   COMPILE_WALL_MAX_MS,
+  HEAVY_LIMITS,
   OUTPUTS_IN_HEADER_MAX_BYTES,
   TRANSFER_CHUNK_BYTES,
 } from '../../base/limits.ts'
@@ -54,6 +55,8 @@ export class Worker {
   readonly #serving = new RunningTasks()
   /** One for each admitted action. */
   readonly #evictions = new Set<AbortController>()
+  /** Those of the heavy actions that run, in the order in which they started. */
+  readonly #heavy = new Set<AbortController>()
   #running = 0
 
   /** Serves the protocols of `tools` from now on. */
@@ -83,6 +86,12 @@ export class Worker {
   /** Refuses the actions that run or wait as busy, so that their clients take them elsewhere. */
   evictAll(): void {
     for (const eviction of this.#evictions) eviction.abort(refused('busy'))
+  }
+
+  /** Refuses the heavy action that started last, and so has done the least. Call this when memory runs out. */
+  evictHeavy(): void {
+    const last = [...this.#heavy].at(-1)
+    last?.abort(refused('busy'))
   }
 
   /** Ends all that runs and waits, and serves nothing more. Safe to repeat. */
@@ -164,15 +173,18 @@ export class Worker {
         const begun = clock.now()
         const counted = slot.recalled === undefined ? 1 : 0
         this.#running += counted
+        if (action.isHeavy) this.#heavy.add(eviction)
         try {
           const until = slot.recalled === undefined ? wanted : AbortSignal.any([wanted, slot.recalled])
-          const result = await withDeadline(clock, COMPILE_WALL_MAX_MS + COMPILE_GRACE_MS, until, action.run)
+          const wallMs = action.isHeavy ? HEAVY_LIMITS.wallMs : COMPILE_WALL_MAX_MS
+          const result = await withDeadline(clock, wallMs + COMPILE_GRACE_MS, until, action.run)
           this.#components.onPeakMemory?.(result.usage.maxRssBytes)
           this.#components.onServed?.(session.peer, result.usage.userMs + result.usage.systemMs)
           const sandboxMs = Math.max(0, clock.now() - begun - result.usage.wallMs)
           return { result, queuedMs: begun - arrivedAt, sandboxMs, cached: false }
         } finally {
           this.#running -= counted
+          this.#heavy.delete(eviction)
           slot.release()
         }
       } finally {

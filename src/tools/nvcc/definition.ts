@@ -9,6 +9,7 @@ import { NVCC_TOOLCHAINS } from './toolkit.ts'
 
 export const NVCC: ToolDefinition = {
   programs: { names: ['nvcc'], isCompiler: true, startedBy: [] },
+  guessedExtensions: ['cu'],
   toolchains: NVCC_TOOLCHAINS,
   client(host) {
     const components = { ...ccComponents(host), nvccQueries: new NvccQueries(host) }

@@ -5,7 +5,7 @@ import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
 import type { CachingPlan } from '../../scheduler/execution/action.ts'
-import { sizeOf } from '../../scheduler/placing/job-costs.ts'
+import { type CostSample, sizeOf } from '../../scheduler/placing/job-costs.ts'
 import { leaveToCompiler } from '../../scheduler/planning/delivery.ts'
 import type { Described, Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
 import { expectedOutputs } from '../cc/calls/expected-outputs.ts'
@@ -14,10 +14,14 @@ import { actionKey } from '../cc/keys/action-key.ts'
 import { identityOf } from '../cc/keys/identity.ts'
 import { writeOutputs } from '../cc/plans/delivery.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
+import { canBeGuessed, runGuess } from './guessed-call.ts'
 import { readerOf } from './messages.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
 import type { RunningCalls } from './steps/running-calls.ts'
+
+/** A small source takes this long, mostly for the toolkit's headers. */
+const WHOLE_CALL: CostSample = { cpuMs: 10_000, bytes: 100_000, compiles: 1 }
 
 /** nvcc: a whole call is one action, for the host and all architectures. On a miss, its slow steps go to peers. */
 export function nvccTool(components: NvccComponents, running: RunningCalls): Tool {
@@ -40,6 +44,7 @@ async function plan(components: NvccComponents, running: RunningCalls, call: Cal
   const { toolchain, args, cwd, env, outputs } = description
   const { source, output } = command
   const { invocation } = runs[0]
+  const { launcher } = call
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
@@ -51,14 +56,17 @@ async function plan(components: NvccComponents, running: RunningCalls, call: Cal
       inputs: shipment,
       outputs: expectedOutputs(invocation, outputs),
       origins: command.optionsFiles.map(({ path }) => path),
-      size: { source: inFolder(cwd, source), bytes: sizeOf(shipment.tree) },
+      size: { source: inFolder(cwd, source), bytes: sizeOf(shipment.tree), prior: WHOLE_CALL },
       identity: { ...identityOf(description), step: { cwd, source, output } },
     },
     // No two runs give the same object, so a second one would displace the result of the first.
     policy: { where: 'local', priority: 'build', localReason: 'cuda', cache: { lookup: 'exclusive', store: 'now' } },
     reader: readerOf(call),
     caching: cachingPlan(components, call, scanned),
-    prepareLocalRun: async (slot) => running.begin(call, scanned, slot),
+    invocation: { source, output },
+    runsAhead: canBeGuessed(scanned) ? (job, signal) => runGuess(components, running, scanned, job, signal) : undefined,
+    prepareLocalRun: async (slot) =>
+      launcher && running.begin({ call, scanned, slot, run: (request) => launcher.run(request) }),
     deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
   }
 }

@@ -6,6 +6,7 @@ import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
 import { type Call, hasOtherView } from '../../scheduler/calls/call.ts'
 import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
+import type { JobMemory } from '../../scheduler/placing/job-costs.ts'
 import type { TreeShipment } from '../../scheduler/remote/shipment.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
@@ -26,6 +27,8 @@ export type NvccComponents = CcComponents & {
   readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
   readonly cache: Pick<CompileCache, 'distrusted'>
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
+  readonly memory: Pick<JobMemory, 'estimate'>
+  readonly usableMemoryBytes: () => number
   readonly nvccQueries: NvccQueries
 }
 

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
+import { agentOf } from '../../../src/cli/agent-client.ts'
+import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { NVCC } from '../../setup/cuda-toolkit.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
@@ -39,6 +42,16 @@ export class CudaFolder extends RepeatFolder {
       place: at === 'cache' ? at : detail,
       outcome: { ...rest, stderr: stderr.replace(PLACE, '').replace(NOTICES, '') },
     }
+  }
+
+  async jobs(): Promise<readonly JobStatus[]> {
+    return (await agentOf(this.home, systemClock)('jobs', isJobList)) ?? []
+  }
+
+  /** The names of a source's steps that have had such a job. */
+  async steps(source: string, counts: (job: JobStatus) => boolean): Promise<readonly string[]> {
+    const steps = (await this.jobs()).filter((job) => job.subject.startsWith(`${source} (`) && counts(job))
+    return [...new Set(steps.map(({ subject }) => subject.slice(source.length + 2, -1)))].sort()
   }
 
   /** Checks that a call is compiled, and then comes from the cache with the same outcome, which it returns. */

@@ -32,6 +32,9 @@ test('a call with two architectures and a warning is cached, until a header of o
   const changed = await folder.served(call)
   assert.equal(changed.place, 'cuda')
   assert.notEqual(changed.outcome.object, plain.object)
+  assert.deepEqual(changed.outcome, await folder.plain(call))
+  const cached = await folder.steps('a.cu', ({ cache }) => cache !== null)
+  assert.deepEqual(cached, ['cicc for compute_80', 'ptxas for sm_80'], 'the steps of the other architecture are hits')
 })
 
 test("CMake's command line is cached, until an options file, a variable or a header changes", { skip }, async (t) => {

@@ -4,11 +4,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { test } from 'node:test'
-import { systemClock } from '../../../src/base/clock.ts'
 import { ifThere } from '../../../src/base/if-there.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
-import { isJobList } from '../../../src/status/job-listing.ts'
 import { filesOf } from '../../../src/tools/nvcc/toolkit.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { programsMissing } from '../../lab/support.ts'
@@ -18,8 +15,9 @@ import { plantedIn } from '../privacy/planted-text.ts'
 import { undo } from '../undo.ts'
 import { CudaFolder } from './cuda-folder.ts'
 
-const skip = cudaMissing() || programsMissing('g++', 'strip')
+const skip = cudaMissing() || programsMissing('g++', 'strip', 'make')
 const BOTH = '-gencode arch=compute_80,code=sm_80 -gencode arch=compute_90,code=sm_90'
+const GUESSED = ['w', 'x', 'y', 'z']
 const kernel = (body: string) => `__global__ void run(int *a) { ${body} }\n`
 
 /** Copies the toolkit's programs, without its headers. Returns the directory of nvcc. */
@@ -46,6 +44,8 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
     'inner/header.h': '#define TEXT "SECRET_header_"\n',
     'header.cu': '#include "inner/header.h"\n__device__ char text[] = TEXT;\n',
     'option.cu': '__device__ char text[] = "SECRET_option_";\n',
+    ...Object.fromEntries(GUESSED.map((name) => [`${name}.cu`, kernel(`*a = '${name}';`)])),
+    Makefile: `all: ${GUESSED.map((name) => `${name}.o`).join(' ')}\n%.o: %.cu\n\tnvcc -arch=sm_80 -MD -c $< -o $@\n`,
   })
   await folder.hg('node', 'start', '--detach', '--slots', '0', '--peer', `127.0.0.1:${worker.status.port}`)
   await eventually('the worker offers its toolkit', 120_000, async () => {
@@ -53,11 +53,8 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
     return outcome.exitCode === 0 && (await stepsOf('open.cu')).length > 0
   })
 
-  /** The steps of a source that have run on the worker. */
-  async function stepsOf(source: string): Promise<readonly string[]> {
-    const jobs = (await agentOf(folder.home, systemClock)('jobs', isJobList)) ?? []
-    const steps = jobs.filter(({ subject, peer }) => subject.startsWith(`${source} (`) && peer === 'worker')
-    return [...new Set(steps.map(({ subject }) => subject.slice(source.length + 2, -1)))].sort()
+  function stepsOf(source: string): Promise<readonly string[]> {
+    return folder.steps(source, ({ peer }) => peer === 'worker')
   }
 
   async function expectAsPlain(source: string) {
@@ -81,6 +78,16 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
   await t.test('an error in device code is reported as without hgbuild', async () => {
     assert.match((await expectAsPlain('fails.cu')).stderr, /ptxas fatal/)
     assert((await stepsOf('fails.cu')).includes('cicc for compute_80'))
+  })
+
+  await t.test('a serial build is looked ahead, and ends as the plain one', async () => {
+    const build = (make: string) =>
+      folder.shell(`cd p && rm -f ?.o ?.d && ${make} -s -j1 && strip --strip-unneeded ?.o && sha256sum ?.o ?.d`)
+    const [ours, plain] = [await build('hgbuild -q make'), await build('make')]
+    assert.deepEqual([ours.exitCode, ours.stdout, ours.stderr], [0, plain.stdout, plain.stderr])
+    const early = (await folder.jobs()).filter((job) => job.startedEarly).map(({ subject }) => subject)
+    assert.notDeepEqual(early, [])
+    for (const source of early) assert((await stepsOf(source)).includes('cicc for compute_80'), source)
   })
 
   await t.test('no step of a private call leaves the machine', async () => {

@@ -3,15 +3,22 @@ import { isGuarded, NOTHING_MORE } from '../../../action/shown-paths.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import type { Moment } from '../../../cache/cacheable.ts'
+import { InputCheck } from '../../../cache/inputs/input-check.ts'
+import { pathsIn } from '../../../cache/inputs/input-paths.ts'
+import { UNPROVEN, uncachedFor } from '../../../cache/uncached.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
+import type { CachingPlan } from '../../../scheduler/execution/action.ts'
 import type { CostSample } from '../../../scheduler/placing/job-costs.ts'
 import { writeFiles } from '../../../scheduler/planning/delivery.ts'
 import type { Planned, ToolComponents } from '../../../scheduler/planning/tool.ts'
 import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { readerOf } from '../messages.ts'
+import { filesOf } from '../toolkit.ts'
 import type { DeviceProgram, DeviceStep } from './device-step.ts'
+import { stepIdentity } from './step-identity.ts'
 
 /** The first estimates. cicc takes a second for the toolkit's headers alone. */
 const COSTS: Readonly<Record<DeviceProgram, CostSample>> = {
@@ -24,13 +31,15 @@ export interface DevicePlanInit {
   readonly toolchain: AnyToolchain
   /** As the call of nvcc names it. */
   readonly source: string
+  /** When the call of nvcc began, and its toolkit was checked. */
+  readonly began: Moment
 }
 
-/** Plans a run of cicc or ptxas. It is not cached, because its files have nvcc's process ID in their names and contents. */
+/** Plans a run of cicc or ptxas. */
 export function planDeviceStep(
   components: ToolComponents,
   call: Call,
-  { step, toolchain, source }: DevicePlanInit,
+  { step, toolchain, source, began }: DevicePlanInit,
 ): Planned | undefined {
   const { program, args, inputs, outputs, architecture } = step
   const { cwd } = call.hello
@@ -42,17 +51,26 @@ export function planDeviceStep(
   )
   const tree = { files, links: [], folders: [cwd], absent: [] }
   const subject = `${source} (${program} for ${architecture})`
+  const identity = stepIdentity({ step, toolchain: toolchain.id, cwd, files, contents })
   return {
     kind: 'action',
     subject,
     isCompile: true,
     action: {
       command: { tool: 'nvcc', toolchain: toolchain.id, args: [program, ...args], cwd, env: [], outputs },
-      inputs: { kind: 'tree', compiler: toolchain.driver, tree, contents: (index) => contents[index] },
+      inputs: { kind: 'tree', compiler: toolchain.driver, tree, contents: (index) => contents[index], isHeavy: true },
       outputs: outputs.map((path) => ({ path, kind: program === 'ptxas' ? 'object' : 'optional' })),
-      size: { source: inFolder(cwd, subject), bytes: files[0]?.bytes ?? 0, prior: COSTS[program] },
+      size: { source: inFolder(cwd, subject), bytes: files[0]?.bytes ?? 0, prior: COSTS[program], isHeavy: true },
+      identity,
     },
-    policy: { where: 'any', priority: 'build', retries: true, hedges: call.options.peer === undefined },
+    policy: {
+      where: 'any',
+      priority: 'build',
+      retries: true,
+      hedges: call.options.peer === undefined,
+      cache: identity && { lookup: 'exclusive', store: 'now' },
+    },
+    caching: cachingPlan(components, step, toolchain, began),
     reader: readerOf(call),
     remote: {
       placement: (job) => ({ ...job, only: peersWithToolkit(components, toolchain) }),
@@ -63,6 +81,24 @@ export function planDeviceStep(
       },
     },
     deliver: (...delivery) => writeFiles(components, () => 0o666, ...delivery),
+  }
+}
+
+/** Only nvcc writes a step's inputs, before the step starts. So the toolkit is all that can change. */
+function cachingPlan(
+  components: ToolComponents,
+  step: DeviceStep,
+  { driver }: AnyToolchain,
+  began: Moment,
+): CachingPlan {
+  const check = new InputCheck(components, began)
+  const paths = () => ({ files: [], probed: pathsIn('/', filesOf(driver)) })
+  return {
+    watchInputs: () => check.watch(paths()),
+    async objection({ result, readFrom }) {
+      if (!step.outputs.every((path) => result.outputs.has(path))) return { reason: 'outputs-unclear' }
+      return readFrom === 'copies' ? undefined : check.doubt(paths()).then(uncachedFor, () => UNPROVEN)
+    },
   }
 }
 

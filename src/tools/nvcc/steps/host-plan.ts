@@ -9,6 +9,7 @@ import { compilerTool } from '../../cc/plans/compiler-tool.ts'
  * object becomes the result of the whole call, so only an exact one will do.
  */
 export async function planHostStep(components: CcComponents, call: Call, source: string): Promise<Planned | undefined> {
+  if (!components.peers().some(({ announcement }) => announcement.takesTrees)) return undefined
   const options = { ...call.options, compatible: false }
   // The call of nvcc has registered the object. A second writer would keep its result out of the cache.
   const pendingOutputs = new PendingOutputs({ files: components.table })

@@ -1,12 +1,13 @@
 import { basename } from 'node:path'
 import { asBuffer } from '../../../base/bytes.ts'
 import { inFolder } from '../../../base/file-name.ts'
-import type { Slot } from '../../../base/slots.ts'
+import { type Slot, Slots } from '../../../base/slots.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { Call, LauncherCall, LocalLimit } from '../../../scheduler/calls/call.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../../../scheduler/calls/launcher-connection.ts'
 import { slotFor } from '../../../scheduler/calls/suspension.ts'
-import { Lanes } from '../../../scheduler/planning/lanes.ts'
+import type { Job } from '../../../scheduler/execution/action.ts'
+import type { CompileSize } from '../../../scheduler/placing/job-costs.ts'
 import type { Planned, RunPart } from '../../../scheduler/planning/tool.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
@@ -16,55 +17,61 @@ import { changesDeviceSteps } from '../variables.ts'
 import { planDeviceStep } from './device-plan.ts'
 import { parseDeviceStep } from './device-step.ts'
 import { planHostStep } from './host-plan.ts'
+import type { StepMemory } from './step-memory.ts'
 
-export interface RunningCallInit {
-  readonly call: Call
-  readonly launcher: LauncherConnection
+export interface RunningCallInit extends Pick<Job, 'call' | 'onSent'> {
   readonly scanned: ScannedCall
   /** The local slot in which nvcc runs. */
   readonly slot: Slot
+  /** Starts nvcc. */
+  readonly run: LauncherConnection['run']
 }
 
 /** nvcc prints these itself, before any step. */
 const OWN_WARNINGS = /^nvcc warning .*\n/gm
+/** Stands for a step that was not understood. */
+const UNKNOWN_STEP = { source: '', isHeavy: true }
 
 /** A run of nvcc whose slow steps come to the node. */
 export class RunningCall {
   readonly #components: NvccComponents
+  readonly #memory: StepMemory
   readonly #init: RunningCallInit
-  readonly #localLimit: LocalLimit | undefined
+  /** For the steps that run on this machine. */
+  readonly #localSteps: Slots
   /** Set while nvcc runs with threads that the user has not asked for. */
   #parallel: { printed: string; hasReachedHostCode: boolean } | undefined
 
-  constructor(components: NvccComponents, init: RunningCallInit) {
+  constructor(components: NvccComponents, memory: StepMemory, init: RunningCallInit) {
     this.#components = components
+    this.#memory = memory
     this.#init = init
-    // Without `--threads`, the plain call runs one step at a time.
-    const lanes = new Lanes()
-    lanes.add(init.launcher, 1)
-    const oneAtATime: LocalLimit = { hold: lanes.hold, room: (idleCores) => Math.min(idleCores, lanes.room) }
-    this.#localLimit = init.scanned.command.hasThreads ? undefined : oneAtATime
+    // Without `--threads`, the plain call runs one step at a time. A guess runs none here until its build asks for it.
+    const atOnce = init.scanned.command.hasThreads ? Number.POSITIVE_INFINITY : 1
+    const { guess } = init.call
+    this.#localSteps = new Slots(guess === undefined ? atOnce : 0)
+    void guess?.asked?.then(() => this.#localSteps.grow(atOnce))
   }
 
   /**
-   * Runs nvcc with a thread for each architecture that peers have a slot for. Threads change the order of messages and what is printed after an
-   * error, so nvcc runs again as it was called if it fails, or prints anything before its last step.
+   * Runs nvcc with a thread for each architecture that has a slot. Threads change the order of messages and what is printed
+   * after an error, so nvcc runs again as it was called if it fails, or prints anything before its last step.
    */
   async run(request: ChildRequest): Promise<ChildResult | undefined> {
-    const { launcher, scanned } = this.#init
+    const { run, scanned } = this.#init
     const { hasThreads, printsStatistics, recordsTimes } = scanned.command
-    const threads = Math.min(scanned.architectures, this.#components.dispatcher.slotsFor(scanned.toolchain.id))
-    if (threads < 2 || hasThreads || printsStatistics || recordsTimes) return launcher.run(request)
+    const threads = Math.min(scanned.architectures, 1 + this.#components.dispatcher.slotsFor(scanned.toolchain.id))
+    if (threads < 2 || hasThreads || printsStatistics || recordsTimes) return run(request)
     const parallel = { printed: '', hasReachedHostCode: false }
     this.#parallel = parallel
     const onOutput = (_: unknown, bytes: Uint8Array) => {
       if (!parallel.hasReachedHostCode && !this.#isSpoiled()) parallel.printed += asBuffer(bytes).toString('latin1')
     }
     const argv = [...request.argv, `--threads=${threads}`]
-    const child = await launcher.run({ ...request, argv, onOutput })
+    const child = await run({ ...request, argv, onOutput })
     const isAsPlain = child?.exitCode === 0 && !this.#isSpoiled()
     this.#parallel = undefined
-    return isAsPlain ? child : launcher.run(request)
+    return isAsPlain ? child : run(request)
   }
 
   #isSpoiled(): boolean {
@@ -77,14 +84,26 @@ export class RunningCall {
     // A failed step ends nvcc, which then removes its temporary files. A signal would leave them.
     if (this.#isSpoiled()) return void (await launcher.exit(1))
     this.#init.slot.release()
-    const step = { ...inner, localLimit: this.#localLimit }
-    const planned = await this.#plan(step)
-    if (planned !== undefined) return run(step, async () => this.#withOrigins(planned))
+    const planned = await this.#plan(inner)
+    const localLimit = this.#localLimit(planned?.action.size ?? UNKNOWN_STEP)
+    if (planned !== undefined) return run({ ...inner, localLimit }, async () => this.#withOrigins(planned))
     const runLocally = async () => {
       const slot = await slotFor(launcher, this.#components.localSlots)
       await launcher.become([hello.compiler, ...hello.args]).finally(() => slot.release())
     }
-    await (this.#localLimit?.hold(runLocally, launcher.closed) ?? runLocally())
+    await localLimit.hold(runLocally, launcher.closed)
+  }
+
+  #localLimit(size: Pick<CompileSize, 'source' | 'isHeavy'>): LocalLimit {
+    const steps = this.#localSteps
+    const peakBytes = () => this.#components.memory.estimate(size)
+    return {
+      hold: async (work, signal) => {
+        const turn = await steps.acquire(signal)
+        return this.#memory.hold(peakBytes(), work, signal).finally(() => turn.release())
+      },
+      room: (idleCores) => (this.#memory.fits(peakBytes()) ? Math.min(idleCores, steps.free - steps.waiting) : 0),
+    }
   }
 
   /** Undefined for a step that has to run locally. */
@@ -105,17 +124,18 @@ export class RunningCall {
     const step = parseDeviceStep([basename(path), ...args])
     if (step === undefined || changesDeviceSteps(call.env)) return undefined
     if (disk.realPath(path) !== disk.realPath(partOf(toolchain.driver, step.program))) return undefined
-    return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source })
+    return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source, began: call.began })
   }
 
   /** A step's temporary files do not show where their text came from, so it is private whenever the call is. */
   #withOrigins(planned: Planned): Planned {
-    const { call, scanned } = this.#init
+    const { call, scanned, onSent } = this.#init
     const { files, links } = scanned.shipment.tree
     const origins = [...files, ...links, ...scanned.command.optionsFiles].map(({ path }) => path)
     const { action, remote } = planned
     return {
       ...planned,
+      onSent,
       action: { ...action, origins },
       remote: remote && {
         ...remote,

@@ -2,13 +2,13 @@ import { renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ifThere } from '../../../base/if-there.ts'
 import { makeFolder } from '../../../base/make-folder.ts'
-import type { Slot } from '../../../base/slots.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import type { PreparedRun } from '../../../scheduler/execution/action.ts'
 import type { Split } from '../../../scheduler/planning/tool.ts'
-import type { NvccComponents, ScannedCall } from '../scan-call.ts'
-import { RunningCall } from './running-call.ts'
+import type { NvccComponents } from '../scan-call.ts'
+import { RunningCall, type RunningCallInit } from './running-call.ts'
+import { StepMemory } from './step-memory.ts'
 
 export interface RunningCallsInit {
   readonly launcherPath: string | undefined
@@ -26,11 +26,13 @@ export class RunningCalls {
   readonly #components: NvccComponents
   readonly #launcherPath: string | undefined
   readonly #script: string
+  readonly #memory: StepMemory
   readonly #running = new Map<string, RunningCall>()
 
   constructor(components: NvccComponents, { launcherPath, stateDirectory }: RunningCallsInit) {
     this.#components = components
     this.#launcherPath = launcherPath
+    this.#memory = new StepMemory(components)
     this.#script = join(stateDirectory, SCRIPT.path)
   }
 
@@ -49,20 +51,21 @@ export class RunningCalls {
     },
   }
 
-  /** Undefined if no peer could help, so that nvcc runs just as it was called. */
-  begin(call: Call, scanned: ScannedCall, slot: Slot): PreparedRun | undefined {
+  /** Undefined if neither a peer nor the cache could help, so that nvcc runs just as it was called. */
+  begin(init: RunningCallInit): Required<PreparedRun> | undefined {
     const { peers, privacy, random } = this.#components
-    const { hello, env, options, launcher } = call
+    const { call } = init
+    const { hello, env, options } = call
     const launcherPath = this.#launcherPath
-    if (launcher === undefined || launcherPath === undefined || options.verify || env.has('LD_PRELOAD'))
-      return undefined
-    if (!peers().some(({ announcement }) => announcement.takesTrees) || privacy.ofJob({ call })) return undefined
+    if (launcherPath === undefined || options.verify || env.has('LD_PRELOAD')) return undefined
+    const hasPeers = peers().some(({ announcement }) => announcement.takesTrees)
+    if (!(hasPeers || options.cache) || privacy.ofJob({ call })) return undefined
     const library = join(dirname(launcherPath), 'cuda-steps.so')
     // LD_PRELOAD splits at spaces and colons, and expands `$`. `env` would take a path with `=` for a variable.
     if (/[\s:$]/.test(library) || hello.compiler.includes('=')) return undefined
     if (!disk.exists(library) || !disk.exists(ENV_PROGRAM) || !this.#hasScript()) return undefined
     const id = random.hex(8)
-    const running = new RunningCall(this.#components, { call, launcher, scanned, slot })
+    const running = new RunningCall(this.#components, this.#memory, init)
     this.#running.set(id, running)
     const variables = [
       `LD_PRELOAD=${library}`,

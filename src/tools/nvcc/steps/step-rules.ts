@@ -6,6 +6,8 @@ import { parseDeviceStep } from './device-step.ts'
 
 /** A worker runs only cicc and ptxas of its own toolkit. nvcc itself would hand a peer's arguments to a shell. */
 export const NVCC_RULES: WorkerRules = {
+  isHeavy: true,
+
   refusal({ args, env, input, outputs, format, earlyOutput }, { manifest }, tree) {
     const step = parseDeviceStep(args)
     const isPlain = input.kind === 'tree' && env.length === 0 && format === undefined && earlyOutput === undefined

@@ -73,3 +73,21 @@ test('under a quota the rest of the machine is no load', async () => {
   assert.equal(load.loadByOthers, 1, 'all of its half is in use')
   await load.stop()
 })
+
+test('low memory is reported once half of the reserve is gone', async () => {
+  const clock = new SimClock()
+  let [freeBytes, reports] = [0.3 * GIB, 0]
+  const memory = () => ({ totalBytes: 64 * GIB, freeBytes })
+  const onLowMemory = () => void reports++
+  const load = new MachineLoad(
+    { clock, cpu: machineCpu(clock, undefined), memory, running: () => 1, onLowMemory },
+    { slots: 1 },
+  )
+  await load.start()
+  await clock.run(ANNOUNCE_INTERVAL_MS)
+  assert.equal(reports, 0)
+  freeBytes = 0.2 * GIB
+  await clock.run(ANNOUNCE_INTERVAL_MS)
+  assert.equal(reports, 1)
+  await load.stop()
+})

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
-import { JobCosts, sizeOf } from '../../../../src/scheduler/placing/job-costs.ts'
+import { JobCosts, JobMemory, sizeOf } from '../../../../src/scheduler/placing/job-costs.ts'
 
 test('what is larger is dearer, until it was compiled', () => {
   const costs = new JobCosts()
@@ -55,4 +55,17 @@ test('headers count for a part of their size', () => {
     absent: [],
   })
   assert.equal(size, 1_250)
+})
+
+test('an unknown heavy job is expected to need as much memory as the largest recent one', () => {
+  const GIB = 1024 ** 3
+  const memory = new JobMemory()
+  const heavy = (source: string) => ({ source, isHeavy: true })
+  const ordinary = memory.estimate({ source: 'a.c' })
+  assert.equal(memory.estimate(heavy('new')), 2 * GIB)
+  memory.learn(heavy('large'), 12 * GIB)
+  assert.equal(memory.estimate(heavy('new')), 12 * GIB)
+  memory.learn(heavy('small'), GIB)
+  assert(memory.estimate(heavy('new')) > 10 * GIB)
+  assert.deepEqual([memory.estimate(heavy('small')), memory.estimate({ source: 'a.c' })], [GIB, ordinary])
 })

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import type { ChildRequest } from '../../../../src/scheduler/calls/launcher-connection.ts'
 import type { NvccComponents } from '../../../../src/tools/nvcc/scan-call.ts'
 import { RunningCall, type RunningCallInit } from '../../../../src/tools/nvcc/steps/running-call.ts'
+import { StepMemory } from '../../../../src/tools/nvcc/steps/step-memory.ts'
 
 /** The command lines that are run for a call with three architectures. */
 async function runsOf({ peerSlots = 8, hasThreads = false, exitCode = 0, printed = '' }): Promise<readonly string[]> {
@@ -13,16 +14,16 @@ async function runsOf({ peerSlots = 8, hasThreads = false, exitCode = 0, printed
     return { exitCode }
   }
   const components = { dispatcher: { slotsFor: () => peerSlots } } as unknown as NvccComponents
-  const init = { launcher: { run }, scanned: { architectures: 3, toolchain: {}, command: { hasThreads } } }
-  const running = new RunningCall(components, init as unknown as RunningCallInit)
+  const init = { run, call: {}, scanned: { architectures: 3, toolchain: {}, command: { hasThreads } } }
+  const running = new RunningCall(components, new StepMemory(components), init as unknown as RunningCallInit)
   await running.run({ argv: ['nvcc'], stdout: 'send', stderr: 'send', maxBytes: 100 })
   return runs
 }
 
-test('nvcc gets a thread for each architecture that peers have a slot for, unless the user has chosen', async () => {
+test('nvcc gets a thread for each architecture that has a slot here or on a peer, unless the user has chosen', async () => {
   assert.deepEqual(await runsOf({}), ['nvcc --threads=3'])
-  assert.deepEqual(await runsOf({ peerSlots: 2 }), ['nvcc --threads=2'])
-  assert.deepEqual(await runsOf({ peerSlots: 1 }), ['nvcc'])
+  assert.deepEqual(await runsOf({ peerSlots: 1 }), ['nvcc --threads=2'])
+  assert.deepEqual(await runsOf({ peerSlots: 0 }), ['nvcc'])
   assert.deepEqual(await runsOf({ hasThreads: true }), ['nvcc'])
 })
 
