@@ -1,6 +1,7 @@
 import type { SuiteDescription } from '../document/bench-document.ts'
 import type { MainSuite } from '../main-suites/main-suite.ts'
 import type { Suite } from '../suite.ts'
+import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
 import { redisSuite, serialSuite } from './main-suites.ts'
 import { memory } from './memory.ts'
@@ -24,6 +25,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   memory,
   worktree,
   ripgrepSuite,
+  cudaSuite,
   ...REPLAYED_SUITES,
 ]
 

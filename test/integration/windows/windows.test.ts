@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { eventually } from '../../lab/eventually.ts'
 import { copyTree, debianSource, debianSourceMissing } from '../../lan/builds/debian-source.ts'
 import { undo } from '../undo.ts'
@@ -27,8 +27,27 @@ const OF_LUA = ['lopcodes.o', 'lstring.o']
 const WRITTEN = ['one.o', 'one.d', 'two.o', 'three.o']
 
 test('a Windows machine builds with another one, and finds results again', { skip: windowsMissing() }, async (t) => {
-  const windows = await WindowsMachine.make()
-  undo(t, () => windows.remove())
+  const newMachine = async () => {
+    const windows = await WindowsMachine.make()
+    undo(t, () => windows.remove())
+    return windows
+  }
+  const first = await newMachine()
+  try {
+    await buildsOn(first, t)
+  } catch (error) {
+    // Wine 8's server has crashed on a busy machine. Any other failure counts, and so does a second crash.
+    if (!first.hasCrashed()) throw error
+    t.diagnostic("Wine's server crashed, so the test starts again on a new machine")
+    await buildsOn(await newMachine(), t)
+  }
+})
+
+async function buildsOn(windows: WindowsMachine, t: TestContext): Promise<void> {
+  const until = async (what: string, holds: () => Promise<boolean>) => {
+    await eventually(what, SLOW_MS, async () => windows.hasCrashed() || holds())
+    assert(!windows.hasCrashed(), windows.logs())
+  }
   const write = (name: string, text: string) => writeFileSync(join(windows.work, name), text)
   mkdirSync(join(windows.work, 'own headers'))
   write('own headers/answer.h', '#define ANSWER 42\n')
@@ -51,7 +70,7 @@ test('a Windows machine builds with another one, and finds results again', { ski
 
   windows.start('hg node start --name worker --port 26210 --http-port 26211', 'worker')
   windows.start('hg node start --name client --port 26212 --http-port 26213 --slots 0 --peer 127.0.0.1:26210', 'client')
-  await eventually('both know each other and their compilers', SLOW_MS, async () => {
+  await until('both know each other and their compilers', async () => {
     const { stdout, stderr } = await windows.run('hg peers')
     if (/^client \*.* win32 .*gcc 7/m.test(stdout) && /^worker .* win32 .*gcc 7/m.test(stdout)) return true
     throw new Error(`${stdout}${stderr}${windows.logs()}`)
@@ -65,7 +84,7 @@ test('a Windows machine builds with another one, and finds results again', { ski
     return summary
   }
   let helped = false
-  await eventually('all results are found again', SLOW_MS, async () => {
+  await until('all results are found again', async () => {
     const summary = await build()
     assert.deepEqual(taken(), objects)
     helped ||= summary.includes(' on worker')
@@ -97,4 +116,4 @@ test('a Windows machine builds with another one, and finds results again', { ski
 
   assert.match((await windows.run('hg doctor')).stdout, /^ok +launcher: .*launcher\.exe$/m)
   for (const node of ['client', 'worker']) assert.equal((await windows.run('hg node stop', node)).exitCode, 0)
-})
+}

@@ -93,6 +93,11 @@ export class WindowsMachine {
     return names.map((name) => `${name}:\n${readFileSync(join(this.#folder, name), 'utf8')}`).join('\n')
   }
 
+  /** Whether Wine's server has died, and all programs with it. No program can do that to Windows itself. */
+  hasCrashed(): boolean {
+    return readFileSync(join(this.#folder, 'wine.log'), 'utf8').includes('wineserver crashed')
+  }
+
   async remove(): Promise<void> {
     for (const how of ['--kill', '--wait']) await this.#spawn([WINE_SERVER, how], {}).ended
     for (const running of this.#started) if (running.alive()) running.kill('SIGKILL')
