@@ -105,6 +105,7 @@ async function measured(
 ): Promise<boolean> {
   const tell = (what: string) => say(`[${suite.name}] ${what}`)
   const rounds = asked ?? (quick ? suite.rounds.quick : suite.rounds.full)
+  suite.install?.()
   const began = performance.now()
   const about = {
     suite: suite.name,

@@ -24,6 +24,8 @@ export interface Suite {
   readonly contenders: readonly ContenderDescription[]
   /** Programs that it needs beside its contenders', and the Debian packages that bring them. */
   readonly packages: Readonly<Record<string, string>>
+  /** Installs the programs that Debian lacks. */
+  install?(): void
   /** A table at a time, so that what was measured is kept if the rest fails. */
   run(options: SuiteOptions): AsyncIterable<Table>
 }

@@ -1,0 +1,179 @@
+import { createHash } from 'node:crypto'
+import { readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Host } from '../../test/lab/host.ts'
+import type { Deployed, Field } from '../contenders/contender.ts'
+import {
+  ccacheNvcc,
+  hybridgridNvcc,
+  installCudaCaches,
+  type NvccContender,
+  plainNvcc,
+  sccacheNvcc,
+} from '../contenders/nvcc.ts'
+import type { Expected } from '../fault.ts'
+import { onField } from '../field.ts'
+import { MACHINE_SHARE, MACHINES } from '../main-suites/main-suite.ts'
+import type { Run, Table } from '../results.ts'
+import type { Suite, SuiteOptions } from '../suite.ts'
+import { type BuildWork, timeBuild } from '../timing/timed-build.ts'
+import { configureGgml, installCudaForGgml, prepareGgml } from '../workloads/ggml.ts'
+
+const TITLES = {
+  alone: 'first build, without peers',
+  mesh: 'first build, on three machines',
+  cached: 'after deleting the objects',
+  heavy: 'one heavy source for three architectures, on three machines',
+} as const
+type Step = keyof typeof TITLES
+
+const SOURCES = 12
+const HEAVY_OBJECT = 'mmq-instance-q4_0.cu.o'
+/** Such a build takes a fraction of a second, so each round has several. */
+const CACHED_BUILDS = 5
+
+/** A contender, and the machine on which it builds. */
+interface Builder {
+  readonly contender: NvccContender
+  readonly field: Field
+  readonly deployed: Deployed
+}
+
+interface Measured {
+  readonly step: Step
+  readonly contender: string
+  readonly run: Run
+}
+
+export const cudaSuite: Suite = {
+  name: 'cuda-ggml',
+  title: 'CUDA: ggml',
+  question: `\`ninja -j2\` for the first ${SOURCES} CUDA sources of ggml and two architectures, on machines of ${MACHINE_SHARE} core. Builds without peers run at the same time, each on its own machine. The heavy source is an instance of \`mmq\`.`,
+  rounds: { full: 3, quick: 1 },
+  contenders: [plainNvcc, ccacheNvcc, sccacheNvcc, hybridgridNvcc],
+  packages: { cmake: 'cmake', ninja: 'ninja-build', git: 'git', 'g++': 'g++' },
+  install() {
+    installCudaForGgml()
+    installCudaCaches()
+  },
+  run: (options) =>
+    onField({ hosts: MACHINES, quota: MACHINE_SHARE, jobs: 1 }, async function* (_, field) {
+      await prepareGgml(join(field.shared, 'ggml'))
+      const measured: Measured[] = []
+      for (let round = 0; round < options.rounds; round++) {
+        for await (const each of measureRound(field, options)) {
+          options.say(`${each.contender}, ${TITLES[each.step]}: ${each.run.value} s ${each.run.fault ?? ''}`)
+          measured.push(each)
+        }
+      }
+      yield* tablesOf(measured)
+    }),
+}
+
+async function* measureRound(field: Field, { wants }: SuiteOptions): AsyncIterable<Measured> {
+  const [second = field.client, third = field.client] = field.workers
+  const alone = (contender: NvccContender, client: Host) => start(contender, { ...field, client, workers: [] })
+  const plain = await alone(plainNvcc, second)
+  const work = ({ contender }: Builder) => dozenSources(field, contender)
+  const onMesh = async (step: Step, build: GgmlWork) => {
+    const mesh = await start(hybridgridNvcc, field)
+    return time(step, mesh, build, { remote: Math.max(2, build.objects.length) }).finally(() => mesh.deployed.stop())
+  }
+
+  if ([TITLES.alone, TITLES.mesh, TITLES.cached].some(wants)) {
+    const [ours, ccache] = [await alone(hybridgridNvcc, field.client), await alone(ccacheNvcc, third)]
+    const [plainWork, ourWork, ccacheWork] = [work(plain), work(ours), work(ccache)]
+    const [byPlain, byUs, byCcache] = await Promise.all([
+      time('alone', plain, plainWork),
+      time('alone', ours, ourWork),
+      time('alone', ccache, ccacheWork),
+    ])
+    yield* [byPlain, await compared(byUs, ourWork, plainWork), byCcache]
+    if (wants(TITLES.cached)) {
+      const sccache = await alone(sccacheNvcc, second)
+      const sccacheWork = work(sccache)
+      await time('alone', sccache, sccacheWork) // It has the host to itself, so its time is not comparable.
+      const caches = [
+        [ours, ourWork],
+        [ccache, ccacheWork],
+        [sccache, sccacheWork],
+      ] as const
+      for (let build = 0; build < CACHED_BUILDS; build++)
+        for (const [builder, own] of caches) yield await time('cached', builder, own, { hits: SOURCES })
+      await sccache.deployed.stop()
+    }
+    await ours.deployed.stop()
+    if (wants(TITLES.mesh))
+      yield* [{ ...byPlain, step: 'mesh' as const }, await compared(await onMesh('mesh', ourWork), ourWork, plainWork)]
+  }
+  if (wants(TITLES.heavy)) {
+    const heavy = ggmlWork(field, 'heavy', [80, 86, 89], (all) => all.filter((path) => path.endsWith(HEAVY_OBJECT)))
+    yield await time('heavy', plain, heavy)
+    yield await onMesh('heavy', heavy)
+  }
+}
+
+interface GgmlWork extends BuildWork {
+  readonly objects: readonly string[]
+}
+
+function dozenSources(field: Field, { name, launcher }: NvccContender): GgmlWork {
+  return ggmlWork(field, name, [86, 89], (all) => all.slice(0, SOURCES), launcher)
+}
+
+function ggmlWork(
+  { shared }: Field,
+  name: string,
+  architectures: readonly number[],
+  choose: (objects: readonly string[]) => readonly string[],
+  launcher?: string,
+): GgmlWork {
+  const tree = join(shared, `build-${name}`)
+  const targets = choose(configureGgml(join(shared, 'ggml'), tree, { architectures, launcher }))
+  const objects = targets.map((target) => join(tree, target))
+  const reset = async () => void (await Promise.all(objects.map((path) => rm(path, { force: true }))))
+  return { tree, command: ['ninja', '-j2', ...targets], objects, reset }
+}
+
+async function start(contender: NvccContender, field: Field): Promise<Builder> {
+  const deployed = await contender.start(field)
+  if (typeof deployed === 'string') throw new Error(deployed)
+  return { contender, field, deployed }
+}
+
+async function time(
+  step: Step,
+  { contender, field, deployed }: Builder,
+  work: BuildWork,
+  expected: Expected = {},
+): Promise<Measured> {
+  const hosts = [field.client, ...field.workers]
+  const before = hosts.map((each) => each.cpuSeconds() ?? 0)
+  const { seconds } = await timeBuild(deployed, work, { host: field.client, hosts, options: [], expected })
+  const cpu = hosts.map((each, at) => (each.cpuSeconds() ?? 0) - (before[at] ?? 0))
+  return { step, contender: contender.name, run: { ...seconds, cpu } }
+}
+
+/** A build counts only if its objects equal the plain ones, apart from nvcc's process ID. */
+async function compared(measured: Measured, own: GgmlWork, plain: GgmlWork): Promise<Measured> {
+  const digestOf = async (path: string) =>
+    createHash('sha256')
+      .update((await readFile(path, 'latin1')).replace(/tmpxft_[\da-f]{8}_[\da-f]{8}/g, ''))
+      .digest('hex')
+  for (const [at, path] of own.objects.entries()) {
+    if ((await digestOf(path)) !== (await digestOf(plain.objects[at] ?? '')))
+      return { ...measured, run: { ...measured.run, fault: `${path} differs from the plain object` } }
+  }
+  return measured
+}
+
+function tablesOf(measured: readonly Measured[]): readonly Table[] {
+  return [...Map.groupBy(measured, ({ step }) => step)].map(([step, ofStep]) => {
+    const rows = [...Map.groupBy(ofStep, ({ contender }) => contender)].map(([contender, own]) => ({
+      contender,
+      runs: own.map(({ run }) => run),
+      missing: null,
+    }))
+    return { title: TITLES[step], unit: 's', rows, notes: [] }
+  })
+}
