@@ -50,7 +50,9 @@ static struct call compile_with(char **args, bool by_hgbuild) {
   if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, is_path ? "no compiler %s" : "no compiler %s in PATH", args[0]);
   const char *name = base_name(args[0]);
   char *called_path = depends_on_name(compiler, name) ? in_folder_of(compiler, name) : NULL;
-  char *typed = is_path && args[0][0] != '/' && may_stay_relative(args) ? absolute(args[0]) : NULL;
+  /* nvcc names its headers by the path that it was called by. */
+  bool shows_path = may_stay_relative(args) || is_other_compiler(name);
+  char *typed = is_path && args[0][0] != '/' && shows_path ? absolute(args[0]) : NULL;
   if (typed != NULL && strcmp(typed, compiler) == 0) called_path = args[0];
   bool is_relative = called_path == args[0] && looks_like_compiler(name) && !is_other_compiler(name);
   bool announces = by_hgbuild && announces_place(args[0]);

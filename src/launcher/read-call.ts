@@ -91,8 +91,8 @@ function compileWith(
   const compiler = findCompiler(finder, tool, { ownFolder, madeFor })
   if (compiler === undefined) return { kind: 'no-compiler', tool }
   const announcesPlace = byHgbuild && shouldAnnounce(finder, tool, env)
-  const isRelative = /^[^/]+\//.test(tool) && posix.resolve(finder.cwd, tool) === compiler && !isOtherTool(tool)
-  const named = isRelative && mayStayRelative(args) && { calledAs: tool }
+  const isRelative = /^[^/]+\//.test(tool) && posix.resolve(finder.cwd, tool) === compiler
+  const named = isRelative && (mayStayRelative(args) || isOtherTool(tool)) && { calledAs: tool }
   return {
     kind: 'compile',
     call: { tool, compiler, ...named, args, byHgbuild, announcesPlace, env: withoutWrappers(env, finder) },

@@ -10,6 +10,7 @@ import { EXIT_NO_FALLBACK, EXIT_NOT_FOUND, EXIT_NOT_RUNNABLE, GUARD_VARIABLE } f
 import { printable } from '../base/printable.ts'
 import { stateFolder } from '../base/state-folder.ts'
 import { isOff } from '../base/switches.ts'
+import { isOtherTool } from '../base/tool-names.ts'
 import { databaseHome } from '../base/user-home.ts'
 import { endOf } from './child-processes.ts'
 import { type CompilerFinder, findCompiler } from './find-compiler.ts'
@@ -36,7 +37,9 @@ export async function runLauncher(argv: readonly string[], init: LauncherInit): 
   const { call } = parsed
   const guard = call.env[GUARD_VARIABLE]
   const env = { ...call.env, [GUARD_VARIABLE]: guard ? `${guard}:${call.compiler}` : call.compiler }
-  if (guard !== undefined) return execProgram([call.calledAs ?? call.compiler, ...call.args], env)
+  // Only C compilers can be served by a relative path.
+  const isUntouched = guard !== undefined || (call.calledAs !== undefined && isOtherTool(call.tool))
+  if (isUntouched) return execProgram([call.calledAs ?? call.compiler, ...call.args], env)
   const socket = await reachAgent(call)
   if (socket === undefined && call.byHgbuild && call.env['HG_NODE_STARTED'] === undefined) {
     return execProgram([...hgbuild, call.tool, ...call.args], call.env) // Starts a node and runs us again.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { ifThere } from '../../../src/base/if-there.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
@@ -97,6 +97,14 @@ test('errors are reported as without hgbuild, and calls that are not understood 
     const call = `nvcc ${options} stop.cu`
     assert.deepEqual(await folder.served(call, env), { place, outcome: await folder.plain(call, env) })
   }
+})
+
+test('a relative path to nvcc stays in the names of its headers', { skip }, async (t) => {
+  const folder = new CudaFolder(t, { 'a.cu': '' })
+  await folder.run('ln', '-s', dirname(dirname(NVCC)), 'p/cuda')
+  const plain = await folder.plain('cuda/bin/nvcc -M a.cu')
+  assert.match(plain.stdout, /^ +cuda\/bin\/.*cuda_runtime\.h/m)
+  assert.equal((await folder.plain('hgbuild -q cuda/bin/nvcc -M a.cu')).stdout, plain.stdout)
 })
 
 test('a peer without nvcc keeps the results of open sources, and no private text', { skip }, async (t) => {
