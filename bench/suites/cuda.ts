@@ -73,44 +73,36 @@ export const cudaSuite: Suite = {
 async function* measureRound(field: Field, { wants }: SuiteOptions): AsyncIterable<Measured> {
   const [second = field.client, third = field.client] = field.workers
   const alone = (contender: NvccContender, client: Host) => start(contender, { ...field, client, workers: [] })
-  const plain = await alone(plainNvcc, second)
-  const work = ({ contender }: Builder) => dozenSources(field, contender)
-  const onMesh = async (step: Step, build: GgmlWork) => {
+  const withWork = (builder: Builder) => [builder, dozenSources(field, builder.contender)] as const
+  const onMesh = async (step: Step, work: GgmlWork) => {
     const mesh = await start(hybridgridNvcc, field)
-    return time(step, mesh, build, { remote: Math.max(2, build.objects.length) }).finally(() => mesh.deployed.stop())
+    return time(step, mesh, work, { remote: Math.max(2, work.objects.length) }).finally(() => mesh.deployed.stop())
   }
+  const [plain, plainWork] = withWork(await alone(plainNvcc, second))
+  const heavy = ggmlWork(field, 'heavy', [80, 86, 89], (all) => all.filter((path) => path.endsWith(HEAVY_OBJECT)))
+  const sccache = wants(TITLES.cached) ? withWork(await alone(sccacheNvcc, third)) : undefined
+  const [plainHeavy] = await Promise.all([
+    wants(TITLES.heavy) ? time('heavy', plain, heavy) : undefined,
+    sccache && time('alone', ...sccache), // This only fills its cache.
+  ])
+  if (plainHeavy !== undefined) yield* [plainHeavy, await onMesh('heavy', heavy)]
+  if (![TITLES.alone, TITLES.mesh, TITLES.cached].some(wants)) return
 
-  if ([TITLES.alone, TITLES.mesh, TITLES.cached].some(wants)) {
-    const [ours, ccache] = [await alone(hybridgridNvcc, field.client), await alone(ccacheNvcc, third)]
-    const [plainWork, ourWork, ccacheWork] = [work(plain), work(ours), work(ccache)]
-    const [byPlain, byUs, byCcache] = await Promise.all([
-      time('alone', plain, plainWork),
-      time('alone', ours, ourWork),
-      time('alone', ccache, ccacheWork),
-    ])
-    yield* [byPlain, await compared(byUs, ourWork, plainWork), byCcache]
-    if (wants(TITLES.cached)) {
-      const sccache = await alone(sccacheNvcc, second)
-      const sccacheWork = work(sccache)
-      await time('alone', sccache, sccacheWork) // It has the host to itself, so its time is not comparable.
-      const caches = [
-        [ours, ourWork],
-        [ccache, ccacheWork],
-        [sccache, sccacheWork],
-      ] as const
-      for (let build = 0; build < CACHED_BUILDS; build++)
-        for (const [builder, own] of caches) yield await time('cached', builder, own, { hits: SOURCES })
-      await sccache.deployed.stop()
-    }
-    await ours.deployed.stop()
-    if (wants(TITLES.mesh))
-      yield* [{ ...byPlain, step: 'mesh' as const }, await compared(await onMesh('mesh', ourWork), ourWork, plainWork)]
-  }
-  if (wants(TITLES.heavy)) {
-    const heavy = ggmlWork(field, 'heavy', [80, 86, 89], (all) => all.filter((path) => path.endsWith(HEAVY_OBJECT)))
-    yield await time('heavy', plain, heavy)
-    yield await onMesh('heavy', heavy)
-  }
+  const [ours, ourWork] = withWork(await alone(hybridgridNvcc, field.client))
+  const ccache = withWork(await alone(ccacheNvcc, third))
+  const [byPlain, byUs, byCcache] = await Promise.all([
+    time('alone', plain, plainWork),
+    time('alone', ours, ourWork),
+    time('alone', ...ccache),
+  ])
+  yield* [byPlain, await compared(byUs, ourWork, plainWork), byCcache]
+  for (let build = 0; sccache !== undefined && build < CACHED_BUILDS; build++)
+    for (const [builder, work] of [[ours, ourWork] as const, ccache, sccache])
+      yield await time('cached', builder, work, { hits: SOURCES })
+  await sccache?.[0].deployed.stop()
+  await ours.deployed.stop()
+  if (!wants(TITLES.mesh)) return
+  yield* [{ ...byPlain, step: 'mesh' as const }, await compared(await onMesh('mesh', ourWork), ourWork, plainWork)]
 }
 
 interface GgmlWork extends BuildWork {
@@ -168,12 +160,13 @@ async function compared(measured: Measured, own: GgmlWork, plain: GgmlWork): Pro
 }
 
 function tablesOf(measured: readonly Measured[]): readonly Table[] {
-  return [...Map.groupBy(measured, ({ step }) => step)].map(([step, ofStep]) => {
+  return Object.entries(TITLES).flatMap(([wanted, title]) => {
+    const ofStep = measured.filter(({ step }) => step === wanted)
     const rows = [...Map.groupBy(ofStep, ({ contender }) => contender)].map(([contender, own]) => ({
       contender,
       runs: own.map(({ run }) => run),
       missing: null,
     }))
-    return { title: TITLES[step], unit: 's', rows, notes: [] }
+    return rows.length === 0 ? [] : [{ title, unit: 's', rows, notes: [] }]
   })
 }
