@@ -84,10 +84,12 @@ export const PROJECTS: Readonly<Record<string, CensusProject>> = {
 
 const LLVM = 'O=out LLVM=-19'
 const ARM64 = 'ARCH=arm64 CROSS_COMPILE=aarch64-linux-gnu-'
-const WRITE_MODULE = [
-  'mkdir extra && cd extra',
+const PREPARE_MODULE = [
+  'make O=out tinyconfig && scripts/config --file out/.config -e MODULES',
+  'make O=out olddefconfig && make O=out modules_prepare',
+  'mkdir demo && cd demo',
   `for n in $(seq 20); do printf '#include <linux/module.h>\\nMODULE_LICENSE("GPL");\\n' >part$n.c; done`,
-  `{ echo 'obj-m = extra.o'; seq -f 'extra-y += part%g.o' 20; } >Kbuild`,
+  `{ echo 'obj-m = demo.o'; seq -f 'demo-y += part%g.o' 20; } >Kbuild`,
 ].join(' && ')
 
 /** Other ways to build the kernel, which are counted only if they are named. */
@@ -104,7 +106,7 @@ export const KERNEL_VARIANTS: Readonly<Record<string, CensusProject>> = {
   },
   'linux-module': {
     source: ['linux', '6.1'],
-    prepare: `make tinyconfig && scripts/config -e MODULES && make olddefconfig modules_prepare && ${WRITE_MODULE}`,
-    build: 'make -j1 -C "$PWD" M="$PWD/extra" modules',
+    prepare: PREPARE_MODULE,
+    build: 'make -j1 -C out M="$PWD/demo" modules',
   },
 }
