@@ -2,11 +2,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { asBuffer } from '../../base/bytes.ts'
+import { inFolder } from '../../base/file-name.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import type { ChildRequest } from '../../scheduler/calls/launcher-connection.ts'
-import type { Declined, Job, Outcome } from '../../scheduler/execution/action.ts'
+import type { Declined, Job, Outcome, PreparedRun } from '../../scheduler/execution/action.ts'
 import { mayBeRedirected } from '../cc/plans/comparison.ts'
-import { type Role, readArguments } from './options.ts'
+import { FILE_NAME, type Role, readArguments } from './options.ts'
 import type { NvccComponents, ScannedCall } from './scan-call.ts'
 import type { RunningCalls } from './steps/running-calls.ts'
 
@@ -28,17 +29,23 @@ export async function runGuess(
   { call, lease, caching, onSent }: Job,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  const { clock, lightSlots, runInNode, temporaryFolder } = components
-  const { compiler, args, cwd, env } = call.hello
+  const { clock, lightSlots, runInNode } = components
+  const { compiler, args, cwd } = call.hello
   const slot = await lightSlots.acquire(signal)
   lease?.release() // It has shown that a peer has room. Each step takes a slot of its own.
-  const run = ({ argv, maxBytes, onOutput }: ChildRequest) =>
-    runInNode(argv, { cwd, env, maxBytes, ...(onOutput && { onOutput }) }, signal)
-  const prepared = running.begin({ call, scanned, slot, run, onSent })
+  let prepared: Required<PreparedRun> | undefined
   let folder: string | undefined
   try {
+    folder = await mkdtemp(join(inFolder(cwd, call.env.get('TMPDIR') || '/tmp'), 'hg-ahead-'))
+    // A cancelled nvcc leaves its temporary files, so they go there too, unless debug information would name them.
+    const hasDebugInfo = scanned.runs.some(({ invocation }) => invocation.args.some((arg) => arg.startsWith('-g')))
+    const env = hasDebugInfo
+      ? call.hello.env
+      : [...call.hello.env.filter((each) => !each.startsWith('TMPDIR=')), `TMPDIR=${folder}`]
+    const run = ({ argv, maxBytes, onOutput }: ChildRequest) =>
+      runInNode(argv, { cwd, env, maxBytes, ...(onOutput && { onOutput }) }, signal)
+    prepared = FILE_NAME.test(folder) ? running.begin({ call, scanned, slot, run, onSent }) : undefined
     if (prepared === undefined) return NO_RESULT
-    folder = await mkdtemp(join(temporaryFolder, 'hg-ahead-'))
     const paths = { object: join(folder, 'output.o'), rule: join(folder, 'output.d') }
     const argv = prepared.command([compiler, ...redirected(args, scanned, paths)])
     const begun = clock.now()
@@ -63,7 +70,7 @@ export async function runGuess(
   } finally {
     slot.release()
     await prepared?.end()
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true })
+    if (folder !== undefined) await rm(folder, { recursive: true, force: true, maxRetries: 3 })
   }
 }
 

@@ -1,5 +1,6 @@
 import { bytesOf } from '../../base/content.ts'
 import { inFolder } from '../../base/file-name.ts'
+import { subjectOf } from '../../base/tool-names.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
@@ -34,7 +35,7 @@ export function nvccTool(components: NvccComponents, running: RunningCalls): Too
 
 export function describeNvcc({ hello }: Call): Described {
   const source = apparentSource(hello.args)
-  return { subject: source ?? hello.tool, isCompile: source !== undefined }
+  return { subject: source === undefined ? hello.tool : subjectOf(source, 'nvcc'), isCompile: source !== undefined }
 }
 
 async function plan(components: NvccComponents, running: RunningCalls, call: Call): Promise<Planned | Untouched> {
@@ -49,7 +50,7 @@ async function plan(components: NvccComponents, running: RunningCalls, call: Cal
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
-    subject: source,
+    subject: subjectOf(source, 'nvcc'),
     isCompile: true,
     isStateless: true,
     action: {

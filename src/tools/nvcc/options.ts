@@ -31,14 +31,16 @@ function listOf(...options: readonly string[]): RegExp {
   return new RegExp(`^${one}(?:[, ]${one})*$`)
 }
 
-const FOR_PTXAS = listOf(
+/** Patterns for the options that users may pass to ptxas. */
+export const PTXAS_OPTIONS: readonly string[] = [
   '-v|--verbose|-w|--disable-warnings|-Werror|--warning-as-error|-O[0-3]|--opt-level=[0-3]',
   '-warn-spills|--warn-on-spills|-warn-lmem-usage|--warn-on-local-memory-usage|-warn-double-usage',
   '--warn-on-double-precision-use|-suppress-stack-size-warning|--suppress-stack-size-warning',
   '(?:-dlcm|-dscm|-flcm|-fscm|--def-load-cache|--def-store-cache)=[a-z]{2}',
   String.raw`--?(?:maxrregcount|register-usage-level)=\d+`,
   '--?(?:fmad|allow-expensive-optimizations)=(?:true|false)',
-)
+]
+const FOR_PTXAS = listOf(...PTXAS_OPTIONS)
 const FOR_FRONT_END = listOf(
   '--display_error_number|--promote_warnings',
   String.raw`--diag_(?:suppress|remark|warning|error)[= ]\w+`,

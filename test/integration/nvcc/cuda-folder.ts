@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
+import { parseSubject } from '../../../src/base/tool-names.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
 import { eventually } from '../../lab/eventually.ts'
@@ -50,8 +51,8 @@ export class CudaFolder extends RepeatFolder {
 
   /** The names of a source's steps that have had such a job. */
   async steps(source: string, counts: (job: JobStatus) => boolean): Promise<readonly string[]> {
-    const steps = (await this.jobs()).filter((job) => job.subject.startsWith(`${source} (`) && counts(job))
-    return [...new Set(steps.map(({ subject }) => subject.slice(source.length + 2, -1)))].sort()
+    const steps = (await this.jobs()).filter((job) => job.subject.startsWith(`${source}: `) && counts(job))
+    return [...new Set(steps.map(({ subject }) => parseSubject(subject).source.slice(source.length + 2)))].sort()
   }
 
   /** Checks that a call is compiled, and then comes from the cache with the same outcome, which it returns. */

@@ -5,6 +5,8 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { ifThere } from '../../../src/base/if-there.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
+import { shellWords } from '../../../src/tools/nvcc/shell-words.ts'
+import { parseDeviceStep } from '../../../src/tools/nvcc/steps/device-step.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
@@ -97,6 +99,19 @@ test('errors are reported as without hgbuild, and calls that are not understood 
     const call = `nvcc ${options} stop.cu`
     assert.deepEqual(await folder.served(call, env), { place, outcome: await folder.plain(call, env) })
   }
+})
+
+test('the steps are understood with the options that change their command lines', { skip }, async (t) => {
+  const folder = new CudaFolder(t, { 'a.cu': '' })
+  const options = `-frandom-seed=1 -ftemplate-backtrace-limit=3 -ftemplate-depth=99 -static-global-template-stub=false \
+    -restrict -extra-device-vectorization -Wreorder -Wext-lambda-captures-this -Werror=all-warnings -Ofc=min -jtd=50 \
+    -device-stack-protector=true -keep-device-functions -brief-diag=true -use_fast_math -maxrregcount=32 -rdc=true \
+    -Xptxas=--register-usage-level=3,-warn-double-usage,-suppress-stack-size-warning`
+  const { stderr } = await folder.plain(`nvcc --dryrun -arch=sm_80 ${options} -c a.cu`)
+  const steps = [...stderr.matchAll(/^#\$ (?:"\$CICC_PATH\/(cicc)"|(cicc|ptxas)) (.*)$/gm)]
+  assert.equal(steps.length, 2, stderr)
+  for (const [line, byPath, byName, args = ''] of steps)
+    assert.notEqual(parseDeviceStep([byPath ?? byName ?? '', ...(shellWords(args) ?? [])]), undefined, line)
 })
 
 test('a relative path to nvcc stays in the names of its headers', { skip }, async (t) => {

@@ -44,7 +44,7 @@ test('a worker without the toolkit gets cicc and ptxas only with --ship-cuda', {
   async function compile(options = ''): Promise<readonly string[]> {
     assert.deepEqual(await folder.served(`--recache ${options} ${call}`), { place: 'cuda', outcome: plain })
     const remote = ((await ask('jobs', isJobList)) ?? []).filter(({ peer }) => peer === 'worker')
-    return [...new Set(remote.flatMap(({ subject }) => /\((cicc|ptxas) /.exec(subject)?.[1] ?? []))].sort()
+    return [...new Set(remote.flatMap(({ subject }) => /: (cicc|ptxas) /.exec(subject)?.[1] ?? []))].sort()
   }
 
   async function toolkitOnWorker() {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { test } from 'node:test'
 import { ifThere } from '../../../src/base/if-there.ts'
+import { parseSubject } from '../../../src/base/tool-names.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
 import { filesOf } from '../../../src/tools/nvcc/toolkit.ts'
 import { eventually } from '../../lab/eventually.ts'
@@ -85,7 +86,9 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
       folder.shell(`cd p && rm -f ?.o ?.d && ${make} -s -j1 && strip --strip-unneeded ?.o && sha256sum ?.o ?.d`)
     const [ours, plain] = [await build('hgbuild -q make'), await build('make')]
     assert.deepEqual([ours.exitCode, ours.stdout, ours.stderr], [0, plain.stdout, plain.stderr])
-    const early = (await folder.jobs()).filter((job) => job.startedEarly).map(({ subject }) => subject)
+    const early = (await folder.jobs())
+      .filter((job) => job.startedEarly)
+      .map(({ subject }) => parseSubject(subject).source)
     assert.notDeepEqual(early, [])
     for (const source of early) assert((await stepsOf(source)).includes('cicc for compute_80'), source)
   })

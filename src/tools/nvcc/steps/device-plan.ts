@@ -3,6 +3,7 @@ import { isGuarded, NOTHING_MORE } from '../../../action/shown-paths.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { subjectOf } from '../../../base/tool-names.ts'
 import type { Moment } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
@@ -31,15 +32,15 @@ export interface DevicePlanInit {
   readonly toolchain: AnyToolchain
   /** As the call of nvcc names it. */
   readonly source: string
-  /** When the call of nvcc began, and its toolkit was checked. */
-  readonly began: Moment
+  /** The call of nvcc, in whose plan the toolkit was checked. */
+  readonly whole: Call
 }
 
 /** Plans a run of cicc or ptxas. */
 export function planDeviceStep(
   components: ToolComponents,
   call: Call,
-  { step, toolchain, source, began }: DevicePlanInit,
+  { step, toolchain, source, whole }: DevicePlanInit,
 ): Planned | undefined {
   const { program, args, inputs, outputs, architecture } = step
   const { cwd } = call.hello
@@ -50,8 +51,10 @@ export function planDeviceStep(
     (bytes, at): TreeFile => ({ path: inputs[at] ?? '', digest: sha256(bytes), bytes: bytes.length, mtimeSeconds: 0 }),
   )
   const tree = { files, links: [], folders: [cwd], absent: [] }
-  const subject = `${source} (${program} for ${architecture})`
+  const subject = subjectOf(`${source}: ${program} for ${architecture}`, 'nvcc')
   const identity = stepIdentity({ step, toolchain: toolchain.id, cwd, files, contents })
+  // A guess's step may wait until its build asks for it, so nobody must wait for that step.
+  const lookup = whole.guess === undefined ? 'exclusive' : 'mesh'
   return {
     kind: 'action',
     subject,
@@ -68,9 +71,9 @@ export function planDeviceStep(
       priority: 'build',
       retries: true,
       hedges: call.options.peer === undefined,
-      cache: identity && { lookup: 'exclusive', store: 'now' },
+      cache: identity && { lookup, store: 'now' },
     },
-    caching: cachingPlan(components, step, toolchain, began),
+    caching: cachingPlan(components, step, toolchain, whole.began),
     reader: readerOf(call),
     remote: {
       placement: (job) => ({ ...job, only: peersWithToolkit(components, toolchain) }),

@@ -1,4 +1,5 @@
 import { isNormalPath } from '../../../base/normal-path.ts'
+import { PTXAS_OPTIONS } from '../options.ts'
 
 /** A run of cicc or ptxas that reads and writes only the files that it names. */
 export interface DeviceStep {
@@ -30,12 +31,17 @@ const SYNTAX = {
       --c\+\+\d\d --(?:gnu|clang)_version=\d+ --clang --static-host-stub --device-hidden-visibility --allow_managed
       --display_error_number --promote_warnings -w --diag_(?:suppress|remark|warning|error)=[\w,]+ --extended-lambda
       --relaxed_constexpr --device-c --unsigned_chars --unsigned_wchar_t --no_exceptions --pending_instantiations=\d+
-      -m64 --no-version-ident -(?:ftz|prec_div|prec_sqrt|fmad)=[01] -fast-math --gen_div_approx_ftz -tused -O[0-3]`),
+      -m64 --no-version-ident -(?:ftz|prec_div|prec_sqrt|fmad)=[01] -fast-math --gen_div_approx_ftz -tused -O[0-3]
+      --context_limit=\d+ --host-stub-linkage-explicit -kernel-params-are-restrict -extra-device-vectorization
+      --unicode_source_kind=[\w-]+ --Ofast-compile=\w+ -jump-table-density=\d+ --device-stack-protector=(?:true|false)
+      --keep-device-functions --brief_diagnostics`),
     valued: {
       '-arch': 'word',
       '-maxreg': 'word',
       '--diag_suppress': 'word',
+      '--diag_warn': 'word',
       '--diag_warning': 'word',
+      '--frandom-seed': 'word',
       '--diag_error': 'word',
       '--orig_src_file_name': 'name',
       '--orig_src_path_name': 'name',
@@ -50,8 +56,7 @@ const SYNTAX = {
   },
   ptxas: {
     flags: anyOf(String.raw`
-      -arch=sm_\w+ -m64 -w --warning-as-error --compile-only --?maxrregcount=\d+ -O[0-3] -v --verbose -dlcm=[a-z]{2}
-      -warn-spills --warn-on-spills -warn-lmem-usage --warn-on-local-memory-usage`),
+      -arch=sm_\w+ -m64 --compile-only --Ofast-compile=\w+ --device-stack-protector=(?:true|false) ${PTXAS_OPTIONS.join(' ')}`),
     valued: { '-o': 'output' },
   },
 } satisfies Record<string, Syntax>

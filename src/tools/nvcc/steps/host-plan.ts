@@ -1,3 +1,4 @@
+import { subjectOf } from '../../../base/tool-names.ts'
 import type { Call } from '../../../scheduler/calls/call.ts'
 import { PendingOutputs } from '../../../scheduler/execution/pending-outputs.ts'
 import type { Planned } from '../../../scheduler/planning/tool.ts'
@@ -19,7 +20,7 @@ export async function planHostStep(components: CcComponents, call: Call, source:
   const { action, policy, reader, remote, deliver } = planned
   const toolchain = await components.toolchains.byDriver(call.hello.compiler)
   if (toolchain === undefined) return undefined
-  const subject = `${source} (host code)`
+  const subject = subjectOf(`${source}: host code`, 'nvcc')
   const takingTrees = () => components.peers().filter(({ id }) => components.treePacker.mayGoTo(id, toolchain))
   return {
     kind: 'action',

@@ -29,8 +29,8 @@ export interface RunningCallInit extends Pick<Job, 'call' | 'onSent'> {
 
 /** nvcc prints these itself, before any step. */
 const OWN_WARNINGS = /^nvcc warning .*\n/gm
-/** Stands for a step that was not understood. */
-const UNKNOWN_STEP = { source: '', isHeavy: true }
+/** With threads, nvcc redirects its steps to files in TMPDIR, and does not quote their paths for the shell. */
+const NEEDS_NO_QUOTES = /^[\w/.+-]+$/
 
 /** A run of nvcc whose slow steps come to the node. */
 export class RunningCall {
@@ -58,10 +58,11 @@ export class RunningCall {
    * after an error, so nvcc runs again as it was called if it fails, or prints anything before its last step.
    */
   async run(request: ChildRequest): Promise<ChildResult | undefined> {
-    const { run, scanned } = this.#init
+    const { call, run, scanned } = this.#init
     const { hasThreads, printsStatistics, recordsTimes } = scanned.command
     const threads = Math.min(scanned.architectures, 1 + this.#components.dispatcher.slotsFor(scanned.toolchain.id))
-    if (threads < 2 || hasThreads || printsStatistics || recordsTimes) return run(request)
+    const isSafe = NEEDS_NO_QUOTES.test(inFolder(call.hello.cwd, call.env.get('TMPDIR') || '/tmp'))
+    if (threads < 2 || !isSafe || hasThreads || printsStatistics || recordsTimes) return run(request)
     const parallel = { printed: '', hasReachedHostCode: false }
     this.#parallel = parallel
     const onOutput = (_: unknown, bytes: Uint8Array) => {
@@ -85,7 +86,7 @@ export class RunningCall {
     if (this.#isSpoiled()) return void (await launcher.exit(1))
     this.#init.slot.release()
     const planned = await this.#plan(inner)
-    const localLimit = this.#localLimit(planned?.action.size ?? UNKNOWN_STEP)
+    const localLimit = this.#localLimit(planned?.action.size)
     if (planned !== undefined) return run({ ...inner, localLimit }, async () => this.#withOrigins(planned))
     const runLocally = async () => {
       const slot = await slotFor(launcher, this.#components.localSlots)
@@ -94,9 +95,10 @@ export class RunningCall {
     await localLimit.hold(runLocally, launcher.closed)
   }
 
-  #localLimit(size: Pick<CompileSize, 'source' | 'isHeavy'>): LocalLimit {
+  /** Nothing is known or learned about the memory of a step without a plan, so it runs when it would in the plain build. */
+  #localLimit(size: CompileSize | undefined): LocalLimit {
     const steps = this.#localSteps
-    const peakBytes = () => this.#components.memory.estimate(size)
+    const peakBytes = () => (size === undefined ? 0 : this.#components.memory.estimate(size))
     return {
       hold: async (work, signal) => {
         const turn = await steps.acquire(signal)
@@ -124,7 +126,7 @@ export class RunningCall {
     const step = parseDeviceStep([basename(path), ...args])
     if (step === undefined || changesDeviceSteps(call.env)) return undefined
     if (disk.realPath(path) !== disk.realPath(partOf(toolchain.driver, step.program))) return undefined
-    return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source, began: call.began })
+    return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source, whole: call })
   }
 
   /** A step's temporary files do not show where their text came from, so it is private whenever the call is. */

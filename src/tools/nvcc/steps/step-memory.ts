@@ -16,7 +16,7 @@ export class StepMemory {
   fits(bytes: number): boolean {
     const isIdle = this.#reservedBytes === 0
     this.#budgetBytes = Math.max(isIdle ? 0 : this.#budgetBytes, this.#usableBytes())
-    return isIdle || this.#reservedBytes + bytes <= this.#budgetBytes
+    return isIdle || bytes === 0 || this.#reservedBytes + bytes <= this.#budgetBytes
   }
 
   /** Runs a step as soon as it fits. */

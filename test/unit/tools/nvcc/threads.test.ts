@@ -6,7 +6,13 @@ import { RunningCall, type RunningCallInit } from '../../../../src/tools/nvcc/st
 import { StepMemory } from '../../../../src/tools/nvcc/steps/step-memory.ts'
 
 /** The command lines that are run for a call with three architectures. */
-async function runsOf({ peerSlots = 8, hasThreads = false, exitCode = 0, printed = '' }): Promise<readonly string[]> {
+async function runsOf({
+  peerSlots = 8,
+  hasThreads = false,
+  exitCode = 0,
+  printed = '',
+  folder = '/tmp',
+}): Promise<readonly string[]> {
   const runs: string[] = []
   const run = async ({ argv, onOutput }: ChildRequest) => {
     runs.push(argv.join(' '))
@@ -14,7 +20,11 @@ async function runsOf({ peerSlots = 8, hasThreads = false, exitCode = 0, printed
     return { exitCode }
   }
   const components = { dispatcher: { slotsFor: () => peerSlots } } as unknown as NvccComponents
-  const init = { run, call: {}, scanned: { architectures: 3, toolchain: {}, command: { hasThreads } } }
+  const init = {
+    run,
+    call: { hello: { cwd: '/p' }, env: new Map([['TMPDIR', folder]]) },
+    scanned: { architectures: 3, toolchain: {}, command: { hasThreads } },
+  }
   const running = new RunningCall(components, new StepMemory(components), init as unknown as RunningCallInit)
   await running.run({ argv: ['nvcc'], stdout: 'send', stderr: 'send', maxBytes: 100 })
   return runs
@@ -25,6 +35,10 @@ test('nvcc gets a thread for each architecture that has a slot here or on a peer
   assert.deepEqual(await runsOf({ peerSlots: 1 }), ['nvcc --threads=2'])
   assert.deepEqual(await runsOf({ peerSlots: 0 }), ['nvcc'])
   assert.deepEqual(await runsOf({ hasThreads: true }), ['nvcc'])
+})
+
+test('it gets none if the shell would split the paths that nvcc redirects its steps to', async () => {
+  for (const folder of ['/p/t p', 'a;b', '/p/$x']) assert.deepEqual(await runsOf({ folder }), ['nvcc'])
 })
 
 test('it runs again as it was called if a step fails or prints', async () => {
