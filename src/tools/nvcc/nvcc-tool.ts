@@ -5,7 +5,7 @@ import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
 import type { Call } from '../../scheduler/calls/call.ts'
-import type { CachingPlan } from '../../scheduler/execution/action.ts'
+import type { CachingPlan, RemotePlan } from '../../scheduler/execution/action.ts'
 import { type CostSample, sizeOf } from '../../scheduler/placing/job-costs.ts'
 import { leaveToCompiler } from '../../scheduler/planning/delivery.ts'
 import type { Described, Planned, Tool, Untouched } from '../../scheduler/planning/tool.ts'
@@ -24,6 +24,9 @@ import type { RunningCalls } from './steps/running-calls.ts'
 
 /** A small source takes this long, mostly for the toolkit's headers. */
 const WHOLE_CALL: CostSample = { cpuMs: 10_000, bytes: 100_000, compiles: 1 }
+
+/** Only a call's steps go to peers. A guess at the call waits in the queue like any other, until a peer has room. */
+const NEVER_SENT: RemotePlan = { actionFor: () => undefined, accept: () => 'cuda' }
 
 /** nvcc: a whole call is one action, for the host and all architectures. On a miss, its slow steps go to peers. */
 export function nvccTool(components: NvccComponents, running: RunningCalls): Tool {
@@ -66,6 +69,7 @@ async function plan(components: NvccComponents, running: RunningCalls, call: Cal
     reader: readerOf(call),
     caching: cachingPlan(components, call, scanned),
     invocation: { source, output },
+    remote: NEVER_SENT,
     runsAhead: canBeGuessed(scanned) ? (job, signal) => runGuess(components, running, scanned, job, signal) : undefined,
     prepareLocalRun: async (slot) =>
       launcher && running.begin({ call, scanned, slot, run: (request) => launcher.run(request) }),
