@@ -11,6 +11,7 @@ const equal = (cores: number) => {
 const MESHES: Readonly<Record<string, ReplayInit>> = {
   desk: { workers: [PC, PI], form: 'text' },
   'desk, -j16': { workers: [PC, PI], form: 'text', jobs: 16 },
+  'desk, fast PC': { workers: [{ ...PC, speed: 2 }, PI], form: 'text' },
   'desk without groups': { workers: [PC, PI], form: 'text', lacksGroups: true },
   'desk without the Pi': { workers: [PC], form: 'text' },
   'desk without the PC': { workers: [PI], form: 'text' },
@@ -44,11 +45,11 @@ for (const project of ['cpython', 'curl', 'large'] as const) {
     const plainMs = await replayPlain(build, init)
     const cells = []
     for (let seed = 1; seed <= Number(seeds); seed += 1) {
-      const { ms, busy, guesses } = await replay(build, { ...init, seed })
+      const { ms, busy, waitsMs, guesses } = await replay(build, { ...init, seed })
       const grouped = guesses.grouped > 0 ? `; ${guesses.grouped} of ${guesses.started} guesses grouped` : ''
-      cells.push(
-        `${(plainMs / ms).toFixed(2)} × (${busy.map((share) => Math.round(100 * share)).join(', ')} % busy${grouped})`,
-      )
+      const shares = busy.map((share) => Math.round(100 * share)).join(', ')
+      const waited = `calls waited up to ${Math.round(Math.max(0, ...waitsMs))} ms`
+      cells.push(`${(plainMs / ms).toFixed(2)} × (${shares} % busy; ${waited}${grouped})`)
     }
     console.log(title.padEnd(36), cells.join('  '))
   }

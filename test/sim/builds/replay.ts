@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { sha256 } from '../../../src/base/digest.ts'
 import { Slots } from '../../../src/base/slots.ts'
-import { NO_PATHS } from '../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS, pathsIn } from '../../../src/cache/inputs/input-paths.ts'
 import { MachineLoad } from '../../../src/node/machine/machine-load.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { type AgentComponents, serveLauncher } from '../../../src/scheduler/agent/agent.ts'
@@ -53,7 +53,7 @@ export interface ReplayInit extends Pick<FakePreprocessorInit, 'inGroup'> {
 
 const OURS = { ...GCC, family: 'clang', version: 'clang 19.1.7', versionScheme: 'llvm' } as const
 const THEIRS = { ...OURS, id: sha256('theirs') as typeof GCC.id, llvmMajor: 19 }
-/** The client's CPU time for a scan and for a request, and one way through the network. */
+/** The client's CPU time for a scan and for sending an input tree, and one way through the network. */
 const [SCAN_MS, REQUEST_MS, NETWORK_MS] = [3, 12, 10]
 /** The part of preprocessing that a group does only once, and the probe for groups. */
 const [PROCESS_MS, PROBE_MS] = [60, 250]
@@ -70,10 +70,21 @@ export async function replayPlain(build: RecordedBuild, { client = MAC, jobs = 4
   return clock.now()
 }
 
-/** Replays a build through the real agent, dispatcher, speculator and workers' queues, on simulated processors. */
+/**
+ * Replays a build through the real agent, dispatcher, speculator and workers' queues, on simulated processors. `waitsMs` tells
+ * how long each call that went to a peer without a guess waited for its slot.
+ */
 export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 4, seed = 1, ...init }: ReplayInit) {
   const [clock, random] = [new SimClock(), new SimRandom(seed)]
   const cpu = new Processor(clock, client)
+  const mainThread = new Slots(1)
+  const inNode = async (ms: number) => {
+    const turn = await mainThread.acquire(new AbortController().signal)
+    await cpu.run(ms).finally(turn.release)
+  }
+  // Sending a text costs about as much as preprocessing it in a group, and other threads do half of that.
+  const textMs = build.preprocessMs - PROCESS_MS
+  const request = () => (form === 'tree' ? inNode(REQUEST_MS) : inNode(textMs / 2).then(() => cpu.run(textMs / 2)))
   const workers = new Map(init.workers.map((each) => [each.name, workerOn(clock, each, form)]))
   const compiles = build.recipes.filter(({ source }) => source !== '')
   const costs = new Map(compiles.map(({ source, compileMs }) => [source, compileMs * (0.9 + 0.2 * random.float())]))
@@ -92,7 +103,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   }
   const compileOn: AgentComponents['compileOn'] = async (peer, { args, ahead, outputs: [output = ''] }, _, signal) => {
     const worker = workers.get(peer) ?? assert.fail(peer)
-    await cpu.run(REQUEST_MS)
+    await request()
     await clock.sleep(NETWORK_MS, signal)
     const times = await attempt(args, peer, (costMs) => worker.compile({ costMs, ahead }, signal))
     await clock.sleep(NETWORK_MS, signal)
@@ -103,7 +114,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   const argsOf = ({ source, output }: Recipe) => [NAMING + source, '-c', source, '-o', output]
   const rules = compiles.map((each) => `all: ${each.output}\n${each.output}: ; gcc ${argsOf(each).join(' ')}\n`)
   const sources = Object.fromEntries(compiles.map(({ source, sourceBytes }) => [source, ' '.repeat(sourceBytes)]))
-  const buildFiles = projectFiles({ ...sources, Makefile: rules.join('') }, treeFiles)
+  const buildFiles = projectFiles({ ...sources, 'common.h': '', Makefile: rules.join('') }, treeFiles)
   const [localSlots, lightSlots] = [new Slots(client.cores + 1), new Slots(client.cores + 1)]
   const load = await loadOf(clock, cpu, client, localSlots)
   const peers = () => [...workers.values()].map(({ known }) => known())
@@ -179,7 +190,9 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   await finish(clock, make(build, jobs, run))
   const ms = clock.now()
   const busy = [{ cpu, ...client }, ...workers.values()].map((each) => each.cpu.busyMs / each.cores / ms)
-  return { ms, busy, attempts, ended, overruled, guesses: speculator.totals }
+  const sent = ended.filter(({ place, phases }) => place.at === 'peer' && phases.callMs === undefined)
+  const waitsMs = sent.map(({ phases: { waitMs = 0, queueMs = 0 } }) => waitMs + queueMs)
+  return { ms, busy, waitsMs, attempts, ended, overruled, guesses: speculator.totals }
 }
 
 /** An option that reaches the worker in either form, and tells it the source. */
@@ -233,7 +246,7 @@ function treeOf({ invocation, toolchain }: TreeJob, sizes: readonly number[]): P
     request: { toolchain: toolchain.id, args: invocation.args, cwd: FOLDER, env: [], outputs: [invocation.output] },
     shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents: () => new Uint8Array() },
     clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-    inputs: () => NO_PATHS,
+    inputs: () => ({ ...NO_PATHS, files: pathsIn(FOLDER, [invocation.source, 'common.h']) }),
     pathStates: () => [],
     distributable: true,
   }
