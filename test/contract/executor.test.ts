@@ -39,7 +39,7 @@ async function bench(
   const { acquire } = components.dispatcher
   components.dispatcher.acquire = async (...wanted) => {
     const lease = await acquire(...wanted)
-    if (lease.to === 'local') return lease
+    if (lease.to !== 'peer') return lease
     leases.add(lease)
     return { ...lease, release: () => leases.delete(lease) }
   }

@@ -195,7 +195,7 @@ export class SimNode {
     while (tried.size < ATTEMPTS_MAX) {
       this.#waiting++
       const lease = await this.#dispatcher.acquire(placed, tried, forever).finally(() => this.#waiting--)
-      if (lease.to === 'local') break
+      if (lease.to !== 'peer') break
       const holders = new Set<PeerId>()
       const hedge = () => {
         const idle = this.#dispatcher.tryAcquire({ ...placed, kind: 'hedge' }, new Set([...tried, ...holders]))

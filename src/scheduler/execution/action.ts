@@ -299,9 +299,12 @@ export interface Answered {
 /** There is no usable result, and the launcher has written and printed nothing. */
 export interface Declined {
   readonly kind: 'declined'
+  /** What users are told. It decides nothing about where the job runs next. */
   readonly reason: LocalReason
   readonly cause?: string | undefined
-  /** The peers that failed, each with its refusal or error. Another may succeed if `reason` is `peers-lost`. */
+  /** Where the job may still succeed: on another peer, or in the local place that the queue has given it. */
+  readonly next?: 'peer' | 'local' | undefined
+  /** The peers that failed, each with its refusal or error. */
   readonly failures?: ReadonlyMap<PeerId, string>
   /** What a peer answered, if that was not good enough. */
   readonly answer?: RemoteResult

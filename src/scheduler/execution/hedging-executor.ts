@@ -37,7 +37,7 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
             if (lease === first) job.onAttempt?.({ lease, since, outcome: answering })
             const outcome = await answering
             if (outcome.kind === 'answered') recordTimes(job, outcome, clock.now() - since)
-            if (outcome.kind !== 'declined' || outcome.reason !== 'peers-lost') return outcome
+            if (outcome.kind !== 'declined' || outcome.next !== 'peer') return outcome
             for (const [failed, why] of outcome.failures ?? []) failures.set(failed, why)
             if (failures.get(lease.peer) === 'busy' && job.policy.priority !== 'build') lease.refused?.()
             return undefined
@@ -54,7 +54,7 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
           { ...placementOf(components, job, tried), kind: 'hedge', prefersLocal: false },
           excluded,
         )
-        if (idle?.to !== 'peer') return idle?.to
+        if (idle?.to !== 'peer') return idle && 'local'
         // A replica that is asked to look the result up would wait for the slow attempt.
         const { cache: _, ...command } = job.action.command
         const action = { ...job.action, command }
@@ -100,7 +100,7 @@ export function hedgingExecutor(components: ExecutorComponents, peer: Executor, 
       const costMs = costs.estimate(job.action.size)
       for (const [slow, since] of running)
         relativeSpeeds.noteAt(slow, costMs / relativeSpeeds.asLocal(slow, 1), clock.now() - since)
-      return outcome ?? { kind: 'declined', reason: 'peers-lost', failures }
+      return outcome ?? { kind: 'declined', reason: 'peers-lost', next: 'peer', failures }
     },
   }
 }

@@ -94,10 +94,10 @@ function afterError(
     refusal === 'too-large' ||
     (error instanceof CompileCodecError && error.reason.code === 'COMPILE_HEADER_TOO_LONG')
   ) {
-    return { ...lost(peer, 'too-large'), reason: 'input-too-large' } // Every peer has the same limits.
+    return { ...lost(peer, 'too-large'), reason: 'input-too-large', next: undefined } // Every peer has the same limits.
   }
   if (refusal === 'inexact' || refusal === 'arguments-refused') components.refusals?.note(peer, action)
-  if (refusal === 'inexact') return { ...lost(peer, refusal), reason: 'peers-unable' }
+  if (refusal === 'inexact') return { ...lost(peer, refusal), reason: 'peers-unable', next: undefined }
   if (refusal === 'busy') {
     if (policy.priority === 'build') reputation.busy(peer)
   } else if (refusal === 'tree-refused' && inputs.kind === 'tree') {
@@ -110,7 +110,7 @@ function afterError(
 }
 
 function lost(peer: PeerId, why: string): Declined {
-  return { kind: 'declined', reason: 'peers-lost', failures: new Map([[peer, why]]) }
+  return { kind: 'declined', reason: 'peers-lost', next: 'peer', failures: new Map([[peer, why]]) }
 }
 
 /** `tookMs` was measured by this node, and bounds what the peer claims. */

@@ -24,10 +24,10 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         cause = reason === 'peers-busy' ? (LOCAL_CAUSES.refused as string) : undefined,
       ): Declined => ({ kind: 'declined', reason, failures, ...(cause && { cause }) })
       /** Peers that have answered are not reported as lost. Other jobs than a build's are retried by their owners. */
-      const unanswered = (): Declined =>
-        declined(
-          policy.priority === 'build' && policy.where === 'any' ? reasonOf([...failures.values()]) : 'peers-lost',
-        )
+      const unanswered = (): Declined => {
+        const isCall = policy.priority === 'build' && policy.where === 'any'
+        return { ...declined(isCall ? reasonOf([...failures.values()]) : 'peers-lost'), next: 'peer' }
+      }
       /** A build's job that is meant for certain peers waits while these are busy. */
       const waitsForBusy = lazy(() => policy.priority === 'build' && placementOf(components, job).remoteOnly === true)
 
@@ -50,12 +50,9 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         const asked = clock.now()
         const lease = held ?? (await dispatcher.acquire(placementOf(components, job, tried), tried, signal))
         times.waitMs = (times.waitMs ?? 0) + clock.now() - asked
-        if (lease.to === 'local') {
-          if (policy.where !== 'remote' || lease.reason !== 'peers-busy' || !waitsForBusy())
-            return tried.size > 0 ? unanswered() : declined(lease.reason, lease.cause)
-          await clock.sleep(PROGRAM_BUSY_PAUSE_MS, signal)
-          continue
-        }
+        if (lease.to === 'nowhere') return unanswered()
+        if (lease.to === 'local')
+          return tried.size > 0 ? unanswered() : { ...declined(lease.reason, lease.cause), next: 'local' }
         const release = releasedOnSuspension(job.call.launcher, () => lease.release())
         try {
           const obstacle = started === undefined ? await remote?.prepare?.(lease.peer) : undefined
@@ -71,7 +68,7 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
             if (why === 'busy' && policy.retries && ++refusals <= ATTEMPTS_MAX)
               void pause(clock, ANNOUNCE_INTERVAL_MS, signal).then(() => tried.delete(peer))
           }
-          if (outcome.reason !== 'peers-lost' || !policy.retries) return { ...outcome, failures }
+          if (outcome.next !== 'peer' || !policy.retries) return { ...outcome, failures }
         } finally {
           release()
         }
@@ -102,7 +99,7 @@ export function placementOf(
   const limited = call.localLimit === undefined ? estimate : { ...estimate, localRoom: call.localLimit.room }
   const job: DispatchJob =
     policy.where === 'remote'
-      ? { ...limited, remoteOnly: true }
+      ? { ...limited, remoteOnly: true, waitsForRoom: policy.priority === 'build' }
       : { ...limited, needsLocalSlot: call.options.fallback && !policy.light }
   const placed = remote?.placement?.(job, tried) ?? job
   // A job that may not run locally never prefers a local core, and has nothing to lose by asking a peer again.

@@ -5,6 +5,7 @@ import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-tab
 import { JobQueue, type Queued } from './job-queue.ts'
 import { PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'
 import {
+  canRun,
   capacity,
   expectedMs,
   freeSlots,
@@ -33,8 +34,10 @@ export interface Lease {
   release(): void
 }
 
-/** Where a job is to run. */
-export type Assignment = Lease | LocalPlacement
+/** Where a job is to run. Only a guess is given no place at all. */
+export type Assignment = Lease | LocalPlacement | typeof NOWHERE
+
+const NOWHERE = { to: 'nowhere' } as const
 
 export interface DispatcherComponents extends PeerLoadsComponents {
   readonly random: Random
@@ -152,7 +155,7 @@ export class Dispatcher {
       if (!this.#queue.delete(waiter)) return
       waiter = enqueue('call', true)
       await this.#components.clock.sleep(ASKED_GUESS_MAX_MS)
-      if (this.#queue.delete(waiter)) settle({ to: 'local', reason: 'peers-lost' })
+      if (this.#queue.delete(waiter)) settle(NOWHERE)
     })
     const onAbort = () => {
       if (this.#queue.delete(waiter)) reject(signal.reason)
@@ -207,7 +210,7 @@ export class Dispatcher {
     if (placement.to !== 'local') return placement.to === 'peer' ? this.#lease(placement.peer, job, peers) : undefined
     const { kind = 'call', needsLocalSlot } = job
     const hasCore = this.#freeCores(job) >= 1
-    if (kind !== 'call' && !hasCore) return kind === 'guess' ? { to: 'local', reason: 'peers-lost' } : undefined
+    if (kind !== 'call' && !hasCore) return kind === 'guess' ? NOWHERE : undefined
     if (needsLocalSlot && (this.#components.localSlots?.free ?? Number.POSITIVE_INFINITY) <= this.#reservedCores)
       return undefined
     if (hasCore || needsLocalSlot) void this.#reserveCore()
@@ -230,14 +233,16 @@ export class Dispatcher {
   #place(job: TriedJob, beforeMs: number, peers: readonly PlacementPeer[]): Placement {
     const { relativeSpeeds, random, arrivals } = this.#components
     const { only, remoteOnly, tried } = job
+    const allowed = only === undefined ? peers : peers.filter(({ id }) => only.has(id))
     const placement = place(
       { ...job, beforeMs: beforeMs + (job.backlogMs?.() ?? 0) },
-      only === undefined ? peers : peers.filter(({ id }) => only.has(id)),
+      allowed,
       { freeCores: this.#freeCores(job), relativeSpeed: relativeSpeeds.local },
       random,
     )
     if (placement.to !== 'local') return placement
-    if (placement.reason === 'no-toolchain' && arrivals?.toolchains.isOnItsWay(job.toolchain)) {
+    const lacksToolchain = tried.size === 0 && allowed.length > 0 && !allowed.some((peer) => canRun(peer, job))
+    if (lacksToolchain && arrivals?.toolchains.isOnItsWay(job.toolchain)) {
       // A job without a core to itself would take CPU time from the transfer.
       const hasCore = !remoteOnly && arrivals.idleCores() > this.#reservedCores
       return hasCore ? { to: 'local', reason: 'toolchain-in-transit' } : { to: 'wait' }

@@ -33,6 +33,8 @@ export interface PlacementJob {
   readonly prefersLocal?: boolean
   /** Whether a free peer gets it although a local core is idle and faster. */
   readonly prefersPeer?: boolean
+  /** Whether it waits for peers that have no slots or too little memory at present, because it cannot run locally. */
+  readonly waitsForRoom?: boolean
   /** Peers that have refused a job like it. */
   readonly refusedBy?: ReadonlySet<PeerId> | undefined
   /** Peers that already failed this job. */
@@ -53,6 +55,7 @@ export type Placement =
 
 export interface LocalPlacement {
   readonly to: 'local'
+  /** What users are told. Nothing is decided by it. */
   readonly reason:
     | 'no-peers'
     | 'no-toolchain'
@@ -144,25 +147,23 @@ export function usablePeers(
   job: Omit<PlacementJob, 'beforeMs'>,
   peers: readonly PlacementPeer[],
   local: Pick<PlacementLocal, 'relativeSpeed'>,
-): readonly PlacementPeer[] | LocalPlacement {
-  const { kind = 'call', toolchain, compatible, suits, costMs, tried } = job
+): readonly PlacementPeer[] | Placement {
+  const { kind = 'call', toolchain, compatible, costMs, tried } = job
   const lost = (reason: LocalPlacement['reason']) =>
     ({ to: 'local', reason: tried.size > 0 ? 'peers-lost' : reason }) as const
+  const noRoom = (cause: 'slots' | 'memory'): Placement => (job.waitsForRoom ? { to: 'wait' } : stays(cause))
   const gains = (peer: PlacementPeer, speed: number) =>
     peer.toolchains.has(toolchain) ||
     !compatible ||
     paysOff(compatible, costMs, { peer: speed, local: local.relativeSpeed })
   const isReliable = ({ failures }: PlacementPeer) => failures < FAILURES_AVOIDED
-  const conditions: readonly (readonly [(peer: PlacementPeer) => boolean, LocalPlacement])[] = [
+  const conditions: readonly (readonly [(peer: PlacementPeer) => boolean, Placement])[] = [
     [(peer) => peer.silentMs < PEER_QUIET_MS, lost('no-peers')],
-    [
-      (peer) => suits?.(peer.id) ?? (peer.toolchains.has(toolchain) || hasCompatible(peer, compatible)),
-      lost('no-toolchain'),
-    ],
+    [(peer) => canRun(peer, job), lost('no-toolchain')],
     [(peer) => !job.refusedBy?.has(peer.id), { to: 'local', reason: 'declined-before' }],
     [(peer) => !tried.has(peer.id) && (kind === 'call' || isReliable(peer)), lost('peers-lost')],
-    [(peer) => capacity(peer) > 0 && !(isPreemptible(job) && peer.lends === 'nothing'), stays('slots')],
-    [(peer) => fits(peer, job) || load(peer) > 0, stays('memory')],
+    [(peer) => capacity(peer) > 0 && !(isPreemptible(job) && peer.lends === 'nothing'), noRoom('slots')],
+    [(peer) => fits(peer, job) || load(peer) > 0, noRoom('memory')],
     [(peer) => gains(peer, Number.POSITIVE_INFINITY), stays('brief')],
     [(peer) => gains(peer, peer.relativeSpeed), stays('slower')],
   ]
@@ -172,6 +173,14 @@ export function usablePeers(
     if (usable.length === 0) return otherwise
   }
   return usable.some(isReliable) ? usable.filter(isReliable) : usable
+}
+
+/** Whether a peer has a toolchain for a job. */
+export function canRun(
+  peer: PlacementPeer,
+  { toolchain, compatible, suits }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'suits'>,
+): boolean {
+  return suits?.(peer.id) ?? (peer.toolchains.has(toolchain) || hasCompatible(peer, compatible))
 }
 
 function stays(cause: keyof typeof LOCAL_CAUSES): LocalPlacement {

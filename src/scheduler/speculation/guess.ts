@@ -53,7 +53,7 @@ export interface StoredGuess {
 const SCAN_REUSE_MS = 500
 const NOT_WANTED = new Error('no build waits for it')
 /** Makes the job that took a guess over start afresh, without blaming the peer. */
-const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }
+const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost', next: 'peer' }
 
 /**
  * One compile that runs before its build asks for it. A call gets its result only if all of these hold:
@@ -155,8 +155,8 @@ export class Guess {
       if (outcome.kind === 'finished') await outcome.stored
       if (outcome.kind !== 'declined')
         return this.#judged === undefined ? 'cached' : (await this.#judged) === TRY_AGAIN ? 'lost' : 'ready'
-      if (outcome.reason === 'peers-busy') return (await this.runLocally(job)) ? 'ready' : 'lost'
-      return outcome.reason === 'peers-lost' ? 'lost' : 'failed'
+      if (outcome.next === 'local') return (await this.runLocally(job)) ? 'ready' : 'lost'
+      return outcome.next === 'peer' ? 'lost' : 'failed'
     } catch (error) {
       log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
       return 'lost'

@@ -84,7 +84,7 @@ async function client(peers: KnownPeer[], { free = 0 } = {}) {
 }
 
 function places(placed: readonly Assignment[]): readonly string[] {
-  return placed.map((lease) => (lease.to === 'peer' ? lease.peer : lease.reason))
+  return placed.map((lease) => (lease.to === 'peer' ? lease.peer : lease.to === 'local' ? lease.reason : lease.to))
 }
 
 test('without peers, or without one that has the compiler, a job runs here, and is told why', async () => {
@@ -410,7 +410,7 @@ test('a guess that the build waits for gives up if other clients keep the peers 
   await settle()
   assert.equal(placed.length, 0)
   await clock.run(2_000)
-  assert.deepEqual([places(placed), dispatcher.waiting.size], [['peers-lost'], 0])
+  assert.deepEqual([places(placed), dispatcher.waiting.size], [['nowhere'], 0])
 })
 
 test('an event looks at no more jobs when a thousand wait than when a dozen do', async () => {
