@@ -96,7 +96,11 @@ export function placementOf(
 ): DispatchJob {
   const { command, size } = action
   const estimate = { toolchain: command.toolchain, costMs: costs.estimate(size), memoryBytes: memory.estimate(size) }
-  const limited = call.localLimit === undefined ? estimate : { ...estimate, localRoom: call.localLimit.room }
+  const limited = {
+    ...estimate,
+    build: call.options.build,
+    ...(call.localLimit && { localRoom: call.localLimit.room }),
+  }
   const job: DispatchJob =
     policy.where === 'remote'
       ? { ...limited, remoteOnly: true, waitsForRoom: policy.priority === 'build' }

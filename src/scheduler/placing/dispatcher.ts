@@ -2,9 +2,11 @@ import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
+import { type Demand, demandOf } from './demand.ts'
 import { JobQueue, type Queued } from './job-queue.ts'
 import { PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'
 import {
+  allowedPeers,
   canRun,
   capacity,
   expectedMs,
@@ -63,10 +65,12 @@ export interface DispatchJob extends Omit<PlacementJob, 'beforeMs' | 'tried'> {
   readonly localRoom?: (idleCores: number) => number
   /** The cost of the jobs that will follow it. Slower machines are worth using until those are done. */
   readonly backlogMs?: () => number
-  /** The only peers that may get it. */
-  readonly only?: ReadonlySet<PeerId> | undefined
   /** For a guess: resolves when the build asks for it. From then on it has the priority of a call. */
   readonly asked?: Promise<void>
+  /** The build that it belongs to. */
+  readonly build?: string | undefined
+  /** For a guess: cancels it, because a call of another build needs its slot. */
+  readonly giveWay?: () => void
 }
 
 interface WaitingJob extends DispatchJob, Queued, Pick<PlacementJob, 'tried'> {
@@ -88,6 +92,8 @@ export class Dispatcher {
   readonly #components: DispatcherComponents
   readonly #loads: PeerLoads
   readonly #queue = new JobQueue<WaitingJob>()
+  /** The running jobs that can give way, the oldest first. */
+  readonly #yielding = new Map<Lease, DispatchJob>()
   readonly #listeners = new Set<() => void>()
   /** Jobs that were placed locally and may not have taken their slot yet. */
   #reservedCores = 0
@@ -118,6 +124,11 @@ export class Dispatcher {
   /** Where the job would go now. Reserves nothing. */
   look(job: DispatchJob): Placement {
     return this.#place({ ...job, tried: NOBODY }, 0, this.peers())
+  }
+
+  /** What the peers could take of jobs like these. */
+  demandFor(examples: readonly DispatchJob[]): Demand {
+    return demandOf(examples, this.peers(), { relativeSpeed: this.#components.relativeSpeeds.local })
   }
 
   /** How many compiles with this toolchain all peers together run at once. */
@@ -151,6 +162,7 @@ export class Dispatcher {
       return waiter
     }
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
+    if ((job.kind ?? 'call') === 'call') this.#makeRoom(waiter)
     void job.asked?.then(async () => {
       if (!this.#queue.delete(waiter)) return
       waiter = enqueue('call', true)
@@ -172,6 +184,14 @@ export class Dispatcher {
   /** Call this when a local slot is released. */
   localSlotFreed(): void {
     this.#serve()
+  }
+
+  /** Workers cannot tell the builds of one client apart, so guesses give way here. The latest has cost the least. */
+  #makeRoom(call: WaitingJob): void {
+    const others = [...this.#yielding].filter(([, { build }]) => build !== call.build).reverse()
+    if (others.length === 0) return
+    const usable = this.demandFor([call]).peers
+    for (const [{ peer }, guess] of others) if (usable.includes(peer) && this.#queue.has(call)) guess.giveWay?.()
   }
 
   #serve(): void {
@@ -233,14 +253,14 @@ export class Dispatcher {
   #place(job: TriedJob, beforeMs: number, peers: readonly PlacementPeer[]): Placement {
     const { relativeSpeeds, random, arrivals } = this.#components
     const { only, remoteOnly, tried } = job
-    const allowed = only === undefined ? peers : peers.filter(({ id }) => only.has(id))
     const placement = place(
       { ...job, beforeMs: beforeMs + (job.backlogMs?.() ?? 0) },
-      allowed,
+      peers,
       { freeCores: this.#freeCores(job), relativeSpeed: relativeSpeeds.local },
       random,
     )
     if (placement.to !== 'local') return placement
+    const allowed = allowedPeers(job, peers)
     const lacksToolchain = tried.size === 0 && allowed.length > 0 && !allowed.some((peer) => canRun(peer, job))
     if (lacksToolchain && arrivals?.toolchains.isOnItsWay(job.toolchain)) {
       // A job without a core to itself would take CPU time from the transfer.
@@ -261,7 +281,7 @@ export class Dispatcher {
       memoryBytes: job.memoryBytes,
       isLent: isPreemptible(job) && !keepsSlot,
     })
-    return {
+    const lease: Lease = {
       to: 'peer',
       peer: id,
       keepsSlot,
@@ -269,9 +289,12 @@ export class Dispatcher {
       waits: () => held.position() >= capacity(peer),
       refused: () => this.#loads.noteRefusal(id, freeSlots(peer) > peer.lent ? 'nothing' : 'slots'),
       release: () => {
+        this.#yielding.delete(lease)
         if (held.release()) this.#serve()
       },
     }
+    if (job.giveWay !== undefined) this.#yielding.set(lease, job)
+    return lease
   }
 }
 

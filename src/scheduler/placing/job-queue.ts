@@ -22,6 +22,10 @@ export class JobQueue<Job extends Queued> {
     this.#count(group, job, 1)
   }
 
+  has(job: Job): boolean {
+    return this.#groups.get(job.group)?.jobs.includes(job) === true
+  }
+
   /** Returns whether the job was waiting. */
   delete(job: Job): boolean {
     const group = this.#groups.get(job.group)

@@ -27,6 +27,8 @@ export interface PlacementJob {
   readonly isCritical?: boolean
   /** For a guess: whether its build would be held up if it had to start again, so that it does not give way to other clients. */
   readonly keepsSlot?: boolean
+  /** For a guess: whether this machine has to preprocess it for a peer. */
+  readonly needsPreprocessing?: (peer: PeerId) => boolean
   /** Whether it is so short that a peer cannot beat an idle local core. */
   readonly brief?: boolean
   /** Whether guesses will keep the peers busy without it. */
@@ -35,6 +37,8 @@ export interface PlacementJob {
   readonly prefersPeer?: boolean
   /** Whether it waits for peers that have no slots or too little memory at present, because it cannot run locally. */
   readonly waitsForRoom?: boolean
+  /** The only peers that may get it. */
+  readonly only?: ReadonlySet<PeerId> | undefined
   /** Peers that have refused a job like it. */
   readonly refusedBy?: ReadonlySet<PeerId> | undefined
   /** Peers that already failed this job. */
@@ -101,7 +105,9 @@ export function place(
   const { kind = 'call', toolchain, compatible, costMs, beforeMs } = job
   const usable = usablePeers(job, peers, local)
   if ('to' in usable) return usable
-  const hasCore = local.freeCores >= 1
+  // A guess runs beside the jobs that the user has asked for, so it stays only if no peer is as good a place.
+  const isAsGood = ({ id, speed }: PlacementPeer) => speed > 1 || (speed === 1 && !job.needsPreprocessing?.(id))
+  const hasCore = local.freeCores >= 1 && !(kind === 'guess' && usable.some(isAsGood))
   const mayStay = hasCore && !job.prefersPeer
   // Slower machines only get what would have to wait locally. Their announced speed decides, as measured times are too noisy.
   const keepsUp = (peer: PlacementPeer) =>
@@ -167,12 +173,19 @@ export function usablePeers(
     [(peer) => gains(peer, Number.POSITIVE_INFINITY), stays('brief')],
     [(peer) => gains(peer, peer.relativeSpeed), stays('slower')],
   ]
-  let usable = peers
+  let usable = allowedPeers(job, peers)
   for (const [holds, otherwise] of conditions) {
     usable = usable.filter(holds)
     if (usable.length === 0) return otherwise
   }
   return usable.some(isReliable) ? usable.filter(isReliable) : usable
+}
+
+export function allowedPeers(
+  { only }: Pick<PlacementJob, 'only'>,
+  peers: readonly PlacementPeer[],
+): readonly PlacementPeer[] {
+  return only === undefined ? peers : peers.filter(({ id }) => only.has(id))
 }
 
 /** Whether a peer has a toolchain for a job. */

@@ -8,22 +8,20 @@ import { PREDICTIONS_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
+import { placementOf } from '../execution/retrying-executor.ts'
 import type { Attention } from '../peers/attention.ts'
+import type { Demand } from '../placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
-import type { PlacementPeer } from '../placing/peer-loads.ts'
-import { capacity, throughput } from '../placing/placement.ts'
-import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BATCH_MAX, Batch } from './batch.ts'
-import { type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
+import { asGuess, type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import { type GuessedJob, planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
-import { type GuessPeers, guessPeers, sumOver } from './guess-peers.ts'
 import { Guesses } from './guesses.ts'
 import { inSlices } from './in-slices.ts'
 import type { ListingsComponents, ObservedCommand } from './listings.ts'
-import { canGuessLocally, isBestGuessedLocally, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
+import { canGuessLocally, deservesLocalCore, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
 import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
@@ -34,8 +32,7 @@ import { Waker } from './waker.ts'
 export type BuildSpeculationComponents = GuessComponents &
   ExecutorComponents &
   ListingsComponents & {
-    readonly relativeSpeeds: RelativeSpeeds
-    readonly dispatcher: Pick<Dispatcher, 'peers' | 'waiting' | 'subscribe'>
+    readonly dispatcher: Pick<Dispatcher, 'demandFor' | 'waiting' | 'subscribe'>
     readonly attention: Pick<Attention, 'during'>
     readonly tasks: RunningTasks
     /** This machine's cores. */
@@ -53,7 +50,7 @@ const TRIES_MAX = 3
 /** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
 const WASTED_SCANS = { first: 64, perCompile: 16 }
 
-/** Keeps the peers busy with the compiles that one build will probably ask for. */
+/** Supplies the queue with the compiles that one build will probably ask for. The queue decides where they run. */
 export class BuildSpeculation {
   readonly #components: BuildSpeculationComponents
   readonly #forecast: Forecast<Seen>
@@ -164,12 +161,8 @@ export class BuildSpeculation {
   /** How many more calls this machine can compile without slowing a critical guess down. One core stays free to preprocess. */
   get coresForCalls(): number {
     const { cores, localSlots, lightSlots } = this.#components
-    return this.#local.size === 0 ? Number.POSITIVE_INFINITY : cores - localSlots.used - lightSlots.used - 1
-  }
-
-  /** Cancels guesses for as long as that is needed. They are made again later. */
-  giveWay(isNeeded: () => boolean): void {
-    for (const [id, guess] of this.guesses.running()) if (isNeeded()) this.#redo(id, guess)
+    const hasLocalGuess = [...this.#local].some(({ localRun }) => localRun !== undefined)
+    return hasLocalGuess ? cores - localSlots.used - lightSlots.used - 1 : Number.POSITIVE_INFINITY
   }
 
   /** A peer may have room now. */
@@ -208,10 +201,14 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const usable = guessPeers(this.#components, [...this.#examples, ...this.#unlearned.slice(-1)])
-    if (usable.peers.length > 0) this.finding ??= 'not-listed'
+    const examples = [...this.#examples, ...this.#unlearned.slice(-1)]
+    const calls = new Map(examples.map((seen) => [seen, placementOf(this.#components, seen.job)]))
+    const demand = this.#components.dispatcher.demandFor([...calls.values()].map((call) => asGuess(call)))
     // Build files are only read for a peer that could use them.
-    if (usable.peers.length > 0 && ((await this.#updateForecast()) || (await this.#guessOne(usable)))) return true
+    if (demand.peers.length > 0) {
+      this.finding ??= 'not-listed'
+      if ((await this.#updateForecast()) || (await this.#guessOne(demand, calls))) return true
+    }
     if (this.#waiting.size === 0) this.#backlog.ms = 0
     return this.#checkOne()
   }
@@ -227,8 +224,10 @@ export class BuildSpeculation {
   }
 
   /** Resolves to whether a guess was started. */
-  async #guessOne({ peers, slots, free, prefersBatches, mayGet }: GuessPeers): Promise<boolean> {
-    const { clock, costs, cores, dispatcher, relativeSpeeds, treeFiles } = this.#components
+  async #guessOne(demand: Demand, examples: ReadonlyMap<Seen, DispatchJob>): Promise<boolean> {
+    const { clock, costs, cores, dispatcher, treeFiles } = this.#components
+    const { peers, slots, free, throughput, speed } = demand
+    const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
     const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
     const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
@@ -246,13 +245,16 @@ export class BuildSpeculation {
     }
     this.#backlog = { ms: totalCost(all), slots }
     const localJobs = Math.min(mostRunning, cores)
-    const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + sumOver(peers, (peer) => peer.remainingMs)
+    const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + demand.remainingMs
     // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
     const exists = memoize((folder: string) => treeFiles.stat(folder) !== undefined, PREDICTIONS_MAX)
-    const accepts = ({ id, like, costMs, basis }: Candidate) =>
-      this.guesses.mayAdd(basis, { slots, compiles }) && exists(dirname(id)) && mayGet(like, costMs)
-    const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#localRoom(each, peers) > 0
-    const leftMs = workMs / (throughput(peers) + localJobs)
+    const accepts = ({ id, like, costMs, basis }: Candidate) => {
+      const call = examples.get(like)
+      const isAllowed = call !== undefined && this.guesses.mayAdd(basis, { slots, compiles })
+      return isAllowed && exists(dirname(id)) && demand.accepts(asGuess(call, costMs))
+    }
+    const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#mayRunLocally(each)
+    const leftMs = workMs / (throughput + localJobs)
     const critical = criticalGuess(all, leftMs, (each) => accepts(each) || mayRunHere(each))
     // Calls that are not planned yet will fill the queue too, and may be the very ones that would be guessed.
     const unplanned = this.#arrivals?.waiting ?? 0
@@ -261,7 +263,7 @@ export class BuildSpeculation {
     const sentCalls = prefersBatches ? 0 : calls - cores
     this.#isSaturated = this.guesses.runningCount >= guessesBeside({ slots, sentCalls })
     if (critical === undefined && (this.#isSaturated || dispatcher.waiting.size + unplanned >= room)) return false
-    const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput(peers) : 0
+    const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput : 0
     const leavesNone = prefersBatches && all[0]?.like.job.call.options.fallback === false
     const next =
       critical ??
@@ -273,25 +275,22 @@ export class BuildSpeculation {
         passingMs: (count) => (free > 0 ? Math.min(count, this.guesses.size) * this.#pace.intervalMs : 0),
         jobs: localJobs + Math.min(Math.max(0, sentCalls), slots),
         hasIdleSlot: free > this.#waiting.size,
-        speed: Math.max(...peers.map(({ relativeSpeed }) => relativeSpeed)) / relativeSpeeds.local,
+        speed,
         accepts,
       })
     if (next === undefined) return false
     if (!prefersBatches) this.#batch?.close()
-    const weighted = sumOver(peers, (peer) => capacity(peer) * peer.speed)
-    if (!this.#batch?.isOpen) this.#batch = prefersBatches ? new Batch(clock, { guessed, slots: weighted }) : undefined
-    await this.#start(next, critical && { isLocal: this.#localRoom(critical, peers) > 0 })
+    if (!this.#batch?.isOpen)
+      this.#batch = prefersBatches ? new Batch(clock, { guessed, slots: demand.announcedThroughput }) : undefined
+    await this.#start(next, critical && { mayRunLocally: this.#mayRunLocally(critical) })
     return true
   }
 
-  /**
-   * How many more critical guesses like this one may run on this machine, because no peer is as good a place. A serial build
-   * gets none, because its user wants one compiler at a time here.
-   */
-  #localRoom(candidate: Candidate, peers: readonly PlacementPeer[]): number {
-    const own = Math.min(this.#counts.mostRunning, this.#components.cores)
-    const isWorthIt = own > 1 && isBestGuessedLocally(candidate, peers, this.#components.clock.now() - this.#began)
-    return isWorthIt ? own - this.#local.size : 0
+  /** A serial build gets no local guess, because its user wants one compiler at a time here. */
+  #mayRunLocally(candidate: Candidate): boolean {
+    const { clock, cores } = this.#components
+    const own = Math.min(this.#counts.mostRunning, cores)
+    return own > 1 && this.#local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
   }
 
   async #predict(): Promise<void> {
@@ -324,7 +323,7 @@ export class BuildSpeculation {
   }
 
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
-  async #start(candidate: Candidate, critical: { readonly isLocal: boolean } | undefined): Promise<void> {
+  async #start(candidate: Candidate, critical: { readonly mayRunLocally: boolean } | undefined): Promise<void> {
     const { attention, tasks } = this.#components
     const { id, isMaybe, costMs } = candidate
     this.#candidates.delete(id)
@@ -338,7 +337,7 @@ export class BuildSpeculation {
       if (isUpToDate) this.#asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
-    if (critical?.isLocal && canGuessLocally(job)) this.#local.add(guess)
+    if (critical?.mayRunLocally && canGuessLocally(job)) this.#local.add(guess)
     this.#waiting.set(guess, candidate)
     void guess.started.then(() => {
       this.#waiting.delete(guess)
@@ -350,6 +349,7 @@ export class BuildSpeculation {
       keepsSlot: critical !== undefined && candidate.basis === 'goals',
       backlogMs: () => this.#backlog.ms / (critical ? UNCERTAINTY : 1),
       localRoom: () => (this.#local.has(guess) ? Number.POSITIVE_INFINITY : 0),
+      giveWay: () => this.#redo(id, guess),
     }
     this.#counts.guessed += 1
     this.finding = 'not-used'

@@ -3,6 +3,7 @@ import { isProcessPath } from '../../base/process-path.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { Job } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
+import type { DispatchJob } from '../placing/dispatcher.ts'
 import type { CompileSize } from '../placing/job-costs.ts'
 import type { Prediction } from './forecast.ts'
 import type { SeenCall } from './listings.ts'
@@ -33,6 +34,13 @@ export function candidateOf(
   const bytes = (typeof file === 'object' ? file.size : 0) + headerBytes
   const own = { ...size, source: like.series ? prediction.output : source, bytes }
   return { ...prediction, size: own, costMs: costs.estimate(own), isMaybe: due === 'maybe', tries: 0 }
+}
+
+/** What the queue is told of a compile like `call` before it is planned. Without a cost, it stands for any of them. */
+export function asGuess(call: DispatchJob, costMs = 0): DispatchJob {
+  const terms = call.compatible
+  const compatible = terms && { ...terms, clientMs: costMs === 0 ? 0 : (terms.batchedMs ?? terms.clientMs) }
+  return { ...call, kind: 'guess', costMs, compatible }
 }
 
 /** What the launcher of a predicted call will say. */

@@ -4,6 +4,7 @@ import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
 import type { Call } from '../calls/call.ts'
 import type { JobLog, JobPlace, JobTimes } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
@@ -120,10 +121,12 @@ export class Guess {
   /** Queues and runs the planned job, through the same executor as a build's. Never rejects. */
   async run(
     job: GuessedJob,
-    terms: Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs'> & Required<Pick<DispatchJob, 'localRoom'>>,
+    terms: Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs' | 'giveWay'> &
+      Required<Pick<DispatchJob, 'localRoom'>>,
     arrive?: Arrive,
   ): Promise<GuessEnd> {
     const { log, executor } = this.#components
+    const needsPreprocessing = (peer: PeerId) => job.remote?.actionFor(job.action, peer)?.inputs?.kind !== 'tree'
     const remote: Job['remote'] = job.remote && {
       ...job.remote,
       prepare: async (peer) => {
@@ -134,7 +137,7 @@ export class Guess {
         const { remoteOnly: _, ...placed } = job.remote?.placement?.(given, tried) ?? given
         // It is preprocessed before it is placed, so that cost can no longer be saved.
         const compatible = placed.compatible && { ...placed.compatible, clientMs: 0 }
-        return { ...placed, ...terms, compatible, kind: 'guess', asked: this.#asked.promise }
+        return { ...placed, ...terms, compatible, needsPreprocessing, kind: 'guess', asked: this.#asked.promise }
       },
     }
     this.#needsPeer = true

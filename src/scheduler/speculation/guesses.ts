@@ -110,11 +110,7 @@ export class Guesses {
     return undefined
   }
 
-  /** The guesses that have a peer's slot or wait for one. The latest comes first, because it has cost the least. */
-  running(): readonly (readonly [id: string, guess: Guess])[] {
-    return [...this.#held].flatMap(([id, { guess }]) => (guess.isRunning ? [[id, guess] as const] : [])).reverse()
-  }
-
+  /** How many have a peer's slot or wait for one. */
   get runningCount(): number {
     let count = 0
     for (const { guess } of this.#held.values()) count += Number(guess.isRunning)

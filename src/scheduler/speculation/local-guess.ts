@@ -2,7 +2,6 @@ import { formatName } from '../../action/diagnostic-format.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { Job, Produced } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
-import type { PlacementPeer } from '../placing/peer-loads.ts'
 import type { Planned } from '../planning/tool.ts'
 import type { Candidate } from './candidate.ts'
 
@@ -27,16 +26,10 @@ export function canGuessLocally({
 /** A shorter compile gains too little from a faster core. */
 export const LOCAL_GUESS_MIN_MS = 1_500
 
-/** Whether a compile is long for a build of this age, and no peer is as good a place for it as this machine. */
-export function isBestGuessedLocally(
-  { basis, tries, costMs, like: { job } }: Candidate,
-  peers: readonly PlacementPeer[],
-  buildMs: number,
-): boolean {
-  const isAsGood = ({ id, speed }: PlacementPeer) =>
-    speed > 1 || (speed === 1 && job.remote?.actionFor(job.action, id)?.inputs?.kind === 'tree')
+/** Whether a compile may be offered a local core: the build's goals need it, and it is long for a build of this age. */
+export function deservesLocalCore({ basis, tries, costMs, like }: Candidate, buildMs: number): boolean {
   const isLong = costMs >= Math.max(LOCAL_GUESS_MIN_MS, buildMs)
-  return basis === 'goals' && tries === 0 && isLong && !peers.some(isAsGood) && canGuessLocally(job)
+  return basis === 'goals' && tries === 0 && isLong && canGuessLocally(like.job)
 }
 
 /** Compiles a guess in a local slot. Undefined if the build has to compile it itself. */

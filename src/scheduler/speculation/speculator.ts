@@ -5,13 +5,16 @@ import { untilAborted } from '../../base/until-aborted.ts'
 import { type Call, hasOtherView } from '../calls/call.ts'
 import type { Attempt, Executor, Job, Outcome } from '../execution/action.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
+import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import type { Guess, GuessTotals } from './guess.ts'
 import type { ObservedCommand } from './listings.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
 
-export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'>
+export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'> & {
+  readonly relativeSpeeds: Pick<RelativeSpeeds, 'of' | 'local'>
+}
 
 /** A guess on a slow peer is given up if another machine would be this many times quicker, starting from nothing. */
 const GIVE_UP_TIMES = 2
@@ -22,7 +25,7 @@ const GIVE_UP_TIMES = 2
  */
 export class Speculator implements Executor {
   readonly totals: GuessTotals = { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 }
-  readonly #components: BuildSpeculationComponents
+  readonly #components: SpeculatorComponents & BuildSpeculationComponents
   /** By build ID, the oldest first. */
   readonly #builds = new Map<string, BuildSpeculation>()
 
@@ -71,11 +74,7 @@ export class Speculator implements Executor {
     // Part of this build is private, and nothing tells which.
     if (!remote) this.buildEnded(id)
     const build = this.#builds.get(id)
-    const onMiss = () => {
-      job.onMiss?.()
-      if (policy.where !== 'local') this.#makeRoom(job, build)
-    }
-    if (build === undefined || files === undefined) return executor.execute({ ...job, onMiss }, signal)
+    if (build === undefined || files === undefined) return executor.execute(job, signal)
     const { guess, stored } = build.begins(job, files)
     const isEligible =
       policy.where === 'any' && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
@@ -91,7 +90,7 @@ export class Speculator implements Executor {
       const taken = guess && isEligible ? await untilAborted(this.#takeOver(build, guess, job), signal) : undefined
       if (taken === undefined) guess?.cancel()
       const learnFromMiss = () => {
-        if (taken === undefined) onMiss()
+        if (taken === undefined) job.onMiss?.()
         missed()
       }
       const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
@@ -113,12 +112,6 @@ export class Speculator implements Executor {
       } else if (guess !== undefined) build.guesses.discard(guess)
       else this.totals.unusedMs += spentMs
     }
-  }
-
-  /** Workers cannot tell the builds of one client apart, so another build's guess gives way here. */
-  #makeRoom(job: Job, own: BuildSpeculation | undefined): void {
-    const wouldWait = () => this.#components.dispatcher.look(placementOf(this.#components, job)).to === 'wait'
-    for (const build of this.#builds.values()) if (build !== own) build.giveWay(wouldWait)
   }
 
   /** The attempt of a guess, if that is the job's very action and worth waiting for. */
