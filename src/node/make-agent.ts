@@ -113,7 +113,6 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const ahead = startAhead(basics, {
     client: { ...components, executor },
     attention: parts.attention,
-    peers: parts.elsewhere,
     quiet: parts.shared.quiet,
     own: parts.own,
     counted: parts.countedAhead,

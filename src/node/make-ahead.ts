@@ -13,7 +13,7 @@ import { Ahead, type AheadComponents } from '../scheduler/ahead/ahead.ts'
 import { BuildMemory } from '../scheduler/ahead/build-memory.ts'
 import { BuildsUnderWay } from '../scheduler/ahead/builds-under-way.ts'
 import { createCompileAhead, peersFor } from '../scheduler/ahead/compile-ahead.ts'
-import { IdleSlots, type IdleSlotsComponents, type OwnSlots } from '../scheduler/ahead/idle-slots.ts'
+import type { OwnSlots } from '../scheduler/ahead/idle-job.ts'
 import { type InPlaceComponents, inPlaceExecutor } from '../scheduler/ahead/in-place-executor.ts'
 import { AheadNews } from '../scheduler/ahead/news.ts'
 import { ProjectFolders } from '../scheduler/ahead/project-folders.ts'
@@ -46,12 +46,11 @@ const DIRECTORY_CHECK_MS = 3_600_000
 export interface AheadParts {
   readonly client: PlanningComponents &
     ExecutorComponents &
-    Pick<IdleSlotsComponents, 'dispatcher'> & {
+    Pick<AheadComponents, 'dispatcher'> & {
       readonly executor: Executor
       readonly memory: Pick<JobMemory, 'estimate'>
     }
   readonly attention: Pick<Attention, 'during'>
-  readonly peers: IdleSlotsComponents['peers']
   readonly quiet: SharedCache['quiet']
   /** Called whenever the totals change. */
   readonly counted: AheadComponents['counted']
@@ -84,8 +83,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
   // saved files before it hears of that build.
   const isStale = settings.ahead === 'off' || !allowsRemote(Object.entries(process.env))
   if ((isStale && !discardRecipes(recipesFile, log)) || settings.ahead === 'off') return undefined
-  const { client, attention, peers, quiet, own, counted } = parts
-  const runsLocally = settings.ahead === 'all'
+  const { client, attention, quiet, own, counted } = parts
   // Recipes in a file that cannot be changed would outlast a build with --no-remote, and a later node would use them.
   const unavailable = (why: string) => {
     log.warn('the recipes of builds are not saved', { file: recipesFile, why })
@@ -98,7 +96,6 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     database: openTables(recipesFile, RECIPE_TABLES, log, unavailable),
     built: () => watchFolders(),
   })
-  const slots = new IdleSlots({ peers, dispatcher: client.dispatcher, own: runsLocally ? own : undefined })
   const executor = privacyExecutor(client, cachingExecutor(client, inPlaceExecutor({ ...client, slots: own.slots })))
   const inPlace = own.takesTrees ? undefined : { self: own.self, executor }
   const compileAhead = createCompileAhead({ ...client, inPlace, realPath: systemMarkerFiles.realPath })
@@ -113,7 +110,8 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     memory,
     beforeSave: (path) => beforeSave(basics.table, path),
     projectOf,
-    slots,
+    dispatcher: client.dispatcher,
+    own: settings.ahead === 'all' ? own : undefined,
     peersFor: (recipe) => peersFor(client, recipe),
     compile,
     builds,

@@ -1,20 +1,29 @@
+import assert from 'node:assert'
 import { posix } from 'node:path'
 import { plainDiagnostics } from '../../action/plain-diagnostics.ts'
 import { AgingMap } from '../../base/aging-map.ts'
-import { AHEAD_RESULTS_MAX, SAVES_MAX, SAVES_SETTLE_MAX_MS, SAVES_SETTLE_MS } from '../../base/ahead-limits.ts'
+import {
+  AHEAD_AT_ONCE_MAX,
+  AHEAD_RESULTS_MAX,
+  SAVES_MAX,
+  SAVES_SETTLE_MAX_MS,
+  SAVES_SETTLE_MS,
+} from '../../base/ahead-limits.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { isBelow } from '../../base/is-below.ts'
 import type { Logger } from '../../base/log.ts'
 import { pause } from '../../base/repeat.ts'
 import { RunningTasks } from '../../base/running-tasks.ts'
+import { Slots } from '../../base/slots.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { BuildObserver, EndedCompile } from '../agent/build-observer.ts'
+import type { Dispatcher, DispatchJob, Lease } from '../placing/dispatcher.ts'
 import type { BuildMemory } from './build-memory.ts'
 import type { BuildsUnderWay } from './builds-under-way.ts'
 import type { AheadEnd, CompileAhead } from './compile-ahead.ts'
-import type { AheadJob, IdleSlots, SuitsPeer } from './idle-slots.ts'
+import { idleJob, type OwnSlots } from './idle-job.ts'
 import { type AheadTotals, MadeResults } from './made-results.ts'
 import type { AheadNews } from './news.ts'
 import { planFor } from './plan.ts'
@@ -28,9 +37,11 @@ export interface AheadComponents {
   readonly beforeSave?: (path: string) => () => boolean
   /** The directory that stands for the whole project of a directory. */
   readonly projectOf: (folder: string) => string
-  readonly slots: Pick<IdleSlots, 'any' | 'anyFor' | 'wait'>
+  readonly dispatcher: Pick<Dispatcher, 'acquire' | 'hasLender'>
+  /** Undefined if nothing is to be compiled ahead locally. */
+  readonly own: OwnSlots | undefined
   /** Which peers can compile a recipe. Undefined if no machine can. */
-  readonly peersFor: (recipe: Recipe) => Promise<SuitsPeer | undefined>
+  readonly peersFor: (recipe: Recipe) => Promise<DispatchJob['suits']>
   readonly compile: CompileAhead
   readonly builds: Pick<BuildsUnderWay, 'any' | 'noteCall' | 'over'>
   readonly news: Pick<AheadNews, 'publish' | 'watched'>
@@ -53,8 +64,7 @@ const TRIES_MAX = 3
 const FORGOTTEN_MAX = 8_192
 
 /**
- * Compiles what depends on a saved file before a build asks for it. It uses idle slots, and starts nothing while a
- * build runs.
+ * Supplies the queue with what depends on a saved file, before a build asks for it. It adds nothing while a build runs.
  */
 export class Ahead implements BuildObserver {
   readonly #components: AheadComponents
@@ -74,6 +84,7 @@ export class Ahead implements BuildObserver {
    */
   readonly #broken = new Map<number, readonly string[]>()
   readonly #running = new Map<number, Running>()
+  readonly #atOnce = new Slots(AHEAD_AT_ONCE_MAX)
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
   /** The directories whose projects were forgotten since the last recipe was added. */
@@ -200,7 +211,7 @@ export class Ahead implements BuildObserver {
 
   /** Resolves to false if a newer save or a build interrupted it. */
   async #compileAffected(signal: AbortSignal): Promise<boolean> {
-    const { memory, news, slots, onBattery } = this.#components
+    const { memory, news, onBattery } = this.#components
     for (const [path, isUnchanged] of this.#isUnchanged)
       if (this.#open.has(path) && isUnchanged()) this.#open.delete(path)
     this.#isUnchanged.clear()
@@ -211,7 +222,7 @@ export class Ahead implements BuildObserver {
       return true
     }
     news.publish({ kind: 'begun', saved: [...new Set(affected.flatMap(({ saved }) => saved))] })
-    if (!slots.any) news.publish({ kind: 'done', compiled: 0, why: 'no-peers' })
+    if (!this.#hasMachine()) news.publish({ kind: 'done', compiled: 0, why: 'no-peers' })
     const { first, rest } = planFor(affected)
     this.#first = new Set(first.map(({ id }) => id))
     const verdicts = await this.#compileAll(first, signal)
@@ -250,18 +261,18 @@ export class Ahead implements BuildObserver {
    * on.
    */
   async #compileAll(all: readonly Affected[], signal: AbortSignal): Promise<readonly Verdict[] | undefined> {
-    const { slots, builds } = this.#components
+    const { builds } = this.#components
     const ends: Promise<Verdict>[] = []
     try {
       for (const each of all) {
         const job = await this.#jobOf(each)
         signal.throwIfAborted()
         // A compile that suits none of the machines must not hold up the others. Without any machine, all wait for one.
-        if (job === undefined || (slots.any && !slots.anyFor(job))) {
+        if (job === undefined || (this.#hasMachine() && !this.#hasMachine(job))) {
           ends.push(Promise.resolve(job === undefined ? 'fine' : 'no-machine'))
           continue
         }
-        const lease = await slots.wait(job, signal)
+        const lease = await this.#queue(job, signal)
         if (signal.aborted || builds.any) {
           lease.release()
           return undefined
@@ -275,20 +286,35 @@ export class Ahead implements BuildObserver {
     }
   }
 
-  async #jobOf({ id, source, toolchain, costMs }: Affected): Promise<AheadJob | undefined> {
-    const { memory, peersFor, memoryFor } = this.#components
+  async #jobOf({ id, source, toolchain, costMs }: Affected): Promise<DispatchJob | undefined> {
+    const { memory, peersFor, memoryFor, own } = this.#components
     const recipe = memory.recipe(id)
     const suits = recipe && (await peersFor(recipe))
-    return suits && { toolchain, costMs, memoryBytes: memoryFor(source), suits }
+    return suits && idleJob({ toolchain, costMs, memoryBytes: memoryFor(source), suits }, own)
   }
 
-  async #compileOne(
-    affected: Affected,
-    job: AheadJob,
-    lease: Parameters<CompileAhead>[1],
-    signal: AbortSignal,
-  ): Promise<Verdict> {
-    const { clock, memory, slots, compile } = this.#components
+  /** Whether any machine could compile ahead, or do this job, now or when it has room. */
+  #hasMachine(job?: DispatchJob): boolean {
+    const { dispatcher, own } = this.#components
+    return (job === undefined ? own : job.ownWorker) !== undefined || dispatcher.hasLender(job?.suits)
+  }
+
+  async #queue(job: DispatchJob, signal: AbortSignal): Promise<Lease> {
+    const slot = await this.#atOnce.acquire(signal)
+    const lease = await this.#components.dispatcher.acquire(job, new Set(), signal).catch((error: unknown) => {
+      slot.release()
+      throw error
+    })
+    assert(lease.to === 'peer', 'an idle job waits for a worker')
+    const release = () => {
+      slot.release()
+      lease.release()
+    }
+    return { ...lease, release }
+  }
+
+  async #compileOne(affected: Affected, job: DispatchJob, lease: Lease, signal: AbortSignal): Promise<Verdict> {
+    const { clock, memory, compile } = this.#components
     const { id, source, saved } = affected
     const recipe = memory.recipe(id)
     if (recipe === undefined) {
@@ -300,9 +326,13 @@ export class Ahead implements BuildObserver {
     try {
       const begunAt = clock.wallTime()
       let end = await compile(recipe, lease, cancelled.signal)
-      for (let tries = 1; end.kind === 'nothing' && end.again && tries < TRIES_MAX && slots.anyFor(job); tries += 1) {
+      for (
+        let tries = 1;
+        end.kind === 'nothing' && end.again && tries < TRIES_MAX && this.#hasMachine(job);
+        tries += 1
+      ) {
         this.#made.spent(end.costMs)
-        end = await compile(recipe, await slots.wait(job, signal), cancelled.signal)
+        end = await compile(recipe, await this.#queue(job, signal), cancelled.signal)
       }
       const verdict = this.#take(end, recipe, { source, saved, begunAt })
       if (cancelled.signal.aborted) return verdict

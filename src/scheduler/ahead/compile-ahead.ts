@@ -5,10 +5,9 @@ import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { Declined, Executor } from '../execution/action.ts'
 import { overdueMs } from '../execution/race.ts'
 import { offeredLlvmMajor } from '../peers/offered-version.ts'
-import type { Lease } from '../placing/dispatcher.ts'
+import type { DispatchJob, Lease } from '../placing/dispatcher.ts'
 import type { PlanningComponents } from '../planning/tool.ts'
 import { EarlyCompile, type GuessedJob, planGuess } from '../speculation/early-compile.ts'
-import type { SuitsPeer } from './idle-slots.ts'
 import type { Recipe } from './recipe.ts'
 
 /** What became of a compile that nobody asked for. `costMs` is the CPU time that its compiler reported. */
@@ -82,11 +81,12 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
 }
 
 /** Which peers would return a result for a recipe that may be cached. Undefined if it cannot be compiled ahead now. */
-export async function peersFor(components: PlanningComponents, recipe: Recipe): Promise<SuitsPeer | undefined> {
+export async function peersFor(components: PlanningComponents, recipe: Recipe): Promise<DispatchJob['suits']> {
   const job = await planGuess(components, helloOf(components, recipe), { cancelled: new AbortController().signal })
   if (job?.ahead === undefined) return undefined
   const { action, ahead, remote } = job
-  return ({ id: peer, announcement: { toolchains } }) => {
+  return (peer) => {
+    const toolchains = components.peers().find(({ id }) => id === peer)?.announcement.toolchains ?? []
     const identical = toolchains.find(({ id }) => id === action.command.toolchain)
     if (identical === undefined)
       return toolchains.some(

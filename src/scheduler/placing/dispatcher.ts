@@ -67,6 +67,8 @@ export interface DispatchJob extends Omit<PlacementJob, 'beforeMs' | 'tried'> {
   readonly backlogMs?: () => number
   /** For a guess: resolves when the build asks for it. From then on it has the priority of a call. */
   readonly asked?: Promise<void>
+  /** Set if its local place is a lease on this node's own worker. Such leases count against `localRoom`. */
+  readonly ownWorker?: PeerId
   /** The build that it belongs to. */
   readonly build?: string | undefined
   /** For a guess: cancels it, because a call of another build needs its slot. */
@@ -94,6 +96,7 @@ export class Dispatcher {
   readonly #queue = new JobQueue<WaitingJob>()
   /** The running jobs that can give way, the oldest first. */
   readonly #yielding = new Map<Lease, DispatchJob>()
+  readonly #ownLeases = new Set<Lease>()
   readonly #listeners = new Set<() => void>()
   /** Jobs that were placed locally and may not have taken their slot yet. */
   #reservedCores = 0
@@ -129,6 +132,13 @@ export class Dispatcher {
   /** What the peers could take of jobs like these. */
   demandFor(examples: readonly DispatchJob[]): Demand {
     return demandOf(examples, this.peers(), { relativeSpeed: this.#components.relativeSpeeds.local })
+  }
+
+  /** Whether a peer that `suits` lends idle slots, now or when it has some. Version 0.1.0 cannot preempt, and never does. */
+  hasLender(suits: DispatchJob['suits'] = () => true): boolean {
+    return this.#components.peers
+      .schedulable()
+      .some(({ id, announcement }) => announcement.ahead !== undefined && suits(id))
   }
 
   /** How many compiles with this toolchain all peers together run at once. */
@@ -231,10 +241,20 @@ export class Dispatcher {
     const { kind = 'call', needsLocalSlot } = job
     const hasCore = this.#freeCores(job) >= 1
     if (kind !== 'call' && !hasCore) return kind === 'guess' ? NOWHERE : undefined
+    if (job.ownWorker !== undefined) return this.#leaseOwnWorker(job.ownWorker, job)
     if (needsLocalSlot && (this.#components.localSlots?.free ?? Number.POSITIVE_INFINITY) <= this.#reservedCores)
       return undefined
     if (hasCore || needsLocalSlot) void this.#reserveCore()
     return placement
+  }
+
+  #leaseOwnWorker(peer: PeerId, { costMs }: DispatchJob): Lease {
+    const release = () => {
+      if (this.#ownLeases.delete(lease)) this.#serve()
+    }
+    const lease: Lease = { to: 'peer', peer, expectedMs: costMs, release }
+    this.#ownLeases.add(lease)
+    return lease
   }
 
   /** The job takes its slot before the next turn of the event loop. */
@@ -245,9 +265,10 @@ export class Dispatcher {
     this.#serve()
   }
 
-  #freeCores({ remoteOnly, localRoom }: DispatchJob): number {
+  #freeCores({ remoteOnly, localRoom, ownWorker }: DispatchJob): number {
     const idle = this.#components.freeCores()
-    return remoteOnly ? 0 : (localRoom?.(idle) ?? idle) - this.#reservedCores
+    const taken = this.#reservedCores + (ownWorker === undefined ? 0 : this.#ownLeases.size)
+    return remoteOnly ? 0 : (localRoom?.(idle) ?? idle) - taken
   }
 
   #place(job: TriedJob, beforeMs: number, peers: readonly PlacementPeer[]): Placement {

@@ -9,7 +9,6 @@ import { Ahead } from '../../../../src/scheduler/ahead/ahead.ts'
 import { BuildMemory } from '../../../../src/scheduler/ahead/build-memory.ts'
 import { BuildsUnderWay } from '../../../../src/scheduler/ahead/builds-under-way.ts'
 import type { AheadEnd } from '../../../../src/scheduler/ahead/compile-ahead.ts'
-import { IdleSlots } from '../../../../src/scheduler/ahead/idle-slots.ts'
 import type { AheadTotals } from '../../../../src/scheduler/ahead/made-results.ts'
 import { AheadNews } from '../../../../src/scheduler/ahead/news.ts'
 import { RECIPE_TABLES } from '../../../../src/scheduler/ahead/recipe-tables.ts'
@@ -98,7 +97,6 @@ export function aheadBench({
       return () => listeners.delete(listener)
     },
   }
-  const places = new IdleSlots({ peers, dispatcher: dispatcherFor(clock, peers), own: undefined })
   const builds = new BuildsUnderWay({ clock, quiet })
   const news = new AheadNews({ clock })
   const counted: Partial<AheadTotals>[] = []
@@ -111,7 +109,8 @@ export function aheadBench({
     clock,
     log: silentLog,
     memory,
-    slots: places,
+    dispatcher: dispatcherFor(clock, peers),
+    own: undefined,
     builds,
     news,
     onBattery: async () => battery,

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { AHEAD_PEER_REST_MS } from '../../../../src/base/ahead-limits.ts'
 import type { Announcement } from '../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import { type AheadJob, IdleSlots, type OwnSlots } from '../../../../src/scheduler/ahead/idle-slots.ts'
+import { idleJob, type OwnSlots } from '../../../../src/scheduler/ahead/idle-job.ts'
 import { PeerTable } from '../../../../src/scheduler/peers/peer-table.ts'
 import { SimClock, settle } from '../../../sim/clock.ts'
 import { announcementOf } from '../peers/announcements.ts'
@@ -11,12 +11,7 @@ import { dispatcherFor } from '../placing/dispatcher-rig.ts'
 import { GCC } from '../worker/worker-rig.ts'
 
 const TOOLCHAINS = [{ id: GCC.id, version: GCC.version, target: GCC.target }]
-const JOB: AheadJob = {
-  toolchain: GCC.id,
-  costMs: 100,
-  memoryBytes: 1_000,
-  suits: ({ announcement }) => announcement.takesTrees && announcement.toolchains.length > 0,
-}
+const COMPILE = { toolchain: GCC.id, costMs: 100, memoryBytes: 1_000 }
 const IDLE = { slots: 2, running: 0, loadByOthers: 0, toolchains: TOOLCHAINS }
 
 function meshOf(facts: Readonly<Record<string, Partial<Announcement>>>, own?: OwnSlots) {
@@ -27,14 +22,23 @@ function meshOf(facts: Readonly<Record<string, Partial<Announcement>>>, own?: Ow
     peers.heard(name as PeerId, announcementOf({ ...IDLE, ...fact }))
   }
   for (const [name, fact] of Object.entries(facts)) say(name, fact)
-  const places = new IdleSlots({ peers, dispatcher: dispatcherFor(clock, peers), own })
+  const dispatcher = dispatcherFor(clock, peers)
+  const takesTree = (id: PeerId) => {
+    const { takesTrees = false, toolchains = [] } = peers.get(id)?.announcement ?? {}
+    return takesTrees && toolchains.length > 0
+  }
+  const wait = async (signal: AbortSignal, suits = takesTree) => {
+    const lease = await dispatcher.acquire(idleJob({ ...COMPILE, suits }, own), new Set(), signal)
+    assert.ok(lease.to === 'peer')
+    return lease
+  }
   /** Undefined if it would have to wait. */
-  const take = (job = JOB) => {
+  const take = (suits = takesTree) => {
     const waiting = new AbortController()
     void settle().then(() => waiting.abort())
-    return places.wait(job, waiting.signal).catch(() => undefined)
+    return wait(waiting.signal, suits).catch(() => undefined)
   }
-  return { clock, places, say, take }
+  return { clock, dispatcher, wait, say, take }
 }
 
 test('only slots that nobody uses are taken', async () => {
@@ -44,30 +48,38 @@ test('only slots that nobody uses are taken', async () => {
 })
 
 test('older nodes, which would have others wait, get nothing', async () => {
-  const { take, places } = meshOf({ old: { ahead: undefined }, text: { takesTrees: false }, other: { toolchains: [] } })
+  const { take, dispatcher } = meshOf({
+    old: { ahead: undefined },
+    text: { takesTrees: false },
+    other: { toolchains: [] },
+  })
   assert.equal(await take(), undefined)
-  assert.equal(places.any, true, 'the last would do for another compiler')
+  assert.equal(dispatcher.hasLender(), true, 'the last would do for another compiler')
+  assert.equal(
+    dispatcher.hasLender((id) => id === 'old'),
+    false,
+  )
 })
 
 test('a job may say which peers suit it, and prefers those with its own compiler', async () => {
-  const { places, take } = meshOf({
+  const { dispatcher, take } = meshOf({
     other: { toolchains: [], slots: 8 },
     text: { takesTrees: false, slots: 1 },
     trees: {},
   })
-  const job: AheadJob = { ...JOB, suits: ({ id }) => id !== 'trees' }
-  assert.deepEqual([(await take(job))?.peer, (await take(job))?.peer], ['text', 'other'])
-  assert.deepEqual([places.anyFor(job), places.anyFor({ ...JOB, suits: () => false })], [true, false])
+  const suits = (id: PeerId) => id !== 'trees'
+  assert.deepEqual([(await take(suits))?.peer, (await take(suits))?.peer], ['text', 'other'])
+  assert.deepEqual([dispatcher.hasLender(suits), dispatcher.hasLender(() => false)], [true, false])
 })
 
 test('whoever waits has a place as soon as a peer says that it is free, or one of ours ends', async () => {
-  const { places, say, take } = meshOf({ pi: { running: 2 } })
+  const { wait, say, take } = meshOf({ pi: { running: 2 } })
   const { signal } = new AbortController()
-  const waiting = places.wait(JOB, signal)
+  const waiting = wait(signal)
   await settle()
   say('pi', { running: 1 })
   const lease = await waiting
-  const next = places.wait(JOB, signal)
+  const next = wait(signal)
   await settle()
   assert.equal(await take(), undefined)
   lease.release()
@@ -91,10 +103,19 @@ test('this machine comes last, where it is to help at all', async () => {
   assert.deepEqual([(await take())?.peer, (await take())?.peer, await take()], ['pi', 'me', undefined])
 })
 
+test('a slot of this machine is given to the next job as soon as it is released', async () => {
+  const own = { self: 'me' as PeerId, free: () => 1, freeMemoryBytes: () => 2_000, toolchains: () => [GCC.id] }
+  const { wait, take } = meshOf({}, own)
+  const first = await take()
+  const next = wait(new AbortController().signal)
+  first?.release()
+  assert.equal((await next).peer, 'me')
+})
+
 test('who stops waiting gets the reason', async () => {
-  const { places } = meshOf({})
+  const { wait } = meshOf({})
   const stopping = new AbortController()
-  const waiting = places.wait(JOB, stopping.signal)
+  const waiting = wait(stopping.signal)
   stopping.abort(new Error('outdated'))
   await assert.rejects(waiting, /outdated/)
 })
@@ -107,8 +128,8 @@ test('a peer that is short of memory keeps what it has for builds', async () => 
 test('this machine is looked at again, though it says nothing', async () => {
   let free = 0
   const own = { self: 'me' as PeerId, free: () => free, freeMemoryBytes: () => 2_000, toolchains: () => [GCC.id] }
-  const { clock, places } = meshOf({}, own)
-  const waiting = places.wait(JOB, new AbortController().signal)
+  const { clock, wait } = meshOf({}, own)
+  const waiting = wait(new AbortController().signal)
   await clock.run(5_000)
   free = 1
   await clock.run(1_000)
