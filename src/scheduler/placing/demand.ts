@@ -1,6 +1,6 @@
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { PlacementPeer } from './peer-loads.ts'
-import { capacity, freeSlots, type PlacementJob, type PlacementLocal, throughput, usablePeers } from './placement.ts'
+import { capacity, type PlacementPeer } from './peer-loads.ts'
+import { freeSlots, type PlacementJob, type PlacementLocal, throughput, usablePeers } from './placement.ts'
 
 type Job = Omit<PlacementJob, 'beforeMs' | 'tried'>
 

@@ -4,11 +4,10 @@ import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
 import { type Demand, demandOf } from './demand.ts'
 import { JobQueue, type Queued } from './job-queue.ts'
-import { PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'
+import { capacity, PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'
 import {
   allowedPeers,
   canRun,
-  capacity,
   expectedMs,
   freeSlots,
   isPreemptible,
@@ -172,7 +171,7 @@ export class Dispatcher {
       return waiter
     }
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
-    if ((job.kind ?? 'call') === 'call') this.#makeRoom(waiter)
+    if (this.#queue.has(waiter)) this.#makeRoom(waiter)
     void job.asked?.then(async () => {
       if (!this.#queue.delete(waiter)) return
       waiter = enqueue('call', true)
@@ -197,11 +196,12 @@ export class Dispatcher {
   }
 
   /** Workers cannot tell the builds of one client apart, so guesses give way here. The latest has cost the least. */
-  #makeRoom(call: WaitingJob): void {
+  #makeRoom(call: WaitingJob, lease?: Lease): void {
     const others = [...this.#yielding].filter(([, { build }]) => build !== call.build).reverse()
-    if (others.length === 0) return
-    const usable = this.demandFor([call]).peers
-    for (const [{ peer }, guess] of others) if (usable.includes(peer) && this.#queue.has(call)) guess.giveWay?.()
+    if ((call.kind ?? 'call') !== 'call' || others.length === 0) return
+    const peers = lease === undefined ? this.demandFor([call]).peers : [lease.peer]
+    const waits = () => (lease === undefined ? this.#queue.has(call) : lease.waits?.())
+    for (const [{ peer }, guess] of others) if (peers.includes(peer) && waits()) guess.giveWay?.()
   }
 
   #serve(): void {
@@ -230,6 +230,7 @@ export class Dispatcher {
       if (assignment === undefined) continue
       this.#queue.delete(job)
       job.settle(assignment)
+      if (assignment.to === 'peer' && assignment.waits?.()) this.#makeRoom(job, assignment)
       return true
     }
     return false
@@ -297,7 +298,7 @@ export class Dispatcher {
     const peer = peers.find((each) => each.id === id)
     if (peer === undefined) return undefined
     const { keepsSlot = false } = job
-    const held = this.#loads.hold(id, {
+    const held = this.#loads.hold(peer, {
       costMs: job.costMs,
       memoryBytes: job.memoryBytes,
       isLent: isPreemptible(job) && !keepsSlot,

@@ -24,6 +24,8 @@ export interface PlacementPeer extends PeerToolchains {
   readonly lends: 'nothing' | 'slots' | 'queue'
   /** The number of our jobs that it has. */
   readonly inFlight: number
+  /** How many of them are guesses that still wait there. The peer serves a call before these. */
+  readonly waitingGuesses: number
   /** The estimated CPU time, in ms, that all its jobs still need. */
   readonly remainingMs: number
   /** The speed of one of its cores, relative to this machine's. */
@@ -48,7 +50,7 @@ export interface PeerLoadsComponents {
 
 /** One of our jobs, as long as it counts as load on a peer. */
 export interface HeldJob {
-  /** How many earlier jobs we have there. */
+  /** How many of our jobs there come before it. */
   position(): number
   /** Returns false if it was released before. */
   release(): boolean
@@ -86,17 +88,21 @@ export class PeerLoads {
   }
 
   /** Counts a job as load on a peer. */
-  hold(peer: PeerId, job: Omit<Held, 'since'>): HeldJob {
+  hold({ id: peer, waitingGuesses }: PlacementPeer, job: Omit<Held, 'since'>): HeldJob {
     const { clock } = this.#components
     const held: Held = { ...job, since: clock.now() }
     const own = this.#held.get(peer) ?? new Set()
+    const all = [...own].filter(isUnderWay)
+    const guesses = all.filter(({ isLent }) => isLent)
+    const overtaken = job.isLent ? [] : guesses.slice(guesses.length - waitingGuesses)
+    const earlier = all.filter((each) => !overtaken.includes(each))
     this.#held.set(peer, own.add(held))
     const release = () => {
-      const wasHeld = held.until === undefined
+      const wasHeld = isUnderWay(held)
       held.until ??= clock.now()
       return wasHeld
     }
-    return { position: () => [...own].filter(({ until }) => until === undefined).indexOf(held), release }
+    return { position: () => (isUnderWay(held) ? earlier.filter(isUnderWay).length : 0), release }
   }
 
   /** A peer has refused a job, so for a while it is assumed to lend no more than this. */
@@ -131,6 +137,8 @@ export class PeerLoads {
       roomBytes -=
         memoryBytes * Math.max(0, 1 - (Math.max(0, announcedAt - since) * relativeSpeed) / Math.max(1, costMs))
     }
+    const beyondSlots = Math.max(0, foreign) + inFlight - capacity(announcement)
+    const waiting = beyondSlots > 0 ? [...(own ?? [])].filter(isUnderWay).slice(-beyondSlots) : []
     const refusal = this.#refusals.get(id)
     const { toolchains, exactOnly } = this.#idsOf(announcement)
     return {
@@ -141,6 +149,7 @@ export class PeerLoads {
       queued,
       loadByOthers,
       inFlight,
+      waitingGuesses: waiting.filter(({ isLent }) => isLent).length,
       relativeSpeed,
       roomBytes,
       silentMs,
@@ -166,4 +175,13 @@ export class PeerLoads {
     this.#toolchainIds.set(toolchains, { tools, ids })
     return ids
   }
+}
+
+/** How many compiles a peer can run for us at once. Cores that its own user needs are left out, but one always remains. */
+export function capacity({ slots, loadByOthers }: Pick<PlacementPeer, 'slots' | 'loadByOthers'>): number {
+  return slots === 0 ? 0 : Math.max(1, Math.round(slots - loadByOthers))
+}
+
+function isUnderWay({ until }: Held): boolean {
+  return until === undefined
 }

@@ -4,7 +4,7 @@ import { type Random, sample } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
-import type { PlacementPeer } from './peer-loads.ts'
+import { capacity, type PlacementPeer } from './peer-loads.ts'
 
 /** In the order of their priority: a build's call, a guess, a second attempt, and work for idle slots such as a compile on save. */
 export const JOB_KINDS = ['call', 'guess', 'hedge', 'idle'] as const
@@ -212,9 +212,13 @@ function mayQueue(peer: PlacementPeer, job: PlacementJob): boolean {
   if (!isAllowed || !fits(peer, job) || peer.queued >= QUEUED_MAX) return false
   if (peer.inFlight === 0) return true
   const slots = capacity(peer)
+  const depth = Math.min(QUEUED_PER_CLIENT_MAX, slots / 4)
+  // A guess that waits there would take the next slot. A call joins the queue too, and is served first, unless the peer is slow.
+  const overtakes = (kind === 'call' || job.keepsSlot) && FAR_SLOWER * peer.relativeSpeed > 1
+  if (overtakes && peer.waitingGuesses > 0) return -freeSlots(peer) - peer.waitingGuesses < depth
   const isSoon = waitMs(peer) / (kind === 'call' ? 1 : slots) <= SOON_MS
   const hasLess = 2 * peer.inFlight < slots
-  return -freeSlots(peer) < Math.min(QUEUED_PER_CLIENT_MAX, slots / 4) && (isSoon || hasLess)
+  return -freeSlots(peer) < depth && (isSoon || hasLess)
 }
 
 /** How long a job that goes to a peer now should take, including its wait. */
@@ -225,11 +229,6 @@ export function expectedMs(peer: PlacementPeer, costMs: number): number {
 /** How many local cores these peers are worth. */
 export function throughput(peers: readonly PlacementPeer[]): number {
   return peers.reduce((cores, peer) => cores + capacity(peer) * peer.relativeSpeed, 0)
-}
-
-/** How many compiles a peer can run for us at once. Cores that its own user needs are left out, but one always remains. */
-export function capacity({ slots, loadByOthers }: Pick<PlacementPeer, 'slots' | 'loadByOthers'>): number {
-  return slots === 0 ? 0 : Math.max(1, Math.round(slots - loadByOthers))
 }
 
 /** Negative if jobs are queued there. */

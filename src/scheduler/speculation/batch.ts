@@ -6,6 +6,17 @@ export const BATCH_MAX = 48
 /** A batch gives each slot at most this much to do. With longer compiles, preparing them matters less than their order. */
 const WORK_MAX_MS = 2_000
 
+/** About the time from the first guess of a batch to its first text, on a client whose cores are busy. */
+const LEAD_MS = 1_200
+
+/**
+ * Whether the next batch has to begin, because the peers need only `queuedMs` for the guesses that are `waiting`. While
+ * other sources are `preprocessing`, it would only slow those down.
+ */
+export function isBatchDue(state: Record<'waiting' | 'queuedMs' | 'preprocessing', number>): boolean {
+  return state.preprocessing === 0 && state.waiting < BATCH_MAX && state.queuedMs < LEAD_MS
+}
+
 /** A guess calls this when it is ready to be prepared, or never will be. Resolves when its whole batch is. Safe to repeat. */
 export type Arrive = () => Promise<void>
 

@@ -13,7 +13,7 @@ import type { Attention } from '../peers/attention.ts'
 import type { Demand } from '../placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
-import { BATCH_MAX, Batch } from './batch.ts'
+import { BATCH_MAX, Batch, isBatchDue } from './batch.ts'
 import { asGuess, type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
 import { type GuessedJob, planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
@@ -75,8 +75,8 @@ export class BuildSpeculation {
   readonly #pace = new Pace()
   readonly #reserve = new Reserve()
   #estimatedAt = Number.NEGATIVE_INFINITY
-  /** The cost of the candidates, and the slots of the peers that could take them. */
-  #backlog = { ms: 0, slots: 0 }
+  /** The cost of the candidates, and what the peers that could take them offer. */
+  #backlog = { ms: 0, slots: 0, throughput: 0 }
   /** The guesses that have not started yet, and those that may run locally. */
   readonly #waiting = new Map<Guess, Candidate>()
   readonly #local = new Set<Guess>()
@@ -144,25 +144,24 @@ export class BuildSpeculation {
 
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
   ended(outcome: Outcome | undefined): void {
-    const { exitCode } = outcome?.kind === 'finished' ? outcome : {}
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
-    if (exitCode !== undefined && exitCode !== 0) this.#hasFailed = true
+    if (outcome?.kind === 'finished' && outcome.exitCode) this.#hasFailed = true
   }
 
-  /**
-   * Whether a job should take an idle local core. It should while guesses can keep the peers busy. With compatible
-   * compilers it always should in a build that has guesses, because preprocessing first makes a peer's result later.
-   */
-  leavesPeersToGuesses({ costMs, compatible }: DispatchJob): boolean {
-    return this.#backlog.ms > this.#backlog.slots * costMs || (compatible !== undefined && this.#predicted.size > 0)
-  }
-
-  /** How many more calls this machine can compile without slowing a critical guess down. One core stays free to preprocess. */
-  get coresForCalls(): number {
+  /** What the queue is told of a call that competes with these guesses. */
+  beside(call: DispatchJob): DispatchJob {
     const { cores, localSlots, lightSlots } = this.#components
-    const hasLocalGuess = [...this.#local].some(({ localRun }) => localRun !== undefined)
-    return hasLocalGuess ? cores - localSlots.used - lightSlots.used - 1 : Number.POSITIVE_INFINITY
+    const { ms, slots, throughput } = this.#backlog
+    // With compatible compilers an idle core is always best, because preprocessing first makes a peer's result later.
+    const prefersLocal = ms > slots * call.costMs || (call.compatible !== undefined && this.#predicted.size > 0)
+    const localRoom = (idle: number) => {
+      const room = call.localRoom?.(idle) ?? idle
+      if (![...this.#local].some(({ localRun }) => localRun !== undefined)) return room
+      // Beside a critical guess, one core stays free to feed the peers, and two if they do more than this machine.
+      return Math.min(room, cores - localSlots.used - lightSlots.used - (throughput > cores ? 2 : 1))
+    }
+    return { ...call, prefersLocal, localRoom }
   }
 
   /** A peer may have room now. */
@@ -225,13 +224,15 @@ export class BuildSpeculation {
 
   /** Resolves to whether a guess was started. */
   async #guessOne(demand: Demand, examples: ReadonlyMap<Seen, DispatchJob>): Promise<boolean> {
-    const { clock, costs, cores, dispatcher, treeFiles } = this.#components
+    const { clock, costs, cores, dispatcher, lightSlots, treeFiles } = this.#components
     const { peers, slots, free, throughput, speed } = demand
     const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
     const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
     const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
-    const room = this.#batch?.isOpen ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
+    const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput : 0
+    const isDue = prefersBatches && isBatchDue({ waiting: needs.waiting, queuedMs, preprocessing: lightSlots.used })
+    const room = this.#batch?.isOpen || isDue ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
     const isHopeful = failures < FAILURES_MAX && wastedScans < WASTED_SCANS.first + WASTED_SCANS.perCompile * compiles
@@ -243,7 +244,7 @@ export class BuildSpeculation {
       this.#estimatedAt = clock.now()
       for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
     }
-    this.#backlog = { ms: totalCost(all), slots }
+    this.#backlog = { ms: totalCost(all), slots, throughput }
     const localJobs = Math.min(mostRunning, cores)
     const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + demand.remainingMs
     // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
@@ -263,7 +264,6 @@ export class BuildSpeculation {
     const sentCalls = prefersBatches ? 0 : calls - cores
     this.#isSaturated = this.guesses.runningCount >= guessesBeside({ slots, sentCalls })
     if (critical === undefined && (this.#isSaturated || dispatcher.waiting.size + unplanned >= room)) return false
-    const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput : 0
     const leavesNone = prefersBatches && all[0]?.like.job.call.options.fallback === false
     const next =
       critical ??
@@ -282,7 +282,7 @@ export class BuildSpeculation {
     if (!prefersBatches) this.#batch?.close()
     if (!this.#batch?.isOpen)
       this.#batch = prefersBatches ? new Batch(clock, { guessed, slots: demand.announcedThroughput }) : undefined
-    await this.#start(next, critical && { mayRunLocally: this.#mayRunLocally(critical) })
+    await this.#start(next, { isCritical: critical !== undefined })
     return true
   }
 
@@ -323,7 +323,7 @@ export class BuildSpeculation {
   }
 
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
-  async #start(candidate: Candidate, critical: { readonly mayRunLocally: boolean } | undefined): Promise<void> {
+  async #start(candidate: Candidate, { isCritical }: { readonly isCritical: boolean }): Promise<void> {
     const { attention, tasks } = this.#components
     const { id, isMaybe, costMs } = candidate
     this.#candidates.delete(id)
@@ -337,7 +337,7 @@ export class BuildSpeculation {
       if (isUpToDate) this.#asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
-    if (critical?.mayRunLocally && canGuessLocally(job)) this.#local.add(guess)
+    if (isCritical && this.#mayRunLocally(candidate) && canGuessLocally(job)) this.#local.add(guess)
     this.#waiting.set(guess, candidate)
     void guess.started.then(() => {
       this.#waiting.delete(guess)
@@ -345,15 +345,15 @@ export class BuildSpeculation {
       this.wake()
     })
     const terms = {
-      isCritical: critical !== undefined,
-      keepsSlot: critical !== undefined && candidate.basis === 'goals',
-      backlogMs: () => this.#backlog.ms / (critical ? UNCERTAINTY : 1),
+      isCritical,
+      keepsSlot: isCritical && candidate.basis === 'goals',
+      backlogMs: () => this.#backlog.ms / (isCritical ? UNCERTAINTY : 1),
       localRoom: () => (this.#local.has(guess) ? Number.POSITIVE_INFINITY : 0),
       giveWay: () => this.#redo(id, guess),
     }
     this.#counts.guessed += 1
     this.finding = 'not-used'
-    const arrive = critical && costMs >= LOCAL_GUESS_MIN_MS ? undefined : this.#batch?.add(costMs)
+    const arrive = isCritical && costMs >= LOCAL_GUESS_MIN_MS ? undefined : this.#batch?.add(costMs)
     const running = attention.during(() => guess.run(job, terms, arrive))
     void tasks.track(running.then((end) => this.#onEnd(candidate, guess, end)))
   }

@@ -289,6 +289,7 @@ export class Guess {
 
   /** Safe to repeat. */
   cancel(): void {
+    if (this.#sentAt !== undefined) this.#endedAt ??= this.#components.clock.now()
     this.#cancelled.abort(NOT_WANTED)
     this.#lease?.release()
     this.#attempt.resolve(undefined)

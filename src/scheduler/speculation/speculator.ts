@@ -132,14 +132,14 @@ export class Speculator implements Executor {
     return guess.hasEnded || !this.#isHopeless(started, job) ? { started, lease: started.lease } : undefined
   }
 
-  /** Whether the machine that would get the job now is sure to overtake an attempt. In doubt, hedging decides later. */
+  /** Whether a machine that could start the job now is sure to overtake an attempt. In doubt, hedging decides later. */
   #isHopeless({ since, lease }: Attempt, job: Job): boolean {
     const { clock, dispatcher, relativeSpeeds } = this.#components
     const fastest = Math.max(relativeSpeeds.local, ...this.#components.peers().map(({ id }) => relativeSpeeds.of(id)))
     if (fastest <= GIVE_UP_TIMES * relativeSpeeds.of(lease.peer)) return false
     const placement = placementOf(this.#components, job)
     const leftMs = since + placement.costMs / relativeSpeeds.of(lease.peer) - clock.now()
-    const other = dispatcher.look(placement)
+    const other = dispatcher.look({ ...placement, kind: 'hedge' })
     const speed = other.to === 'peer' ? relativeSpeeds.of(other.peer) : relativeSpeeds.local
     return other.to !== 'wait' && leftMs > (GIVE_UP_TIMES * placement.costMs) / speed
   }
@@ -147,17 +147,5 @@ export class Speculator implements Executor {
 
 /** Places a job that competes with its build's guesses. */
 function besideGuesses({ remote }: Job, build: BuildSpeculation): Job['remote'] {
-  return (
-    remote && {
-      ...remote,
-      placement(given, tried) {
-        const job = remote.placement?.(given, tried) ?? given
-        return {
-          ...job,
-          prefersLocal: build.leavesPeersToGuesses(job),
-          localRoom: (idle) => Math.min(job.localRoom?.(idle) ?? idle, build.coresForCalls),
-        }
-      },
-    }
-  )
+  return remote && { ...remote, placement: (given, tried) => build.beside(remote.placement?.(given, tried) ?? given) }
 }

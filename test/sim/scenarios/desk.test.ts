@@ -25,6 +25,21 @@ for (const [form, machine] of [
   )
 }
 
+test(
+  "CPython's largest sources are compiled once, although the Mac starts them before the build asks",
+  POSIX,
+  async () => {
+    const { attempts } = await replay(recordedBuild('cpython'), { workers: [PC, PI], form: 'text' })
+    assert.equal(attempts.filter(({ source }) => LARGEST.includes(source)).length, LARGEST.length)
+  },
+)
+
+test('a PC that is twice as fast as the Mac does not run out of preprocessed sources', POSIX, async () => {
+  const workers = [{ ...PC, speed: 2 }, PI]
+  const { busy } = await replay(recordedBuild('cpython'), { workers, form: 'text', seed: 5 })
+  assert.ok((busy[1] ?? 0) > 0.65, `${busy}`)
+})
+
 const CURL = recordedBuild('curl')
 const PART_OF_CURL = { ...CURL, recipes: CURL.recipes.slice(0, 150) }
 

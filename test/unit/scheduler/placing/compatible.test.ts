@@ -12,7 +12,17 @@ import { SimRandom } from '../../../sim/random.ts'
 const APPLE = sha256('apple') as ToolchainId
 const DEBIAN = sha256('debian') as ToolchainId
 const BUSY = { freeCores: 0, relativeSpeed: 1 }
-const IDLE = { running: 0, queued: 0, loadByOthers: 0, lent: 0, inFlight: 0, remainingMs: 0, silentMs: 0, failures: 0 }
+const IDLE = {
+  running: 0,
+  queued: 0,
+  loadByOthers: 0,
+  lent: 0,
+  inFlight: 0,
+  waitingGuesses: 0,
+  remainingMs: 0,
+  silentMs: 0,
+  failures: 0,
+}
 
 function peer(id: string, toolchain: ToolchainId, speed: number): PlacementPeer {
   const offer = { toolchains: new Set([toolchain]), slots: 4, roomBytes: 1, latencyMs: 1 }

@@ -400,6 +400,37 @@ test('calls and the guesses that may decide the end come before other guesses, a
   assert.deepEqual(served, ['critical', 'call', 'asked', 'guess', 'save'])
 })
 
+test('a call goes to a peer where a guess waits, and no longer counts as queued once it has the next slot', async () => {
+  const { dispatcher, ask, placed } = await client([peer(A, { slots: 4 })])
+  const guess = () => dispatcher.acquire({ ...JOB, kind: 'guess', costMs: 2_000 }, NOBODY, signal)
+  const [first] = await Promise.all(Array.from({ length: 5 }, guess))
+  void ask()
+  void ask()
+  await settle()
+  const [call] = placed
+  assert.ok(first?.to === 'peer' && call?.to === 'peer')
+  assert.deepEqual([placed.length, call.waits?.()], [1, true])
+  first.release()
+  assert.equal(call.waits?.(), false)
+})
+
+test("a waiting call takes the slot of another build's latest guess, but not of its own build's", async () => {
+  const { dispatcher } = await client([peer(A, { slots: 2 })])
+  const long = { ...JOB, costMs: 10_000 }
+  const cancelled: string[] = []
+  for (const name of ['first', 'last']) {
+    const giveWay = () => {
+      cancelled.push(name)
+      if (lease.to === 'peer') lease.release()
+    }
+    const lease = await dispatcher.acquire({ ...long, kind: 'guess', build: '1', giveWay }, NOBODY, signal)
+  }
+  void dispatcher.acquire({ ...long, build: '1' }, NOBODY, signal)
+  assert.deepEqual(cancelled, [])
+  const other = await dispatcher.acquire({ ...long, costMs: 20_000, build: '2' }, NOBODY, signal)
+  assert.deepEqual([other.to, cancelled], ['peer', ['last']])
+})
+
 test('a guess that the build waits for gives up if other clients keep the peers full', async () => {
   const full = announcing(peer(A), 1)
   const { clock, dispatcher } = await client([{ ...full, announcement: { ...full.announcement, queued: 1 } }])

@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { PEER_QUIET_MS } from '../../../../src/base/limits.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import type { PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
-import { capacity, LOCAL_CAUSES, type PlacementJob, place } from '../../../../src/scheduler/placing/placement.ts'
+import { capacity, type PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
+import { LOCAL_CAUSES, type PlacementJob, place } from '../../../../src/scheduler/placing/placement.ts'
 import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
@@ -26,6 +26,7 @@ function peer(id: string, facts: Partial<Omit<PlacementPeer, 'id'>> = {}): Place
     lent: 0,
     lends: 'queue',
     inFlight: 0,
+    waitingGuesses: 0,
     remainingMs: 0,
     speed: 1,
     relativeSpeed: 1,
@@ -44,6 +45,8 @@ const tried = (...ids: string[]) => ({ ...JOB, tried: new Set(ids as PeerId[]) }
 const to = (id: string) => ({ to: 'peer', peer: id })
 const here = (reason: string) => ({ to: 'local', reason })
 const stays = (cause: keyof typeof LOCAL_CAUSES) => ({ ...here('peers-busy'), cause: LOCAL_CAUSES[cause] })
+const LONG_GUESS: PlacementJob = { ...JOB, kind: 'guess', isCritical: true }
+const GUESS_WAITS = { running: 5, inFlight: 5, waitingGuesses: 1 }
 const WAIT = { to: 'wait' }
 
 function placed(job: PlacementJob, peers: readonly PlacementPeer[], local: typeof FREE_HERE) {
@@ -68,6 +71,24 @@ const STORIES: readonly Story[] = [
     [peer('a', { lent: 4 })],
     FREE_HERE,
     stays('busy'),
+  ],
+  ['a long guess stays if peers are slower', LONG_GUESS, [peer('a', { speed: 0.5 })], FREE_HERE, stays('slower')],
+  [
+    'or need it preprocessed',
+    { ...LONG_GUESS, needsPreprocessing: () => true },
+    [peer('a')],
+    FREE_HERE,
+    stays('critical'),
+  ],
+  ['but not if one is as good a place', LONG_GUESS, [peer('a')], FREE_HERE, to('a')],
+  ['a call overtakes the guesses that wait at a peer', JOB, [full('a', 40_000, GUESS_WAITS)], BUSY_HERE, to('a')],
+  ['unless that peer is slow', JOB, [full('a', 40_000, { ...GUESS_WAITS, relativeSpeed: 0.3 })], BUSY_HERE, WAIT],
+  [
+    'a job that cannot run locally waits for slots',
+    { ...JOB, waitsForRoom: true },
+    [peer('a', { slots: 0 })],
+    BUSY_HERE,
+    WAIT,
   ],
   ['a peer that fell silent is none', JOB, [peer('a', { silentMs: PEER_QUIET_MS })], BUSY_HERE, here('no-peers')],
   [

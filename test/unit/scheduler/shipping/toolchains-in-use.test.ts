@@ -37,7 +37,7 @@ function client({ free = 0, ships = true, isUnshippable = false } = {}) {
   const places: string[] = []
   void dispatcher
     .acquire({ toolchain: GCC.id, costMs: 100, memoryBytes: 0 }, new Set(), new AbortController().signal)
-    .then((place) => places.push(place.to === 'peer' ? place.peer : place.reason))
+    .then((place) => places.push(place.to === 'local' ? place.reason : place.to === 'peer' ? place.peer : place.to))
   return { clock, worker, toolchains, dispatcher, places }
 }
 
