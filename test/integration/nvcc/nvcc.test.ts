@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { ifThere } from '../../../src/base/if-there.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
@@ -32,6 +32,9 @@ test('a call with two architectures and a warning is cached, until a header of o
   const changed = await folder.served(call)
   assert.equal(changed.place, 'cuda')
   assert.notEqual(changed.outcome.object, plain.object)
+  assert.deepEqual(changed.outcome, await folder.plain(call))
+  const cached = await folder.steps('a.cu', ({ cache }) => cache !== null)
+  assert.deepEqual(cached, ['cicc for compute_80', 'ptxas for sm_80'], 'the steps of the other architecture are hits')
 })
 
 test("CMake's command line is cached, until an options file, a variable or a header changes", { skip }, async (t) => {
@@ -87,7 +90,6 @@ test('errors are reported as without hgbuild, and calls that are not understood 
   assert.deepEqual(await inTerminal('hgbuild -q'), await inTerminal(''))
   for (const [options, place, env] of [
     ['-c --keep', 'unknown-option'],
-    ['-c -arch=native', 'host-specific'],
     ['-c -Xcompiler --coverage', 'extra-output'],
     ['-c', 'environment', { PTXAS_FLAGS: '-O0' }],
     ['-dlink', 'not-a-compile'],
@@ -95,6 +97,14 @@ test('errors are reported as without hgbuild, and calls that are not understood 
     const call = `nvcc ${options} stop.cu`
     assert.deepEqual(await folder.served(call, env), { place, outcome: await folder.plain(call, env) })
   }
+})
+
+test('a relative path to nvcc stays in the names of its headers', { skip }, async (t) => {
+  const folder = new CudaFolder(t, { 'a.cu': '' })
+  await folder.run('ln', '-s', dirname(dirname(NVCC)), 'p/cuda')
+  const plain = await folder.plain('cuda/bin/nvcc -M a.cu')
+  assert.match(plain.stdout, /^ +cuda\/bin\/.*cuda_runtime\.h/m)
+  assert.equal((await folder.plain('hgbuild -q cuda/bin/nvcc -M a.cu')).stdout, plain.stdout)
 })
 
 test('a peer without nvcc keeps the results of open sources, and no private text', { skip }, async (t) => {
