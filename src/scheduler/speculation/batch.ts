@@ -10,11 +10,15 @@ const WORK_MAX_MS = 2_000
 const LEAD_MS = 1_200
 
 /**
- * Whether the next batch has to begin, because the peers need only `queuedMs` for the guesses that are `waiting`. While
- * other sources are `preprocessing`, it would only slow those down.
+ * Whether the next batch has to begin, because the peers need only `queuedMs` for the guesses that are `waiting`. The first
+ * batches do not begin early, since their tool may yet find that it has to discard them.
  */
-export function isBatchDue(state: Record<'waiting' | 'queuedMs' | 'preprocessing', number>): boolean {
-  return state.preprocessing === 0 && state.waiting < BATCH_MAX && state.queuedMs < LEAD_MS
+export function isBatchDue({
+  guessed,
+  waiting,
+  queuedMs,
+}: Record<'guessed' | 'waiting' | 'queuedMs', number>): boolean {
+  return guessed >= 2 * BATCH_MAX && waiting < BATCH_MAX && queuedMs < LEAD_MS
 }
 
 /** A guess calls this when it is ready to be prepared, or never will be. Resolves when its whole batch is. Safe to repeat. */

@@ -224,14 +224,14 @@ export class BuildSpeculation {
 
   /** Resolves to whether a guess was started. */
   async #guessOne(demand: Demand, examples: ReadonlyMap<Seen, DispatchJob>): Promise<boolean> {
-    const { clock, costs, cores, dispatcher, lightSlots, treeFiles } = this.#components
+    const { clock, costs, cores, dispatcher, treeFiles } = this.#components
     const { peers, slots, free, throughput, speed } = demand
     const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
     const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
     const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
     const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput : 0
-    const isDue = prefersBatches && isBatchDue({ waiting: needs.waiting, queuedMs, preprocessing: lightSlots.used })
+    const isDue = prefersBatches && isBatchDue({ guessed, waiting: needs.waiting, queuedMs })
     const room = this.#batch?.isOpen || isDue ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1

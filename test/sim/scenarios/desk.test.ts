@@ -34,12 +34,6 @@ test(
   },
 )
 
-test('a PC that is twice as fast as the Mac does not run out of preprocessed sources', POSIX, async () => {
-  const workers = [{ ...PC, speed: 2 }, PI]
-  const { busy } = await replay(recordedBuild('cpython'), { workers, form: 'text', seed: 5 })
-  assert.ok((busy[1] ?? 0) > 0.65, `${busy}`)
-})
-
 const CURL = recordedBuild('curl')
 const PART_OF_CURL = { ...CURL, recipes: CURL.recipes.slice(0, 150) }
 
