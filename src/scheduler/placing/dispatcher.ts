@@ -2,10 +2,12 @@ import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSchedulable, type KnownPeer, type PeerTable } from '../peers/peer-table.ts'
+import { type Demand, demandOf } from './demand.ts'
 import { JobQueue, type Queued } from './job-queue.ts'
-import { PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'
+import { capacity, PeerLoads, type PeerLoadsComponents, type PlacementPeer } from './peer-loads.ts'
 import {
-  capacity,
+  allowedPeers,
+  canRun,
   expectedMs,
   freeSlots,
   isPreemptible,
@@ -33,8 +35,10 @@ export interface Lease {
   release(): void
 }
 
-/** Where a job is to run. */
-export type Assignment = Lease | LocalPlacement
+/** Where a job is to run. Only a guess is given no place at all. */
+export type Assignment = Lease | LocalPlacement | typeof NOWHERE
+
+const NOWHERE = { to: 'nowhere' } as const
 
 export interface DispatcherComponents extends PeerLoadsComponents {
   readonly random: Random
@@ -60,10 +64,14 @@ export interface DispatchJob extends Omit<PlacementJob, 'beforeMs' | 'tried'> {
   readonly localRoom?: (idleCores: number) => number
   /** The cost of the jobs that will follow it. Slower machines are worth using until those are done. */
   readonly backlogMs?: () => number
-  /** The only peers that may get it. */
-  readonly only?: ReadonlySet<PeerId> | undefined
   /** For a guess: resolves when the build asks for it. From then on it has the priority of a call. */
   readonly asked?: Promise<void>
+  /** Set if its local place is a lease on this node's own worker. Such leases count against `localRoom`. */
+  readonly ownWorker?: PeerId
+  /** The build that it belongs to. */
+  readonly build?: string | undefined
+  /** For a guess: cancels it, because a call of another build needs its slot. */
+  readonly giveWay?: () => void
 }
 
 interface WaitingJob extends DispatchJob, Queued, Pick<PlacementJob, 'tried'> {
@@ -85,6 +93,9 @@ export class Dispatcher {
   readonly #components: DispatcherComponents
   readonly #loads: PeerLoads
   readonly #queue = new JobQueue<WaitingJob>()
+  /** The running jobs that can give way, the oldest first. */
+  readonly #yielding = new Map<Lease, DispatchJob>()
+  readonly #ownLeases = new Set<Lease>()
   readonly #listeners = new Set<() => void>()
   /** Jobs that were placed locally and may not have taken their slot yet. */
   #reservedCores = 0
@@ -115,6 +126,18 @@ export class Dispatcher {
   /** Where the job would go now. Reserves nothing. */
   look(job: DispatchJob): Placement {
     return this.#place({ ...job, tried: NOBODY }, 0, this.peers())
+  }
+
+  /** What the peers could take of jobs like these. */
+  demandFor(examples: readonly DispatchJob[]): Demand {
+    return demandOf(examples, this.peers(), { relativeSpeed: this.#components.relativeSpeeds.local })
+  }
+
+  /** Whether a peer that `suits` lends idle slots, now or when it has some. Version 0.1.0 cannot preempt, and never does. */
+  hasLender(suits: DispatchJob['suits'] = () => true): boolean {
+    return this.#components.peers
+      .schedulable()
+      .some(({ id, announcement }) => announcement.ahead !== undefined && suits(id))
   }
 
   /** How many compiles with this toolchain all peers together run at once. */
@@ -148,11 +171,12 @@ export class Dispatcher {
       return waiter
     }
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
+    if (this.#queue.has(waiter)) this.#makeRoom(waiter)
     void job.asked?.then(async () => {
       if (!this.#queue.delete(waiter)) return
       waiter = enqueue('call', true)
       await this.#components.clock.sleep(ASKED_GUESS_MAX_MS)
-      if (this.#queue.delete(waiter)) settle({ to: 'local', reason: 'peers-lost' })
+      if (this.#queue.delete(waiter)) settle(NOWHERE)
     })
     const onAbort = () => {
       if (this.#queue.delete(waiter)) reject(signal.reason)
@@ -169,6 +193,15 @@ export class Dispatcher {
   /** Call this when a local slot is released. */
   localSlotFreed(): void {
     this.#serve()
+  }
+
+  /** Workers cannot tell the builds of one client apart, so guesses give way here. The latest has cost the least. */
+  #makeRoom(call: WaitingJob, lease?: Lease): void {
+    const others = [...this.#yielding].filter(([, { build }]) => build !== call.build).reverse()
+    if ((call.kind ?? 'call') !== 'call' || others.length === 0) return
+    const peers = lease === undefined ? this.demandFor([call]).peers : [lease.peer]
+    const waits = () => (lease === undefined ? this.#queue.has(call) : lease.waits?.())
+    for (const [{ peer }, guess] of others) if (peers.includes(peer) && waits()) guess.giveWay?.()
   }
 
   #serve(): void {
@@ -197,6 +230,7 @@ export class Dispatcher {
       if (assignment === undefined) continue
       this.#queue.delete(job)
       job.settle(assignment)
+      if (assignment.to === 'peer' && assignment.waits?.()) this.#makeRoom(job, assignment)
       return true
     }
     return false
@@ -207,11 +241,21 @@ export class Dispatcher {
     if (placement.to !== 'local') return placement.to === 'peer' ? this.#lease(placement.peer, job, peers) : undefined
     const { kind = 'call', needsLocalSlot } = job
     const hasCore = this.#freeCores(job) >= 1
-    if (kind !== 'call' && !hasCore) return kind === 'guess' ? { to: 'local', reason: 'peers-lost' } : undefined
+    if (kind !== 'call' && !hasCore) return kind === 'guess' ? NOWHERE : undefined
+    if (job.ownWorker !== undefined) return this.#leaseOwnWorker(job.ownWorker, job)
     if (needsLocalSlot && (this.#components.localSlots?.free ?? Number.POSITIVE_INFINITY) <= this.#reservedCores)
       return undefined
     if (hasCore || needsLocalSlot) void this.#reserveCore()
     return placement
+  }
+
+  #leaseOwnWorker(peer: PeerId, { costMs }: DispatchJob): Lease {
+    const release = () => {
+      if (this.#ownLeases.delete(lease)) this.#serve()
+    }
+    const lease: Lease = { to: 'peer', peer, expectedMs: costMs, release }
+    this.#ownLeases.add(lease)
+    return lease
   }
 
   /** The job takes its slot before the next turn of the event loop. */
@@ -222,9 +266,10 @@ export class Dispatcher {
     this.#serve()
   }
 
-  #freeCores({ remoteOnly, localRoom }: DispatchJob): number {
+  #freeCores({ remoteOnly, localRoom, ownWorker }: DispatchJob): number {
     const idle = this.#components.freeCores()
-    return remoteOnly ? 0 : (localRoom?.(idle) ?? idle) - this.#reservedCores
+    const taken = this.#reservedCores + (ownWorker === undefined ? 0 : this.#ownLeases.size)
+    return remoteOnly ? 0 : (localRoom?.(idle) ?? idle) - taken
   }
 
   #place(job: TriedJob, beforeMs: number, peers: readonly PlacementPeer[]): Placement {
@@ -232,12 +277,14 @@ export class Dispatcher {
     const { only, remoteOnly, tried } = job
     const placement = place(
       { ...job, beforeMs: beforeMs + (job.backlogMs?.() ?? 0) },
-      only === undefined ? peers : peers.filter(({ id }) => only.has(id)),
+      peers,
       { freeCores: this.#freeCores(job), relativeSpeed: relativeSpeeds.local },
       random,
     )
     if (placement.to !== 'local') return placement
-    if (placement.reason === 'no-toolchain' && arrivals?.toolchains.isOnItsWay(job.toolchain)) {
+    const allowed = allowedPeers(job, peers)
+    const lacksToolchain = tried.size === 0 && allowed.length > 0 && !allowed.some((peer) => canRun(peer, job))
+    if (lacksToolchain && arrivals?.toolchains.isOnItsWay(job.toolchain)) {
       // A job without a core to itself would take CPU time from the transfer.
       const hasCore = !remoteOnly && arrivals.idleCores() > this.#reservedCores
       return hasCore ? { to: 'local', reason: 'toolchain-in-transit' } : { to: 'wait' }
@@ -251,12 +298,12 @@ export class Dispatcher {
     const peer = peers.find((each) => each.id === id)
     if (peer === undefined) return undefined
     const { keepsSlot = false } = job
-    const held = this.#loads.hold(id, {
+    const held = this.#loads.hold(peer, {
       costMs: job.costMs,
       memoryBytes: job.memoryBytes,
       isLent: isPreemptible(job) && !keepsSlot,
     })
-    return {
+    const lease: Lease = {
       to: 'peer',
       peer: id,
       keepsSlot,
@@ -264,9 +311,12 @@ export class Dispatcher {
       waits: () => held.position() >= capacity(peer),
       refused: () => this.#loads.noteRefusal(id, freeSlots(peer) > peer.lent ? 'nothing' : 'slots'),
       release: () => {
+        this.#yielding.delete(lease)
         if (held.release()) this.#serve()
       },
     }
+    if (job.giveWay !== undefined) this.#yielding.set(lease, job)
+    return lease
   }
 }
 

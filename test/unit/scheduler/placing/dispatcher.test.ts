@@ -84,7 +84,7 @@ async function client(peers: KnownPeer[], { free = 0 } = {}) {
 }
 
 function places(placed: readonly Assignment[]): readonly string[] {
-  return placed.map((lease) => (lease.to === 'peer' ? lease.peer : lease.reason))
+  return placed.map((lease) => (lease.to === 'peer' ? lease.peer : lease.to === 'local' ? lease.reason : lease.to))
 }
 
 test('without peers, or without one that has the compiler, a job runs here, and is told why', async () => {
@@ -400,6 +400,37 @@ test('calls and the guesses that may decide the end come before other guesses, a
   assert.deepEqual(served, ['critical', 'call', 'asked', 'guess', 'save'])
 })
 
+test('a call goes to a peer where a guess waits, and no longer counts as queued once it has the next slot', async () => {
+  const { dispatcher, ask, placed } = await client([peer(A, { slots: 4 })])
+  const guess = () => dispatcher.acquire({ ...JOB, kind: 'guess', costMs: 2_000 }, NOBODY, signal)
+  const [first] = await Promise.all(Array.from({ length: 5 }, guess))
+  void ask()
+  void ask()
+  await settle()
+  const [call] = placed
+  assert.ok(first?.to === 'peer' && call?.to === 'peer')
+  assert.deepEqual([placed.length, call.waits?.()], [1, true])
+  first.release()
+  assert.equal(call.waits?.(), false)
+})
+
+test("a waiting call takes the slot of another build's latest guess, but not of its own build's", async () => {
+  const { dispatcher } = await client([peer(A, { slots: 2 })])
+  const long = { ...JOB, costMs: 10_000 }
+  const cancelled: string[] = []
+  for (const name of ['first', 'last']) {
+    const giveWay = () => {
+      cancelled.push(name)
+      if (lease.to === 'peer') lease.release()
+    }
+    const lease = await dispatcher.acquire({ ...long, kind: 'guess', build: '1', giveWay }, NOBODY, signal)
+  }
+  void dispatcher.acquire({ ...long, build: '1' }, NOBODY, signal)
+  assert.deepEqual(cancelled, [])
+  const other = await dispatcher.acquire({ ...long, costMs: 20_000, build: '2' }, NOBODY, signal)
+  assert.deepEqual([other.to, cancelled], ['peer', ['last']])
+})
+
 test('a guess that the build waits for gives up if other clients keep the peers full', async () => {
   const full = announcing(peer(A), 1)
   const { clock, dispatcher } = await client([{ ...full, announcement: { ...full.announcement, queued: 1 } }])
@@ -410,7 +441,7 @@ test('a guess that the build waits for gives up if other clients keep the peers 
   await settle()
   assert.equal(placed.length, 0)
   await clock.run(2_000)
-  assert.deepEqual([places(placed), dispatcher.waiting.size], [['peers-lost'], 0])
+  assert.deepEqual([places(placed), dispatcher.waiting.size], [['nowhere'], 0])
 })
 
 test('an event looks at no more jobs when a thousand wait than when a dozen do', async () => {
