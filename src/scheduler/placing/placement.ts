@@ -4,7 +4,7 @@ import { type Random, sample } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
-import type { PlacementPeer } from './peer-loads.ts'
+import { capacity, type PlacementPeer } from './peer-loads.ts'
 
 /** In the order of their priority: a build's call, a guess, a second attempt, and work for idle slots such as a compile on save. */
 export const JOB_KINDS = ['call', 'guess', 'hedge', 'idle'] as const
@@ -27,12 +27,18 @@ export interface PlacementJob {
   readonly isCritical?: boolean
   /** For a guess: whether its build would be held up if it had to start again, so that it does not give way to other clients. */
   readonly keepsSlot?: boolean
+  /** For a guess: whether this machine has to preprocess it for a peer. */
+  readonly needsPreprocessing?: (peer: PeerId) => boolean
   /** Whether it is so short that a peer cannot beat an idle local core. */
   readonly brief?: boolean
   /** Whether guesses will keep the peers busy without it. */
   readonly prefersLocal?: boolean
   /** Whether a free peer gets it although a local core is idle and faster. */
   readonly prefersPeer?: boolean
+  /** Whether it waits for peers that have no slots or too little memory at present, because it cannot run locally. */
+  readonly waitsForRoom?: boolean
+  /** The only peers that may get it. */
+  readonly only?: ReadonlySet<PeerId> | undefined
   /** Peers that have refused a job like it. */
   readonly refusedBy?: ReadonlySet<PeerId> | undefined
   /** Peers that already failed this job. */
@@ -53,6 +59,7 @@ export type Placement =
 
 export interface LocalPlacement {
   readonly to: 'local'
+  /** What users are told. Nothing is decided by it. */
   readonly reason:
     | 'no-peers'
     | 'no-toolchain'
@@ -98,7 +105,9 @@ export function place(
   const { kind = 'call', toolchain, compatible, costMs, beforeMs } = job
   const usable = usablePeers(job, peers, local)
   if ('to' in usable) return usable
-  const hasCore = local.freeCores >= 1
+  // A guess runs beside the jobs that the user has asked for, so it stays only if no peer is as good a place.
+  const isAsGood = ({ id, speed }: PlacementPeer) => speed > 1 || (speed === 1 && !job.needsPreprocessing?.(id))
+  const hasCore = local.freeCores >= 1 && !(kind === 'guess' && usable.some(isAsGood))
   const mayStay = hasCore && !job.prefersPeer
   // Slower machines only get what would have to wait locally. Their announced speed decides, as measured times are too noisy.
   const keepsUp = (peer: PlacementPeer) =>
@@ -144,34 +153,47 @@ export function usablePeers(
   job: Omit<PlacementJob, 'beforeMs'>,
   peers: readonly PlacementPeer[],
   local: Pick<PlacementLocal, 'relativeSpeed'>,
-): readonly PlacementPeer[] | LocalPlacement {
-  const { kind = 'call', toolchain, compatible, suits, costMs, tried } = job
+): readonly PlacementPeer[] | Placement {
+  const { kind = 'call', toolchain, compatible, costMs, tried } = job
   const lost = (reason: LocalPlacement['reason']) =>
     ({ to: 'local', reason: tried.size > 0 ? 'peers-lost' : reason }) as const
+  const noRoom = (cause: 'slots' | 'memory'): Placement => (job.waitsForRoom ? { to: 'wait' } : stays(cause))
   const gains = (peer: PlacementPeer, speed: number) =>
     peer.toolchains.has(toolchain) ||
     !compatible ||
     paysOff(compatible, costMs, { peer: speed, local: local.relativeSpeed })
   const isReliable = ({ failures }: PlacementPeer) => failures < FAILURES_AVOIDED
-  const conditions: readonly (readonly [(peer: PlacementPeer) => boolean, LocalPlacement])[] = [
+  const conditions: readonly (readonly [(peer: PlacementPeer) => boolean, Placement])[] = [
     [(peer) => peer.silentMs < PEER_QUIET_MS, lost('no-peers')],
-    [
-      (peer) => suits?.(peer.id) ?? (peer.toolchains.has(toolchain) || hasCompatible(peer, compatible)),
-      lost('no-toolchain'),
-    ],
+    [(peer) => canRun(peer, job), lost('no-toolchain')],
     [(peer) => !job.refusedBy?.has(peer.id), { to: 'local', reason: 'declined-before' }],
     [(peer) => !tried.has(peer.id) && (kind === 'call' || isReliable(peer)), lost('peers-lost')],
-    [(peer) => capacity(peer) > 0 && !(isPreemptible(job) && peer.lends === 'nothing'), stays('slots')],
-    [(peer) => fits(peer, job) || load(peer) > 0, stays('memory')],
+    [(peer) => capacity(peer) > 0 && !(isPreemptible(job) && peer.lends === 'nothing'), noRoom('slots')],
+    [(peer) => fits(peer, job) || load(peer) > 0, noRoom('memory')],
     [(peer) => gains(peer, Number.POSITIVE_INFINITY), stays('brief')],
     [(peer) => gains(peer, peer.relativeSpeed), stays('slower')],
   ]
-  let usable = peers
+  let usable = allowedPeers(job, peers)
   for (const [holds, otherwise] of conditions) {
     usable = usable.filter(holds)
     if (usable.length === 0) return otherwise
   }
   return usable.some(isReliable) ? usable.filter(isReliable) : usable
+}
+
+export function allowedPeers(
+  { only }: Pick<PlacementJob, 'only'>,
+  peers: readonly PlacementPeer[],
+): readonly PlacementPeer[] {
+  return only === undefined ? peers : peers.filter(({ id }) => only.has(id))
+}
+
+/** Whether a peer has a toolchain for a job. */
+export function canRun(
+  peer: PlacementPeer,
+  { toolchain, compatible, suits }: Pick<PlacementJob, 'toolchain' | 'compatible' | 'suits'>,
+): boolean {
+  return suits?.(peer.id) ?? (peer.toolchains.has(toolchain) || hasCompatible(peer, compatible))
 }
 
 function stays(cause: keyof typeof LOCAL_CAUSES): LocalPlacement {
@@ -190,9 +212,13 @@ function mayQueue(peer: PlacementPeer, job: PlacementJob): boolean {
   if (!isAllowed || !fits(peer, job) || peer.queued >= QUEUED_MAX) return false
   if (peer.inFlight === 0) return true
   const slots = capacity(peer)
+  const depth = Math.min(QUEUED_PER_CLIENT_MAX, slots / 4)
+  // A guess that waits there would take the next slot. A call joins the queue too, and is served first, unless the peer is slow.
+  const overtakes = (kind === 'call' || job.keepsSlot) && FAR_SLOWER * peer.relativeSpeed > 1
+  if (overtakes && peer.waitingGuesses > 0) return -freeSlots(peer) - peer.waitingGuesses < depth
   const isSoon = waitMs(peer) / (kind === 'call' ? 1 : slots) <= SOON_MS
   const hasLess = 2 * peer.inFlight < slots
-  return -freeSlots(peer) < Math.min(QUEUED_PER_CLIENT_MAX, slots / 4) && (isSoon || hasLess)
+  return -freeSlots(peer) < depth && (isSoon || hasLess)
 }
 
 /** How long a job that goes to a peer now should take, including its wait. */
@@ -203,11 +229,6 @@ export function expectedMs(peer: PlacementPeer, costMs: number): number {
 /** How many local cores these peers are worth. */
 export function throughput(peers: readonly PlacementPeer[]): number {
   return peers.reduce((cores, peer) => cores + capacity(peer) * peer.relativeSpeed, 0)
-}
-
-/** How many compiles a peer can run for us at once. Cores that its own user needs are left out, but one always remains. */
-export function capacity({ slots, loadByOthers }: Pick<PlacementPeer, 'slots' | 'loadByOthers'>): number {
-  return slots === 0 ? 0 : Math.max(1, Math.round(slots - loadByOthers))
 }
 
 /** Negative if jobs are queued there. */

@@ -4,6 +4,7 @@ import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
 import type { Call } from '../calls/call.ts'
 import type { JobLog, JobPlace, JobTimes } from '../calls/job-log.ts'
 import type { LauncherHello } from '../calls/launcher-connection.ts'
@@ -53,7 +54,7 @@ export interface StoredGuess {
 const SCAN_REUSE_MS = 500
 const NOT_WANTED = new Error('no build waits for it')
 /** Makes the job that took a guess over start afresh, without blaming the peer. */
-const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost' }
+const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost', next: 'peer' }
 
 /**
  * One compile that runs before its build asks for it. A call gets its result only if all of these hold:
@@ -120,10 +121,12 @@ export class Guess {
   /** Queues and runs the planned job, through the same executor as a build's. Never rejects. */
   async run(
     job: GuessedJob,
-    terms: Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs'> & Required<Pick<DispatchJob, 'localRoom'>>,
+    terms: Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs' | 'giveWay'> &
+      Required<Pick<DispatchJob, 'localRoom'>>,
     arrive?: Arrive,
   ): Promise<GuessEnd> {
     const { log, executor } = this.#components
+    const needsPreprocessing = (peer: PeerId) => job.remote?.actionFor(job.action, peer)?.inputs?.kind !== 'tree'
     const remote: Job['remote'] = job.remote && {
       ...job.remote,
       prepare: async (peer) => {
@@ -134,7 +137,7 @@ export class Guess {
         const { remoteOnly: _, ...placed } = job.remote?.placement?.(given, tried) ?? given
         // It is preprocessed before it is placed, so that cost can no longer be saved.
         const compatible = placed.compatible && { ...placed.compatible, clientMs: 0 }
-        return { ...placed, ...terms, compatible, kind: 'guess', asked: this.#asked.promise }
+        return { ...placed, ...terms, compatible, needsPreprocessing, kind: 'guess', asked: this.#asked.promise }
       },
     }
     this.#needsPeer = true
@@ -155,8 +158,8 @@ export class Guess {
       if (outcome.kind === 'finished') await outcome.stored
       if (outcome.kind !== 'declined')
         return this.#judged === undefined ? 'cached' : (await this.#judged) === TRY_AGAIN ? 'lost' : 'ready'
-      if (outcome.reason === 'peers-busy') return (await this.runLocally(job)) ? 'ready' : 'lost'
-      return outcome.reason === 'peers-lost' ? 'lost' : 'failed'
+      if (outcome.next === 'local') return (await this.runLocally(job)) ? 'ready' : 'lost'
+      return outcome.next === 'peer' ? 'lost' : 'failed'
     } catch (error) {
       log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
       return 'lost'
@@ -286,6 +289,7 @@ export class Guess {
 
   /** Safe to repeat. */
   cancel(): void {
+    if (this.#sentAt !== undefined) this.#endedAt ??= this.#components.clock.now()
     this.#cancelled.abort(NOT_WANTED)
     this.#lease?.release()
     this.#attempt.resolve(undefined)

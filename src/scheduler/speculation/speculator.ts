@@ -5,6 +5,7 @@ import { untilAborted } from '../../base/until-aborted.ts'
 import { type Call, hasOtherView } from '../calls/call.ts'
 import type { Attempt, Executor, Job, Outcome } from '../execution/action.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
+import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import { usesPeers } from './early-compile.ts'
@@ -12,7 +13,9 @@ import type { Guess, GuessTotals } from './guess.ts'
 import type { ObservedCommand } from './listings.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
 
-export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'>
+export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'> & {
+  readonly relativeSpeeds: Pick<RelativeSpeeds, 'of' | 'local'>
+}
 
 /** A guess on a slow peer is given up if another machine would be this many times quicker, starting from nothing. */
 const GIVE_UP_TIMES = 2
@@ -23,7 +26,7 @@ const GIVE_UP_TIMES = 2
  */
 export class Speculator implements Executor {
   readonly totals: GuessTotals = { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 }
-  readonly #components: BuildSpeculationComponents
+  readonly #components: SpeculatorComponents & BuildSpeculationComponents
   /** By build ID, the oldest first. */
   readonly #builds = new Map<string, BuildSpeculation>()
 
@@ -77,11 +80,7 @@ export class Speculator implements Executor {
     // Part of this build is private, and nothing tells which.
     if (!remote) this.buildEnded(id)
     const build = this.#builds.get(id)
-    const onMiss = () => {
-      job.onMiss?.()
-      if (policy.where !== 'local') this.#makeRoom(job, build)
-    }
-    if (build === undefined || files === undefined) return executor.execute({ ...job, onMiss }, signal)
+    if (build === undefined || files === undefined) return executor.execute(job, signal)
     const { guess, stored } = build.begins(job, files)
     const isEligible = usesPeers(job) && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
     const missed = () => isEligible && build.missed(job, files)
@@ -96,7 +95,7 @@ export class Speculator implements Executor {
       const taken = guess && isEligible ? await untilAborted(this.#takeOver(build, guess, job), signal) : undefined
       if (taken === undefined) guess?.cancel()
       const learnFromMiss = () => {
-        if (taken === undefined) onMiss()
+        if (taken === undefined) job.onMiss?.()
         missed()
       }
       const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
@@ -120,12 +119,6 @@ export class Speculator implements Executor {
     }
   }
 
-  /** Workers cannot tell the builds of one client apart, so another build's guess gives way here. */
-  #makeRoom(job: Job, own: BuildSpeculation | undefined): void {
-    const wouldWait = () => this.#components.dispatcher.look(placementOf(this.#components, job)).to === 'wait'
-    for (const build of this.#builds.values()) if (build !== own) build.giveWay(wouldWait)
-  }
-
   /** The attempt of a guess, if that is the job's very action and worth waiting for. */
   async #takeOver(
     build: BuildSpeculation,
@@ -144,14 +137,14 @@ export class Speculator implements Executor {
     return guess.hasEnded || !this.#isHopeless(started, job) ? { started, lease: started.lease } : undefined
   }
 
-  /** Whether the machine that would get the job now is sure to overtake an attempt. In doubt, hedging decides later. */
+  /** Whether a machine that could start the job now is sure to overtake an attempt. In doubt, hedging decides later. */
   #isHopeless({ since, lease }: Attempt, job: Job): boolean {
     const { clock, dispatcher, relativeSpeeds } = this.#components
     const fastest = Math.max(relativeSpeeds.local, ...this.#components.peers().map(({ id }) => relativeSpeeds.of(id)))
     if (job.runsAhead !== undefined || fastest <= GIVE_UP_TIMES * relativeSpeeds.of(lease.peer)) return false
     const placement = placementOf(this.#components, job)
     const leftMs = since + placement.costMs / relativeSpeeds.of(lease.peer) - clock.now()
-    const other = dispatcher.look(placement)
+    const other = dispatcher.look({ ...placement, kind: 'hedge' })
     const speed = other.to === 'peer' ? relativeSpeeds.of(other.peer) : relativeSpeeds.local
     return other.to !== 'wait' && leftMs > (GIVE_UP_TIMES * placement.costMs) / speed
   }
@@ -159,17 +152,5 @@ export class Speculator implements Executor {
 
 /** Places a job that competes with its build's guesses. */
 function besideGuesses({ remote }: Job, build: BuildSpeculation): Job['remote'] {
-  return (
-    remote && {
-      ...remote,
-      placement(given, tried) {
-        const job = remote.placement?.(given, tried) ?? given
-        return {
-          ...job,
-          prefersLocal: build.leavesPeersToGuesses(job),
-          localRoom: (idle) => Math.min(job.localRoom?.(idle) ?? idle, build.coresForCalls),
-        }
-      },
-    }
-  )
+  return remote && { ...remote, placement: (given, tried) => build.beside(remote.placement?.(given, tried) ?? given) }
 }

@@ -25,6 +25,15 @@ for (const [form, machine] of [
   )
 }
 
+test(
+  "CPython's largest sources are compiled once, although the Mac starts them before the build asks",
+  POSIX,
+  async () => {
+    const { attempts } = await replay(recordedBuild('cpython'), { workers: [PC, PI], form: 'text' })
+    assert.equal(attempts.filter(({ source }) => LARGEST.includes(source)).length, LARGEST.length)
+  },
+)
+
 const CURL = recordedBuild('curl')
 const PART_OF_CURL = { ...CURL, recipes: CURL.recipes.slice(0, 150) }
 
