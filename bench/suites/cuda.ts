@@ -16,7 +16,7 @@ import { onField } from '../field.ts'
 import { MACHINE_SHARE, MACHINES } from '../main-suites/main-suite.ts'
 import type { Run, Table } from '../results.ts'
 import type { Suite, SuiteOptions } from '../suite.ts'
-import { type BuildWork, timeBuild } from '../timing/timed-build.ts'
+import { type BuildWork, buildUntimed, timeBuild } from '../timing/timed-build.ts'
 import { configureGgml, installCudaForGgml, prepareGgml } from '../workloads/ggml.ts'
 
 const TITLES = {
@@ -29,7 +29,7 @@ type Step = keyof typeof TITLES
 
 const SOURCES = 12
 const HEAVY_OBJECT = 'mmq-instance-q4_0.cu.o'
-/** Such a build takes a fraction of a second, so each round has several. */
+/** Such a build takes a fraction of a second, except with sccache, so each round has several. */
 const CACHED_BUILDS = 5
 
 /** A contender, and the machine on which it builds. */
@@ -83,7 +83,7 @@ async function* measureRound(field: Field, { wants }: SuiteOptions): AsyncIterab
   const sccache = wants(TITLES.cached) ? withWork(await alone(sccacheNvcc, third)) : undefined
   const [plainHeavy] = await Promise.all([
     wants(TITLES.heavy) ? time('heavy', plain, heavy) : undefined,
-    sccache && time('alone', ...sccache), // This only fills its cache.
+    sccache && fill(...sccache),
   ])
   if (plainHeavy !== undefined) yield* [plainHeavy, await onMesh('heavy', heavy)]
   if (![TITLES.alone, TITLES.mesh, TITLES.cached].some(wants)) return
@@ -96,13 +96,19 @@ async function* measureRound(field: Field, { wants }: SuiteOptions): AsyncIterab
     time('alone', ...ccache),
   ])
   yield* [byPlain, await compared(byUs, ourWork, plainWork), byCcache]
-  for (let build = 0; sccache !== undefined && build < CACHED_BUILDS; build++)
-    for (const [builder, work] of [[ours, ourWork] as const, ccache, sccache])
-      yield await time('cached', builder, work, { hits: SOURCES })
-  await sccache?.[0].deployed.stop()
+  if (sccache !== undefined) {
+    const quick = Array.from({ length: CACHED_BUILDS }, () => [[ours, ourWork] as const, ccache]).flat()
+    for (const [builder, work] of [...quick, sccache]) yield await time('cached', builder, work, { hits: SOURCES })
+    await sccache[0].deployed.stop()
+  }
   await ours.deployed.stop()
   if (!wants(TITLES.mesh)) return
   yield* [{ ...byPlain, step: 'mesh' as const }, await compared(await onMesh('mesh', ourWork), ourWork, plainWork)]
+}
+
+/** Fills a cache. That is not timed, so its machine may use all idle cores. */
+function fill({ field: { client }, deployed }: Builder, work: BuildWork): Promise<void> {
+  return client.unlimited(() => buildUntimed(client, deployed.inside(work.command), work))
 }
 
 interface GgmlWork extends BuildWork {

@@ -163,7 +163,7 @@ export type PrepareLocalRun = (slot: Slot) => Promise<PreparedRun | undefined>
 export interface PreparedRun {
   /** The command to run in place of `argv`. */
   command(argv: readonly string[]): readonly string[]
-  /** Takes the place of the launcher's `run` if the result is captured. */
+  /** Set if the command's steps run as jobs of their own. It takes the place of the launcher's `run` if the result is captured. */
   readonly run?: LauncherConnection['run']
   /** Called when that command has ended. Never rejects. */
   end(): Promise<void>

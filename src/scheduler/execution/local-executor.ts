@@ -121,7 +121,7 @@ async function runCaptured(
   { call, action, policy, reader, remote, onResult, resultMemory }: Job,
   launcher: LauncherConnection,
   writing: Writing,
-  { command, run = (request) => launcher.run(request) }: Prepared,
+  { command, run: runInSteps }: Prepared,
 ): Promise<CapturedEnd> {
   const { compiler, args, cwd } = launcher.hello
   const { outputs: names } = action.command
@@ -137,13 +137,15 @@ async function runCaptured(
   )
   const { ownFormat: format = PLAIN_FORMAT } = reader
   const argv = command([compiler, ...format.args, ...(action.localArgs ?? []), ...args])
+  const run = runInSteps ?? ((request) => launcher.run(request))
   const child = await run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
   if (child === undefined || child.overflowed) {
     await launcher.become(command([compiler, ...args]))
     return { uncached: child?.overflowed ? { reason: 'prints-much' } : UNPROVEN }
   }
   const { exitCode, stdout, cpuMs } = child
-  relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
+  // A compiler that has waited for its steps on peers would make this machine look slow.
+  if (runInSteps === undefined) relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
   // Otherwise compiles that look too short to send would never correct that estimate.
   if (exitCode === 0 && remote !== undefined && !policy.light) costs.learn(action.size, cpuMs)
   if (exitCode === 0 && action.size.isHeavy) memory.learn(action.size, child.maxRssBytes ?? 0)

@@ -24,7 +24,7 @@ import { stepIdentity } from './step-identity.ts'
 /** The first estimates. cicc takes a second for the toolkit's headers alone. */
 const COSTS: Readonly<Record<DeviceProgram, CostSample>> = {
   cicc: { cpuMs: 3_000, bytes: 1_500_000, compiles: 1 },
-  ptxas: { cpuMs: 1_000, bytes: 1_000, compiles: 1 },
+  ptxas: { cpuMs: 2_000, bytes: 1_000_000, compiles: 1 },
 }
 
 export interface DevicePlanInit {
