@@ -105,3 +105,32 @@ for (const [name, make] of Object.entries(EXECUTORS)) {
     })
   })
 }
+
+test('a compiler that waits for its steps does not make this machine look slow', async () => {
+  const speedAfter = async (hasSteps: boolean) => {
+    const clock = new SimClock()
+    const { components } = agentBench({ tree: TREE, peers: [], clock })
+    const launcher = new FakeLauncher(COMPILE, ['HG_QUIET=1'])
+    const run = launcher.run.bind(launcher)
+    launcher.run = async (request) => {
+      await clock.sleep(10_000)
+      return { ...((await run(request)) ?? assert.fail()), cpuMs: 1_000 }
+    }
+    const call = callOf(launcher.hello, momentOf(clock), launcher)
+    const planned = await compilerTool(components).plan(call)
+    assert.ok(planned.kind === 'action')
+    const prepared = { command: (argv: readonly string[]) => argv, end: async () => undefined }
+    const prepareLocalRun = async () => (hasSteps ? { ...prepared, run: launcher.run } : prepared)
+    let speed = 0
+    const noteLocal = (cpuMs: number, wallMs: number) => {
+      speed = cpuMs / wallMs
+    }
+    const relativeSpeeds = { asLocal: () => 1, noteAt: () => undefined, noteLocal }
+    const job: Job = { ...planned, call, prepareLocalRun, onResult: async ({ result }) => result }
+    const running = localExecutor({ ...components, relativeSpeeds }).execute(job, launcher.closed)
+    await clock.run(20_000)
+    await running
+    return speed
+  }
+  assert.deepEqual([await speedAfter(false), await speedAfter(true)], [0.1, 0])
+})
