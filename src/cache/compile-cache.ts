@@ -73,6 +73,8 @@ export type CacheLookup =
 export class CompileCache {
   readonly #components: CompileCacheComponents
   readonly #claims: LocalClaims
+  /** The keys whose results have been delivered, and are still being checked and stored. */
+  readonly #expected: LocalClaims
   readonly #storing = new RunningTasks()
   readonly #deferred: DeferredStores
   readonly #batcher: Batcher
@@ -80,6 +82,7 @@ export class CompileCache {
   constructor(components: CompileCacheComponents) {
     this.#components = components
     this.#claims = new LocalClaims(components)
+    this.#expected = new LocalClaims(components)
     this.#batcher = new Batcher(components)
     const { quiet, laterMaxBytes } = components
     this.#deferred = new DeferredStores({
@@ -112,7 +115,10 @@ export class CompileCache {
     return (await this.#find(key, outputs, signal)) ?? { kind: 'miss', end: () => undefined }
   }
 
-  /** Looks up a result without claiming the key or waiting, for cheap actions. `where` limits the search. */
+  /**
+   * Looks up a result without claiming the key or waiting for a compile; `where` limits the search. It does wait for a
+   * result that has been delivered and is about to be stored.
+   */
   async look(
     key: ActionKey,
     outputs: readonly string[],
@@ -120,6 +126,10 @@ export class CompileCache {
     signal: AbortSignal,
     sharing: Sharing,
   ): Promise<CacheHit | undefined> {
+    if (this.#expected.has(key)) {
+      this.#batcher.release()
+      await this.#expected.wait(key, signal)
+    }
     const cached = await this.#find(key, outputs, signal)
     if (cached !== undefined) return this.#withSource(key, cached, sharing)
     if (where === 'here') return undefined
@@ -176,9 +186,11 @@ export class CompileCache {
     if (!mayWait || !this.#deferred.add(key, result, costMs)) await this.store(key, result, costMs, undefined, sharing)
   }
 
-  /** Makes `flush` and `stop` wait for work that may end with a store. */
-  expectStore(work: Promise<unknown>): void {
+  /** Makes `flush`, `stop` and a `look` for the key wait for work that may end with a store. */
+  expectStore(work: Promise<unknown>, key?: ActionKey): void {
     this.#storing.track(work)
+    const end = key && this.#expected.claim(key)
+    if (end) work.then(end, end)
   }
 
   /** Resolves when the stores that have been asked for so far have ended, without hurrying them. */

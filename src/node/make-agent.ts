@@ -170,12 +170,13 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget }
 }
 
-/** A job's result is stored after its launcher has ended. This lets a flush of the cache wait for that. */
+/** A job's result is stored after its launcher has ended. This lets a flush or a lookup wait for that. */
 function expectingStores(cache: SharedCache['compiles'], inner: Executor): Executor {
   return {
     async execute(job, signal) {
       const outcome = await inner.execute(job, signal)
-      if (outcome.kind === 'finished' && outcome.stored !== undefined) cache.expectStore(outcome.stored)
+      if (outcome.kind === 'finished' && outcome.stored !== undefined)
+        cache.expectStore(outcome.stored, outcome.lookup?.key)
       return outcome
     },
   }

@@ -143,6 +143,29 @@ test('what is not shared reaches no other machine', async () => {
   assert.deepEqual(mesh.told, [])
 })
 
+test('a lookup waits for a result that has been delivered and is still being checked', async () => {
+  const { cache } = cacheOverMemory()
+  const checked = Promise.withResolvers<void>()
+  cache.expectStore(
+    checked.promise.then(() => cache.store(KEY, RESULT, 40, undefined, NOT_SHARED)),
+    KEY,
+  )
+  const looking = cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED)
+  assert.equal(await cache.look(sha256('another action') as ActionKey, OUTPUTS, 'here', NEVER, NOT_SHARED), undefined)
+  await setImmediate()
+  checked.resolve()
+  assert.deepEqual((await looking)?.result, RESULT)
+})
+
+test('a lookup misses if the check of a delivered result fails', async () => {
+  const { cache } = cacheOverMemory()
+  const checked = Promise.withResolvers<void>()
+  cache.expectStore(checked.promise, KEY)
+  const looking = cache.look(KEY, OUTPUTS, 'here', NEVER, NOT_SHARED)
+  checked.reject(new Error('a header cannot be read'))
+  assert.equal(await looking, undefined)
+})
+
 test('a result keeps its file modes, and its signature holds after an earlier version has dropped them', async () => {
   const { cache, results } = cacheOverMemory()
   const executables = OUTPUTS.slice(0, 1)
