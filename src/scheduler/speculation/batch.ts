@@ -3,6 +3,8 @@ import type { Clock } from '../../base/clock.ts'
 /** Guesses wait for each other this long at most, since one of them may hang in its cache lookup. */
 const WAIT_MAX_MS = 500
 export const BATCH_MAX = 48
+/** One process prepares a batch, so smaller batches together get a larger share of this machine's cores. */
+const URGENT_BATCH_MAX = 4
 /** A batch gives each slot at most this much to do. With longer compiles, preparing them matters less than their order. */
 const WORK_MAX_MS = 2_000
 
@@ -29,6 +31,8 @@ export interface BatchInit {
   readonly guessed: number
   /** The peers' slots, weighted by their announced speed. */
   readonly slots: number
+  /** Whether peers are idle while long compiles compete for this machine's cores. */
+  readonly isUrgent: boolean
 }
 
 /** Guesses that are prepared at the same moment, so that their tool can share work between them. */
@@ -38,9 +42,9 @@ export class Batch {
   readonly #expected = new Set<Arrive>()
   readonly #left: { guesses: number; ms: number }
 
-  constructor(clock: Clock, { guessed, slots }: BatchInit) {
+  constructor(clock: Clock, { guessed, slots, isUrgent }: BatchInit) {
     this.#clock = clock
-    this.#left = { guesses: Math.min(BATCH_MAX, guessed + 1), ms: WORK_MAX_MS * slots }
+    this.#left = { guesses: Math.min(isUrgent ? URGENT_BATCH_MAX : BATCH_MAX, guessed + 1), ms: WORK_MAX_MS * slots }
   }
 
   get isOpen(): boolean {

@@ -280,17 +280,20 @@ export class BuildSpeculation {
       })
     if (next === undefined) return false
     if (!prefersBatches) this.#batch?.close()
-    if (!this.#batch?.isOpen)
-      this.#batch = prefersBatches ? new Batch(clock, { guessed, slots: demand.announcedThroughput }) : undefined
+    if (!this.#batch?.isOpen) {
+      const init = { guessed, slots: demand.announcedThroughput, isUrgent: free > 0 && this.#local.size > 0 }
+      this.#batch = prefersBatches ? new Batch(clock, init) : undefined
+    }
     await this.#start(next, { isCritical: critical !== undefined })
     return true
   }
 
-  /** A serial build gets no local guess, because its user wants one compiler at a time here. */
+  /** A serial build gets no local guess, because its user wants one compiler at a time here. One core feeds the peers. */
   #mayRunLocally(candidate: Candidate): boolean {
     const { clock, cores } = this.#components
-    const own = Math.min(this.#counts.mostRunning, cores)
-    return own > 1 && this.#local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
+    const { mostRunning } = this.#counts
+    const hasCore = mostRunning > 1 && this.#local.size < Math.min(mostRunning, cores - 1)
+    return hasCore && deservesLocalCore(candidate, clock.now() - this.#began)
   }
 
   async #predict(): Promise<void> {
