@@ -6,6 +6,7 @@ import { isSettled } from '../../../base/settled.ts'
 import { isSameFile, type SyncFiles } from '../../../base/sync-files.ts'
 import { LARGE_SCAN_MIN_BYTES } from '../../../inputs/path-table.ts'
 import { candidatesFor } from './candidates.ts'
+import { fileIdentity } from './file-identity.ts'
 import { joinedPath } from './header-name.ts'
 import type { SavedFile } from './saved-memory.ts'
 import { scanDirectives } from './scan-directives.ts'
@@ -26,6 +27,8 @@ export function headerCrawl(
   known: Iterable<string>,
 ): (request: CrawlRequest) => SavedFile[] {
   const seen = new Set(known)
+  // Headers that include each other through `..` or a symlink have endlessly many paths.
+  const identities = new Set<string>()
   return ({ paths, cwd, searchPath }) => {
     const found: SavedFile[] = []
     const stack: { readonly path: string; readonly index: number }[] = []
@@ -35,7 +38,9 @@ export function headerCrawl(
       const stat = files.stat(path)
       if (typeof stat !== 'object' || stat.kind !== 'file') return false
       seen.add(path)
-      stack.push({ path, index })
+      const identity = fileIdentity({ stat })
+      if (!identities.has(identity)) stack.push({ path, index })
+      identities.add(identity)
       return true
     }
     for (const path of paths) visit(path, -1)

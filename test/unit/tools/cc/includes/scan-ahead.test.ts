@@ -17,6 +17,7 @@ import { treeBench, treeBenchOver } from '../trees/tree-rig.ts'
 
 const NAMES = Array.from({ length: 2 * SCANS_BEFORE_THREAD }, (_, at) => `h${at}.h`)
 const LAST = `/ws/${NAMES.at(-1)}`
+const SEARCH_PATH = keyedSearchPath({ folders: [], bracketStart: 0, systemStart: 0, embedFolders: [], absent: [] })
 
 /** A source with a long chain of headers. `meanwhile` runs before each answer of the thread arrives. */
 function project(meanwhile = () => {}) {
@@ -70,6 +71,18 @@ test('a thread takes over a long run of new headers, gives the same tree, and en
   assert.deepEqual([thread.started, thread.ended], [1, 1])
 })
 
+test('the thread reads headers once that include each other through other directories, as those of curl do', () => {
+  const { files } = treeBench({
+    '/ws/a.c': '#include "data.h"\n',
+    '/ws/data.h': '#include "ssh/ssh.h"\n#include "tls/tls.h"\n',
+    '/ws/ssh/ssh.h': '#include "../data.h"\n',
+    '/ws/tls/tls.h': '#include "../data.h"\n',
+  })
+  const crawl = headerCrawl({ files, clock: { wallTime: () => files.now } }, [])
+  const found = crawl({ paths: ['/ws/a.c'], cwd: '/ws', searchPath: SEARCH_PATH })
+  assert.deepEqual(found.map(({ path }) => path).sort(), ['/ws/a.c', '/ws/data.h', '/ws/ssh/ssh.h', '/ws/tls/tls.h'])
+})
+
 test('a few new files start no thread', async () => {
   const { tree, thread } = project()
   await tree('-c', 'small.c')
@@ -121,8 +134,7 @@ test('a real thread answers, and gives nothing once it has ended', {
   skip: process.platform === 'win32' && 'Windows has no such thread',
 }, async () => {
   const [source, known] = [import.meta.filename, join(import.meta.dirname, 'scan-of.ts')]
-  const searchPath = keyedSearchPath({ folders: [], bracketStart: 0, systemStart: 0, embedFolders: [], absent: [] })
-  const request = { paths: [source, known], cwd: '/', searchPath }
+  const request = { paths: [source, known], cwd: '/', searchPath: SEARCH_PATH }
   const thread = startCrawlThread([known])
   assert.deepEqual(await thread.statBatch(source), statRows(systemSyncFiles(), source))
   const found = await thread.crawl(request).finally(thread.end)
