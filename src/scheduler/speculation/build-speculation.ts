@@ -288,12 +288,11 @@ export class BuildSpeculation {
     return true
   }
 
-  /** A serial build gets no local guess, because its user wants one compiler at a time here. One core feeds the peers. */
+  /** A serial build gets no local guess, because its user wants one compiler at a time here. */
   #mayRunLocally(candidate: Candidate): boolean {
     const { clock, cores } = this.#components
-    const { mostRunning } = this.#counts
-    const hasCore = mostRunning > 1 && this.#local.size < Math.min(mostRunning, cores - 1)
-    return hasCore && deservesLocalCore(candidate, clock.now() - this.#began)
+    const own = Math.min(this.#counts.mostRunning, cores)
+    return own > 1 && this.#local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
   }
 
   async #predict(): Promise<void> {
