@@ -2,25 +2,27 @@ import type { Clock } from '../../base/clock.ts'
 
 /** Guesses wait for each other this long at most, since one of them may hang in its cache lookup. */
 const WAIT_MAX_MS = 500
-export const BATCH_MAX = 48
+/** Two full groups, as libtool compiles each source with two commands. Nothing is prepared while a batch is being planned. */
+export const BATCH_MAX = 32
 /** One process prepares a batch, so smaller batches together get a larger share of this machine's cores. */
 const URGENT_BATCH_MAX = 4
 /** A batch gives each slot at most this much to do. With longer compiles, preparing them matters less than their order. */
 const WORK_MAX_MS = 2_000
 
-/** About the time from the first guess of a batch to its first text, on a client whose cores are busy. */
-const LEAD_MS = 1_200
+/** About the time from the first guess of a batch to its last text, on a client whose cores are busy. */
+const LEAD_MS = 2_400
 
 /**
- * Whether the next batch has to begin, because the peers need only `queuedMs` for the guesses that are `waiting`. The first
- * batches do not begin early, since their tool may yet find that it has to discard them.
+ * Whether the next batch has to begin, because the peers need only `queuedMs` for the guesses that are `waiting`. It is
+ * planned while the previous one is prepared. The first batches do not begin early, since their tool may yet find that it has
+ * to discard them.
  */
 export function isBatchDue({
   guessed,
   waiting,
   queuedMs,
 }: Record<'guessed' | 'waiting' | 'queuedMs', number>): boolean {
-  return guessed >= 2 * BATCH_MAX && waiting < BATCH_MAX && queuedMs < LEAD_MS
+  return guessed >= 2 * BATCH_MAX && waiting < 2 * BATCH_MAX && queuedMs < LEAD_MS
 }
 
 /** A guess calls this when it is ready to be prepared, or never will be. Resolves when its whole batch is. Safe to repeat. */

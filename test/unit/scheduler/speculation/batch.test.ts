@@ -3,10 +3,10 @@ import { test } from 'node:test'
 import { BATCH_MAX, Batch, isBatchDue } from '../../../../src/scheduler/speculation/batch.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
-test('a batch begins early if the peers will soon run out, unless the build is young or a whole batch waits', () => {
+test('a batch begins early if the peers will soon run out, unless the build is young or two batches wait', () => {
   const due = (changes = {}) => isBatchDue({ guessed: 200, waiting: 20, queuedMs: 500, ...changes })
   assert.deepEqual(
-    [due(), due({ queuedMs: 5_000 }), due({ guessed: 10 }), due({ waiting: BATCH_MAX })],
+    [due(), due({ queuedMs: 5_000 }), due({ guessed: 10 }), due({ waiting: 2 * BATCH_MAX })],
     [true, false, false, false],
   )
 })
