@@ -7,7 +7,7 @@ import { type Advice, criticalPath, localReasons, reasonsMissed, slowest } from 
 import { Shares } from './builds.tsx'
 import { Explained } from './explanation.tsx'
 import { useFetched } from './fetched.ts'
-import { capital, counted, dayAndTime, describePlace, span } from './labels.ts'
+import { capital, counted, dayAndTime, describePlace, shortFolder, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
 import { useTitle } from './title.ts'
 
@@ -136,7 +136,7 @@ function AdviceList({ title, node, advice, groups }: AdviceInit) {
               {jobs.slice(0, EXAMPLES).map((job, index) => (
                 <>
                   {index > 0 && ', '}
-                  <a href={linkOf(node, job)}>{job.subject}</a>
+                  <JobLink node={node} job={job} />
                 </>
               ))}
               {count > EXAMPLES && ` and ${count - EXAMPLES} more`}
@@ -145,6 +145,16 @@ function AdviceList({ title, node, advice, groups }: AdviceInit) {
         ))}
       </ul>
     </section>
+  )
+}
+
+/** An absolute path is shortened, since most of it is the same for all files of a build. */
+function JobLink({ node, job }: { readonly node: string; readonly job: JobStatus }) {
+  const { subject } = job
+  return (
+    <a href={linkOf(node, job)} title={subject}>
+      {subject.startsWith('/') ? shortFolder(subject) : subject}
+    </a>
   )
 }
 
@@ -201,7 +211,7 @@ function Jobs({ node, name, jobs }: JobsInit) {
         {jobs.map((job) => (
           <tr key={job.id}>
             <th scope="row">
-              <a href={linkOf(node, job)}>{job.subject}</a>
+              <JobLink node={node} job={job} />
             </th>
             <td class="files">{describePlace(job, name)}</td>
             <td>{span(job.phases['totalMs'] ?? 0)}</td>

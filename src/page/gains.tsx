@@ -35,8 +35,8 @@ export function Gains({ mesh }: { readonly mesh: MeshView }) {
         rows={machines.map(({ id, name, cache, peer, givenMs, clients }) => (
           <tr key={id}>
             <th scope="row">{name}</th>
-            <td class="time">{time(cache)}</td>
-            <td class="time">{time(peer)}</td>
+            <td>{time(cache)}</td>
+            <td>{time(peer)}</td>
             <td class="files">
               {time(givenMs)}
               <small>

@@ -226,7 +226,7 @@ function optionsOf(bars: readonly PlacedBar[], lanes: readonly Lane[], { from, t
       ...rect,
       textContent: {
         type: 'text',
-        style: { text: label, fill, fontSize: 10, width: Math.max(0, wide - 6), overflow: 'truncate', ellipsis: '' },
+        style: { text: label, fill, fontSize: 10, width: Math.max(0, wide - 6), overflow: 'truncate', ellipsis: '…' },
       },
       textConfig: { position: 'insideLeft', distance: 4 },
     }

@@ -28,7 +28,7 @@ held.o: held.c
 
 const DEVICES = [
   { name: 'desktop', width: 1280, colorScheme: 'light', ground: 'rgb(243, 245, 248)' },
-  { name: 'phone', width: 390, colorScheme: 'dark', ground: 'rgb(16, 21, 28)' },
+  { name: 'phone', width: 360, colorScheme: 'dark', ground: 'rgb(16, 21, 28)' },
 ] as const
 
 suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no Chromium' }, () => {
@@ -143,7 +143,7 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     assert.equal(await target.isVisible(), false)
     await page.getByText('22 compilers').first().click()
     assert.equal(await target.isVisible(), true)
-    for (const width of [1280, 780, 390]) {
+    for (const width of [1280, 780, 360]) {
       await page.setViewportSize({ width, height: 800 })
       const overflows = `[...document.querySelectorAll('table')].some((each) => each.offsetWidth > each.parentNode.clientWidth)`
       assert.equal(await page.evaluate(overflows), false, `${width} pixels`)

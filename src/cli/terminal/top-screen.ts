@@ -24,6 +24,9 @@ export function lastBuild(activity: readonly NodeActivity[], before?: MachineBui
   return buildsOf(activity).reduce((last, build) => (endOf(build) > endOf(last) ? build : last), before)
 }
 
+/** On a narrower screen, the end of a job's line is cut instead. */
+const PATH_MIN_COLUMNS = 20
+
 export interface TopSize {
   readonly columns: number
   readonly rows: number
@@ -40,7 +43,7 @@ export function topScreen(
   const head = `${counted(nodes.length, 'machine')}, ${running} of ${slots} slots busy`
   const width = Math.min(24, Math.max(8, ...nodes.map(({ name }) => name.length)))
   const machines = nodes.flatMap((node) => {
-    const files = filesOn(node.name, activity, now)
+    const files = filesOn(node.name, { activity, now }, columns - 2)
     const busy = busySlots(node, activity)
     const bar = node.slots === 0 ? '' : `[${'#'.repeat(Math.min(node.slots, busy)).padEnd(node.slots, '.')}]`
     const load =
@@ -77,9 +80,16 @@ function endedLine({ machine, command, compiles, cached, startedAt, endedAt, exi
   return `Last build ${ending} ${time}: ${counted(compiles, 'compile')}, ${cached} cached (${machine}: ${command})`
 }
 
-function filesOn(machine: string, activity: readonly NodeActivity[], now: number): readonly string[] {
+/** A long path loses its beginning, so that the file's name and what follows it remain. */
+function filesOn(
+  machine: string,
+  { activity, now }: Pick<TopView, 'activity' | 'now'>,
+  columns: number,
+): readonly string[] {
   return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client, guess }) => {
-    const from = client === machine ? '' : `  for ${client}`
-    return `${elapsed(Math.max(0, runsMs)).padStart(8)}  ${subject}${from}${guess ? '  (started early)' : ''}`
+    const before = `${elapsed(Math.max(0, runsMs)).padStart(8)}  `
+    const after = `${client === machine ? '' : `  for ${client}`}${guess ? '  (started early)' : ''}`
+    const room = Math.max(PATH_MIN_COLUMNS, columns - before.length - after.length)
+    return before + (subject.length <= room ? subject : `…${subject.slice(1 - room)}`) + after
   })
 }

@@ -61,7 +61,7 @@ export class BuildSpeculation {
   readonly #began: number
   #mustPredict = false
   #hasMore = false
-  readonly #counts = { compiles: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
+  readonly #counts = { compiles: 0, hits: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
   /** When a call last began or ended. */
   #calledAt = 0
   readonly #pace = new Pace()
@@ -130,8 +130,10 @@ export class BuildSpeculation {
     const context = [stderrIsTerminal, job.action.alternatives?.length]
     this.#unlearned.push({ job, cwd, env, source, output, series: job.series, context, asked, words: [tool, ...args] })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
-    // One edited source is usually the whole build.
-    if (isNewReason || this.#counts.compiles > 1) this.#loop ??= this.#components.tasks.track(this.#run())
+    // One edited source is usually the whole build, and so are a few misses among hits.
+    const { compiles, hits } = this.#counts
+    const isDue = hits > compiles ? compiles >= MISSES_AMONG_HITS : isNewReason || compiles > 1
+    if (isDue) this.#loop ??= this.#components.tasks.track(this.#run())
     this.wake()
   }
 
@@ -139,7 +141,9 @@ export class BuildSpeculation {
   ended(outcome: Outcome | undefined): void {
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
-    if (outcome?.kind === 'finished' && outcome.exitCode) this.#hasFailed = true
+    if (outcome?.kind !== 'finished') return
+    if (outcome.place.at === 'cache') this.#counts.hits += 1
+    if (outcome.exitCode) this.#hasFailed = true
   }
 
   /** What the queue is told of a call that competes with these guesses. */
@@ -397,6 +401,8 @@ export class BuildSpeculation {
   }
 }
 
+/** A build that is mostly cached is looked ahead from this miss on. */
+const MISSES_AMONG_HITS = 4
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
 const STOPPED = new Error('the build has ended')

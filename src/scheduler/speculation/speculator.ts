@@ -62,7 +62,7 @@ export class Speculator implements Executor {
     const build = this.#builds.get(call.options.build ?? '')
     const { guess } = build?.begins({ call }, files) ?? {}
     guess?.cancel()
-    build?.ended(undefined)
+    build?.ended({ kind: 'finished', place: { at: 'cache', name: 'local' }, exitCode: 0 })
     if (guess !== undefined) build?.guesses.discard(guess)
   }
 

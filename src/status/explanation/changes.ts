@@ -1,6 +1,7 @@
 import { programName } from '../../base/program-name.ts'
 import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
 import type { Change } from './explanation.ts'
+import { hasLeftGuesses, isMostlyEarly } from './look-ahead.ts'
 import { BUSY_SHARE, type Machine, OBSTACLES } from './machines.ts'
 import type { TimedGroup } from './reason-groups.ts'
 import type { RecordedBuild } from './recorded-build.ts'
@@ -130,7 +131,7 @@ function longCompile({ timeline: { compiled }, slots }: Facts): readonly Change[
 
 /** Counts the slots that were idle while the build ran all the jobs that it may, and had more to come. */
 function fewJobs(facts: Facts): readonly Change[] {
-  const { ownSlots, timeline, machines, local, slots, parallelGainMs } = facts
+  const { build, ownSlots, timeline, machines, local, slots, parallelGainMs } = facts
   const { periods, compiled } = timeline
   const jobs = jobLimit(facts)
   const lastAt = largest(compiled, ({ from }) => from)?.from ?? 0
@@ -142,28 +143,31 @@ function fewJobs(facts: Facts): readonly Change[] {
       sumOf(compiled, ({ shareMs }) => shareMs),
     )
   const usable = Math.min(compiled.length, boundShare * ownSlots + (1 - boundShare) * slots)
-  if (jobs >= usable) return []
+  if (jobs >= usable || hasLeftGuesses(build)) return []
   const limited = periods.filter(({ part, awaited, from }) => part === 'compilesMs' && awaited >= jobs && from < lastAt)
   const idleMs = sumOf(limited, ({ ms, running, awaited }) => ms * Math.max(0, 1 - Math.max(running, awaited) / usable))
   const all = sumOf(machines, (machine) => (machine.obstacle === null ? machine.slots : 0))
   const why = `the build asked for ${compiles(jobs)} at a time, although ${all} could run`
-  return [
-    {
-      code: 'few-jobs',
-      gainMs: Math.min(idleMs, parallelGainMs),
-      why,
-      remedy: `Run more jobs at once, as with \`-j${all}\`.`,
-    },
-  ]
+  const remedy = TAKES_JOBS.test(programOf(build))
+    ? `Run more jobs at once, as with \`-j${all}\`.`
+    : `Have the command run more compiles at once. If it starts make or ninja, give that \`-j${all}\`.`
+  return [{ code: 'few-jobs', gainMs: Math.min(idleMs, parallelGainMs), why, remedy }]
 }
 
+function programOf({ command }: RecordedBuild): string {
+  return programName(command.split(' ', 1)[0] ?? '')
+}
+
+/** Build tools that have the option `-j`. */
+const TAKES_JOBS = /make$|^(?:cargo|ninja|samu|meson|scons)$/
 /** Build tools that run a job for each core unless they are told otherwise. */
 const PARALLEL_BY_DEFAULT = /^(?:cargo|ninja|samu|meson)$/
 
 /** The build's `-j`. A variable or a script may have raised it, which shows in the calls that were usually open. */
-function jobLimit({ build: { command, self }, timeline: { periods, time } }: Facts): number {
+function jobLimit({ build, timeline: { periods, time } }: Facts): number {
+  const { command, self } = build
   const [option, count] = [...command.matchAll(/ (?:-[a-z]*j|--jobs|--parallel)(?:[= ]?(\d+))?(?= |$)/g)].at(-1) ?? []
-  const byDefault = PARALLEL_BY_DEFAULT.test(programName(command.split(' ', 1)[0] ?? '')) ? self.cores : 1
+  const byDefault = PARALLEL_BY_DEFAULT.test(programOf(build)) ? self.cores : 1
   const typed = option === undefined ? byDefault : Number(count ?? Number.POSITIVE_INFINITY)
   let leftMs = time.compilesMs / 10 // Calls overlap for a moment, because each is recorded after it has ended.
   for (const { awaited, ms } of periods.toSorted((a, b) => b.awaited - a.awaited)) {
@@ -201,8 +205,8 @@ function unusedMachines(facts: Facts): readonly Change[] {
 
 function moreMachines(facts: Facts): readonly Change[] {
   if (facts.build.peers === undefined) return []
-  const remedy =
-    'Run `hg node start` on more machines, and raise `-j` to match. The estimate is for twice as many slots.'
+  const jobs = isMostlyEarly(facts.timeline) ? '' : ', and raise `-j` to match'
+  const remedy = `Run \`hg node start\` on more machines${jobs}. The estimate is for twice as many slots.`
   return [{ code: 'more-machines', gainMs: gainOfSlots(facts, facts.slots), why: 'all usable slots were busy', remedy }]
 }
 

@@ -1,5 +1,6 @@
 import { PEERS_MAX } from '../../base/limits.ts'
 import type { MachineUse } from './explanation.ts'
+import { hasLeftGuesses } from './look-ahead.ts'
 import type { TimedGroup } from './reason-groups.ts'
 import type { RecordedBuild, WatchedPeer } from './recorded-build.ts'
 import { largest, sumOf, type TimedCall, type Timeline } from './timeline.ts'
@@ -32,17 +33,17 @@ export interface Machine extends MachineUse {
 }
 
 /** How much a build used each machine, and why not more: its own first, then the peers by their compiles. */
-export function machinesOf(
-  { self, peers: watched = [] }: RecordedBuild,
-  timeline: Timeline,
-  local: readonly TimedGroup[],
-): readonly Machine[] {
+export function machinesOf(build: RecordedBuild, timeline: Timeline, local: readonly TimedGroup[]): readonly Machine[] {
+  const { self, peers: watched = [] } = build
   const { wallMs, time, calls, compiled, periods } = timeline
   const peers = watched.filter((each) => !each.self)
   const allSlots = self.cores + sumOf(peers, ({ slots, obstacle }) => (obstacle === null ? slots : 0))
   const scarceMs = sumOf(periods, ({ part, ms, awaited, running }) =>
     part === 'compilesMs' ? ms * Math.max(0, 1 - Math.max(awaited, running) / allSlots) : 0,
   )
+  const scarce = hasLeftGuesses(build)
+    ? 'the build stopped before it used what was started early'
+    : 'too few compiles were ready at once'
   const callsOn = Map.groupBy(calls, ({ call }) => call.peer)
   const compiledMs = sumOf(compiled, ({ shareMs }) => shareMs)
 
@@ -63,7 +64,7 @@ export function machinesOf(
       [keptMs, `compiles stayed on ${self.name}`],
       [taken(load), 'other programs used its cores'],
       [taken(forOthers), 'it worked for other builds'],
-      [Math.min(restMs, scarceMs), 'too few compiles were ready at once'],
+      [Math.min(restMs, scarceMs), scarce],
       [restMs - scarceMs, 'compiles were in transit or ran elsewhere'],
     ]
     const cause =

@@ -37,6 +37,8 @@ export interface RecordedBuild {
   readonly calls: readonly RecordedCall[]
   /** A `LookAheadFinding`, if a peer could have taken guesses. */
   readonly lookAhead?: string | undefined
+  /** Whether it failed or was interrupted. */
+  readonly hasStopped?: boolean
   /** Why compiles missed the cache in the previous build of its directory that had any. */
   readonly previousMisses?: readonly string[]
 }

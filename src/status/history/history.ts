@@ -190,9 +190,9 @@ export class History {
   }
 
   /** What is needed to explain a build. */
-  recorded(build: string): Pick<RecordedBuild, 'calls' | 'peers' | 'previousMisses' | 'lookAhead'> {
+  recorded(build: string): Pick<RecordedBuild, 'calls' | 'peers' | 'previousMisses' | 'lookAhead' | 'hasStopped'> {
     this.write()
-    const [row] = this.#tables.all('SELECT peers, look_ahead FROM builds WHERE id = ?', build)
+    const [row] = this.#tables.all('SELECT peers, look_ahead, exit_code FROM builds WHERE id = ?', build)
     const rows = this.#tables.all('SELECT * FROM jobs WHERE build = ?', build)
     const calls = this.#jobs(rows).map((job, index) => toRecordedCall(job, rows[index] ?? {}))
     const previous = this.#tables.all(
@@ -203,7 +203,8 @@ export class History {
     )
     const previousMisses = previous.map(({ miss }) => String(miss))
     const lookAhead = textOrNull(row?.['look_ahead']) ?? undefined
-    return { calls, previousMisses, lookAhead, peers: fromJson(row?.['peers'], isWatchedPeers) }
+    const hasStopped = row?.['exit_code'] !== 0
+    return { calls, previousMisses, lookAhead, hasStopped, peers: fromJson(row?.['peers'], isWatchedPeers) }
   }
 
   /** The builds that were running at or after `since`, newest first. */

@@ -190,8 +190,29 @@ test('says what looking ahead gained, or why it gained nothing', () => {
   const queued = { ...early, phases: { totalMs: 2_000, remoteMs: 1_200, queueMs: 200, callMs: 500 } }
   assert.equal(explainBuild(play({ sources: times(3, 2), facts: queued })).lookAhead?.sparedMs, 1_500)
   const unlisted = explainBuild({ ...play({}), lookAhead: 'not-listed' }).lookAhead
-  assert.match(unlisted?.obstacle ?? '', /build files did not reveal/)
+  assert.match(unlisted?.obstacle ?? '', /no makefile or other build file/)
   assert.equal(explainBuild(play({})).lookAhead, undefined)
+})
+
+test('a build that stopped with guesses under way blames neither them nor its -j', () => {
+  const build = { ...play({ jobs: 1, command: 'make' }), lookAhead: 'not-used' }
+  const { lookAhead, bestChange, machines } = explainBuild({ ...build, hasStopped: true })
+  assert.match(lookAhead?.obstacle ?? '', /stopped before it reached/)
+  assert.match(machines[1]?.whyIdle ?? '', /stopped before it used/)
+  assert.equal(bestChange, null)
+  assert.match(explainBuild(build).lookAhead?.obstacle ?? '', /guesses failed/)
+})
+
+test('a script is not told to take -j', () => {
+  const remedyFor = (command: string) => explainBuild(play({ jobs: 1, command })).bestChange?.remedy ?? ''
+  assert.match(remedyFor('sh build.sh'), /^Have the command run more compiles at once/)
+  assert.match(remedyFor('cmake --build .'), /^Run more jobs at once/)
+})
+
+test('more machines need a larger -j only if looking ahead did not supply the peers', () => {
+  const remedyFor = (startedEarly: boolean) => explainBuild(play({ facts: { startedEarly } })).bestChange?.remedy ?? ''
+  assert.match(remedyFor(false), /more machines, and raise `-j`/)
+  assert.match(remedyFor(true), /more machines\. /)
 })
 
 test('says why many compiles did not start early, although some did', () => {

@@ -63,6 +63,16 @@ test('a first build has the progress that its build files tell, and guesses are 
   assert.match(screen, /src\/server\.c {2}for desk {2}\(started early\)$/)
 })
 
+test('a long path is shortened from its beginning, and keeps its marks', () => {
+  const subject = `${'/directory'.repeat(10)}/server.c`
+  const activity = ACTIVITY.map((node) => ({
+    ...node,
+    running: node.running.map((job) => ({ ...job, subject, guess: true })),
+  }))
+  const screen = topScreen({ now: 10_000, nodes: NODES, activity, last: undefined }, { columns: 80, rows: 24 })
+  assert.match(screen, / s {2}…\S+\/server\.c {2}for desk {2}\(started early\)$/)
+})
+
 test('nothing is wider or higher than the terminal', () => {
   const lines = topScreen(
     { now: 10_000, nodes: NODES, activity: ACTIVITY, last: undefined },

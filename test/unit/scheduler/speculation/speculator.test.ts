@@ -3,6 +3,7 @@ import { suite, test } from 'node:test'
 import { sha256 } from '../../../../src/base/digest.ts'
 import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import { type AgentComponents, serveLauncher } from '../../../../src/scheduler/agent/agent.ts'
+import type { Call } from '../../../../src/scheduler/calls/call.ts'
 import { createExecutor } from '../../../../src/scheduler/execution/executors.ts'
 import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
@@ -190,6 +191,16 @@ suite('a serial build', POSIX, () => {
     assert.equal(speculator.buildEnded('1'), 'not-used')
     await speculator.stop()
     assert.deepEqual(listed(), [])
+  })
+
+  test('is not looked ahead for a few misses among hits', async () => {
+    const { begin, speculator, stemsGuessed } = project()
+    const call = { options: { build: '1' }, hello: { cwd: FOLDER } } as Call
+    for (const stem of 'stuvw') speculator.noteRepeated(call, { source: `${stem}.c`, output: `${stem}.o` })
+    await begin('abc')
+    assert.equal(stemsGuessed(), '')
+    await begin('d')
+    assert.match(stemsGuessed(), /fgh$/)
   })
 
   test('tells that its makefile lists nothing', async () => {
