@@ -118,9 +118,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     own: parts.own,
     counted: parts.countedAhead,
   })
-  const { loadInterest, cores } = parts
+  const { loadInterest } = parts
   const sources = startSourceRecords(basics, parts.jobs)
-  const speculator = startSpeculator(basics, { ...components, sources, executor, loadInterest, cores }, ahead)
+  const speculator = startSpeculator(basics, { ...components, sources, executor, loadInterest }, ahead)
   const served = {
     ...components,
     executor: speculator ?? executor,
@@ -228,6 +228,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     dispatcher,
     costs,
     memory: new JobMemory(),
+    cores: parts.cores,
     usableMemoryBytes: parts.usableMemoryBytes,
     relativeSpeeds,
     overdueMarginMs: settings.overdueMarginMs,

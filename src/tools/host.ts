@@ -46,6 +46,7 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
   readonly cache: CompileCache
   readonly localStore: Pick<Cache, 'results' | 'blobs'>
   readonly dispatcher: Dispatcher
+  readonly cores: number
   /** The memory that further compiles may take on this machine. */
   readonly usableMemoryBytes: () => number
   readonly quiet: { readonly isQuiet: boolean }

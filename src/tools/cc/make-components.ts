@@ -14,7 +14,7 @@ import { GroupVerdicts } from './grouped/group-verdicts.ts'
 import { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import { probeGroups } from './grouped/probe.ts'
 import { scansInThreads, startCrawlThread } from './includes/large-scans.ts'
-import { ScanAhead } from './includes/scan-ahead.ts'
+import { ScanAhead, THREAD_CORES_MIN } from './includes/scan-ahead.ts'
 import { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import { LinkInputs } from './links/link-inputs.ts'
 import { LinkResults } from './links/link-results.ts'
@@ -45,8 +45,9 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   const reports = new StoredIncludeReports({ log }, { stateDirectory })
   stops.add(() => reports.close())
   const seen = { clock, table, processes, saved, reports, scanLarge: scansInThreads() }
-  const scanAhead = new ScanAhead({ clock, table, startThread: startCrawlThread })
-  stops.add(() => scanAhead.stop())
+  const scanAhead =
+    host.cores >= THREAD_CORES_MIN ? new ScanAhead({ clock, table, startThread: startCrawlThread }) : undefined
+  stops.add(() => scanAhead?.stop())
   const isWindows = process.platform === 'win32'
   const trees = isWindows
     ? treesOnWindows({ ...seen, drives: process.env['HG_DRIVES'] })

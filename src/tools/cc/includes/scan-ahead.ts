@@ -22,6 +22,8 @@ export interface ScanAheadComponents {
   readonly startThread: (known: readonly string[]) => CrawlThread
 }
 
+/** The thread adds to the node's CPU time, so it pays only if a core is idle. A build soon fills a smaller machine. */
+export const THREAD_CORES_MIN = 5
 /** Scanning this many headers costs about as much as starting a thread. */
 export const SCANS_BEFORE_THREAD = 200
 /** So do this many calls of `stat`. */
