@@ -1,5 +1,4 @@
 import { Batcher } from '../base/batcher.ts'
-import type { Clock } from '../base/clock.ts'
 import type { Sha256Hex } from '../base/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/log.ts'
@@ -8,8 +7,7 @@ import { noting } from '../inputs/dependencies.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { KeyRule } from '../protocols/notices.ts'
 import type { Producer } from '../protocols/producer.ts'
-import type { Origin } from './action-result.ts'
-import { digestOf, isDamagedEntry, matchesOutputs, outputsOf, resultOf } from './compile-entry.ts'
+import { isDamagedEntry, matchesOutputs, outputsOf, resultOf } from './compile-entry.ts'
 import type { CompileResult } from './compile-result.ts'
 import { DeferredStores } from './deferred-stores.ts'
 import { type ActionKey, asBlobDigest } from './digest.ts'
@@ -23,13 +21,11 @@ import {
   withLargeStored,
 } from './large-outputs.ts'
 import { LocalClaims } from './local-claims.ts'
-import { type CacheEntry, openEntry, storeEntry } from './mesh/cache-entry.ts'
+import { type CacheEntry, storeEntry } from './mesh/cache-entry.ts'
 import type { MeshCache } from './mesh/mesh-cache.ts'
-import { type Signatures, signedResult } from './mesh/signatures.ts'
-import type { ResultRules } from './result-rules.ts'
 import { type Sharing, WITH_REPLICAS } from './sharing.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
-import { diagnosticsPath, mergedDiagnostics } from './stored-diagnostics.ts'
+import { prevailing, producerOf, type StoreResultComponents, storeResult } from './store-result.ts'
 
 export interface LookupOptions {
   /** With `here`, neither a peer nor the storage is asked, and only local lookups wait for the claim. */
@@ -39,18 +35,12 @@ export interface LookupOptions {
   readonly sharing: Sharing
 }
 
-export interface CompileCacheComponents extends LargeOutputsComponents {
-  readonly clock: Clock
+export interface CompileCacheComponents extends LargeOutputsComponents, StoreResultComponents {
   readonly log: Logger
   readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'repair' | 'end' | 'soleReplica'>
-  readonly signatures: Pick<Signatures, 'sign'>
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** The memory budget for deferred stores. */
   readonly laterMaxBytes: number
-  /** This node, which signs the results that it stores. */
-  readonly producer: Producer
-  /** The rules by which `localStore` and `mesh` refuse results. */
-  readonly rules: ResultRules
   readonly provenance: { announce(rule: KeyRule): void; noteProducer(producer: Producer): void }
 }
 
@@ -166,7 +156,15 @@ export class CompileCache {
 
   async #storeAndShare(...[key, result, costMs, from, sharing]: Parameters<CompileCache['store']>): Promise<void> {
     const hashing = withLargeDigests(result)
-    if (!(await this.#store(key, this.#prevailing(key, hashing ? await hashing : result), costMs))) return
+    if (
+      !(await storeResult(
+        this.#components,
+        key,
+        prevailing(this.#components, key, hashing ? await hashing : result),
+        costMs,
+      ))
+    )
+      return
     this.#mesh(sharing)?.share(key, from)
     if (!result.isPrivate) sharing.storage?.upload(key)
   }
@@ -175,7 +173,7 @@ export class CompileCache {
   storeLocally(key: ActionKey, result: CompileResult, costMs: number): Promise<void> {
     return this.#trackStore(async () => {
       const hashing = withLargeDigests(result)
-      await this.#store(key, hashing ? await hashing : result, costMs)
+      await storeResult(this.#components, key, hashing ? await hashing : result, costMs)
     })
   }
 
@@ -314,7 +312,7 @@ export class CompileCache {
 
   async #find(key: ActionKey, outputs: readonly string[], signal: AbortSignal): Promise<CacheHit | undefined> {
     const later = this.#deferred.find(key)
-    if (later !== undefined) return this.#hit({ ...later, producer: this.#producerOf(later) })
+    if (later !== undefined) return this.#hit({ ...later, producer: producerOf(this.#components, later) })
     const { localStore } = this.#components
     const found = localStore.results.find(key)
     // A result that a peer stored on this node has not been checked against a command line yet.
@@ -327,70 +325,6 @@ export class CompileCache {
   #hit(result: CompileResult, from?: PeerId): CacheHit {
     if (result.producer !== undefined) this.#components.provenance.noteProducer(result.producer)
     return { kind: 'hit', result, from }
-  }
-
-  /** Lets a result that a build here has just used overrule a different one. Returns it with its digests. */
-  #prevailing(key: ActionKey, made: CompileResult): CompileResult {
-    const { localStore, rules } = this.#components
-    if (made.wasCached) return made
-    const outputs = outputsOf(made)
-    const fingerprint = fingerprintOf(outputs)
-    const existing = localStore.results.find(key)?.outputs
-    // A result from another worktree has other paths, and may rightly differ.
-    const isComparable =
-      existing !== undefined && outputs.every(({ path }) => existing.some((old) => old.path === path))
-    if (rules.requiresOther(key, fingerprint) || (isComparable && fingerprintOf(existing) !== fingerprint)) {
-      rules.require(key, fingerprint)
-    }
-    return { ...made, digests: new Map(outputs.map(({ path, digest }) => [path, digest])) }
-  }
-
-  #producerOf({ producer, wasCached }: CompileResult): Producer | undefined {
-    return producer ?? (wasCached ? undefined : this.#components.producer)
-  }
-
-  #originOf(made: CompileResult): Origin | undefined {
-    const producer = this.#producerOf(made)
-    const epoch = made.wasCached ? 0 : this.#components.rules.epoch
-    return producer && { id: producer.id, name: producer.name, epoch, replaces: made.replaces === true }
-  }
-
-  /** Resolves to whether the key now has a result. */
-  async #store(key: ActionKey, made: CompileResult, costMs: number): Promise<boolean> {
-    const origin = this.#originOf(made)
-    if (made.replaces) this.#components.localStore.results.discard(key)
-    const { stdout, stderr, ...merged } = await this.#withStoredDiagnostics(key, made)
-    const { clock, localStore, signatures, producer } = this.#components
-    const diagnostics = [...(merged.diagnostics ?? [])].map(
-      ([format, bytes]) => [diagnosticsPath(format), bytes] as const,
-    )
-    const outputs = [...merged.outputs, ...diagnostics]
-    const contents = outputs.map(([, bytes]) => bytes)
-    const unsigned = {
-      outputs: outputs.map(([path, bytes]) => ({
-        path,
-        digest: digestOf(made, path, bytes),
-        bytes: bytes.length,
-        ...(made.executables && { isExecutable: made.executables.includes(path) }),
-      })),
-      stdout,
-      stderr,
-      producer: producer.id,
-      ...(origin && { origin }),
-      costMs,
-      createdAt: clock.wallTime(),
-    }
-    const result = made.isPrivate ? unsigned : await signedResult(signatures, key, unsigned)
-    return storeEntry(localStore, key, { result, contents })
-  }
-
-  /** Adds the diagnostics that are already stored for this action in other formats. */
-  async #withStoredDiagnostics(key: ActionKey, made: CompileResult): Promise<CompileResult> {
-    const { localStore } = this.#components
-    const found = made.diagnostics === undefined && made.stderr.length === 0 ? undefined : localStore.results.find(key)
-    const cacheEntry = found && (await openEntry(localStore, found))
-    const cached = cacheEntry && (made.moveMessages ?? ((same) => same))(resultOf(cacheEntry))
-    return cached === undefined ? made : mergedDiagnostics(made, cached)
   }
 
   /** Stores a peer's result locally for next time, and offers it to the key's other replica. */

@@ -4,7 +4,7 @@ import { inFolder } from '../../base/file-name.ts'
 import { memoize } from '../../base/memoize.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
-import { FAILURES_MAX, PREDICTIONS_MAX, SILENT_MS, TRIES_MAX, WASTED_SCANS } from '../../base/speculation-limits.ts'
+import { PREDICTIONS_MAX, SILENT_MS, TRIES_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
@@ -14,8 +14,9 @@ import type { Demand } from '../placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BATCH_MAX, Batch, isBatchDue } from './batch.ts'
+import { BuildCounts } from './build-counts.ts'
 import { asGuess, type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
-import { type GuessedJob, planGuess } from './early-compile.ts'
+import { planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
 import { Guesses } from './guesses.ts'
@@ -61,7 +62,7 @@ export class BuildSpeculation {
   readonly #began: number
   #mustPredict = false
   #hasMore = false
-  readonly #counts = { compiles: 0, hits: 0, running: 0, mostRunning: 1, failures: 0, wastedScans: 0, guessed: 0 }
+  readonly #counts = new BuildCounts()
   /** When a call last began or ended. */
   #calledAt = 0
   readonly #pace = new Pace()
@@ -108,9 +109,8 @@ export class BuildSpeculation {
     this.#calledAt = this.#components.clock.now()
     this.#hasFailed = false
     this.#arrivals ??= call.launcher?.arrivals
-    this.#counts.running += 1
+    this.#counts.noteCall()
     this.#pace.noteCall(this.#calledAt, this.#counts.running)
-    this.#counts.mostRunning = Math.max(this.#counts.mostRunning, this.#counts.running)
     this.guesses.noteCall()
     return { guess: this.guesses.take(id), stored: this.guesses.takeStored(id) }
   }
@@ -124,16 +124,12 @@ export class BuildSpeculation {
     const asked = { at: job.call.began.wallTime, inputs: job.action.identity?.description.tree.files ?? [] }
     const isNewReason = this.#outdated.note(files, asked.inputs)
     this.#mustPredict ||= isNewReason
-    this.#counts.compiles += 1
-    this.#counts.failures = Math.min(this.#counts.failures, FAILURES_MAX - 1)
+    this.#counts.noteMiss()
     // A build's first calls have no compatible compilers while those are being probed.
     const context = [stderrIsTerminal, job.action.alternatives?.length]
     this.#unlearned.push({ job, cwd, env, source, output, series: job.series, context, asked, words: [tool, ...args] })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
-    // One edited source is usually the whole build, and so are a few misses among hits.
-    const { compiles, hits } = this.#counts
-    const isDue = hits > compiles ? compiles >= MISSES_AMONG_HITS : isNewReason || compiles > 1
-    if (isDue) this.#loop ??= this.#components.tasks.track(this.#run())
+    if (this.#counts.expectsMoreMisses({ isNewReason })) this.#loop ??= this.#components.tasks.track(this.#run())
     this.wake()
   }
 
@@ -231,7 +227,7 @@ export class BuildSpeculation {
     const { clock, costs, cores, dispatcher, treeFiles } = this.#components
     const { peers, slots, free, throughput, speed } = demand
     const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
-    const { failures, wastedScans, compiles, running, mostRunning, guessed } = this.#counts
+    const { isHopeful, compiles, running, mostRunning, guessed } = this.#counts
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
     const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
     const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput : 0
@@ -239,7 +235,6 @@ export class BuildSpeculation {
     const room = this.#batch?.isOpen || isDue ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
-    const isHopeful = failures < FAILURES_MAX && wastedScans < WASTED_SCANS.first + WASTED_SCANS.perCompile * compiles
     if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
 
@@ -392,17 +387,14 @@ export class BuildSpeculation {
   async #checkOne(): Promise<boolean> {
     const [id, guess] = this.guesses.nextToCheck() ?? []
     if (id === undefined || guess === undefined) return false
-    const keyOf = (job: GuessedJob | undefined) => job?.action.identity?.key
     const present = await planGuess(this.#components, guess.hello, { cancelled: this.#stopping.signal })
-    if (keyOf(present) === keyOf(await guess.planned)) return true
+    if (present?.action.identity?.key === (await guess.planned)?.action.identity?.key) return true
     this.#counts.failures = 0
     this.#redo(id, guess)
     return true
   }
 }
 
-/** A build that is mostly cached is looked ahead from this miss on. */
-const MISSES_AMONG_HITS = 4
 /** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
 const UNLEARNED_MAX = 64
 const STOPPED = new Error('the build has ended')
