@@ -156,15 +156,8 @@ export class CompileCache {
 
   async #storeAndShare(...[key, result, costMs, from, sharing]: Parameters<CompileCache['store']>): Promise<void> {
     const hashing = withLargeDigests(result)
-    if (
-      !(await storeResult(
-        this.#components,
-        key,
-        prevailing(this.#components, key, hashing ? await hashing : result),
-        costMs,
-      ))
-    )
-      return
+    const made = prevailing(this.#components, key, hashing ? await hashing : result)
+    if (!(await storeResult(this.#components, key, made, costMs))) return
     this.#mesh(sharing)?.share(key, from)
     if (!result.isPrivate) sharing.storage?.upload(key)
   }
