@@ -84,7 +84,8 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
   await t.test('a serial build is looked ahead, and ends as the plain one', async () => {
     const build = (make: string) =>
       folder.shell(`cd p && rm -f ?.o ?.d && ${make} -s -j1 && strip --strip-unneeded ?.o && sha256sum ?.o ?.d`)
-    const [ours, plain] = [await build('hgbuild -q make'), await build('make')]
+    // Otherwise an idle local core may take a guess's steps as soon as make asks for it.
+    const [ours, plain] = [await build('hgbuild -q --no-fallback make'), await build('make')]
     assert.deepEqual([ours.exitCode, ours.stdout, ours.stderr], [0, plain.stdout, plain.stderr])
     const early = (await folder.jobs())
       .filter((job) => job.startedEarly)
