@@ -2,7 +2,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { asBuffer } from '../../base/bytes.ts'
-import { inFolder } from '../../base/file-name.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
 import type { ChildRequest } from '../../scheduler/calls/launcher-connection.ts'
 import type { Declined, Job, Outcome, PreparedRun } from '../../scheduler/execution/action.ts'
@@ -10,6 +9,7 @@ import { mayBeRedirected } from '../cc/plans/comparison.ts'
 import { FILE_NAME, type Role, readArguments } from './options.ts'
 import type { NvccComponents, ScannedCall } from './scan-call.ts'
 import type { RunningCalls } from './steps/running-calls.ts'
+import { temporaryFolderOf } from './variables.ts'
 
 const NO_RESULT: Declined = { kind: 'declined', reason: 'cuda' }
 
@@ -36,7 +36,7 @@ export async function runGuess(
   let prepared: Required<PreparedRun> | undefined
   let folder: string | undefined
   try {
-    folder = await mkdtemp(join(inFolder(cwd, call.env.get('TMPDIR') || '/tmp'), 'hg-ahead-'))
+    folder = await mkdtemp(join(temporaryFolderOf(cwd, call.env), 'hg-ahead-'))
     // A cancelled nvcc leaves its temporary files, so they go there too, unless debug information would name them.
     const hasDebugInfo = scanned.runs.some(({ invocation }) => invocation.args.some((arg) => arg.startsWith('-g')))
     const env = hasDebugInfo

@@ -13,7 +13,7 @@ import { concreteArgs } from '../cc/plans/concrete-call.ts'
 import type { PackedTree } from '../cc/plans/tree-packer.ts'
 import type { DryRun } from './dry-run.ts'
 import type { NvccCommand, Refusal } from './nvcc-command.ts'
-import { SEARCH_VARIABLES } from './variables.ts'
+import { SEARCH_VARIABLES, temporaryFolderOf } from './variables.ts'
 
 /** One run of the host compiler within a call of nvcc, with all that it reads. */
 export interface HostRun {
@@ -43,7 +43,7 @@ export async function scanHostRuns(
   const toolchain = compiler && (await toolchains.byDriver(compiler, { cwd, env }))
   if (!compiler || !toolchain) return { reason: 'unknown-compiler', cause: hostCompiler }
   // The generated code looks in its own directory first, and `-include` in the working directory.
-  const shadowing = [cwd, inFolder(cwd, env.get('TMPDIR') || '/tmp')]
+  const shadowing = [cwd, temporaryFolderOf(cwd, env)]
     .flatMap((folder) => GENERATED_INCLUDES.map((name) => `${folder}/${name}`))
     .find((path) => disk.exists(path))
   if (shadowing !== undefined) return { reason: 'extra-input', cause: shadowing }

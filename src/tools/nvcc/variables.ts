@@ -1,3 +1,5 @@
+import { inFolder } from '../../base/file-name.ts'
+
 /** These add arguments to nvcc's programs, past the allowlist, or make those read other files. */
 const REFUSED =
   /^(?:(?:CUDAFE|NVVM|PTXAS|OCG|LLVMC|LLVMDIS|NVASM|NVDISASM)_FLAGS|NV_NVVM_VERSION|EDG_\w+|USR_INCLUDE|compiler-bindir)$/
@@ -24,4 +26,9 @@ export function keyedVariables(env: ReadonlyMap<string, string>, profile: string
   return [...env.keys()]
     .filter((name) => (KEYED.test(name) || inProfile.has(name)) && !SEARCH_VARIABLES.includes(name))
     .sort()
+}
+
+/** Where nvcc puts its temporary files. */
+export function temporaryFolderOf(cwd: string, env: ReadonlyMap<string, string>): string {
+  return inFolder(cwd, env.get('TMPDIR') || '/tmp')
 }

@@ -13,7 +13,7 @@ import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
 import type { NvccComponents, ScannedCall } from '../scan-call.ts'
 import { partOf } from '../toolkit.ts'
-import { changesDeviceSteps } from '../variables.ts'
+import { changesDeviceSteps, temporaryFolderOf } from '../variables.ts'
 import { planDeviceStep } from './device-plan.ts'
 import { parseDeviceStep } from './device-step.ts'
 import { planHostStep } from './host-plan.ts'
@@ -61,7 +61,7 @@ export class RunningCall {
     const { call, run, scanned } = this.#init
     const { hasThreads, printsStatistics, recordsTimes } = scanned.command
     const threads = Math.min(scanned.architectures, 1 + this.#components.dispatcher.slotsFor(scanned.toolchain.id))
-    const isSafe = NEEDS_NO_QUOTES.test(inFolder(call.hello.cwd, call.env.get('TMPDIR') || '/tmp'))
+    const isSafe = NEEDS_NO_QUOTES.test(temporaryFolderOf(call.hello.cwd, call.env))
     if (threads < 2 || !isSafe || hasThreads || printsStatistics || recordsTimes) return run(request)
     const parallel = { printed: '', hasReachedHostCode: false }
     this.#parallel = parallel
