@@ -2,9 +2,6 @@ import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, beforeEach, describe, type TestContext, test } from 'node:test'
-import { systemClock } from '../../../src/base/clock.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
-import { isStorageStatus } from '../../../src/status/storage-listing.ts'
 import { startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
@@ -27,21 +24,12 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
   const runner = (t: TestContext, prefix: string, env: Readonly<Record<string, string>> = {}) =>
     new SmallProject(t, { ...storage.env, CI: 'true', HG_CACHE_REMOTE: `s3://${BUCKET}/${prefix}`, ...env })
 
-  /** Starts the node, and waits until the storage has answered it. */
-  async function connected(project: SmallProject): Promise<SmallProject> {
-    await project.hg('node', 'start', '--detach')
-    const ask = agentOf(project.env['HG_HOME'] ?? '', systemClock)
-    const probe = async () => (await ask('storage', isStorageStatus, { waitFor: 'probe' }))?.isSettled
-    await eventually('the storage answers', WAIT_MAX_MS, probe)
-    return project
-  }
-
   async function storedResults(prefix: string): Promise<number | undefined> {
     return (await storage.direct.listObjectsV2({ Bucket: BUCKET, Prefix: `${prefix}/v1/results/` })).KeyCount
   }
 
   test('results are stored when hgbuild returns, and a new runner uses them', async (t) => {
-    const first = await connected(runner(t, 'shared'))
+    const first = await runner(t, 'shared').connectToStorage()
     storage.fault = 'slow-uploads'
     assert.match(await first.hgbuild('make'), /2 compiles: 2 here[^\n]*\n$/)
     assert.equal(await storedResults('shared'), 2)
@@ -58,7 +46,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
 
     // On a busy machine, an answer may come too late.
     const second = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
-      const next = await connected(runner(t, 'shared', { HG_CACHE_REMOTE_MODE: 'read-only' }))
+      const next = await runner(t, 'shared', { HG_CACHE_REMOTE_MODE: 'read-only' }).connectToStorage()
       return /1 compile: 1 cached/.test(await next.hgbuild('make', 'b.o')) && next
     })
     assert.deepEqual(readFileSync(join(second.path, 'b.o')), readFileSync(join(first.path, 'b.o')))
@@ -70,7 +58,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
       const project = runner(t, 'mapped', { HG_CACHE_REMOTE_MODE: mode })
       const maps = `-ffile-prefix-map=${project.path}=/m -ffile-prefix-map=$(CURDIR)=/m/_build`
       project.write(`${build}/Makefile`, `a.o:\n\tgcc -g ${maps} -c ${project.path}/a.c\n`)
-      return { project, summary: await (await connected(project)).hgbuild('make', '-C', build) }
+      return { project, summary: await (await project.connectToStorage()).hgbuild('make', '-C', build) }
     }
     await (await compile('build', 'read-write')).project.stopNode()
     const second = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
@@ -85,7 +73,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
 
   test('wrong credentials are named by the summary, flush and doctor, and are written nowhere', async (t) => {
     const secrets = { AWS_ACCESS_KEY_ID: 'wrong-user-5c1d', AWS_SECRET_ACCESS_KEY: 'wrong-secret-77ab' }
-    const project = await connected(runner(t, 'refused', secrets))
+    const project = await runner(t, 'refused', secrets).connectToStorage()
     const summary = await project.hgbuild('make')
     assert.match(summary, /2 compiles: 2 here/)
     assert.match(summary, /s3:\/\/results\/refused refuses access \(InvalidAccessKeyId, HTTP 403\); check the cred/)
@@ -114,7 +102,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
 
   test('a single compile does not wait for uploads, but a build does', async (t) => {
     storage.fault = 'full'
-    const project = await connected(runner(t, 'single'))
+    const project = await runner(t, 'single').connectToStorage()
     assert.match(await project.hgbuild('make'), /uploads? to .* did not finish/)
     const single = await project.hgbuild('-v', 'c99', '-c', 'secret.c')
     assert.match(single, /s3:\/\/results\/single is full/)
@@ -123,7 +111,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
   })
 
   test('SIGTERM ends a repeated build that only waits for its uploads', async (t) => {
-    const project = await connected(runner(t, 'signal'))
+    const project = await runner(t, 'signal').connectToStorage()
     await project.hgbuild('make')
     project.write('a.c', 'int a(void) { return 5; }\n')
     project.write('Makefile', 'all: a.o\n\t@echo $$PPID >make.pid\n')

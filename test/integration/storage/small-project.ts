@@ -1,9 +1,15 @@
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
+import { systemClock } from '../../../src/base/clock.ts'
+import { agentOf } from '../../../src/cli/agent-client.ts'
+import { isStorageStatus } from '../../../src/status/storage-listing.ts'
 import { type CommandResult, runCommand } from '../../lab/command.ts'
+import { eventually } from '../../lab/eventually.ts'
 import { BuildFolder } from '../build-folder.ts'
 
 export const HG = join(import.meta.dirname, '../../../bin/hg')
+
+const CONNECT_MAX_MS = 180_000
 
 const FILES = {
   Makefile: 'all: a.o b.o\n',
@@ -20,5 +26,14 @@ export class SmallProject extends BuildFolder {
 
   hg(...words: readonly string[]): Promise<CommandResult> {
     return runCommand([HG, ...words], { cwd: this.path, env: this.env })
+  }
+
+  /** Starts the node, and waits until the storage has answered it. */
+  async connectToStorage(): Promise<this> {
+    await this.hg('node', 'start', '--detach')
+    const ask = agentOf(this.env['HG_HOME'] ?? '', systemClock)
+    const probe = async () => (await ask('storage', isStorageStatus, { waitFor: 'probe' }))?.isSettled
+    await eventually('the storage answers', CONNECT_MAX_MS, probe)
+    return this
   }
 }

@@ -1,0 +1,168 @@
+import assert from 'node:assert/strict'
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, suite, test } from 'node:test'
+import { pathToFileURL } from 'node:url'
+import type { Command } from '../../../src/cli/command.ts'
+import { describeResult, runCommand } from '../../lab/command.ts'
+import { eventually } from '../../lab/eventually.ts'
+import { storageToolsMissing } from '../../setup/storage-tools.ts'
+import { startFaultyStorage } from '../storage/faulty-storage.ts'
+import { BUCKET } from '../storage/minio.ts'
+import { SmallProject } from '../storage/small-project.ts'
+import { undo } from '../undo.ts'
+import { buildReleased, LAST_RELEASE, releasedMissing } from './released-program.ts'
+
+const PRESENT = join(import.meta.dirname, '../../..')
+const WAIT_MAX_MS = 60_000
+const REPORTS = ['node status', 'peers', 'stats', 'jobs', 'cache stats', 'config list']
+const ROUTES = ['/healthz', '/status', '/workers', '/jobs', '/builds', '/openapi.json']
+
+suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing(LAST_RELEASE.commit) }, () => {
+  let released = ''
+  before(async () => {
+    released = await buildReleased(LAST_RELEASE.commit)
+  })
+  after(() => rmSync(released, { recursive: true, force: true, maxRetries: 3 }))
+
+  test('its commands and flags still exist', async () => {
+    assertIncludes(await commandLinesOf(PRESENT), await commandLinesOf(released))
+  })
+
+  test('its state opens whole, and reports keep their fields', async (t) => {
+    const project = new SmallProject(t)
+    const [old, present] = [installed(released, project), installed(PRESENT, project)]
+    await old.run('hg config set name upgraded')
+    await old.run('hg mesh key new')
+    await old.start()
+    await old.run('hgbuild make')
+    const fields = await fieldsOf(old, 'a.c')
+    await old.run('hg pause 1h')
+    const state = await stateOf(old)
+    await old.run('hg node stop')
+
+    await present.start()
+    assert.equal(state.jobs.length, 2)
+    assert.deepEqual(await stateOf(present), state)
+    await present.run('hg cache verify')
+    assert.match(await present.run('hgbuild make -B'), /2 compiles: 2 cached/)
+    await present.run('hg resume')
+    await present.run('hgbuild make secret.o')
+    assertIncludes(await fieldsOf(present, 'secret.c'), fields)
+  })
+
+  test('its archive gives hits', async (t) => {
+    const [old, present] = [installed(released, new SmallProject(t)), installed(PRESENT, new SmallProject(t))]
+    await old.run('hgbuild make')
+    await old.run('hg cache export results')
+    await present.run('hg cache import', join(old.project.path, 'results'))
+    assert.match(await present.run('hgbuild make'), /2 compiles: 2 cached/)
+    assert.deepEqual(present.object(), old.object())
+  })
+
+  test('its bucket gives hits', { skip: storageToolsMissing() }, async (t) => {
+    const storage = await startFaultyStorage()
+    undo(t, () => storage.stop())
+    const env = { ...storage.env, HG_CACHE_REMOTE: `s3://${BUCKET}/upgrade` }
+    const old = installed(released, new SmallProject(t, env))
+    await old.run('hgbuild make')
+    await old.run('hg cache flush')
+    // On a busy machine, an answer may come too late.
+    const present = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
+      const runner = installed(PRESENT, new SmallProject(t, { ...env, HG_CACHE_REMOTE_MODE: 'read-only' }))
+      await runner.project.connectToStorage()
+      await runner.run('hgbuild make a.o')
+      return (await runner.json('jobs')).jobs[0].cache === 'storage' && runner
+    })
+    assert.deepEqual(present.object(), old.object())
+  })
+
+  test('its nodes compile for this version, and the other way round', async (t) => {
+    const [old, present] = [installed(released, new SmallProject(t)), installed(PRESENT, new SmallProject(t))]
+    await old.start('--name', 'old')
+    await present.start('--name', 'present', '--peer', `127.0.0.1:${(await old.json('node status')).port}`)
+    for (const compiler of ['gcc', 'g++']) {
+      for (const [worker, client] of Object.entries({ old: present, present: old })) {
+        await eventually(`${worker} compiles with ${compiler}`, WAIT_MAX_MS, async () =>
+          (await client.run(`hgbuild -v --no-cache --no-fallback ${compiler} -c a.c`)).includes(`[remote ${worker}]`),
+        )
+        const remote = client.object()
+        await client.project.run(compiler, '-c', 'a.c')
+        assert.deepEqual(remote, client.object())
+      }
+    }
+  })
+})
+
+type Installed = ReturnType<typeof installed>
+
+/** The package in `program`, on the machine of a project. */
+function installed(program: string, project: SmallProject) {
+  const succeed = async (line: string, ...more: string[]) => {
+    const [name = '', ...args] = line.split(' ')
+    const result = await runCommand([join(program, 'bin', name), ...args, ...more], {
+      cwd: project.path,
+      env: project.env,
+    })
+    assert.equal(result.exitCode, 0, describeResult(result))
+    return result
+  }
+  return {
+    project,
+    run: async (line: string, ...more: string[]) => (await succeed(line, ...more)).stderr,
+    json: async (line: string) => JSON.parse((await succeed(`hg ${line} --json`)).stdout),
+    start: (...flags: string[]) => succeed('hg node start --detach', ...flags),
+    object: () => readFileSync(join(project.path, 'a.o')),
+  }
+}
+
+async function commandLinesOf(program: string): Promise<readonly string[]> {
+  const load = (file: string) => import(pathToFileURL(join(program, 'src/cli', file)).href)
+  const commands: readonly Command[] = (await load('commands.ts')).COMMANDS
+  const lines = commands.flatMap(({ words, flags }) =>
+    ['', ...flags.flatMap(({ name, short }) => [name, short ?? name])].map((flag) => [...words, flag].join(' ')),
+  )
+  return [...lines, ...(await load('build/hgbuild-options.ts')).BUILD_OPTION_NAMES]
+}
+
+async function stateOf({ json }: Installed) {
+  const { id, name, meshOpen, pausedUntil } = await json('node status')
+  const jobs: Record<string, unknown>[] = (await json('jobs')).jobs
+  return {
+    id,
+    name,
+    meshOpen,
+    pausedUntil,
+    jobs: jobs.map(({ id, build, subject, reason }) => [id, build, subject, reason]),
+  }
+}
+
+/** The fields of all reports and routes, and the metrics with their types. */
+async function fieldsOf({ json }: Installed, compiled: string): Promise<readonly string[]> {
+  const port = await eventually(
+    'the node serves',
+    WAIT_MAX_MS,
+    async () => (await json('node status')).httpPort || false,
+  )
+  const get = (route: string) => fetch(`http://127.0.0.1:${port}${route}`)
+  const fields: string[] = (await (await get('/metrics')).text()).match(/^# TYPE .*/gm) ?? assert.fail('no metrics')
+  for (const report of REPORTS) fields.push(...pathsIn(await json(report), report))
+  fields.push(...pathsIn(await json(`why ${compiled}`), 'why'))
+  for (const route of ROUTES) fields.push(...pathsIn(await (await get(route)).json(), route))
+  return fields
+}
+
+/** Inner lists are left out, since their entries depend on timing, like the compilers that have been found so far. */
+function pathsIn(value: unknown, path: string): readonly string[] {
+  if (Array.isArray(value)) return path.includes(':') ? [] : value.flatMap((each) => pathsIn(each, path))
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([name, each]) => [`${path}:${name}`, ...pathsIn(each, `${path}:${name}`)])
+}
+
+function assertIncludes(present: readonly string[], released: readonly string[]): void {
+  assert.notDeepEqual(released, [])
+  assert.deepEqual(
+    released.filter((each) => !present.includes(each)),
+    [],
+  )
+}
