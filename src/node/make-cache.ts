@@ -75,6 +75,7 @@ export interface SharedCacheComponents {
   readonly sessions: SessionPool
   readonly peers: PeerTable
   readonly meshKey: Uint8Array | undefined
+  readonly isBuildBusy: () => boolean
 }
 
 export type SharedCache = ReturnType<typeof shareCache>
@@ -82,7 +83,7 @@ export type SharedCache = ReturnType<typeof shareCache>
 /** Connects the local store to the mesh cache, as both server and client. */
 export function shareCache(basics: NodeBasics, components: SharedCacheComponents) {
   const { clock, log, settings, stateDirectory, stops } = basics
-  const { cache, mesh, sessions, peers, meshKey } = components
+  const { cache, mesh, sessions, peers, meshKey, isBuildBusy } = components
   const { self, signatures } = mesh
   const { rules } = cache
   const fileNamed = (name: StateFileName) => stateFile(log, stateDirectory, name)
@@ -111,7 +112,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   serveCache({ ...parts, mesh, relay: { sent, mesh: meshCache } })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
-  const quiet = new QuietTimes({ clock })
+  const quiet = new QuietTimes({ clock, isBuildBusy })
   const laterMaxBytes = Math.min(DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE * memoryBytes())
   const compileCacheParts = {
     clock,

@@ -127,7 +127,10 @@ async function startParts(
   const { history, recorder } = startHistory(basics, jobs, cpu.cores, watched)
   const nameOf = (peer: string) => peers.get(peer as PeerId)?.announcement.name ?? peer
   const lost = new LostPeers({ clock, log, peers, jobs })
-  const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey })
+  // Compiles for peers are not subtracted: local builds take priority.
+  const freeCores = (): number => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used
+  const isBuildBusy = (): boolean => ahead?.builds.any === true && freeCores() < 1
+  const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey, isBuildBusy })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter, history)
   const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, meshKey: inviter.meshKey })
   const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }
@@ -275,8 +278,7 @@ async function startParts(
     lightSlots,
     cores: cpu.cores,
     processor,
-    // Compiles for peers are not subtracted: local builds take priority.
-    freeCores: () => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used,
+    freeCores,
     builds,
     answers: (ahead, speculator, tools) =>
       answers({

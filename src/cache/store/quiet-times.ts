@@ -3,14 +3,22 @@ import type { Clock } from '../../base/clock.ts'
 /** Longer than the gap between a script's compiler calls, even on a machine with a third of a core. */
 const QUIET_MS = 500
 
+export interface QuietTimesComponents {
+  readonly clock: Clock
+  /** Whether a build has no core to spare, even if it calls no compiler. */
+  readonly isBuildBusy?: () => boolean
+}
+
 /** Detects when no compiler call has been served for a while, which is the time to do deferred work. */
 export class QuietTimes {
   readonly #clock: Clock
+  readonly #isBuildBusy: () => boolean
   #calls = 0
   #lastAt = Number.NEGATIVE_INFINITY
 
-  constructor({ clock }: { readonly clock: Clock }) {
+  constructor({ clock, isBuildBusy = () => false }: QuietTimesComponents) {
     this.#clock = clock
+    this.#isBuildBusy = isBuildBusy
   }
 
   /** Records the start of a call. Call the returned function when it ends. */
@@ -22,9 +30,12 @@ export class QuietTimes {
     }
   }
 
-  /** Resolves when the node is quiet, or within half a second of `isLate` becoming true. Rejects if `signal` aborts. */
+  /**
+   * Resolves when the node is quiet and no build needs all cores, or within half a second of `isLate` becoming true.
+   * Rejects if `signal` aborts.
+   */
   async wait(signal: AbortSignal, isLate: () => boolean = () => false): Promise<void> {
-    while (!this.isQuiet && !isLate()) await this.#clock.sleep(QUIET_MS, signal)
+    while ((!this.isQuiet || this.#isBuildBusy()) && !isLate()) await this.#clock.sleep(QUIET_MS, signal)
   }
 
   get isQuiet(): boolean {

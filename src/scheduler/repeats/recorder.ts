@@ -82,6 +82,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     if (await finished.stored) return
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
     const plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
+    if (plan?.dependencies.obstacle !== undefined) return // Neither waiting nor another plan would remove it.
     const waiting = { hello: own.call.hello, plan, settledAt }
     if (plan === undefined) return this.#postpone(name, waiting)
     const { cache, records } = this.#components

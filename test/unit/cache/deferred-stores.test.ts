@@ -15,9 +15,9 @@ function resultOf(bytes: number): CompileResult {
   return { outputs: new Map([['main.o', new Uint8Array(bytes)]]), stdout: new Uint8Array(), stderr: new Uint8Array() }
 }
 
-function bench() {
+function bench(isBuildBusy = () => false) {
   const clock = new SimClock()
-  const quiet = new QuietTimes({ clock })
+  const quiet = new QuietTimes({ clock, isBuildBusy })
   const kept: ActionKey[] = []
   const later = new DeferredStores({
     quiet,
@@ -40,6 +40,20 @@ test('a deferred result is found meanwhile, and stored when no call has been ser
   assert.deepEqual(kept, [], 'the next call may come at once')
   await clock.run(2_000)
   assert.deepEqual([later.find(ONE), kept], [undefined, [ONE]])
+})
+
+test('a build that fills all cores with other steps defers results too, until half of the memory is used', async () => {
+  let isBusy = true
+  const { clock, later, kept } = bench(() => isBusy)
+  later.add(ONE, resultOf(MAX_BYTES / 2), 1)
+  await clock.run(5_000)
+  assert.deepEqual(kept, [])
+  later.add(OTHER, resultOf(1), 1)
+  await clock.run(5_000)
+  assert.deepEqual(kept, [ONE])
+  isBusy = false
+  await clock.run(1_000)
+  assert.deepEqual(kept, [ONE, OTHER])
 })
 
 test('a result added while others are being stored is stored too', async () => {
