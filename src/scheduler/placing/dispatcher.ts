@@ -9,6 +9,7 @@ import {
   allowedPeers,
   canRun,
   expectedMs,
+  FAR_SLOWER,
   freeSlots,
   isPreemptible,
   JOB_KINDS,
@@ -126,6 +127,18 @@ export class Dispatcher {
   /** Where the job would go now. Reserves nothing. */
   look(job: DispatchJob): Placement {
     return this.#place({ ...job, tried: NOBODY }, 0, this.peers())
+  }
+
+  /** Whether a machine that could start the job now is sure to end before a running attempt. In doubt, hedging decides later. */
+  wouldOvertake(job: DispatchJob, { lease, since }: { readonly lease: Lease; readonly since: number }): boolean {
+    const { clock, peers, relativeSpeeds } = this.#components
+    const leftMs = since + job.costMs / relativeSpeeds.of(lease.peer) - clock.now()
+    const overtakes = (speed: number) => leftMs > (FAR_SLOWER * job.costMs) / speed
+    // Among equal machines, this spares each call a placement.
+    if (!overtakes(Math.max(relativeSpeeds.local, ...peers.alive().map(({ id }) => relativeSpeeds.of(id)))))
+      return false
+    const other = this.look({ ...job, kind: 'hedge' })
+    return other.to !== 'wait' && overtakes(other.to === 'peer' ? relativeSpeeds.of(other.peer) : relativeSpeeds.local)
   }
 
   /** What the peers could take of jobs like these. */

@@ -75,7 +75,7 @@ const FAILURES_AVOIDED = 0.5
 /** Times and speeds are estimates, so those within this factor count as equal. */
 const TOLERANCE = 1.25
 /** A machine that takes this many times longer loses a job that would otherwise prefer it. */
-const FAR_SLOWER = 2
+export const FAR_SLOWER = 2
 /** A job may be sent to a full peer that will have room this soon, so that it starts while the last result is on its way. */
 const SOON_MS = 700
 

@@ -10,6 +10,7 @@ import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
 import type { LoadInterest } from '../peers/load-interest.ts'
+import { besideGuesses } from '../placing/beside-guesses.ts'
 import type { Demand } from '../placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../placing/dispatcher.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
@@ -144,17 +145,12 @@ export class BuildSpeculation {
 
   /** What the queue is told of a call that competes with these guesses. */
   beside(call: DispatchJob): DispatchJob {
-    const { cores, localSlots, lightSlots } = this.#components
-    const { ms, slots, throughput } = this.#backlog
-    // With compatible compilers an idle core is always best, because preprocessing first makes a peer's result later.
-    const prefersLocal = ms > slots * call.costMs || (call.compatible !== undefined && this.#predicted.size > 0)
-    const localRoom = (idle: number) => {
-      const room = call.localRoom?.(idle) ?? idle
-      if (![...this.#local].some(({ localRun }) => localRun !== undefined)) return room
-      // Beside a critical guess, one core stays free to feed the peers, and two if they do more than this machine.
-      return Math.min(room, cores - localSlots.used - lightSlots.used - (throughput > cores ? 2 : 1))
-    }
-    return { ...call, prefersLocal, localRoom }
+    const runsLocally = () => [...this.#local].some(({ localRun }) => localRun !== undefined)
+    return besideGuesses(this.#components, call, {
+      ...this.#backlog,
+      arePredicted: this.#predicted.size > 0,
+      runsLocally,
+    })
   }
 
   /** Including those that are running. Undefined unless the build files tell. */
@@ -200,6 +196,11 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
+    const pending = this.#candidates.size + this.#waiting.size + this.#unlearned.length
+    if (pending === 0 && !this.#mustPredict && !this.#hasMore) {
+      this.#backlog.ms = 0
+      return this.#checkOne()
+    }
     const examples = [...this.#examples, ...this.#unlearned.slice(-1)]
     const calls = new Map(examples.map((seen) => [seen, placementOf(this.#components, seen.job)]))
     const demand = this.#components.dispatcher.demandFor([...calls.values()].map((call) => asGuess(call)))

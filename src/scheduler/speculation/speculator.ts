@@ -3,9 +3,9 @@ import { RunningTasks } from '../../base/running-tasks.ts'
 import { GUESSED_BUILDS_MAX } from '../../base/speculation-limits.ts'
 import { untilAborted } from '../../base/until-aborted.ts'
 import { type Call, hasOtherView } from '../calls/call.ts'
-import type { Attempt, Executor, Job, Outcome } from '../execution/action.ts'
+import type { Executor, Job, Outcome } from '../execution/action.ts'
 import { placementOf } from '../execution/retrying-executor.ts'
-import type { RelativeSpeeds } from '../placing/relative-speeds.ts'
+import type { Dispatcher } from '../placing/dispatcher.ts'
 import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import { usesPeers } from './early-compile.ts'
@@ -14,11 +14,8 @@ import type { ObservedCommand } from './listings.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
 
 export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'> & {
-  readonly relativeSpeeds: Pick<RelativeSpeeds, 'of' | 'local'>
+  readonly dispatcher: Pick<Dispatcher, 'wouldOvertake'>
 }
-
-/** A guess on a slow peer is given up if another machine would be this many times quicker, starting from nothing. */
-const GIVE_UP_TIMES = 2
 
 /**
  * Looks ahead of the builds on this machine. A job with exactly the same action as a guess takes that over as its own
@@ -98,7 +95,7 @@ export class Speculator implements Executor {
         if (taken === undefined) job.onMiss?.()
         missed()
       }
-      const hooks = { onShareable, onMiss: learnFromMiss, remote: besideGuesses(job, build) }
+      const hooks = { onShareable, onMiss: learnFromMiss, remote: remotePlanIn(job, build) }
       const miss = isStored && step && description ? previousActions.explainMiss(step, description) : undefined
       outcome = await executor.execute({ ...job, ...hooks, ...taken }, signal)
       // The cache only held it for this build, so it is reported as the compile that it was.
@@ -130,27 +127,17 @@ export class Speculator implements Executor {
       else if (guess.spentMs > 0) build.guesses.doubtAll()
       return undefined
     }
-    if (guess.waitsInBatch && this.#components.dispatcher.look(placementOf(this.#components, job)).to === 'local')
-      return undefined
+    const { dispatcher } = this.#components
+    const placement = () => placementOf(this.#components, job)
+    if (guess.waitsInBatch && dispatcher.look(placement()).to === 'local') return undefined
     const started = await guess.attempt()
     if (started === undefined) return guess.localRun && { startedLocally: guess.localRun }
-    return guess.hasEnded || !this.#isHopeless(started, job) ? { started, lease: started.lease } : undefined
-  }
-
-  /** Whether a machine that could start the job now is sure to overtake an attempt. In doubt, hedging decides later. */
-  #isHopeless({ since, lease }: Attempt, job: Job): boolean {
-    const { clock, dispatcher, relativeSpeeds } = this.#components
-    const fastest = Math.max(relativeSpeeds.local, ...this.#components.peers().map(({ id }) => relativeSpeeds.of(id)))
-    if (job.runsAhead !== undefined || fastest <= GIVE_UP_TIMES * relativeSpeeds.of(lease.peer)) return false
-    const placement = placementOf(this.#components, job)
-    const leftMs = since + placement.costMs / relativeSpeeds.of(lease.peer) - clock.now()
-    const other = dispatcher.look({ ...placement, kind: 'hedge' })
-    const speed = other.to === 'peer' ? relativeSpeeds.of(other.peer) : relativeSpeeds.local
-    return other.to !== 'wait' && leftMs > (GIVE_UP_TIMES * placement.costMs) / speed
+    const isAtPeer = !guess.hasEnded && job.runsAhead === undefined
+    return isAtPeer && dispatcher.wouldOvertake(placement(), started) ? undefined : { started, lease: started.lease }
   }
 }
 
 /** Places a job that competes with its build's guesses. */
-function besideGuesses({ remote }: Job, build: BuildSpeculation): Job['remote'] {
+function remotePlanIn({ remote }: Job, build: BuildSpeculation): Job['remote'] {
   return remote && { ...remote, placement: (given, tried) => build.beside(remote.placement?.(given, tried) ?? given) }
 }
