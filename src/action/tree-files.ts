@@ -22,9 +22,8 @@ interface FileFacts {
   readonly folder: string
   /** Whether it is named like a header, and is neither precompiled nor in a machine-specific directory. */
   readonly isHeader: boolean
-  /** For the last two ways to name it: as in its action's key, and as in a layout or an earlier version's key. */
-  latest: FileRecord | undefined
-  earlier: FileRecord | undefined
+  /** For the last few ways to name it, the latest first. */
+  records: readonly FileRecord[]
   /** Its index in the list that was last numbered, set by whoever numbers it. This is cheaper than a map. */
   position: number
 }
@@ -48,7 +47,7 @@ export function factsOf(file: TreeFile & { readonly [FACTS]?: FileFacts }): File
   if (known !== undefined) return known
   const { path } = file
   const isHeader = HEADER.test(path) && !isPrecompiledName(path) && !isOfMachine(path)
-  const value = { folder: sharedPath(folderOf(path)), isHeader, latest: undefined, earlier: undefined, position: -1 }
+  const value = { folder: sharedPath(folderOf(path)), isHeader, records: [], position: -1 }
   Object.defineProperty(file, FACTS, { value }) // Not enumerable, so that a changed copy of the file starts without it.
   return value
 }
@@ -62,19 +61,20 @@ export function digestFiles(files: readonly TreeFile[], countsAllTimes: boolean,
 
 /** The hex digits that a number can hold exactly. */
 const ORDER_DIGITS = 12
+/** One compile names a file in up to three ways: by its path, relative to the project's root, and as in a layout. */
+const RECORDS_MAX = 3
 
 function recordOf(file: TreeFile, rename: Rename | undefined): FileRecord {
   const facts = factsOf(file)
-  const { latest, earlier } = facts
-  if (latest !== undefined && latest.rename === rename) return latest
-  if (earlier !== undefined && earlier.rename === rename) return earlier
+  const { records } = facts
+  for (const record of records) if (record.rename === rename) return record
   const name = rename?.(file.path) ?? file.path
   const content = file.madeBy ?? file.digest
-  const order = latest?.order ?? Number.parseInt(content.slice(0, ORDER_DIGITS), 16)
-  const digest = [latest, earlier].find((each) => each?.name === name)?.digest ?? digestOf(`${content}${name}`)
-  facts.earlier = latest
-  facts.latest = { file, rename, name, order, digest, timed: undefined }
-  return facts.latest
+  const order = records[0]?.order ?? Number.parseInt(content.slice(0, ORDER_DIGITS), 16)
+  const digest = records.find((each) => each.name === name)?.digest ?? digestOf(`${content}${name}`)
+  const record: FileRecord = { file, rename, name, order, digest, timed: undefined }
+  facts.records = [record, ...records].slice(0, RECORDS_MAX)
+  return record
 }
 
 function timed(record: FileRecord): string {

@@ -10,7 +10,7 @@ export interface Reached {
 /** Called for each name on the way. `found` is the entry itself, also if it is a symlink. */
 export type OnEntry = (folder: Reached, name: string, found: Reached | undefined) => void
 
-/** Resolves absolute paths one name at a time, as the kernel does. Each path and prefix is resolved only once. */
+/** Resolves absolute paths one name at a time, as the kernel does. Each entry is examined once, however it is spelled. */
 export class PathWalk {
   readonly #files: Pick<SyncFiles, 'lstat'>
   readonly #onEntry: OnEntry
@@ -30,15 +30,16 @@ export class PathWalk {
     this.#resolved.set(path, undefined) // A loop of symlinks ends here.
     const slash = path.lastIndexOf('/')
     const folder = this.resolve(path.slice(0, slash))
-    const reached = folder?.stat.kind === 'folder' ? this.#enter(folder, path.slice(slash + 1)) : undefined
+    const reached = folder?.stat.kind === 'folder' ? this.#enter(folder, path.slice(slash + 1), path) : undefined
     this.#resolved.set(path, reached)
     return reached
   }
 
-  #enter(folder: Reached, name: string): Reached | undefined {
+  #enter(folder: Reached, name: string, spelled: string): Reached | undefined {
     if (name === '' || name === '.') return folder
     if (name === '..') return folder.parent ?? folder
     const path = `${folder.path}/${name}`
+    if (path !== spelled) return this.resolve(path)
     const stat = this.#files.lstat(path)
     const found = stat && { path, stat, parent: folder }
     this.#onEntry(folder, name, found)

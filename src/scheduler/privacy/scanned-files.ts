@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import type { InputTree } from '../../action/input-tree.ts'
+import { memoize } from '../../base/memoize.ts'
 
 export interface FileNames {
   readonly cwd: string
@@ -14,7 +15,9 @@ export function fileFinder(
   { files }: Pick<InputTree, 'files'>,
   { cwd, realPath }: FileNames,
 ): (name: string) => number | undefined {
-  const indexes = new Map(files.map(({ path }, index) => [path, index]))
+  const indexes = new Map<string, number>()
+  files.forEach(({ path }, index) => void indexes.set(path, index))
+  const absolute = resolverIn(cwd)
   const realFolders = new Map<string, string>()
   const inRealFolder = (path: string) => {
     const folder = realFolders.get(dirname(path)) ?? realPath(dirname(path))
@@ -22,7 +25,10 @@ export function fileFinder(
     return join(folder, basename(path))
   }
   return (name) => {
-    const path = indexes.has(name) ? name : resolve(cwd, name)
+    const path = indexes.has(name) ? name : absolute(name)
     return indexes.get(path) ?? indexes.get(inRealFolder(path)) ?? indexes.get(realPath(path))
   }
 }
+
+/** The compiles in one directory report mostly the same relative names. */
+const resolverIn = memoize((cwd: string) => memoize((name: string) => resolve(cwd, name), 1024), 4)

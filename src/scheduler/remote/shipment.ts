@@ -70,7 +70,8 @@ export interface Packed {
 }
 
 export async function textShipment(path: string, text: Uint8Array): Promise<TextShipment> {
-  return { kind: 'text', path, bytes: text.length, packed: await compress(text) }
+  // The compressor's buffer is several times as large as its contents, and a guess keeps its shipment for long.
+  return { kind: 'text', path, bytes: text.length, packed: Buffer.from(await compress(text)) }
 }
 
 /** Sends a request with preprocessed source, and resolves to the worker's answer. */

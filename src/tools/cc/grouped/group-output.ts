@@ -22,7 +22,7 @@ export class GroupOutput {
   readonly #texts: Buffer[] = []
   readonly #rules: string[] = []
   #stderr = ''
-  /** The text or rule that is being read. Its last bytes are kept apart, because they may begin a delimiter. */
+  /** The text or rule that is being read. Its last bytes are kept apart if they may begin a delimiter. */
   #chunks: Buffer[] = []
   #tail: Buffer = Buffer.of()
   #sources = 0
@@ -39,7 +39,8 @@ export class GroupOutput {
 
   /** Returns the sources that these bytes complete, in order. */
   push(stream: 'stdout' | 'stderr', bytes: Uint8Array): readonly SourceOutput[] {
-    if (stream === 'stdout') this.#readStdout(Buffer.concat([this.#tail, bytes]))
+    if (stream === 'stdout')
+      this.#readStdout(this.#tail.length > 0 ? Buffer.concat([this.#tail, bytes]) : asBuffer(bytes))
     else this.#stderr += asBuffer(bytes).toString('latin1')
     const complete: SourceOutput[] = []
     for (;;) {
@@ -72,8 +73,11 @@ export class GroupOutput {
       if (this.#rulesLeft === this.#sources) this.#rules.push(Buffer.concat(chunks).toString('latin1'))
       this.#rulesLeft -= 1
     }
-    const kept = this.#rulesLeft === 0 ? this.#ruleStart.length : Number(rest.at(-1) === BACKSLASH)
-    const cut = Math.max(0, rest.length - kept)
+    const start =
+      this.#rulesLeft === 0
+        ? rest.indexOf(this.#ruleStart.subarray(0, 1), -this.#ruleStart.length)
+        : rest.indexOf(BACKSLASH, -1)
+    const cut = start < 0 ? rest.length : start
     this.#chunks.push(rest.subarray(0, cut))
     this.#tail = rest.subarray(cut)
   }

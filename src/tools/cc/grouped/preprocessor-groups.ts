@@ -20,8 +20,9 @@ export interface GroupedText extends SourceText {
 }
 
 interface Member extends GroupRequest {
-  readonly result: PromiseWithResolvers<GroupedText | undefined>
-  isSettled: boolean
+  /** Undefined once it has its result. A member lives until its build asks for it, and must not hold its text that long. */
+  deliver: ((text: GroupedText | undefined) => void) | undefined
+  readonly isServed: PromiseWithResolvers<boolean>
   isAsked?: true
   /** The sources that its process has not finished. */
   unfinished?: readonly Member[]
@@ -56,7 +57,8 @@ export class PreprocessorGroups {
   /** Resolves to undefined if the source has to be preprocessed alone, or was cancelled. No earlier process serves it. */
   async preprocess(request: GroupRequest, signal: AbortSignal): Promise<GroupedText | undefined> {
     if (signal.aborted || /^[-@]/.test(request.source)) return undefined
-    const member: Member = { ...request, result: Promise.withResolvers(), isSettled: false }
+    const result = Promise.withResolvers<GroupedText | undefined>()
+    const member: Member = { ...request, deliver: result.resolve, isServed: Promise.withResolvers() }
     const leave = () => settle(member)
     void request.asked.then(() => {
       member.isAsked = true
@@ -64,7 +66,7 @@ export class PreprocessorGroups {
     })
     signal.addEventListener('abort', leave, { once: true })
     if (this.#gathered.push(member) === 1) void this.#startGathered()
-    return member.result.promise.finally(() => signal.removeEventListener('abort', leave))
+    return result.promise.finally(() => signal.removeEventListener('abort', leave))
   }
 
   async #startGathered(): Promise<void> {
@@ -81,9 +83,9 @@ export class PreprocessorGroups {
   /** Those that one process could not serve get another, for as long as that pays. Never rejects. */
   async #serve(members: readonly Member[]): Promise<void> {
     const ended = new AbortController()
-    const waiting = () => members.filter(({ isSettled }) => !isSettled)
+    const waiting = () => members.filter(({ deliver }) => deliver !== undefined)
     // A process that has served everybody ends by itself.
-    void Promise.all(members.map(({ result }) => result.promise)).then((all) => all.at(-1) || ended.abort())
+    void Promise.all(members.map(({ isServed }) => isServed.promise)).then((all) => all.at(-1) || ended.abort())
     try {
       const [first, second] = waiting()
       const known = first && second && (await this.#commandOf(first, ended.signal))
@@ -106,7 +108,7 @@ export class PreprocessorGroups {
     for (const member of sources) member.unfinished = unfinished
     const onResult = (member: Member, result: SourceResult) => {
       unfinished.shift()
-      if (member.isSettled || (result === 'renamed' && !member.isAsked)) return
+      if (member.deliver === undefined || (result === 'renamed' && !member.isAsked)) return
       if (typeof result === 'string') return settle(member)
       served += 1
       known.texts += 1
@@ -137,6 +139,7 @@ function commandKey({ toolchain, command }: GroupRequest): string {
 
 /** Only the first call counts. */
 function settle(member: Member, text?: GroupedText): void {
-  member.isSettled = true
-  member.result.resolve(text)
+  member.deliver?.(text)
+  member.deliver = undefined
+  member.isServed.resolve(text !== undefined)
 }

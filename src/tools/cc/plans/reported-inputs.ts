@@ -79,9 +79,9 @@ export function firstUnknown(
   for (const { path } of known) if (path.includes('\\')) paths.add(asClangLists(path))
   const spelledOtherwise = unknown.filter(isUnknown)
   if (hasUnspellableName(known)) return undefined
-  const identities = new Set(known.map(({ stat }) => `${stat?.dev} ${stat?.ino}`))
+  const byInode = Map.groupBy(known, ({ stat }) => stat?.ino)
   return spelledOtherwise.find((name) => {
     const stat = disk.stat(inFolder(cwd, name))
-    return typeof stat !== 'object' || !identities.has(`${stat.dev} ${stat.ino}`)
+    return typeof stat !== 'object' || !byInode.get(stat.ino)?.some((file) => file.stat?.dev === stat.dev)
   })
 }

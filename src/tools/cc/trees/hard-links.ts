@@ -14,8 +14,11 @@ export function hardLinksAmong(
   entries: readonly FileEntry[],
   realPath: (entry: FileEntry) => string | undefined,
 ): readonly HardLink[] {
-  if (new Set(entries.map(({ stat }) => stat?.ino)).size === entries.length) return []
-  return [...Map.groupBy(entries, fileIdentity).values()].flatMap((names) => {
+  const [seen, repeated] = [new Set<unknown>(), new Set<unknown>()]
+  for (const { stat } of entries) (seen.has(stat?.ino) ? repeated : seen).add(stat?.ino)
+  if (repeated.size === 0) return []
+  const suspects = entries.filter(({ stat }) => repeated.has(stat?.ino))
+  return [...Map.groupBy(suspects, fileIdentity).values()].flatMap((names) => {
     const [first = '', ...others] = new Set(names.map((entry) => realPath(entry) ?? entry.path))
     return others.map((path) => ({ path, first }))
   })

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { nextTurn } from '../../../../../src/base/clock.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
 import { Slots } from '../../../../../src/base/slots.ts'
+import { ownBuffers } from '../../../../../src/node/machine/spare-memory.ts'
 import { switchesPreprocessorWarnings } from '../../../../../src/tools/cc/grouped/diagnostic-pragmas.ts'
 import { GroupOutput } from '../../../../../src/tools/cc/grouped/group-output.ts'
 import { GroupVerdicts } from '../../../../../src/tools/cc/grouped/group-verdicts.ts'
@@ -76,6 +78,34 @@ test('each text arrives when it is complete, and a source that the build asks fo
     'text 200',
     'alone 105',
   ])
+})
+
+test('a text is not kept in memory until the build asks for its source', async () => {
+  const clock = new SimClock()
+  const runInNode = fakePreprocessor({ work: () => clock.sleep(10).then(() => 1) })
+  const groups = new PreprocessorGroups({
+    clock,
+    log: silentLog,
+    random: new SimRandom(1),
+    lightSlots: new Slots(2),
+    runInNode,
+  })
+  const command = { argv: ['clang'], cwd: '/', env: [], listsSystemHeaders: false }
+  const asked = Promise.withResolvers<void>()
+  const results = [...'abc'].map(async (source) => {
+    const request = { source, command, asked: asked.promise, toolchain: '', dependency: undefined }
+    const grouped = await groups.preprocess(request, new AbortController().signal)
+    return new WeakRef(grouped?.text ?? assert.fail(`${source} was not grouped`))
+  })
+  await clock.run(1_000)
+  const texts = await Promise.all(results)
+  await nextTurn()
+  ownBuffers.collect('major')
+  assert.deepEqual(
+    texts.flatMap((text) => text.deref() ?? []),
+    [],
+  )
+  asked.resolve()
 })
 
 test('a compiler gets groups once its probe has passed, and none after a difference, even after a restart', async () => {
