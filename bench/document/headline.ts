@@ -70,7 +70,8 @@ function line({ work, suite, table, rival, rivalName = rival }: Headline, result
   const ratios = theirs === undefined ? [] : ratiosOf(ours, theirs)
   if (found === undefined || ratios.length === 0) return ''
   const [own, other] = [ours, theirs].map((row) => `${twoDigits(median(countedValues(row)))} ${found.unit}`)
-  return `|${work}|${own}|${rivalName}, ${other}|${twoDigits(median(ratios))}|${ratios.length}|\n`
+  const rounds = Math.min(ratios.length, countedValues(theirs).length)
+  return `|${work}|${own}|${rivalName}, ${other}|${twoDigits(median(ratios))}|${rounds}|\n`
 }
 
 function twoDigits(value: number): string {

@@ -189,11 +189,11 @@ export class CompileCache {
     return this.#storing.ended()
   }
 
-  /** Resolves when the results so far are in the local store. */
-  async flush(): Promise<void> {
+  /** Resolves when the results so far are in the local store. Each deferred one waits for `beforeEach`. */
+  async flush(beforeEach?: () => Promise<void>): Promise<void> {
     this.#batcher.release()
     await this.#storing.ended()
-    await this.#deferred.flush()
+    await this.#deferred.flush(beforeEach)
   }
 
   /**

@@ -7,6 +7,8 @@ interface Waiting {
   readonly result: CompileResult
   readonly costMs: number
   readonly bytes: number
+  /** A flush and the queue itself may reach a result at the same time. */
+  storing?: Promise<void>
 }
 
 export interface DeferredStoresComponents {
@@ -60,9 +62,12 @@ export class DeferredStores {
     this.#bytes = 0
   }
 
-  /** Stores the results that are pending now, without waiting for the node to be idle. */
-  async flush(): Promise<void> {
-    for (const [key, waiting] of [...this.#waiting]) await this.#store(key, waiting)
+  /** Stores the results that are pending now, without waiting for anything but `beforeEach`. */
+  async flush(beforeEach?: () => Promise<void>): Promise<void> {
+    for (const [key, waiting] of [...this.#waiting]) {
+      if (this.#waiting.has(key)) await beforeEach?.()
+      await this.#store(key, waiting)
+    }
   }
 
   /** Stores all pending results now. Idempotent. */
@@ -83,7 +88,9 @@ export class DeferredStores {
   }
 
   async #store(key: ActionKey, waiting: Waiting): Promise<void> {
-    if (this.#waiting.get(key) === waiting) await this.#components.store(key, waiting.result, waiting.costMs)
+    if (this.#waiting.get(key) !== waiting) return
+    waiting.storing ??= this.#components.store(key, waiting.result, waiting.costMs)
+    await waiting.storing
     if (this.#waiting.get(key) === waiting) this.discard(key) // Only now, so that lookups always find it somewhere.
   }
 

@@ -114,7 +114,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
       if (!signal.aborted) await whenQuiet()
       if (clock.now() > this.#stopBy) break
       this.#waiting.delete(name)
-      await cache.flush()
+      await cache.flush(whenQuiet) // The pause may be shorter than it takes to store them all.
       if (plan !== undefined && isFinal(await this.#attempt(name, hello, plan))) continue
       if (isFinal(await this.#attemptAnew(name, hello)) || clock.now() >= settledAt || signal.aborted) continue
       await pause(clock, settledAt - clock.now(), signal)

@@ -102,3 +102,23 @@ test('so many bytes wait, and room is made when it is half full, whatever is ser
   assert.deepEqual(kept, [ONE], 'what is no more than half waits for its time')
   await later.stop()
 })
+
+test('a flush can give way to a build that goes on after a short pause', async () => {
+  const { clock, quiet, later, kept } = bench((): boolean => kept.length > 0)
+  const leave = quiet.enter()
+  later.add(ONE, RESULT, 1)
+  later.add(OTHER, RESULT, 1)
+  void later.flush(() => quiet.wait(new AbortController().signal))
+  leave()
+  await clock.run(5_000)
+  assert.deepEqual(kept, [ONE])
+  await later.flush()
+  assert.deepEqual(kept, [ONE, OTHER])
+})
+
+test('a result is stored once, although it is flushed while the queue stores it', async () => {
+  const { later, kept } = bench()
+  later.add(ONE, RESULT, 1)
+  await Promise.all([later.flush(), later.flush(), later.stop()])
+  assert.deepEqual(kept, [ONE])
+})
