@@ -75,7 +75,8 @@ export interface SharedCacheComponents {
   readonly sessions: SessionPool
   readonly peers: PeerTable
   readonly meshKey: Uint8Array | undefined
-  readonly isBuildBusy: () => boolean
+  readonly isBuilding: () => boolean
+  readonly freeCores: () => number
 }
 
 export type SharedCache = ReturnType<typeof shareCache>
@@ -83,7 +84,7 @@ export type SharedCache = ReturnType<typeof shareCache>
 /** Connects the local store to the mesh cache, as both server and client. */
 export function shareCache(basics: NodeBasics, components: SharedCacheComponents) {
   const { clock, log, settings, stateDirectory, stops } = basics
-  const { cache, mesh, sessions, peers, meshKey, isBuildBusy } = components
+  const { cache, mesh, sessions, peers, meshKey, isBuilding, freeCores } = components
   const { self, signatures } = mesh
   const { rules } = cache
   const fileNamed = (name: StateFileName) => stateFile(log, stateDirectory, name)
@@ -112,6 +113,8 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   serveCache({ ...parts, mesh, relay: { sent, mesh: meshCache } })
   peers.subscribe({ joined: (peer) => meshCache.greet(peer), left: (peer) => claims.drop(peer) })
 
+  // Replicating costs more than storing, so a backlog from a short pause would compete with the rest of the build.
+  const isBuildBusy = () => isBuilding() && (freeCores() < 1 || meshCache.hasBacklog)
   const quiet = new QuietTimes({ clock, isBuildBusy })
   const laterMaxBytes = Math.min(DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE * memoryBytes())
   const compileCacheParts = {

@@ -129,8 +129,8 @@ async function startParts(
   const lost = new LostPeers({ clock, log, peers, jobs })
   // Compiles for peers are not subtracted: local builds take priority.
   const freeCores = (): number => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used
-  const isBuildBusy = (): boolean => ahead?.builds.any === true && freeCores() < 1
-  const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey, isBuildBusy })
+  const isBuilding = (): boolean => ahead?.builds.any === true
+  const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey, isBuilding, freeCores })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter, history)
   const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, meshKey: inviter.meshKey })
   const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }

@@ -154,6 +154,11 @@ export class MeshCache {
     this.end(key)
   }
 
+  /** Whether results are stored faster than their replicas get them. */
+  get hasBacklog(): boolean {
+    return this.#shares.hasBacklog
+  }
+
   /** Nothing is sent after this resolves. */
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('this node is stopping'))

@@ -22,6 +22,11 @@ export class ShareQueue<T> {
     return true
   }
 
+  /** Whether keys arrive faster than they are shared. */
+  get hasBacklog(): boolean {
+    return this.#waiting.size > CACHE_SHARES_AT_ONCE_MAX
+  }
+
   has(key: ActionKey): boolean {
     return this.#waiting.has(key) || this.#running.has(key)
   }

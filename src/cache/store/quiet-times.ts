@@ -5,7 +5,7 @@ const QUIET_MS = 500
 
 export interface QuietTimesComponents {
   readonly clock: Clock
-  /** Whether a build has no core to spare, even if it calls no compiler. */
+  /** Whether deferred work would slow a build down, even if that calls no compiler at present. */
   readonly isBuildBusy?: () => boolean
 }
 
@@ -31,7 +31,7 @@ export class QuietTimes {
   }
 
   /**
-   * Resolves when the node is quiet and no build needs all cores, or within half a second of `isLate` becoming true.
+   * Resolves when the node is quiet and no build is busy, or within half a second of `isLate` becoming true.
    * Rejects if `signal` aborts.
    */
   async wait(signal: AbortSignal, isLate: () => boolean = () => false): Promise<void> {
