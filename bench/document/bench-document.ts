@@ -29,7 +29,14 @@ export function benchDocument(
 }
 
 function runLine(result: SuiteResult): string {
-  return `Measured ${result.takenAt.slice(0, 10)} at revision \`${result.revision}\`, in ${counted(roundsOf(latestTables(result)), 'round')}.`
+  const rounds = roundsOf(latestTables(result))
+  const rows = latestTables(result).flatMap((table) => table.rows)
+  const fewer = rows.flatMap(({ contender, runs: { length } }) =>
+    length > 0 && length < rounds ? `${contender} in ${length}` : [],
+  )
+  const exceptions = fewer.length > 0 ? ` (${[...new Set(fewer)].join(', ')})` : ''
+  const isMixed = rows.some(({ runs }) => runs.some(({ revision }) => revision && revision !== result.revision))
+  return `Measured ${result.takenAt.slice(0, 10)} at ${isMixed ? 'revisions up to' : 'revision'} \`${result.revision}\`, in ${counted(rounds, 'round')}${exceptions}.`
 }
 
 function latestTables({ tables }: SuiteResult): readonly Table[] {

@@ -46,6 +46,7 @@ const HEADLINES: readonly Headline[] = [
     rivalName: 'plain make',
   })),
   { work: 'curl from scratch on the simulated desk', suite: 'desk-curl', table: cold, rival: 'distcc' },
+  { work: 'CPython from scratch on the simulated desk', suite: 'desk-cpython', table: cold, rival: 'distcc' },
   {
     work: '300 sources of LLVM from the cache (replayed)',
     suite: 'replay-costs',

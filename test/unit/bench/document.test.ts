@@ -135,6 +135,14 @@ describe('the document', () => {
     assert.match(benchDocument([suite], [broken], files), /results are missing:\*\* the disk is full/)
   })
 
+  test('does not claim more rounds than a baseline has had', () => {
+    const rows = [row('distcc', [60]), row('hybridgrid', [30, 36])]
+    const result = { ...RESULT, tables: [{ ...TABLE, title: 'from scratch', rows }] }
+    assert.match(benchDocument([suite], [result], files), /in 2 rounds \(distcc in 1\)\./)
+    const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
+    assert.match(withHeadline(header, [{ ...result, suite: 'redis' }]), /\|0\.55\|1\|\n$/)
+  })
+
   test('names suites that were never measured', () => {
     assert.match(benchDocument([suite], [], files), /^Not measured: `single-file`\.$/m)
     assert.doesNotMatch(benchDocument([suite], [], files), /One file/)

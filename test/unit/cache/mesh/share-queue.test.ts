@@ -59,3 +59,12 @@ test('once stopped, nothing more is begun', async () => {
   assert.equal(running.length, CACHE_SHARES_AT_ONCE_MAX)
   assert.equal(shares.add(keyOf('more'), ''), false)
 })
+
+test('there is a backlog while more keys wait than can be shared at once', async () => {
+  const { shares, running } = queue()
+  for (let at = 0; at <= 2 * CACHE_SHARES_AT_ONCE_MAX; at += 1) shares.add(keyOf(`${at}`), `${at}`)
+  assert.equal(shares.hasBacklog, true)
+  running[0]?.end()
+  await settle()
+  assert.equal(shares.hasBacklog, false)
+})
