@@ -38,3 +38,5 @@ export const SUB_MAKES_PER_SEARCH = 12
 export const UNLISTED_CALLS_MAX = 64
 /** Nesting of includes, variables and prerequisites. It also ends cycles. */
 export const BUILD_FILE_DEPTH_MAX = 64
+/** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
+export const UNLEARNED_MAX = 64

@@ -4,7 +4,7 @@ import { inFolder } from '../../base/file-name.ts'
 import { memoize } from '../../base/memoize.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
-import { PREDICTIONS_MAX, SILENT_MS, TRIES_MAX } from '../../base/speculation-limits.ts'
+import { PREDICTIONS_MAX, SILENT_MS, TRIES_MAX, UNLEARNED_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
@@ -396,6 +396,4 @@ export class BuildSpeculation {
   }
 }
 
-/** Calls that wait for a peer to have room before they are learned from. Each holds its input tree. */
-const UNLEARNED_MAX = 64
 const STOPPED = new Error('the build has ended')
