@@ -111,10 +111,8 @@ export class LinkWalk {
 
   #open(path: string, form: LibraryForm): boolean {
     if (!this.#isNew(`file ${form} ${path}`)) return true
-    const entry = this.#take(path)
-    if (entry === undefined) return false
-    const part = this.#components.part(entry)
-    if (part.kind === 'unknown') return false
+    const { entry, part } = this.#parse(path) ?? {}
+    if (entry === undefined || part === undefined || part.kind === 'unknown') return false
     if (part.kind === 'script') return part.inputs?.every((input) => this.#ofScript(input, path, form)) ?? false
     if (part.machine !== undefined) this.#machines.add(part.machine)
     if (part.kind === 'shared') {
@@ -141,8 +139,7 @@ export class LinkWalk {
   /** Opens a `-T` script, and every file that one of its words names: even a section description can load an object. */
   #script(path: string, form: LibraryForm): boolean {
     if (!this.#isNew(`script ${form} ${path}`)) return true
-    const entry = this.#take(path)
-    const part = entry && this.#components.part(entry)
+    const part = this.#parse(path)?.part
     if (part?.kind !== 'script') return this.#open(path, form)
     return part.words.every((word) => {
       if (word.startsWith('-l')) return this.#library(word.slice(2), form)
@@ -181,8 +178,7 @@ export class LinkWalk {
     )
     const existing = candidates.filter((path) => this.#lookAt(path) !== 'absent')
     const isShared = (path: string) => {
-      const entry = this.#take(path)
-      const part = entry && this.#components.part(entry)
+      const part = this.#parse(path)?.part
       if (part?.kind !== 'shared') return false
       if (this.#machines.has(part.machine ?? '')) this.#shared.set(path, part)
       return true
@@ -196,13 +192,26 @@ export class LinkWalk {
 
   /** Records an input file. Returns undefined if it is missing or unreadable, or exceeds a limit. */
   #take(path: string): FileEntry | undefined {
+    const entry = this.#add(path)
+    return entry && this.#components.files.content(entry) && entry
+  }
+
+  /** Like `#take`. Parsing comes first, so that a new file is read and hashed only once. */
+  #parse(path: string): { readonly entry: FileEntry; readonly part: LinkPart } | undefined {
+    const entry = this.#add(path)
+    if (entry === undefined) return undefined
+    const part = this.#components.part(entry)
+    return this.#components.files.content(entry) && { entry, part }
+  }
+
+  #add(path: string): FileEntry | undefined {
     const { pass, limits } = this.#init
     const entry = this.#components.files.lookup(path, pass)
     if (entry.stat === undefined || entry.stat.size > limits.fileMaxBytes) return undefined
     if (!this.files.has(entry)) this.#bytes += entry.stat.size
     this.files.add(entry)
     const fits = this.files.size <= limits.filesMax && this.#bytes <= limits.totalMaxBytes
-    return fits && this.#components.files.content(entry) !== undefined ? entry : undefined
+    return fits ? entry : undefined
   }
 
   /** Returns the state of `path`, and records it as a failed lookup if it is absent. */
