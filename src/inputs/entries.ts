@@ -99,6 +99,8 @@ export interface Folder {
   lookups: number
   /** The parent directory, if its listing can show that this one is absent. */
   readonly parent: Folder | undefined
+  /** The parent's `changes` if its listing showed that in the last pass, and otherwise -1. */
+  listedAt: number
   route: FolderRoute | undefined
   /** The last pass in which `route` was checked. */
   routedIn: number

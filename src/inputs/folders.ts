@@ -42,6 +42,7 @@ export class Folders {
       selected: undefined,
       lookups: 0,
       parent,
+      listedAt: -1,
       route: undefined,
       routedIn: -1,
       notedBy: 0,
@@ -59,6 +60,7 @@ export class Folders {
     // Use the parent only if it is already listed: listing it just for this would cost more than one `stat`.
     const surelyAbsent =
       folder.state === 'absent' && parent?.names !== undefined && this.lacks(parent, nameOf(folder), pass)
+    folder.listedAt = surelyAbsent ? parent.changes : -1
     const found = surelyAbsent ? undefined : this.#files.stat(folder.path)
     const state = found === 'blocked' ? found : found?.kind === 'folder' ? found : 'absent'
     if (!isUnchanged(folder.state, state)) {

@@ -3,7 +3,7 @@ import { TIMESTAMP_GRANULE_MS } from '../../base/settled.ts'
 import { type ChangeTimes, type FileStat, isSameStat, type SyncFiles } from '../../base/sync-files.ts'
 import { type Moment, momentOf } from '../cacheable.ts'
 import type { FolderEvents } from './folder-events.ts'
-import type { InputPath, InputPaths } from './input-paths.ts'
+import { type InputPath, type InputPaths, isKnownAbsent, withoutAbsentFolders } from './input-paths.ts'
 import { PathWalk, type Reached } from './path-walk.ts'
 
 export interface InputCheckComponents {
@@ -46,7 +46,7 @@ export class InputCheck {
   }
 
   /** Call this before a program reads the inputs, with those that are known by then. Later calls do nothing. */
-  watch({ files, probed }: InputPaths): void {
+  watch({ files, probed: lookups }: InputPaths): void {
     if (this.#watchedAt !== undefined) return
     const { clock, treeFiles, folderEvents } = this.#components
     const watch = (folder: Reached) => folderEvents?.watch(folder) && this.#watched.add(folder.path)
@@ -55,8 +55,10 @@ export class InputCheck {
       // Every compile writes to /tmp many times, so that is watched only if something is looked up in it.
       if (found === undefined || (folder.stat.mode & STICKY) === 0) watch(folder)
     })
-    const parents = new Set([files, probed].flatMap((inputs) => inputs.map(({ folder }) => folder.path)))
-    for (const path of parents) {
+    const probed = withoutAbsentFolders(lookups)
+    const parents = new Set<InputPath['folder']>()
+    for (const inputs of [files, probed]) for (const { folder } of inputs) parents.add(folder)
+    for (const { path } of parents) {
       const folder = walk.resolve(path)
       if (folder?.stat.kind === 'folder') watch(folder)
     }
@@ -105,7 +107,7 @@ export class InputCheck {
       if (stat === undefined || isRecent(stat, before) || (before !== undefined && !isSameStat(before, stat)))
         return { cause: 'changed', path: input.path }
     }
-    for (const input of probed) {
+    for (const input of withoutAbsentFolders(probed)) {
       const parent = walk.resolve(input.folder.path)
       if (parent === undefined) continue
       if (isKnownAbsent(input)) checkEntry(parent, input.name)
@@ -125,11 +127,6 @@ const STICKY = 0o1000
 
 function isPlainFile({ stat }: InputPath): boolean {
   return stat !== undefined && stat.link === undefined
-}
-
-/** A scanner also calls a dangling symlink absent, but a listing does not. */
-function isKnownAbsent({ listedAt, folder }: InputPath): boolean {
-  return listedAt !== undefined && listedAt === folder.changes
 }
 
 /** A new entry sets both of a directory's times. Renaming the directory sets only its ctime. */

@@ -15,11 +15,40 @@ export interface InputPaths {
 /** A scanner's `FileEntry` fits this type. Its optional fields spare a system call, and must be from after the run. */
 export interface InputPath {
   readonly path: string
-  readonly folder: { readonly path: string; readonly changes?: number }
+  readonly folder: InputFolder
   readonly name: string
   readonly stat?: FileStat | undefined
   /** Equal to the directory's `changes` if its listing lacks this name. */
   readonly listedAt?: number
+}
+
+/** A scanner's `Folder` fits this type. */
+interface InputFolder {
+  readonly path: string
+  readonly changes?: number
+  readonly parent?: InputFolder | undefined
+  /** Equal to the parent's `changes` if its listing lacks this directory. */
+  readonly listedAt?: number
+}
+
+/** A scanner also calls a dangling symlink absent, but a listing does not. */
+export function isKnownAbsent({ listedAt, folder }: InputPath): boolean {
+  return listedAt !== undefined && listedAt === folder.changes
+}
+
+/** Replaces the lookups in a directory that is known to be absent with one of that directory. Most lookups are of this kind. */
+export function withoutAbsentFolders(probed: readonly InputPath[]): readonly InputPath[] {
+  const kept: InputPath[] = []
+  let replaced: InputFolder | undefined
+  for (const input of probed) {
+    const { path, parent, listedAt } = input.folder
+    if (listedAt === undefined || listedAt !== parent?.changes || !isKnownAbsent(input)) kept.push(input)
+    else if (input.folder !== replaced) {
+      replaced = input.folder
+      kept.push({ path, folder: parent, name: path.slice(path.lastIndexOf('/') + 1), listedAt })
+    }
+  }
+  return kept
 }
 
 export const NO_PATHS: InputPaths = { files: [], probed: [] }

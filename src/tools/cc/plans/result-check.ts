@@ -125,7 +125,7 @@ export class ResultCheck {
     const change = await this.#change(readUntil)
     if (change?.cause !== undefined && this.#isUnreadHeader(change.cause, result))
       this.#components.scannerChecks.noteGenerated(this.#compile.sourcePath, change.cause)
-    return change ?? this.unlistedInput(result)
+    return change ?? (inputList === undefined ? this.unlistedInput(result) : undefined)
   }
 
   /** Another file is no fault of the scanner here: a header may have come and gone while a guess ran. */

@@ -9,7 +9,8 @@ import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../../src/base/system-syn
 import { momentOf } from '../../../../src/cache/cacheable.ts'
 import { FolderEvents } from '../../../../src/cache/inputs/folder-events.ts'
 import { InputCheck } from '../../../../src/cache/inputs/input-check.ts'
-import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import { pathsIn, withoutAbsentFolders } from '../../../../src/cache/inputs/input-paths.ts'
+import { PathTable } from '../../../../src/inputs/path-table.ts'
 import { FolderWatcher, inotifyQueueMax } from '../../../../src/node/watch-folder.ts'
 
 const PROJECT = `mkdir -p src one/sub two/sub first; touch src/a.c one/sub/a.h two/sub/a.h one/b.h two/b.h
@@ -19,19 +20,30 @@ const PROBED = ['first/a.h', 'first/sys/a.h', 'first/dangling.h', 'first/loop/a.
 /** Lets the kernel's clock for file times move on. */
 const TICK = 'sleep 0.02'
 
-async function survives(script: string, { events = true, watches = true, endsWatches = false } = {}) {
+async function survives(script: string, { events = true, watches = true, endsWatches = false, isListed = false } = {}) {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-inputs-')))
   const folderEvents = events
     ? new FolderEvents({ clock, folderWatcher: new FolderWatcher({ clock }), drain: drainEvents })
     : undefined
   try {
     execFileSync('sh', ['-ec', PROJECT], { cwd })
-    const paths = { files: pathsIn(cwd, FILES), probed: pathsIn(cwd, PROBED) }
+    // A day later, every directory has settled and can be listed.
+    const table = new PathTable({
+      files: systemSyncFiles(),
+      clock: { ...clock, wallTime: () => clock.wallTime() + 864e5 },
+    })
+    const scanned = () => {
+      const pass = table.passes.begin()
+      table.lacksAny(`${cwd}/first`, () => false, pass)
+      return PROBED.map((name) => table.lookup(`${cwd}/${name}`, pass))
+    }
+    const paths = () => ({ files: pathsIn(cwd, FILES), probed: isListed ? scanned() : pathsIn(cwd, PROBED) })
+    if (isListed) assert.ok(withoutAbsentFolders(scanned()).some(({ name }) => name === 'sys'))
     const check = new InputCheck({ clock, treeFiles: systemSyncFiles(), folderEvents }, momentOf(clock))
-    if (watches) check.watch(paths)
+    if (watches) check.watch(paths())
     execFileSync('sh', ['-ec', `${TICK}; ${script}`], { cwd })
     if (endsWatches) folderEvents?.clear()
-    return await check.areUnchanged(paths)
+    return await check.areUnchanged(paths())
   } finally {
     folderEvents?.clear()
     rmSync(cwd, { recursive: true })
@@ -47,6 +59,7 @@ const SEEN_BY_TIMES = {
   'a link to a file is switched and restored': 'ln -sf ../two/b.h src/b.h; ln -sf ../board/b.h src/b.h',
   'a directory is moved away and back': 'mv one old; mv old one',
   'a directory is replaced, and then written to': `mv one old; mv two one; ${BUILD}`,
+  'a missing directory appears': 'mv two/sub first/sys',
   'a missing file appears': 'touch first/a.h',
 }
 const SEEN_BY_EVENTS = {
@@ -67,6 +80,13 @@ for (const events of [false, true]) {
       test(`have changed if ${name}`, async () => assert.ok(!(await survives(script, { events }))))
   })
 }
+
+suite('inputs whose absence a listing shows', { skip: process.platform !== 'linux' && 'needs inotify' }, () => {
+  test('are unchanged if the build writes beside them', async () =>
+    assert.ok(await survives(BUILD, { isListed: true })))
+  for (const [name, script] of Object.entries({ ...SEEN_BY_TIMES, ...SEEN_BY_EVENTS }))
+    test(`have changed if ${name}`, async () => assert.ok(!(await survives(script, { isListed: true }))))
+})
 
 suite('lost events leave inputs in doubt', { skip: process.platform !== 'linux' && 'needs inotify' }, () => {
   const queueMax = inotifyQueueMax()
