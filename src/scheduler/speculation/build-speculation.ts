@@ -4,7 +4,7 @@ import { inFolder } from '../../base/file-name.ts'
 import { memoize } from '../../base/memoize.ts'
 import { pause } from '../../base/repeat.ts'
 import type { RunningTasks } from '../../base/running-tasks.ts'
-import { PREDICTIONS_MAX, SILENT_MS, TRIES_MAX, UNLEARNED_MAX } from '../../base/speculation-limits.ts'
+import { PREDICTIONS_MAX, SILENT_MS, UNLEARNED_MAX } from '../../base/speculation-limits.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { Job, Outcome } from '../execution/action.ts'
 import type { ExecutorComponents } from '../execution/components.ts'
@@ -17,6 +17,7 @@ import type { CallFiles, Planned } from '../planning/tool.ts'
 import { BATCH_MAX, Batch, isBatchDue } from './batch.ts'
 import { BuildCounts } from './build-counts.ts'
 import { asGuess, type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
+import { Candidates } from './candidates.ts'
 import { planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
@@ -41,6 +42,13 @@ export type BuildSpeculationComponents = GuessComponents &
     readonly cores: number
   }
 
+/** A call that has begun, with the guess for its output. `end` must follow. */
+interface OpenCall {
+  readonly guess: Guess | undefined
+  readonly stored: StoredGuess | undefined
+  readonly end: (outcome: Outcome | undefined) => void
+}
+
 /** How often to look for room, or for an output's directory, without an event. */
 const TICK_MS = 100
 
@@ -51,18 +59,10 @@ export class BuildSpeculation {
   readonly #outdated: Outdated
   readonly guesses: Guesses
   readonly #stopping = new AbortController()
-  /** The outputs that the build has asked for. */
-  readonly #asked = new Set<string>()
   readonly #unlearned: Seen[] = []
-  /** By output. */
-  #candidates = new Map<string, Candidate>()
-  /** All that were last predicted, including those that have been guessed. */
-  #predicted = new Map<string, Candidate>()
-  /** The calls that they are derived from. */
-  #examples: ReadonlySet<Seen> = new Set()
+  readonly #candidates: Candidates
   readonly #began: number
   #mustPredict = false
-  #hasMore = false
   readonly #counts = new BuildCounts()
   /** When a call last began or ended. */
   #calledAt = 0
@@ -92,28 +92,27 @@ export class BuildSpeculation {
     this.#began = components.clock.now()
     this.#waker = new Waker(components.clock, TICK_MS, this.#stopping.signal)
     this.guesses = new Guesses(components)
+    this.#candidates = new Candidates(this.guesses)
   }
 
-  /** Records the beginning of a call, and returns the guess for its output. `ended` must follow. */
-  begins(
-    { call }: Pick<Job, 'call'>,
-    { output }: CallFiles,
-  ): { readonly guess: Guess | undefined; readonly stored: StoredGuess | undefined } {
+  /** Records the beginning of a call. */
+  begins({ call }: Pick<Job, 'call'>, { output }: CallFiles): OpenCall {
     const id = this.#forecast.pathOf(call.hello.cwd, output)
-    // A build that makes an output again, as with profile-guided optimization, will make the others again, too.
-    if (this.#asked.has(id) && this.#candidates.size === 0) {
-      this.#asked.clear()
-      this.#mustPredict = true
-    }
-    this.#asked.add(id)
-    this.#candidates.delete(id)
+    if (this.#candidates.noteAsked(id) === 'new-round') this.#mustPredict = true
     this.#calledAt = this.#components.clock.now()
     this.#hasFailed = false
     this.#arrivals ??= call.launcher?.arrivals
     this.#counts.noteCall()
     this.#pace.noteCall(this.#calledAt, this.#counts.running)
     this.guesses.noteCall()
-    return { guess: this.guesses.take(id), stored: this.guesses.takeStored(id) }
+    const [guess, stored] = [this.guesses.take(id), this.guesses.takeStored(id)]
+    const isReady = stored !== undefined || guess?.hasEnded === true
+    const done = isReady ? this.#pace.collects() : this.#pace.waits(this.#calledAt)
+    const end = (outcome: Outcome | undefined) => {
+      this.#ended(outcome)
+      done(this.#calledAt)
+    }
+    return { guess, stored, end }
   }
 
   /** The build has to compile this, so it will probably have to compile others. */
@@ -135,7 +134,7 @@ export class BuildSpeculation {
   }
 
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
-  ended(outcome: Outcome | undefined): void {
+  #ended(outcome: Outcome | undefined): void {
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
     if (outcome?.kind !== 'finished') return
@@ -148,14 +147,14 @@ export class BuildSpeculation {
     const runsLocally = () => [...this.#local].some(({ localRun }) => localRun !== undefined)
     return besideGuesses(this.#components, call, {
       ...this.#backlog,
-      arePredicted: this.#predicted.size > 0,
+      arePredicted: this.#candidates.predicted.size > 0,
       runsLocally,
     })
   }
 
   /** Including those that are running. Undefined unless the build files tell. */
   get compilesLeft(): number | undefined {
-    const left = this.#forecast.compilesLeft([...this.#predicted.values()].filter(({ id }) => !this.#asked.has(id)))
+    const left = this.#forecast.compilesLeft(this.#candidates.unasked)
     return left === undefined ? undefined : left + this.#counts.running
   }
 
@@ -180,11 +179,11 @@ export class BuildSpeculation {
         const woken = this.#waker.next()
         this.#isSaturated = false
         const isBusy = !this.#hasFailed && (await this.#step())
-        if (!isBusy) this.#batch?.close()
-        else await this.#arrivals?.batch() // A call needs several turns of the event loop.
-        if (isBusy)
-          await clock.sleep(0) // Launchers come first.
-        else await (this.#isSaturated ? pause(clock, TICK_MS, this.#stopping.signal) : woken)
+        if (isBusy) await this.#yieldToCalls()
+        else {
+          this.#batch?.close()
+          await (this.#isSaturated ? pause(clock, TICK_MS, this.#stopping.signal) : woken)
+        }
       }
       this.guesses.dropAll()
       this.#loop = undefined
@@ -194,14 +193,23 @@ export class BuildSpeculation {
     }
   }
 
+  /** Lets launchers go first. Batches keep the node busy for long, so with enough results in hand they wait for whole calls. */
+  async #yieldToCalls(): Promise<void> {
+    const { clock } = this.#components
+    await this.#arrivals?.batch() // A call needs several turns of the event loop.
+    await clock.sleep(0)
+    const collected = this.#batch && this.guesses.areFarAhead ? this.#pace.collected() : undefined
+    if (collected) await Promise.race([collected, clock.sleep(TICK_MS)]) // A call may have to compile after all.
+  }
+
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const pending = this.#candidates.size + this.#waiting.size + this.#unlearned.length
-    if (pending === 0 && !this.#mustPredict && !this.#hasMore) {
+    const pending = this.#candidates.open.size + this.#waiting.size + this.#unlearned.length
+    if (pending === 0 && !this.#mustPredict && !this.#candidates.hasMore) {
       this.#backlog.ms = 0
       return this.#checkOne()
     }
-    const examples = [...this.#examples, ...this.#unlearned.slice(-1)]
+    const examples = [...this.#candidates.examples, ...this.#unlearned.slice(-1)]
     const calls = new Map(examples.map((seen) => [seen, placementOf(this.#components, seen.job)]))
     const demand = this.#components.dispatcher.demandFor([...calls.values()].map((call) => asGuess(call)))
     // Build files are only read for a peer that could use them.
@@ -218,7 +226,7 @@ export class BuildSpeculation {
     const { clock } = this.#components
     for (let seen = this.#unlearned.shift(); seen !== undefined; seen = this.#unlearned.shift())
       if (await inSlices(clock, this.#forecast.learn(seen), this.#stopping.signal)) this.#mustPredict = true
-    const isDue = this.#mustPredict || (this.#hasMore && this.#candidates.size < PREDICTIONS_MAX / 2)
+    const isDue = this.#mustPredict || this.#candidates.areRunningLow
     if (isDue) await this.#predict()
     return isDue
   }
@@ -239,7 +247,7 @@ export class BuildSpeculation {
     if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
 
-    const all = [...this.#candidates.values()]
+    const all = [...this.#candidates.open.values()]
     if (clock.now() - this.#estimatedAt >= TICK_MS) {
       this.#estimatedAt = clock.now()
       for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
@@ -247,12 +255,12 @@ export class BuildSpeculation {
     this.#backlog = { ms: totalCost(all), slots, throughput }
     const localJobs = Math.min(mostRunning, cores)
     const workMs = this.#backlog.ms + dispatcher.waiting.totalMs + demand.remainingMs
-    // An output's directory is part of the key, and libtool creates it only just before the first compile into it.
+    // A build that has yet to create a target's directory may also generate headers in it.
     const exists = memoize((folder: string) => treeFiles.stat(folder) !== undefined, PREDICTIONS_MAX)
-    const accepts = ({ id, like, costMs, basis }: Candidate) => {
+    const accepts = ({ targetFolder, like, costMs, basis }: Candidate) => {
       const call = examples.get(like)
       const isAllowed = call !== undefined && this.guesses.mayAdd(basis, { slots, compiles })
-      return isAllowed && exists(dirname(id)) && demand.accepts(asGuess(call, costMs))
+      return isAllowed && exists(targetFolder) && demand.accepts(asGuess(call, costMs))
     }
     const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#mayRunLocally(each)
     const leftMs = workMs / (throughput + localJobs)
@@ -265,14 +273,15 @@ export class BuildSpeculation {
     this.#isSaturated = this.guesses.runningCount >= guessesBeside({ slots, sentCalls })
     if (critical === undefined && (this.#isSaturated || dispatcher.waiting.size + unplanned >= room)) return false
     const leavesNone = prefersBatches && all[0]?.like.job.call.options.fallback === false
+    // While the peers are full, the time spent waiting for them does not count: this machine has to do its share.
+    const collectMs = free > 0 ? this.#pace.intervalMs : this.#pace.overheadMs(mostRunning)
     const next =
       critical ??
       nextGuess(all, {
         position: this.#forecast.position,
         idleMs: leavesNone ? Number.POSITIVE_INFINITY : running > 0 ? 0 : clock.now() - this.#calledAt,
         queuedMs,
-        // While the peers are full, they set the pace, and this machine has to do its share.
-        passingMs: (count) => (free > 0 ? Math.min(count, this.guesses.size) * this.#pace.intervalMs : 0),
+        passingMs: (count) => Math.min(count * this.#candidates.callsPerCompile, this.guesses.size) * collectMs,
         jobs: localJobs + Math.min(Math.max(0, sentCalls), slots),
         hasIdleSlot: free > this.#waiting.size,
         speed,
@@ -300,7 +309,7 @@ export class BuildSpeculation {
     const candidateFor = (prediction: Prediction<Seen>): Candidate | undefined => {
       const { id, cwd, like } = prediction
       const source = inFolder(cwd, prediction.source)
-      const due = this.#asked.has(id) ? 'no' : this.#outdated.isDue({ source, output: id })
+      const due = this.#candidates.asked.has(id) ? 'no' : this.#outdated.isDue({ source, output: id })
       if (due === 'no') return undefined
       this.guesses.expect(id, {
         args: prediction.words.slice(1),
@@ -309,26 +318,15 @@ export class BuildSpeculation {
       return candidateOf(this.#components, prediction, due)
     }
     const all = await inSlices(this.#components.clock, this.#forecast.predictions(candidateFor), this.#stopping.signal)
-    this.#predicted = new Map(all.toReversed().map((candidate) => [candidate.id, candidate]))
-    this.#examples = new Set(all.map(({ like }) => like))
-    const open = all.filter(
-      (candidate) => this.#predicted.get(candidate.id) === candidate && this.#isOpen(candidate.id),
-    )
-    this.#candidates = new Map(open.map((candidate) => [candidate.id, candidate]))
-    if (open.length > 0 && this.finding !== 'not-used') this.finding = 'no-room'
-    this.#hasMore = all.length >= PREDICTIONS_MAX && open.length >= PREDICTIONS_MAX / 2
-  }
-
-  /** Whether an output has been neither asked for nor guessed. */
-  #isOpen(id: string): boolean {
-    return !this.#asked.has(id) && !this.guesses.has(id)
+    this.#candidates.replace(all)
+    if (this.#candidates.open.size > 0 && this.finding !== 'not-used') this.finding = 'no-room'
   }
 
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
   async #start(candidate: Candidate, { isCritical }: { readonly isCritical: boolean }): Promise<void> {
     const { loadInterest, tasks } = this.#components
     const { id, isMaybe, costMs } = candidate
-    this.#candidates.delete(id)
+    this.#candidates.open.delete(id)
     const guess = new Guess(this.#components, helloOf(candidate))
     this.guesses.add(id, guess)
     const job = await guess.planned
@@ -336,7 +334,7 @@ export class BuildSpeculation {
     if (job === undefined || isUpToDate || this.#stopping.signal.aborted) {
       guess.cancel()
       this.#counts.wastedScans += 1
-      if (isUpToDate) this.#asked.add(id)
+      if (isUpToDate) this.#candidates.asked.add(id)
       return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
     }
     if (isCritical && this.#mayRunLocally(candidate) && canGuessLocally(job)) this.#local.add(guess)
@@ -380,8 +378,7 @@ export class BuildSpeculation {
   /** Makes a guess's output a candidate again. */
   #redo(id: string, guess: Guess): void {
     this.guesses.drop(id, guess)
-    const candidate = this.#predicted.get(id)
-    if (candidate !== undefined && this.#isOpen(id) && candidate.tries < TRIES_MAX) this.#candidates.set(id, candidate)
+    this.#candidates.reopen(id)
   }
 
   /** Redoes a guess whose inputs have changed, as they do when the build generates a header. False if none is due. */

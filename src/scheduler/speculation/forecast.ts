@@ -1,4 +1,4 @@
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { AgingMap } from '../../base/aging-map.ts'
 import { baseName, withSuffix } from '../../base/file-name.ts'
@@ -6,7 +6,7 @@ import { LISTED_COMPILES_MAX, PREDICTIONS_MAX } from '../../base/speculation-lim
 import type { ListedCompile, Steps } from './build-files/build-file.ts'
 import { type Listing, Listings, type ListingsComponents, type ObservedCommand, type SeenCall } from './listings.ts'
 import { Obstacles } from './obstacles.ts'
-import { type CompileCommandLine, predictedCall } from './predicted-call.ts'
+import { type CompileCommandLine, predictedCall, unwrappedCall } from './predicted-call.ts'
 
 /** A call that a build will probably make. */
 export interface Prediction<Call> extends CompileCommandLine {
@@ -15,6 +15,8 @@ export interface Prediction<Call> extends CompileCommandLine {
   readonly cwd: string
   /** Its output, as `pathOf` names it. */
   readonly id: string
+  /** The directory of the output that the build file names. libtool writes into a subdirectory of that. */
+  readonly targetFolder: string
   /** Its position in the build. */
   readonly order: number
   readonly basis: Listing['basis']
@@ -187,14 +189,22 @@ export class Forecast<Call extends SeenCall> {
     const distances = new Map(usable.map((example) => [example, distance(example)]))
     const isOwn = (example: Example<Call>) => Number(example.listed.origin === listed.origin)
     usable.sort((a, b) => isOwn(b) - isOwn(a) || (distances.get(a) ?? 0) - (distances.get(b) ?? 0))
-    for (const example of usable) {
-      const predictions = example.calls.flatMap((like) => {
-        const call = predictedCall({ listed: example.listed, call: like }, listed)
+    const common = { order, basis, targetFolder: dirname(this.pathOf(listed.cwd, listed.output)) }
+    const derive = (predict: typeof predictedCall, example: Example<Call>) =>
+      example.calls.flatMap((like) => {
+        const call = predict({ listed: example.listed, call: like }, listed)
         // The build may spell a directory with symlinks, and compilers record that spelling.
         const cwd = listed.cwd === example.listed.cwd ? like.cwd : listed.cwd
-        return call === undefined ? [] : { ...call, like, cwd, id: this.pathOf(cwd, call.output), order, basis }
+        return call === undefined ? [] : { ...call, ...common, like, cwd, id: this.pathOf(cwd, call.output) }
       })
+    for (const example of usable) {
+      const predictions = derive(predictedCall, example)
       if (predictions.length > 0) return predictions
+    }
+    for (const example of listed.isUncertain ? [] : usable) {
+      // Only the first of libtool's calls prints to the build's own terminal.
+      const [first] = derive(unwrappedCall, example)
+      if (first !== undefined) return [first]
     }
     return []
   }

@@ -41,6 +41,11 @@ export class Guesses {
     return this.#held.size + this.#stored.size
   }
 
+  /** Whether the build has at least as many results left to collect as are kept in memory. */
+  get areFarAhead(): boolean {
+    return this.#ready + this.#stored.size >= READY_GUESSES_MAX.count
+  }
+
   has(id: string): boolean {
     return this.#held.has(id) || this.#stored.has(id)
   }

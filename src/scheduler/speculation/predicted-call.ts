@@ -5,6 +5,12 @@ import { type ListedCompile, UNKNOWN } from './build-files/build-file.ts'
 /** A compiler's command line, with the two files that it is about. */
 export type CompileCommandLine = Pick<ListedCompile, 'words' | 'source' | 'output'>
 
+/** A listed compile, and a call that it has led to. */
+interface Example {
+  readonly listed: CompileCommandLine
+  readonly call: CompileCommandLine
+}
+
 /** Longer command lines are compared only at their ends. */
 const COMPARISONS_MAX = 250_000
 
@@ -13,19 +19,36 @@ const COMPARISONS_MAX = 250_000
  * the very command: libtool adds options, and shells compute names. So this is a three-way merge, which applies the
  * differences between the two listed commands to the real one. Undefined if they conflict.
  */
-export function predictedCall(
-  example: { readonly listed: CompileCommandLine; readonly call: CompileCommandLine },
-  listed: CompileCommandLine,
-): CompileCommandLine | undefined {
+export function predictedCall(example: Example, listed: CompileCommandLine): CompileCommandLine | undefined {
   const rename = renaming(example.listed, listed)
   const [tool = '', ...args] = example.call.words
-  // The build file may name the compiler in another way than the launcher reports it.
-  const program = example.listed.words.find((word) => baseName(word) === baseName(tool)) ?? tool
+  const program = programOf(example)
   const [first, ...rest] = isDeepStrictEqual(example.listed.words, [program, ...args])
     ? listed.words
     : (merged(example.listed.words.map(rename), [program, ...args.map(rename)], listed.words) ?? [])
   if (first !== program || rest.includes(UNKNOWN)) return undefined
   return { words: [tool, ...rest], source: rename(example.call.source), output: rename(example.call.output) }
+}
+
+/**
+ * Predicts a command that starts the compiler itself, from an example that started it through a wrapper such as libtool.
+ * The example then only identifies the compiler, and the command is taken as it is listed.
+ */
+export function unwrappedCall(
+  example: Example,
+  { words, source, output }: CompileCommandLine,
+): CompileCommandLine | undefined {
+  const [first, ...args] = words
+  if (first !== programOf(example) || first === example.listed.words[0]) return undefined
+  // automake has the shell look for the source.
+  const known = args.at(-1) === UNKNOWN && !args.includes(source) ? args.with(-1, source) : args
+  return known.includes(UNKNOWN) ? undefined : { words: [example.call.words[0] ?? '', ...known], source, output }
+}
+
+/** The build file may name the compiler in another way than the launcher reports it. */
+function programOf({ listed, call }: Example): string {
+  const [tool = ''] = call.words
+  return listed.words.find((word) => baseName(word) === baseName(tool)) ?? tool
 }
 
 /** Turns a word that is named after one compile's source or output into the word for another compile. */

@@ -57,9 +57,9 @@ export class Speculator implements Executor {
   /** A launcher has served this compile from the cache by itself, so a guess at it is of no use. */
   noteRepeated(call: Call, files: CallFiles): void {
     const build = this.#builds.get(call.options.build ?? '')
-    const { guess } = build?.begins({ call }, files) ?? {}
+    const { guess, end } = build?.begins({ call }, files) ?? {}
     guess?.cancel()
-    build?.ended({ kind: 'finished', place: { at: 'cache', name: 'local' }, exitCode: 0 })
+    end?.({ kind: 'finished', place: { at: 'cache', name: 'local' }, exitCode: 0 })
     if (guess !== undefined) build?.guesses.discard(guess)
   }
 
@@ -78,7 +78,7 @@ export class Speculator implements Executor {
     if (!remote) this.buildEnded(id)
     const build = this.#builds.get(id)
     if (build === undefined || files === undefined) return executor.execute(job, signal)
-    const { guess, stored } = build.begins(job, files)
+    const { guess, stored, end } = build.begins(job, files)
     const isEligible = usesPeers(job) && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
     const missed = () => isEligible && build.missed(job, files)
     const { key, step, description } = job.action.identity ?? {}
@@ -103,7 +103,7 @@ export class Speculator implements Executor {
         outcome = { ...outcome, place: stored.place, lookup: { ...outcome.lookup, found: false }, miss }
       return outcome
     } finally {
-      build.ended(outcome)
+      end(outcome)
       const place = outcome?.kind === 'finished' ? outcome.place : undefined
       const times = place && (place === stored?.place ? stored.times : await guess?.timesFor(place))
       const spentMs = Math.round((guess ?? stored)?.spentMs ?? 0)

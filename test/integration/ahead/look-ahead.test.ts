@@ -32,6 +32,16 @@ old: ; echo '#define VALUE 1' >value.h
 pause: ; ${PAUSE}; echo '#define VALUE 2' >value.h
 `
 
+const LIBTOOL_PROJECT = {
+  libtool:
+    'folder=$(dirname $5)/.libs; mkdir -p $folder; $1 $2 $3 -fPIC -o $(realpath --relative-to=. $folder)/$(basename $5 .lo).o',
+  Makefile: `all: clean first.lo pause lib/inner.lo plain.o
+%.lo: %.c ; sh libtool $(CC) -c $< -o $@
+clean: ; rm -rf lib/.libs
+pause: ; ${PAUSE}; test ! -e lib/.libs
+`,
+}
+
 function projectOf(context: TestContext, files: Readonly<Record<string, string>>): string {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-look-ahead-')))
   context.after(() => rmSync(cwd, { recursive: true }))
@@ -60,6 +70,12 @@ for (const way of ['trees', 'text'] as const) {
       assert.deepEqual(ours.ending, plain.ending)
       return ours
     }
+
+    test("guesses libtool's calls before it has made their directory, and the commands without libtool", async (t) => {
+      const cwd = projectOf(t, { ...LIBTOOL_PROJECT, 'lib/inner.c': 'int inner;' })
+      const { ending, used } = await compared(cwd, ['make'], 2)
+      assert.deepEqual([ending.exitCode, used], [0, 2], ending.stderr)
+    })
 
     test('is looked ahead from its makefiles, and no guess writes into the project or outlives a header', async (t) => {
       const cwd = projectOf(t, { Makefile: MAKEFILE, 'lib/Makefile': 'all: deep.o' })

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { inFolder, tidyPath } from '../../../base/file-name.ts'
 import { whyNotLookedUp } from '../../../cache/cacheable.ts'
@@ -62,6 +63,9 @@ export class ParsedCompile {
     const onBlocked = (path: string) => {
       this.includesSpecialFile ||= isSpecialFile(components.files, hello.cwd, path)
     }
+    // libtool creates `.libs` only just before the first compile into it.
+    const lacksFolder =
+      call.guess !== undefined && !components.table.exists(dirname(inFolder(hello.cwd, invocation.output)))
     this.job = {
       hello,
       invocation,
@@ -72,6 +76,7 @@ export class ParsedCompile {
       movable: extent === 'compile' && hello.calledAs === undefined,
       randomNames,
       onBlocked,
+      ...(lacksFolder && { expectsFolders: true }),
     }
   }
 

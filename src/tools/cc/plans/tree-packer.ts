@@ -73,6 +73,7 @@ export interface TreeJob {
   /** For a configure test: the names that its next run will not have. */
   readonly randomNames?: RandomNames | undefined
   readonly frontend?: Frontend | undefined
+  readonly expectsFolders?: TreeContext['expectsFolders']
   readonly onBlocked?: TreeContext['onBlocked']
   /** Called with the reason if there is no tree. */
   readonly onNoTree?: ((why: NoTree) => void) | undefined
@@ -124,6 +125,7 @@ export class TreePacker {
       cwd,
       env,
       outputs,
+      expectsFolders: job.expectsFolders,
       linked,
       look,
       frontend,

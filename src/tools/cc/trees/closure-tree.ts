@@ -1,6 +1,7 @@
 import type { InputTree } from '../../../action/input-tree.ts'
 import { sharedPath } from '../../../action/tree-files.ts'
 import { absolutePath, folderOf } from '../../../base/file-name.ts'
+import { isBelow } from '../../../base/is-below.ts'
 import { AbsentNames, isUnlisted } from '../../../inputs/absent-names.ts'
 import type { FileEntry, FileRoute, Folder, FolderRoute } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
@@ -18,6 +19,8 @@ export interface TreeParts {
   readonly searchPath: Pick<SearchPath, 'folders' | 'embedFolders' | 'absent'>
   /** The output paths as given on the command line. Their directories must exist on the worker. */
   readonly outputs: readonly string[]
+  /** Whether an output's directory counts as existing if only its parent does. The build may create it before it makes the call. */
+  readonly expectsFolders?: boolean | undefined
   /** clang warns if the sysroot is missing, even when it reads nothing from it. */
   readonly sysroot?: string | undefined
   /** The gcc installation that clang has to find, even if it takes no header from there. */
@@ -77,8 +80,11 @@ export function closureTree(components: ClosureTreesComponents, parts: TreeParts
       gathered.addLink(step.link)
     gathered.addFile(route.file)
   }
-  for (const folder of [cwd, ...outputs.map((path) => folderOf(absolutePath(cwd, path)))]) {
-    gathered.enter(routeTo(folder))
+  gathered.enter(routeTo(cwd))
+  for (const output of outputs) {
+    const route = routeTo(folderOf(absolutePath(cwd, output)))
+    if (parts.expectsFolders && mayBeCreated(table, route, parts)) gathered.create(route)
+    else gathered.enter(route)
   }
   for (const { path } of searchPath.folders) gathered.enter(routeTo(path))
   if (gcc !== undefined) gathered.enter(routeTo(gcc))
@@ -98,6 +104,21 @@ export function closureTree(components: ClosureTreesComponents, parts: TreeParts
     tree: gathered.done(),
     examined: { files: entries.slice(), unlisted, probed, folders: gathered.folders() },
   }
+}
+
+/** Whether a directory is missing, and creating it would change nothing that the compiler reads or looks for. */
+function mayBeCreated(
+  table: PathTable,
+  route: FolderRoute,
+  { closure, searchPath, sysroot, cwd, pass }: TreeParts,
+): boolean {
+  if (route.end !== 'absent' || route.link !== undefined || route.parent?.end !== 'folder') return false
+  const named = [...searchPath.absent, ...searchPath.embedFolders, sysroot ?? cwd].map((path) =>
+    absolutePath(cwd, path),
+  )
+  const searched = new Set([...closure.missing.map(({ folder }) => folder), ...named.map((path) => table.folder(path))])
+  const created = route.real.toLowerCase() // The file system may ignore case.
+  return ![...searched].some((folder) => isBelow(folderRoute(table, folder, pass).real.toLowerCase(), created))
 }
 
 function addMissing(

@@ -36,7 +36,11 @@ export class GatheredTree {
   /** Adds a directory, if it exists, even if the tree has no file in it. */
   enter(folder: FolderRoute): void {
     this.lookInto(folder)
-    if (folder.end !== 'folder') return
+    if (folder.end === 'folder') this.create(folder)
+  }
+
+  /** Adds a directory, whether it exists or not. */
+  create(folder: FolderRoute): void {
     this.#entered.add(folder.real)
     this.pass(folder)
   }

@@ -20,7 +20,7 @@ import { LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-query.ts'
 import { driverState } from '../toolchain/environment-effects.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
-import type { ClosureTreesComponents } from './closure-tree.ts'
+import type { ClosureTreesComponents, TreeParts } from './closure-tree.ts'
 import type { Frontend } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { AS_LAST_SEEN, RememberedTrees } from './remembered-trees.ts'
@@ -57,6 +57,7 @@ export interface TreeContext {
   readonly env: ReadonlyMap<string, string>
   /** The output paths as given on the command line. */
   readonly outputs: readonly string[]
+  readonly expectsFolders?: TreeParts['expectsFolders']
   /** Set if it reads the source in place of a compiler. */
   readonly frontend?: Frontend | undefined
   /** Called with the path of a header that is unreadable or not a regular file. */
@@ -295,6 +296,7 @@ function callKey(invocation: CompileInvocation, context: TreeContext, answer: Se
   const precompiles = invocation.mode === 'precompile' ? 'precompiles' : ''
   const modules = invocation.modules && JSON.stringify(invocation.modules)
   const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
+  if (context.expectsFolders) named.push('', 'expects directories')
   const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
   const ofDriver = [answer.decision?.digest, answer.decision?.gcc?.installation, ...answer.implicitInputs]
   return sha256([answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0'))

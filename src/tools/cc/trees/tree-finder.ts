@@ -91,6 +91,7 @@ export class TreeFinder {
       cwd,
       searchPath,
       outputs,
+      expectsFolders: query.expectsFolders,
       sysroot,
       gcc,
       pass,

@@ -4,7 +4,7 @@ import type { SearchPathAnswer } from '../includes/search-paths.ts'
 import type { TreeParts } from './closure-tree.ts'
 import type { Frontend } from './frontend.ts'
 
-interface CompileContext extends Pick<TreeParts, 'compiler' | 'cwd' | 'outputs'> {
+interface CompileContext extends Pick<TreeParts, 'compiler' | 'cwd' | 'outputs' | 'expectsFolders'> {
   readonly toolchain: { readonly target?: string }
   readonly frontend?: Frontend | undefined
 }
@@ -14,7 +14,7 @@ export type TreeQuery = ReturnType<typeof treeQuery>
 
 export function treeQuery(
   { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
-  { toolchain, compiler, cwd, outputs, frontend }: CompileContext,
+  { toolchain, compiler, cwd, outputs, expectsFolders, frontend }: CompileContext,
   { searchPath, options, looked, implicitInputs, decision }: SearchPathAnswer,
 ) {
   return {
@@ -26,6 +26,7 @@ export function treeQuery(
     compiler,
     cwd,
     outputs,
+    expectsFolders,
     searchPath,
     looked,
     decision,

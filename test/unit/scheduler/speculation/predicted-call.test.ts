@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { UNKNOWN } from '../../../../src/scheduler/speculation/build-files/build-file.ts'
-import { predictedCall } from '../../../../src/scheduler/speculation/predicted-call.ts'
+import { predictedCall, unwrappedCall } from '../../../../src/scheduler/speculation/predicted-call.ts'
 
 /** `SOURCE OUTPUT: WORDS`, with `?` for an unknown word. */
 function line(text: string) {
@@ -76,3 +76,13 @@ for (const [what, listed, call, other, predicted] of CASES) {
     assert.equal(predictedCall({ listed: line(listed), call: line(call) }, line(other))?.words.join(' '), predicted)
   })
 }
+
+test("a command without the example's wrapper is taken as it is listed, if all its options are known", () => {
+  const call = line('a.c a.o: cc -c a.c -fPIC')
+  const predicted = (other: string, listed = 'libtool /bin/cc -c ?') =>
+    unwrappedCall({ listed: line(`a.c a.lo: ${listed}`), call }, line(`b.c b.o: ${other}`))?.words.join(' ')
+  assert.equal(predicted('/bin/cc -DB -c ?'), 'cc -DB -c b.c')
+  for (const other of ['/bin/cc ? -c ?', '/bin/cc -c b.c ?', 'c++ -c b.c'])
+    assert.equal(predicted(other), undefined, other)
+  assert.equal(predicted('cc -c b.c', 'cc -c a.c'), undefined, 'this example shows that the listing lacks an option')
+})

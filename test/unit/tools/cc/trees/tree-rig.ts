@@ -38,6 +38,7 @@ export interface TreeBench {
     listed: string | undefined
     family: CompilerFamily
     compilerId: string
+    expectsFolders?: boolean
     look?: Look | undefined
     /** Where trees name what is absent: everywhere, unless a test says less. */
     mayBeShown: TreeBuilderComponents['mayBeShown']
@@ -110,6 +111,7 @@ export function treeBenchOver(
       cwd: world.cwd,
       env: world.env,
       outputs: [output],
+      expectsFolders: world.expectsFolders,
       look: world.look,
     })
   }
