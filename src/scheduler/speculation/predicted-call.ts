@@ -31,15 +31,15 @@ export function predictedCall(example: Example, listed: CompileCommandLine): Com
 }
 
 /**
- * Predicts a command that starts the compiler itself, from an example that started it through a wrapper such as libtool.
- * The example then only identifies the compiler, and the command is taken as it is listed.
+ * Predicts a command that starts the compiler itself, from an example that started it through libtool. The example
+ * then only identifies the compiler. Another wrapper may be what leads calls to the node, so it says nothing about such commands.
  */
 export function unwrappedCall(
   example: Example,
   { words, source, output }: CompileCommandLine,
 ): CompileCommandLine | undefined {
   const [first, ...args] = words
-  if (first !== programOf(example) || first === example.listed.words[0]) return undefined
+  if (first !== programOf(example) || !example.listed.words.includes('--mode=compile')) return undefined
   // automake has the shell look for the source.
   const known = args.at(-1) === UNKNOWN && !args.includes(source) ? args.with(-1, source) : args
   return known.includes(UNKNOWN) ? undefined : { words: [example.call.words[0] ?? '', ...known], source, output }

@@ -34,9 +34,9 @@ pause: ; ${PAUSE}; echo '#define VALUE 2' >value.h
 
 const LIBTOOL_PROJECT = {
   libtool:
-    'folder=$(dirname $5)/.libs; mkdir -p $folder; $1 $2 $3 -fPIC -o $(realpath --relative-to=. $folder)/$(basename $5 .lo).o',
+    'shift; folder=$(dirname $5)/.libs; mkdir -p $folder; $1 $2 $3 -fPIC -o $(realpath --relative-to=. $folder)/$(basename $5 .lo).o',
   Makefile: `all: clean first.lo pause lib/inner.lo plain.o
-%.lo: %.c ; sh libtool $(CC) -c $< -o $@
+%.lo: %.c ; sh libtool --mode=compile $(CC) -c $< -o $@
 clean: ; rm -rf lib/.libs
 pause: ; ${PAUSE}; test ! -e lib/.libs
 `,

@@ -63,9 +63,9 @@ export class ParsedCompile {
     const onBlocked = (path: string) => {
       this.includesSpecialFile ||= isSpecialFile(components.files, hello.cwd, path)
     }
+    const isLookedAhead = call.guess !== undefined && call.options.build !== undefined
     // libtool creates `.libs` only just before the first compile into it.
-    const lacksFolder =
-      call.guess !== undefined && !components.table.exists(dirname(inFolder(hello.cwd, invocation.output)))
+    const lacksFolder = isLookedAhead && !components.table.exists(dirname(inFolder(hello.cwd, invocation.output)))
     this.job = {
       hello,
       invocation,

@@ -77,12 +77,12 @@ for (const [what, listed, call, other, predicted] of CASES) {
   })
 }
 
-test("a command without the example's wrapper is taken as it is listed, if all its options are known", () => {
+test("a command without the example's libtool is taken as it is listed, if all its options are known", () => {
   const call = line('a.c a.o: cc -c a.c -fPIC')
-  const predicted = (other: string, listed = 'libtool /bin/cc -c ?') =>
+  const predicted = (other: string, listed = 'libtool --mode=compile /bin/cc -c ?') =>
     unwrappedCall({ listed: line(`a.c a.lo: ${listed}`), call }, line(`b.c b.o: ${other}`))?.words.join(' ')
   assert.equal(predicted('/bin/cc -DB -c ?'), 'cc -DB -c b.c')
   for (const other of ['/bin/cc ? -c ?', '/bin/cc -c b.c ?', 'c++ -c b.c'])
     assert.equal(predicted(other), undefined, other)
-  assert.equal(predicted('cc -c b.c', 'cc -c a.c'), undefined, 'this example shows that the listing lacks an option')
+  assert.equal(predicted('cc -c b.c', 'hgbuild cc -c a.c'), undefined, 'only that wrapper may lead to the node')
 })
