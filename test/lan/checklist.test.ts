@@ -22,6 +22,7 @@ const MACHINES = ['mac', 'pc', 'pi']
 const SOURCES = 6
 /** Replaces the counts of the page's loops. */
 const REPEATS = 4
+const PROJECTS_STEP = 'Build curl, redis and CPython'
 
 const REMOTE = /^(?:pc|pi)$/
 const CACHED = /^cache local$/
@@ -34,7 +35,7 @@ const PLACES: Readonly<Record<string, readonly RegExp[]>> = {
   'Check the set-up': [REMOTE],
   'Compile one file': [REMOTE, REMOTE],
   'Compile for another machine': [/^pc$/, /^pi$/],
-  'Build curl, redis and CPython': times(3 * SOURCES, PLACED),
+  [PROJECTS_STEP]: times(3 * SOURCES, PLACED),
   'Stop the PC during a build': [/^pc$/, /^(?:pi|peers-busy)$/],
   'Unplug the Pi': [/^pi$/, /^(?:pc|peers-busy)$/],
   'Time small compiles': [REMOTE, ...times(REPEATS - 1, CACHED), ...times(REPEATS, PLACED)],
@@ -81,6 +82,15 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
     const haveQualified = async () => (await run('mac', 'hg doctor')).includes('pc and pi qualified')
     return eventually('both peers have qualified', PATIENCE_MS, haveQualified, POLL_MS)
   }
+  /**
+   * Other tests can slow the peers so much that a build of a few seconds is rightly kept from them. A new node has not
+   * measured them yet.
+   */
+  const forgetPeerSpeeds = async () => {
+    await run('mac', 'hg node restart')
+    await compilersSeen()
+    await peersQualified()
+  }
 
   before(async () => {
     lab = createLab({ hosts: 3, systems: [simulatedMac, simulatedPc, simulatedPi] })
@@ -123,6 +133,7 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
       .replace(/(PC|PI)_ADDRESS/g, (_, name: string) => host(name.toLowerCase()).address)
       .replace(/\$\(seq \d+\)/, `$(seq ${REPEATS})`)
     const victim = command.includes('hgbuild') ? VICTIMS[title] : undefined
+    if (title === PROJECTS_STEP) await forgetPeerSpeeds()
     const check = async () => {
       const printed = await (victim === undefined ? run(machine, command) : runLosing(victim, command))
       for (const line of shown) assert.match(printed, patternOf(line))
