@@ -61,11 +61,7 @@ export function buildText(
       .map((line, index) => `${index === 0 ? '  ' : '    '}${line}\n`)
       .join('')
   const reasons = (title: string, groups: readonly ReasonGroup[]) =>
-    groups.length === 0
-      ? []
-      : [
-          `${paint.strong(title)}\n${groups.map(({ count, why }) => indented(`${counted(count, 'compile')}: ${why}`)).join('')}`,
-        ]
+    groups.length === 0 ? [] : [`${paint.strong(title)}\n${groups.flatMap(reasonLines).map(indented).join('')}`]
   return [
     `${paint.strong(cut(command, columns))}\n  in ${printable(cwd)}, at ${dayAndTime(startedAt, now)}\n  ${ending} ${elapsed(wallMs)}: ${counted(compiles, 'compile')}, ${cached} cached\n`,
     textTable([
@@ -93,4 +89,12 @@ export function buildText(
       ? `${NO_CHANGE}\n`
       : `${paint.strong(`Best change, saving up to ${elapsed(bestChange.gainMs)}:`)}\n${indented(bestChange.why)}${indented(bestChange.remedy)}`,
   ].join('\n')
+}
+
+/** One line for each cause of a group. */
+function reasonLines(group: ReasonGroup): readonly string[] {
+  const { causes = [group] } = group
+  const rest = causes.reduce((left, { count }) => left - count, group.count)
+  const lines = causes.map(({ count, why }) => `${counted(count, 'compile')}: ${why}`)
+  return rest > 0 ? [...lines, `${counted(rest, 'compile')}: other causes of this kind`] : lines
 }

@@ -11,7 +11,13 @@ export function explainBuild(build: RecordedBuild): Explanation {
   const timeline = timelineOf(build)
   const [local, misses] = [localGroups(timeline), missGroups(timeline)]
   const machines = machinesOf(build, timeline, local)
-  const shown = ({ code, count, why, remedy }: ReasonGroup) => ({ code, count, why, remedy })
+  const shown = ({ code, count, why, remedy, causes }: ReasonGroup) => ({
+    code,
+    count,
+    why,
+    remedy,
+    ...(causes && { causes }),
+  })
   const lookAhead = lookAheadOf(build, timeline)
   return {
     time: timeline.time,

@@ -4,9 +4,18 @@ import { isBuildStatus } from '../history/builds.ts'
 
 /** More than there are reason codes. */
 const GROUPS_MAX = 256
+/** A cause can name a file, so a build may have as many causes as compiles. */
+export const CAUSES_MAX = 4
 
 /** The compiles that share a reason to run locally or to miss the cache. */
-const isReasonGroup = fields({ code: text, count: number, why: text, remedy: text })
+const isReasonGroup = fields({
+  code: text,
+  count: number,
+  why: text,
+  remedy: text,
+  /** The most frequent causes, if the compiles have different ones. */
+  causes: added(list(fields({ count: number, why: text }), CAUSES_MAX)),
+})
 export type ReasonGroup = Shaped<typeof isReasonGroup>
 
 const isMachineUse = fields({

@@ -1,7 +1,7 @@
 import { parseSubject } from '../../base/tool-names.ts'
 import { describeMiss, hasFailed, localReason } from '../reasons.ts'
 import { describeUncached } from '../uncached-reasons.ts'
-import type { ReasonGroup } from './explanation.ts'
+import { CAUSES_MAX, type ReasonGroup } from './explanation.ts'
 import type { RecordedCall } from './recorded-build.ts'
 import { largest, sumOf, type TimedCall, type Timeline } from './timeline.ts'
 
@@ -76,7 +76,7 @@ export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
   )
 }
 
-/** A reason is a code, and perhaps a detail after a colon. The most frequent detail stands for its code. */
+/** A reason is a code, and perhaps its cause after a colon. A group has the words of its most frequent cause. */
 function grouped(
   calls: readonly TimedCall[],
   reasonOf: (call: RecordedCall) => string | null,
@@ -84,12 +84,28 @@ function grouped(
 ): readonly TimedGroup[] {
   const byCode = Map.groupBy(calls, ({ call }) => reasonOf(call)?.split(':', 1)[0])
   const groups = [...byCode].flatMap(([code, members]) => {
-    const [typical] =
-      largest([...Map.groupBy(members, ({ call }) => reasonOf(call)).values()], ({ length }) => length) ?? []
-    const text = typical && describe(typical.call)
-    if (code === undefined || text === undefined) return []
-    const longestMs = largest(members, ({ runMs }) => runMs)?.runMs ?? 0
-    return { code, count: members.length, ...text, shareMs: sumOf(members, ({ shareMs }) => shareMs), longestMs }
+    const described = [...Map.groupBy(members, ({ call }) => reasonOf(call)).values()].flatMap((alike) => {
+      const text = code !== undefined && alike[0] && describe(alike[0].call)
+      return text ? { ...text, count: alike.length } : []
+    })
+    const causes = [...Map.groupBy(described, ({ why }) => why)]
+      .map(([why, alike]) => ({ count: sumOf(alike, ({ count }) => count), why }))
+      .sort(byCount)
+    const [main] = causes
+    const text = described.find(({ why }) => why === main?.why)
+    if (code === undefined || main === undefined || text === undefined) return []
+    return {
+      ...text,
+      code,
+      count: members.length,
+      ...(causes.length > 1 && { why: `for ${main.count} of them, ${main.why}`, causes: causes.slice(0, CAUSES_MAX) }),
+      shareMs: sumOf(members, ({ shareMs }) => shareMs),
+      longestMs: largest(members, ({ runMs }) => runMs)?.runMs ?? 0,
+    }
   })
-  return groups.sort((a, b) => b.count - a.count)
+  return groups.sort(byCount)
+}
+
+function byCount(one: Pick<ReasonGroup, 'count'>, other: Pick<ReasonGroup, 'count'>): number {
+  return other.count - one.count
 }

@@ -147,6 +147,21 @@ test('a compile is not called quickest locally if no peer took work', () => {
   assert.equal(local[0]?.why, 'it could not be sent: the other machines offer no slots')
 })
 
+test('compiles with one reason and different causes are counted by cause', () => {
+  const build = play({ sources: times(7, 2) })
+  const headers = ['a', 'b', 'b', 'c', 'd', 'e', 'b']
+  const calls = build.calls.map((each, index) => ({ ...each, miss: `header-changed: ${headers[index]}.h` }))
+  const explanation = explainBuild({ ...build, calls })
+  const { count, why, causes } = explanation.misses[0] ?? assert.fail()
+  assert.deepEqual([count, why], [7, 'for 3 of them, a header or another file that it reads has changed: b.h'])
+  assert.deepEqual(
+    causes?.map((cause) => `${cause.count} ${cause.why.slice(-3)}`),
+    ['3 b.h', '1 a.h', '1 c.h', '1 d.h'],
+  )
+  assert.ok(isExplanation(explanation))
+  assert.equal(explanation.local[0]?.causes, undefined)
+})
+
 test('a sample of a colleague’s compiles stands for the rest, but a single match does not', () => {
   const build = play({ facts: { ...MOVED, miss: 'first-time' } })
   const missesWith = (found: number) => {
