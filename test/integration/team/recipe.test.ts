@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
+import { mappedName } from '../../../src/tools/cc/sharing/setup.ts'
 import { missingPrograms } from '../../setup/install-packages.ts'
 import { type Checkout, linesBelow, startColleagues } from './colleagues.ts'
 
@@ -116,6 +117,10 @@ suite('a team that follows `hg cache share`', {
     await first.run(`hgbuild ${CMAKE.build}; hg cache flush`)
     assert.match(await second.run(`hgbuild ${CMAKE.build}`), /1 compile: 1 cached/)
     assert.equal(await second.run(DIGESTS), await second.run(`${CLEAN}; ${CMAKE.build} >/dev/null; ${DIGESTS}`))
+  })
+
+  test('a checkout at the top level gets a name that does not contain its path', () => {
+    assert.deepEqual(['/src', '/home/src'].map(mappedName), ['/mapped/project-src', '/mapped/src'])
   })
 
   test('lldb accepts its lines before the first build', async () => {

@@ -16,7 +16,7 @@ export function sharingSetup({ cwd, home, dependencies }: SharingRequest): Shari
   if (system === undefined) return undefined
   const file = system.files.map((name) => join(source, name)).find(existsSync) ?? source
   // Everybody must use the name that the first member has committed.
-  const name = /=(\/mapped\/[\w.-]+)/.exec(textOf(file))?.[1] ?? `/mapped/${basename(source).replace(/[^\w.-]/g, '_')}`
+  const name = /=(\/mapped\/[\w.-]+)/.exec(textOf(file))?.[1] ?? mappedName(source)
   // The names nest as the directories usually do, because lldb resolves `../a.c` before it maps the path.
   const own = [
     { directory: source, name },
@@ -48,6 +48,12 @@ export function sharingSetup({ cwd, home, dependencies }: SharingRequest): Shari
     mapped,
     notes: [...notesFor(configured?.build ?? source, others.length), ...(system === MAKE ? [] : [REAL_PATHS])],
   }
+}
+
+/** The checkout's name in objects. It must not end with the real path, as `/mapped/src` would, or no result could move. */
+export function mappedName(source: string): string {
+  const project = basename(source).replace(/[^\w.-]/g, '_')
+  return `/mapped/${project}`.endsWith(source) ? `/mapped/project-${project}` : `/mapped/${project}`
 }
 
 /** The generated build files spell paths as they were typed, and a result whose inputs lie behind a link does not move. */
