@@ -5,8 +5,15 @@ import { join } from 'node:path'
 /** Lies in `dist/`: a digest that tells this build from others, and below it the JavaScript that belongs to the build. */
 export const CONTENTS = 'contents'
 
-/** What every package has beside its programs: the pages that messages refer to, and the tutorial's example. */
-export const MANUAL_FILES = ['docs/**/*.md', 'examples/hello-mesh/Makefile', 'examples/hello-mesh/*/*.[ch]']
+/** What every package has beside its programs: the manual, and the examples that it uses. */
+export const MANUAL_FILES = [
+  'CHANGELOG.md',
+  'docs/**/*.md',
+  'examples/ci/*',
+  'examples/monitoring/*',
+  'examples/hello-mesh/Makefile',
+  'examples/hello-mesh/*/*.[ch]',
+]
 
 /** What copies for a machine are named after: 64 bits tell the few builds of a user apart. */
 const DIGEST_DIGITS = 16
