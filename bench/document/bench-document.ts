@@ -43,14 +43,14 @@ function latestTables({ tables }: SuiteResult): readonly Table[] {
   return tables.filter(({ revision }) => revision === undefined)
 }
 
-/** Names the lines that the latest run left out. */
-function earlierLines({ tables }: SuiteResult): readonly string[] {
-  const revisions = new Set(tables.flatMap(({ revision }) => revision ?? []))
-  return [...revisions].map((revision) => {
-    const earlier = shownTables(tables).filter((table) => table.revision === revision)
-    const titles = earlier.map(({ title }) => title).join('; ')
-    return `Measured earlier, at revision \`${revision}\`, in ${counted(roundsOf(earlier), 'round')}: ${titles}.`
-  })
+/** The lines that the latest run left out, in one table for each revision. */
+function earlierTables({ tables }: SuiteResult): readonly string[] {
+  const byRevision = Map.groupBy(shownTables(tables), ({ revision }) => revision)
+  return [...byRevision].flatMap(([revision, earlier]) =>
+    revision === undefined
+      ? []
+      : [`Measured at revision \`${revision}\`, in ${counted(roundsOf(earlier), 'round')}:`, suiteTable(earlier)],
+  )
 }
 
 /** Tools that are measured on request run once, so each table's longest row counts. */
@@ -66,8 +66,8 @@ function suiteSection(suite: SuiteDescription, result: SuiteResult, data: string
     [`[\`${name}\`](${data}/${name}.json):`, result.question ?? question, runLine(result), ...caveats(result)].join(
       ' ',
     ),
-    suiteTable(result.tables),
-    ...earlierLines(result),
+    suiteTable(latestTables(result)),
+    ...earlierTables(result),
   ].join('\n\n')
 }
 

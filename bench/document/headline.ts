@@ -1,7 +1,6 @@
 import { STEP_TITLES } from '../main-suites/main-suite.ts'
 import { countedValues, type SuiteResult } from '../results.ts'
 import { median } from '../statistics.ts'
-import { RUST_STEPS } from '../suites/rust.ts'
 import { OURS, ratiosOf } from './suite-table.ts'
 
 interface Headline {
@@ -12,32 +11,9 @@ interface Headline {
   readonly rivalName?: string
 }
 
-const { cold, clean } = STEP_TITLES
+const { cold } = STEP_TITLES
 
 const HEADLINES: readonly Headline[] = [
-  {
-    work: '1,000 C++ sources of LLVM on 128 cores (replayed)',
-    suite: 'replay',
-    table: '`ninja -j200`',
-    rival: 'pump',
-    rivalName: "distcc's pump mode",
-  },
-  {
-    work: 'Linux’s tinyconfig from scratch, with `-j2`',
-    suite: 'linux',
-    table: cold,
-    rival: 'distcc',
-    rivalName: 'distcc with `-j6`',
-  },
-  { work: 'redis 8 from scratch', suite: 'redis', table: cold, rival: 'distcc' },
-  { work: `redis 8 ${clean}`, suite: 'redis', table: clean, rival: 'ccache' },
-  {
-    work: 'ripgrep from scratch',
-    suite: 'rust-ripgrep',
-    table: RUST_STEPS.mesh,
-    rival: 'plain',
-    rivalName: 'plain cargo',
-  },
   ...['curl', 'CPython', 'redis'].map((project) => ({
     work: `${project} from scratch on the simulated desk`,
     suite: `desk-${project.toLowerCase()}`,
@@ -48,9 +24,22 @@ const HEADLINES: readonly Headline[] = [
   { work: 'curl from scratch on the simulated desk', suite: 'desk-curl', table: cold, rival: 'distcc' },
   { work: 'CPython from scratch on the simulated desk', suite: 'desk-cpython', table: cold, rival: 'distcc' },
   {
+    work: 'Linux’s tinyconfig from scratch, with `-j2`',
+    suite: 'linux',
+    table: cold,
+    rival: 'distcc',
+    rivalName: 'distcc with `-j6`',
+  },
+  {
     work: '300 sources of LLVM from the cache (replayed)',
     suite: 'replay-costs',
     table: 'wall time for all hits of LLVM with `-j2`',
+    rival: 'ccache',
+  },
+  {
+    work: 'the client’s CPU time for a new object of 10 MB (replayed)',
+    suite: 'replay-costs',
+    table: 'a new object of 10 MB',
     rival: 'ccache',
   },
 ]

@@ -12,7 +12,7 @@ import type { Suite } from '../suite.ts'
 import { type Measured, startBuilder, tablesByRound, timeStep } from '../timing/builders.ts'
 import { type BuildWork, buildUntimed } from '../timing/timed-build.ts'
 
-export const RUST_STEPS = {
+const RUST_STEPS = {
   alone: 'first build, without peers',
   mesh: 'first build, on three machines',
   clean: 'after `cargo clean`',

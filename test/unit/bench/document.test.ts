@@ -110,7 +110,7 @@ describe('the document', () => {
     assert.match(text, /^Versions: distcc 3\.3; distcc 3\.4\.$/m)
   })
 
-  test('keeps the lines that a run left out in their places, and says at which revision they were measured', () => {
+  test('keeps the lines that a run left out, in a table with their own revision and rounds', () => {
     const titled = (...titles: string[]) => titles.map((title) => ({ ...TABLE, title }))
     const stored = { ...RESULT, revision: 'old', tables: titled('a', 'b', 'c') }
     const tables = withStoredTables(titled('b', 'new'), stored)
@@ -119,7 +119,7 @@ describe('the document', () => {
       ['a', 'b', 'c', 'new'],
     )
     const text = benchDocument([suite], [{ ...RESULT, tables }], files)
-    assert.match(text, /^Measured earlier, at revision `old`, in 2 rounds: a; c\.$/m)
+    assert.match(text, /^\|new\|.*^Measured at revision `old`, in 2 rounds:$.*^\|a\|[^\n]*\n\|c\|/ms)
   })
 
   test('marks a quick look, and names what was compiled in it', () => {
@@ -140,7 +140,7 @@ describe('the document', () => {
     const result = { ...RESULT, tables: [{ ...TABLE, title: 'from scratch', rows }] }
     assert.match(benchDocument([suite], [result], files), /in 2 rounds \(distcc in 1\)\./)
     const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
-    assert.match(withHeadline(header, [{ ...result, suite: 'redis' }]), /\|0\.55\|1\|\n$/)
+    assert.match(withHeadline(header, [{ ...result, suite: 'desk-curl' }]), /\|0\.55\|1\|\n$/)
   })
 
   test('names suites that were never measured', () => {
@@ -161,10 +161,10 @@ describe('the document', () => {
 test("the README's table has two digits, and only work that was measured", () => {
   const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
   const rows = [row('distcc', [495, 495]), row('icecc', [40]), row('hybridgrid', [297, 297])]
-  const redis = { ...RESULT, suite: 'redis', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
+  const curl = { ...RESULT, suite: 'desk-curl', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
   assert.equal(
-    withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [redis]),
-    `Before\n\n${header}|redis 8 from scratch|300 s|distcc, 500 s|0.60|2|\n\nAfter\n`,
+    withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [curl]),
+    `Before\n\n${header}|curl from scratch on the simulated desk|300 s|distcc, 500 s|0.60|2|\n\nAfter\n`,
   )
 })
 
