@@ -77,6 +77,15 @@ for (const way of ['trees', 'text'] as const) {
       assert.deepEqual([ending.exitCode, used], [0, 2], ending.stderr)
     })
 
+    test("fails as it does without hgbuild if one of libtool's C++ sources has an error", async (t) => {
+      const Makefile = LIBTOOL_PROJECT.Makefile.replace('lib/inner.lo plain.o', 'lib/deep.lo lib/broken.lo')
+        .replace('%.c ', '%.cc ')
+        .replace('$(CC)', '$(CXX)')
+      const cwd = projectOf(t, { ...LIBTOOL_PROJECT, Makefile, 'lib/broken.cc': 'int broken = typo;' })
+      const { ending, used } = await compared(cwd, ['make'], 2)
+      assert.deepEqual([ending.exitCode, used], [2, 1], ending.stderr)
+    })
+
     test('is looked ahead from its makefiles, and no guess writes into the project or outlives a header', async (t) => {
       const cwd = projectOf(t, { Makefile: MAKEFILE, 'lib/Makefile': 'all: deep.o' })
       const { ending, early, used } = await compared(cwd, ['make'], 5)
