@@ -17,7 +17,8 @@ export const SOURCE_ROWS = oracleTable(`
   macros pushed and popped             | gcc clang | -c pushed.c | tree
   once only, by two names              | gcc | -c both.c | tree | | before: ln include/once.h out/again.h && printf '#include "include/once.h"\\n#include "out/again.h"\\nint both;\\n' >both.c
   once only, by two names              | clang | -g -MD -c both.c | tree | text but debug info | before: ln include/once.h out/again.h && printf '#include "include/once.h"\\n#include "out/again.h"\\nint both;\\n' >both.c
-  two names of an unguarded header     | clang | -g -c twice.c | tree | text but debug info | before: echo 'extern int a;' >out/a.h && ln out/a.h include/b.h && printf '#include "out/a.h"\\n#include "include/b.h"\\nint a;\\n' >twice.c
+  two names of an unguarded header     | clang<19 | -g -c twice.c | tree | text-unfit | before: echo 'extern int a;' >out/a.h && ln out/a.h include/b.h && printf '#include "out/a.h"\\n#include "include/b.h"\\nint a;\\n' >twice.c
+  two names of an unguarded header     | clang>18 | -g -c twice.c | tree | text but debug info | before: echo 'extern int a;' >out/a.h && ln out/a.h include/b.h && printf '#include "out/a.h"\\n#include "include/b.h"\\nint a;\\n' >twice.c
   two names that differ in case        | clang<19 | -c cased.c | text-unfit | | before: echo >out/Same.h && ln out/Same.h include/same.h && printf '#include "out/Same.h"\\n#include "include/same.h"\\nint a;\\n' >cased.c
   once only, packed                    | gcc clang | -O2 -c once.c | tree
   imported                             | gcc | -c imported.c | tree | preprocess-failed
