@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { SPAWNER_OPTION } from '../../src/base/launcher-constants.ts'
 import { type Cell, type PeerReport, type Report, ROWS } from '../../src/cli/selftest/report.ts'
 import { describeResult, type Running } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
@@ -168,12 +169,12 @@ function textOf(cell: Cell): string {
   return cell.status === 'pass' ? (cell.detail ?? '') : `${cell.reason} ${cell.remedy}`
 }
 
-/** The command lines of the launchers that run on a host. */
+/** The command lines of the launchers that run on a host, without those that its node keeps for itself. */
 function launchers(host: Host): readonly string[] {
   return host.processes().flatMap((pid) => {
     try {
       const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-      return command.includes('/dist/launcher\0') ? [command] : []
+      return command.includes('/dist/launcher\0') && !command.includes(SPAWNER_OPTION) ? [command] : []
     } catch {
       return [] // It has just exited.
     }
