@@ -113,10 +113,12 @@ async function preprocess(
   unlink(list, () => undefined) // A run that failed may not have written it.
   if (child?.overflowed) return { reason: 'input-too-large' }
   if (child === undefined || rule === undefined) return { reason: 'preprocess-failed' }
-  const messages = asBuffer(child.stderr).toString('latin1').replaceAll(name, '')
+  const messages = asBuffer(child.stderr).toString('latin1').replaceAll(name, '').replace(RESPONSE_FILE, '')
   return { text: child.stdout, messages, listed: prerequisites(asBuffer(rule).toString()) }
 }
 
+/** clang's driver passes a long command line in a file with a random name, and then prints its contents. */
+const RESPONSE_FILE = /response-[\da-f]+\.txt(?="?\s+Arguments passed via response file:)/g
 /** Without options for modules, a compiler can only look for an interface in vain. Even that depends on unknown files. */
 const USES_MODULES = /^\s*(?:export\s+module\b|(?:export\s+)?import\s*(?:[<":]|\s[\w.]+\s*;))/m
 const USED_PRECOMPILED = /^#pragma GCC pch_preprocess "(.*)"/gm
