@@ -29,6 +29,10 @@ const withGiveUp = (text: string | Buffer) => `${typeof text === 'string' ? text
 /** Why the second call may run again. */
 const NEVER_STORED = new Set(['also-links', 'tells-time', 'modules', 'inputs-unknown'])
 
+/** clang takes no option for colours when it assembles, so it has to print to the terminal itself. */
+const isNeverStored = ({ uncached, subject }: JobStatus) =>
+  NEVER_STORED.has(uncached?.reason ?? '') || (uncached?.reason === 'terminal' && subject.endsWith('.s'))
+
 suite('as if compiled locally, cached by the preprocessed text', () => {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-oracle-')))
   const project = join(root, 'project')
@@ -51,7 +55,7 @@ suite('as if compiled locally, cached by the preprocessed text', () => {
     const ask = agentOf(mesh.homes[0] ?? '', systemClock)
     for (const { subject, compile } of jobs) {
       const job = await ask('last-compile', nullable(isLastCall), { source: basename(subject) }, STORED_MAX_MS)
-      if (compile && job?.uncached) assert.ok(NEVER_STORED.has(job.uncached.reason), JSON.stringify(job))
+      if (compile && job?.uncached) assert.ok(isNeverStored(job), JSON.stringify(job))
     }
   }
 
@@ -70,7 +74,7 @@ suite('as if compiled locally, cached by the preprocessed text', () => {
       const hit = await calledTwice(components, row, local)
       assert.deepEqual(hit.differences, [], hit.said)
       const compiled = hit.jobs.filter(({ compile }) => compile)
-      const missed = compiled.filter(({ cache, uncached }) => !cache && !NEVER_STORED.has(uncached?.reason ?? ''))
+      const missed = compiled.filter((job) => !job.cache && !isNeverStored(job))
       assert.deepEqual(missed, [])
       if (compiled.some(({ cache, noTree }) => cache && noTree)) hitsByText += 1
     })
