@@ -84,8 +84,9 @@ function grouped(
 ): readonly TimedGroup[] {
   const byCode = Map.groupBy(calls, ({ call }) => reasonOf(call)?.split(':', 1)[0])
   const groups = [...byCode].flatMap(([code, members]) => {
+    if (code === undefined) return []
     const described = [...Map.groupBy(members, ({ call }) => reasonOf(call)).values()].flatMap((alike) => {
-      const text = code !== undefined && alike[0] && describe(alike[0].call)
+      const text = alike[0] && describe(alike[0].call)
       return text ? { ...text, count: alike.length } : []
     })
     const causes = [...Map.groupBy(described, ({ why }) => why)]
@@ -93,7 +94,7 @@ function grouped(
       .sort(byCount)
     const [main] = causes
     const text = described.find(({ why }) => why === main?.why)
-    if (code === undefined || main === undefined || text === undefined) return []
+    if (main === undefined || text === undefined) return []
     return {
       ...text,
       code,
