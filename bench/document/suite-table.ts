@@ -16,10 +16,9 @@ export function suiteTable(all: readonly Table[]): string {
   const names = [...new Set(tables.flatMap(({ rows }) => rows.map(({ contender }) => contender)))]
   const columns = [...names.filter((name) => name === OURS), ...names.filter((name) => name !== OURS)]
   const lines = tables.map((table) => [table.title, ...columns.map((name) => cell(table, name))])
-  const omissions = tables.flatMap(({ title, rows }) => rows.flatMap((row) => omissionLines(title, row)))
   return [
     markdownTable(['', ...columns], lines),
-    [...omissions, ...programLines(tables), ...guessLines(tables)].join('\n'),
+    [...omissionLines(tables), ...programLines(tables), ...guessLines(tables)].join('\n'),
   ]
     .join('\n\n')
     .trimEnd()
@@ -91,11 +90,18 @@ function guessLines(tables: readonly Table[]): readonly string[] {
   return shares.length === 0 ? [] : [`- Unused guesses, as a share of all machines' CPU time: ${shares.join(', ')}.`]
 }
 
-function omissionLines(title: string, { contender, missing, runs }: Row): readonly string[] {
-  const faults = runs.flatMap(({ fault, value }, round) =>
-    fault === null
-      ? []
-      : [`- Not counted: ${contender} in round ${round + 1} of ${title} (${figure(value)}): ${fault}`],
+/** Names the tools that could not run, and counts each tool's measurements that were left out. */
+function omissionLines(tables: readonly Table[]): readonly string[] {
+  const rows = tables.flatMap(({ title, rows }) => rows.map((row) => ({ ...row, title })))
+  const absent = rows.flatMap(({ contender, title, missing }) =>
+    missing === null ? [] : `- ${contender} in ${title}: ${missing}`,
   )
-  return missing === null ? faults : [`- ${contender} in ${title}: ${missing}`, ...faults]
+  const invalid = [...Map.groupBy(rows, ({ contender }) => contender)].flatMap(([contender, own]) => {
+    const runs = own.flatMap((row) => row.runs)
+    const { length } = runs.filter(({ fault }) => fault !== null)
+    return length === 0
+      ? []
+      : `- Not counted: ${length} of ${contender}'s ${runs.length} measurements. The raw data says why.`
+  })
+  return [...absent, ...invalid]
 }

@@ -35,13 +35,13 @@ describe('the table of a suite', () => {
     assert.equal(suiteTable([TABLE, cpu]), suiteTable([TABLE]))
   })
 
-  test('names a run that fell back and leaves it out of every figure', () => {
+  test('reports a run that fell back and leaves it out of every figure', () => {
     const fallen = { value: 1000, fault: '5 compiles fell back to the client', remote: 0, alongside: 0 }
     const distcc = row('distcc', [40])
     const rows = [{ ...distcc, runs: [...distcc.runs, fallen] }, row('hybridgrid', [30, 36])]
     const text = suiteTable([{ ...TABLE, rows }])
     assert.ok(text.includes('|40.0: **0.75**|'), text)
-    assert.match(text, /^- Not counted: distcc in round 2 of hello\.c \(1000\): 5 compiles fell back to the client$/m)
+    assert.match(text, /^- Not counted: 1 of distcc's 2 measurements\. The raw data says why\.$/m)
   })
 
   test('compares each of our runs with a baseline that ran once', () => {
