@@ -229,6 +229,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     costs,
     memory: new JobMemory(),
     cores: parts.cores,
+    ownSlots: () => settings.slots,
     usableMemoryBytes: parts.usableMemoryBytes,
     relativeSpeeds,
     overdueMarginMs: settings.overdueMarginMs,

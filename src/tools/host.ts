@@ -49,6 +49,8 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
   readonly cores: number
   /** The memory that further compiles may take on this machine. */
   readonly usableMemoryBytes: () => number
+  /** How many slots this node is set to offer. */
+  readonly ownSlots: () => number
   readonly quiet: { readonly isQuiet: boolean }
   /** The peers that run on other machines. */
   readonly elsewhere: Pick<PeerTable, 'schedulable' | 'subscribe'>

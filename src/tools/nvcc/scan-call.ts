@@ -29,6 +29,7 @@ export type NvccComponents = CcComponents & {
   readonly cache: Pick<CompileCache, 'distrusted'>
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
   readonly memory: Pick<JobMemory, 'estimate'>
+  readonly ownSlots: () => number
   readonly usableMemoryBytes: () => number
   readonly nvccQueries: NvccQueries
 }

@@ -60,7 +60,10 @@ export class RunningCall {
   async run(request: ChildRequest): Promise<ChildResult | undefined> {
     const { call, run, scanned } = this.#init
     const { hasThreads, printsStatistics, recordsTimes } = scanned.command
-    const threads = Math.min(scanned.architectures, 1 + this.#components.dispatcher.slotsFor(scanned.toolchain.id))
+    const { dispatcher, ownSlots } = this.#components
+    // Local steps run one at a time, so this machine adds one thread at most.
+    const slots = Math.min(1, ownSlots()) + dispatcher.slotsFor(scanned.toolchain.id)
+    const threads = Math.min(scanned.architectures, slots)
     const isSafe = NEEDS_NO_QUOTES.test(temporaryFolderOf(call.hello.cwd, call.env))
     if (threads < 2 || !isSafe || hasThreads || printsStatistics || recordsTimes) return run(request)
     const parallel = { printed: '', hasReachedHostCode: false }

@@ -7,6 +7,7 @@ import { StepMemory } from '../../../../src/tools/nvcc/steps/step-memory.ts'
 
 /** The command lines that are run for a call with three architectures. */
 async function runsOf({
+  ownSlots = 4,
   peerSlots = 8,
   hasThreads = false,
   exitCode = 0,
@@ -19,7 +20,10 @@ async function runsOf({
     onOutput?.('stderr', Buffer.from(printed))
     return { exitCode }
   }
-  const components = { dispatcher: { slotsFor: () => peerSlots } } as unknown as NvccComponents
+  const components = {
+    ownSlots: () => ownSlots,
+    dispatcher: { slotsFor: () => peerSlots },
+  } as unknown as NvccComponents
   const init = {
     run,
     call: { hello: { cwd: '/p' }, env: new Map([['TMPDIR', folder]]) },
@@ -35,6 +39,11 @@ test('nvcc gets a thread for each architecture that has a slot here or on a peer
   assert.deepEqual(await runsOf({ peerSlots: 1 }), ['nvcc --threads=2'])
   assert.deepEqual(await runsOf({ peerSlots: 0 }), ['nvcc'])
   assert.deepEqual(await runsOf({ hasThreads: true }), ['nvcc'])
+})
+
+test('a client without slots adds no thread for itself', async () => {
+  assert.deepEqual(await runsOf({ ownSlots: 0, peerSlots: 2 }), ['nvcc --threads=2'])
+  for (const peerSlots of [0, 1]) assert.deepEqual(await runsOf({ ownSlots: 0, peerSlots }), ['nvcc'])
 })
 
 test('it gets none if the shell would split the paths that nvcc redirects its steps to', async () => {
