@@ -92,6 +92,11 @@ export function answers({
   stop,
   more = [],
 }: AnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
+  const counted = (build: string): Promise<void> =>
+    withDeadline(clock, COUNTED_MAX_MS, undefined, () => jobs.over(build)).catch(() => undefined)
+  let endedBuilds: Promise<unknown> = Promise.resolve()
+  /** A quiet build exits before all its calls are counted, so a report that follows it has to wait for them. */
+  const report = (answer: (args: unknown) => unknown) => (args: unknown) => endedBuilds.then(() => answer(args))
   return new Map<string, (args: unknown) => unknown>([
     ...more,
     ['status', () => nodeStatus(facts(), mesh())],
@@ -106,15 +111,18 @@ export function answers({
     ['unreached-peers', () => neighbours.unreached()],
     ['look-for-peers', () => neighbours.look()],
     ...networkAnswers(trust),
-    ['stats', () => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals)],
-    ['stats-since', (args) => history.stats(text(args, 'day'))],
-    ['jobs', (args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))],
-    ['last-compile', (args) => lastCall(text(args, 'source') ?? '')],
-    ['explain-build', () => recorder.explainLast()],
+    ['stats', report(() => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals))],
+    ['stats-since', report((args) => history.stats(text(args, 'day')))],
+    [
+      'jobs',
+      report((args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))),
+    ],
+    ['last-compile', report((args) => lastCall(text(args, 'source') ?? ''))],
+    ['explain-build', report(() => recorder.explainLast())],
     ['activity', (args) => activity.since(wholeNumber(args, 'since') ?? 0)],
-    ['build', (args) => history.build(text(args, 'build') ?? '') ?? null],
-    ['build-jobs', (args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX)],
-    ['build-commands', (args) => history.commandsOf(text(args, 'build') ?? '')],
+    ['build', report((args) => history.build(text(args, 'build') ?? '') ?? null)],
+    ['build-jobs', report((args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX))],
+    ['build-commands', report((args) => history.commandsOf(text(args, 'build') ?? ''))],
     ['build-progress', (args) => progressOf(history.build(text(args, 'build') ?? ''), jobs.running(), nameOf, now())],
     [
       'build-begins',
@@ -139,6 +147,8 @@ export function answers({
     [
       'build-ended',
       (args) => {
+        const pending = counted(text(args, 'build') ?? '')
+        endedBuilds = endedBuilds.then(() => pending)
         const lookAhead = speculator?.buildEnded(text(args, 'build') ?? '')
         recorder.end(text(args, 'build') ?? '', wholeNumber(args, 'exitCode') ?? null, { lookAhead })
         privacy.buildEnded(text(args, 'build') ?? '')
@@ -157,7 +167,7 @@ export function answers({
       'build-summary',
       async (args) => {
         const build = text(args, 'build') ?? ''
-        await withDeadline(clock, COUNTED_MAX_MS, undefined, () => jobs.over(build)).catch(() => undefined)
+        await counted(build)
         const begun = history.build(build)
         const losses = begun === undefined ? [] : lost.during(begun)
         return { ...buildSummary(jobs.build(build), 0), ...(losses.length > 0 && { lost: losses }) }
@@ -169,7 +179,7 @@ export function answers({
     ['ahead-words', (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null],
     ['unidentified-compilers', () => toolchains.unidentified()],
     ['show-hint', hintsShownOnce()],
-    ['cache-stats', () => cacheStatus(cache.stats(), jobs.totals)],
+    ['cache-stats', report(() => cacheStatus(cache.stats(), jobs.totals))],
     ['cache-begin', (args) => cache.begin(maintenanceTaskOf(args))],
     ['cache-progress', () => cache.progress()],
     [
