@@ -30,10 +30,12 @@ import { networkAnswers } from './networks/network-answers.ts'
 import type { NetworkTrust } from './networks/network-trust.ts'
 
 /**
- * How long a build summary waits for unfinished calls: on a busy node a build may end before its last call is recorded.
+ * How long a report waits for unfinished calls: on a busy node a build may end before its last call is recorded.
  * Calls that outlive their build are left out.
  */
 const COUNTED_MAX_MS = 300
+/** How much longer it waits for a call whose launcher has exited. Its record may need the answer of a slow peer. */
+const EXITED_MAX_MS = 3_000
 
 export interface AnswersComponents {
   readonly facts: () => NodeFacts
@@ -93,7 +95,9 @@ export function answers({
   more = [],
 }: AnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
   const counted = (build: string): Promise<void> =>
-    withDeadline(clock, COUNTED_MAX_MS, undefined, () => jobs.over(build)).catch(() => undefined)
+    withDeadline(clock, COUNTED_MAX_MS, undefined, () => jobs.over(build))
+      .catch(() => withDeadline(clock, EXITED_MAX_MS, undefined, () => jobs.exitedCallsCounted(build)))
+      .catch(() => undefined)
   let endedBuilds: Promise<unknown> = Promise.resolve()
   /** A quiet build exits before all its calls are counted, so a report that follows it has to wait for them. */
   const report = (answer: (args: unknown) => unknown) => (args: unknown) => endedBuilds.then(() => answer(args))

@@ -47,7 +47,7 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   const ended = components.statTrust?.enter(call.options.build)
   const tool = components.toolFor(call)
   // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
-  const counted = jobs.expect(call.options.build)
+  const counted = jobs.expect(call.options.build, launcher.closed)
   try {
     if (!call.options.remote)
       components.buildObserver.keptLocal(

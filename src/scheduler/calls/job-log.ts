@@ -188,6 +188,11 @@ export interface JobTotals {
 
 export type JobListener = (record: JobRecord, called: CalledWith) => void
 
+interface PendingCall {
+  readonly build: string | undefined
+  readonly launcherClosed: AbortSignal | undefined
+}
+
 /** Totals are held for this many builds, the latest ones. */
 const BUILDS_MAX = 64
 
@@ -195,8 +200,8 @@ const BUILDS_MAX = 64
 export class JobLog {
   readonly #running = new Set<RunningJob>()
   readonly #guesses = new Set<RunningJob>()
-  /** The calls that are not counted yet, with their builds. */
-  readonly #pending = new Map<Promise<void>, string | undefined>()
+  /** The calls that are not counted yet. */
+  readonly #pending = new Map<Promise<void>, PendingCall>()
   readonly #listeners = new Set<JobListener>()
   readonly #builds = new Map<string, JobTotals>()
   readonly totals: JobTotals = newTotals()
@@ -212,9 +217,9 @@ export class JobLog {
   }
 
   /** Makes `over` wait for a call, without listing it, until the returned function is called. */
-  expect(build: string | undefined): () => void {
+  expect(build: string | undefined, launcherClosed?: AbortSignal): () => void {
     const { promise, resolve } = Promise.withResolvers<void>()
-    this.#pending.set(promise, build)
+    this.#pending.set(promise, { build, launcherClosed })
     return () => {
       this.#pending.delete(promise)
       resolve()
@@ -237,8 +242,17 @@ export class JobLog {
   }
 
   /** Resolves when the calls of a build that are running now have ended and are counted. */
-  async over(build: string): Promise<void> {
-    await Promise.all([...this.#pending].map(([promise, owner]) => (owner === build ? promise : undefined)))
+  over(build: string): Promise<void> {
+    return this.#counted((call) => call.build === build)
+  }
+
+  /** Like `over`, but only for the calls whose launchers have exited. */
+  exitedCallsCounted(build: string): Promise<void> {
+    return this.#counted((call) => call.build === build && call.launcherClosed?.aborted === true)
+  }
+
+  async #counted(matches: (call: PendingCall) => boolean): Promise<void> {
+    await Promise.all([...this.#pending].map(([promise, call]) => (matches(call) ? promise : undefined)))
   }
 
   /** Calls `listener` for each call that ends. */

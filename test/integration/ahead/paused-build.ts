@@ -2,7 +2,6 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../../src/base/clock.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
-import { isMeshActivity } from '../../../src/status/activity.ts'
 import { isStats } from '../../../src/status/job-listing.ts'
 import { runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
@@ -18,14 +17,6 @@ export async function guessTotals(env: Env): Promise<{ started: number; grouped:
   return { started: 0, grouped: 0, used: 0, ...stats?.lookAhead }
 }
 
-/** A call may be counted after its launcher has exited, and the node's reports wait only briefly for that. */
-function callsCounted(env: Env): Promise<unknown> {
-  return eventually('all calls are counted', 120_000, async () => {
-    const nodes = await agentOf(env['HG_HOME'] ?? '', systemClock)('activity', isMeshActivity)
-    return nodes?.every(({ running }) => running.length === 0)
-  })
-}
-
 /**
  * Runs a build whose `PAUSE` lasts until the node has started so many `guesses`, and then removes its objects. Returns
  * what it printed and made, the objects and dependency files that existed during the pause, and the guesses used.
@@ -39,7 +30,6 @@ export async function pausedBuild(words: readonly string[], { cwd = '', env = {}
     .then(made)
     .finally(() => writeFileSync(join(cwd, 'go'), ''))
   const { exitCode, stdout, stderr } = await running
-  await callsCounted(env)
   const files = new Map(made().map((name) => [name, readFileSync(join(cwd, name), 'latin1')]))
   for (const name of [...files.keys(), 'go']) rmSync(join(cwd, name))
   return { ending: { exitCode, stdout, stderr, files }, early, used: (await guessTotals(env)).used - before.used }
