@@ -1,10 +1,10 @@
 import type { Shape } from '../base/shape.ts'
 
-/** Describes a part of a CBOR message once. Its type, its bounds, and how it is read and written follow from that. */
+/** Describes a part of a message once. Its type, its bounds, and how it is read and written follow from that. */
 export interface Schema<T> {
-  /** Takes decoded CBOR, whose maps are `Map`s. Throws `BadField` with the `name` of the innermost field at fault. */
+  /** Takes decoded data; CBOR maps are `Map`s. Throws `BadField` with the `name` of the innermost field at fault. */
   read(wire: unknown, name: string): T
-  /** Gives what is encoded as CBOR. */
+  /** Gives the data to encode. */
   write(value: T): unknown
   /** The key in its map, if that differs from the property's name. */
   readonly key?: string
@@ -124,6 +124,24 @@ export function union<Tag extends string, V extends Readonly<Record<string, Vari
       [tag]: value[tag],
       ...(variants[String(value[tag])]?.write(value) as object),
     }),
+  }
+}
+
+/** One of several tuples. The first item of the array tells them apart, and becomes the field `tag`. */
+export function taggedTuple<Tag extends string, V extends Readonly<Record<string, TupleSchema<object>>>>(
+  tag: Tag,
+  variants: V,
+): TupleSchema<Union<Tag, V>> {
+  const byKind = new Map<unknown, TupleSchema<object>>(Object.entries(variants))
+  return {
+    read(wire, name) {
+      if (!Array.isArray(wire)) throw new BadField(name)
+      const [kind, ...items] = wire
+      const variant = byKind.get(kind)
+      if (variant === undefined) throw new BadField(tag)
+      return { [tag]: kind, ...variant.read(items, name) } as Union<Tag, V>
+    },
+    write: (value: Readonly<Record<Tag, PropertyKey>>) => [value[tag], ...(byKind.get(value[tag])?.write(value) ?? [])],
   }
 }
 

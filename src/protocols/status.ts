@@ -1,6 +1,7 @@
 import { asBuffer } from '../base/bytes.ts'
 import { HybridgridError } from '../base/errors.ts'
 import { STATUS_REPLY_MAX_BYTES } from '../base/limits.ts'
+import { type Shaped, word } from '../base/shape.ts'
 
 /** Spec: docs/protocols/README.md. One request at a time per session; sessions are reused. */
 export const STATUS_PROTOCOL = '/hybridgrid/status/1.0.0'
@@ -8,7 +9,9 @@ export const STATUS_PROTOCOL = '/hybridgrid/status/1.0.0'
 /** The pages that a peer may request: the mesh-wide pages of the HTTP service. */
 export const STATUS_PATHS = ['/status', '/workers'] as const
 
-export type StatusPath = (typeof STATUS_PATHS)[number]
+const isStatusPath = word(...STATUS_PATHS)
+
+export type StatusPath = Shaped<typeof isStatusPath>
 
 export type StatusProtocolFailure =
   | { readonly code: 'STATUS_PATH_UNKNOWN' }
@@ -24,9 +27,8 @@ export function encodeStatusRequest(path: StatusPath): Uint8Array {
 }
 
 export function decodeStatusRequest(frame: Uint8Array): StatusPath {
-  const asked = asBuffer(frame).toString()
-  const path = STATUS_PATHS.find((each) => each === asked)
-  if (path === undefined) throw new StatusProtocolError({ code: 'STATUS_PATH_UNKNOWN' }, 'asked for an unknown page')
+  const path = asBuffer(frame).toString()
+  if (!isStatusPath(path)) throw new StatusProtocolError({ code: 'STATUS_PATH_UNKNOWN' }, 'asked for an unknown page')
   return path
 }
 
