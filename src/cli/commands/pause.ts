@@ -69,9 +69,12 @@ const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_60
 const PART =
   /(\d{1,4}(?:\.\d+)?|\.\d+) *(s|m|h|d|w|(?:sec|second|min|minute|hr|hour|day|wk|week)s?)(?![a-z]),? *(?:and +)?/gy
 
-/** Parses `45m`, `1h30m`, `2 Hrs` or `1 hour and 30 minutes` into milliseconds. */
+/** People leave out the minutes' unit after hours, as in `1h30`. They write two digits then, as on a clock. */
+const BARE_MINUTES = /(?<=(?:\d| )(?:h|hrs?|hours?) *)[0-5]\d$/
+
+/** Parses `45m`, `1h30`, `2 Hrs` or `1 hour and 30 minutes` into milliseconds. */
 export function parseDuration(typed: string): number {
-  const text = typed.trim().toLowerCase()
+  const text = typed.trim().toLowerCase().replace(BARE_MINUTES, '$&m')
   const parts = [...text.matchAll(PART)]
   const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit.charAt(0)] ?? 0), 0)
   if (ms > 0 && parts.map(([part]) => part).join('') === text) return ms

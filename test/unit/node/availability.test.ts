@@ -61,11 +61,11 @@ test('the battery, the settings and other users decide about the slots', async (
 })
 
 test('a duration needs its units', () => {
-  for (const typed of ['90m', '1h30m', '1.5h', '90 min', '1 hour 30 minutes', '5400s'])
+  for (const typed of ['90m', '1h30m', '1h30', '1 hour 30', '1.5h', '90 min', '1 hour 30 minutes', '5400s'])
     assert.equal(parseDuration(typed), 5_400_000, typed)
   for (const typed of ['2H', '2hrs', ' 2 Hours ', '1 hr, 60 mins', '1 hour and 60 minutes', '.5h 90M'])
     assert.equal(parseDuration(typed), 7_200_000, typed)
   assert.equal(parseDuration('1 week'), parseDuration('7d'))
-  for (const typed of ['30', '0m', 'h', '1h30', '5ms', '1 month', '1e9d', '99999999d'])
+  for (const typed of ['30', '0m', 'h', '1h5', '1h130', '1d30', '5ms', '1 month', '1e9d', '99999999d'])
     assert.throws(() => parseDuration(typed), /is not a duration/, typed)
 })
