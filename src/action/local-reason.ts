@@ -17,7 +17,7 @@ export interface ReasonText {
 }
 
 export const HARMLESS = 'No action needed: this is quick, or can only run locally.'
-export const NOT_YET = 'No action needed: docs/compiler-support.md and docs/rust.md say which compiles peers can take.'
+export const NOT_YET = 'No action needed: see docs/compiler-support.md and docs/rust.md for what peers can take.'
 
 /** The reasons that any tool can have, in words that fit every language. */
 export const COMMON_REASONS = {

@@ -7,7 +7,7 @@ declare module '../../action/local-reason.ts' {
   }
 }
 
-const SEE_MANUAL = 'No action needed: docs/cuda.md says which calls of nvcc are cached.'
+const SEE_MANUAL = 'No action needed: see docs/cuda.md for the calls of nvcc that are cached.'
 
 const OWN = {
   cuda: {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
 import { test } from 'node:test'
 import { COMMON_REASONS } from '../../../src/action/local-reason.ts'
 import { whyText } from '../../../src/cli/commands/why.ts'
@@ -9,6 +10,7 @@ import {
   describeMiss,
   localReason,
   missOfJob,
+  reasonsOfJob,
 } from '../../../src/status/reasons.ts'
 import { LOCAL_REASONS, TOOL_REASONS } from '../../../src/tools/reasons.ts'
 
@@ -110,4 +112,13 @@ test('a larger cache is advised only for a result that gets stored', () => {
   const advises = (isCached: boolean) =>
     /--cache-size/.test(missOfJob({ ...JOB, miss: 'expired', exitCode: 0, isCached })?.remedy ?? '')
   assert.deepEqual([advises(true), advises(false)], [true, false])
+})
+
+test('a remedy that loses its "No action needed" still spells the manual’s paths correctly', () => {
+  const remedies = Object.keys(LOCAL_REASONS).map(
+    (reason) => reasonsOfJob({ ...JOB, reason, miss: 'arguments-changed' }).local?.remedy ?? '',
+  )
+  const paths = remedies.flatMap((remedy) => remedy.match(/docs\/[\w/-]+\.md/gi) ?? [])
+  assert.ok(paths.includes('docs/cuda.md') && paths.includes('docs/compiler-support.md'))
+  for (const path of paths) assert.ok(existsSync(new URL(`../../../${path}`, import.meta.url)), path)
 })
