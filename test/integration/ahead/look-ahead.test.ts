@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { after, before, suite, type TestContext, test } from 'node:test'
 import { mustRun, runCommand } from '../../lab/command.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
-import { PAUSE, pausedBuild } from './paused-build.ts'
+import { guessTotals, PAUSE, pausedBuild } from './paused-build.ts'
 
 const HG = join(import.meta.dirname, '../../../bin/hg')
 const HGBUILD = [join(import.meta.dirname, '../../../bin/hgbuild'), '--quiet']
@@ -71,6 +71,13 @@ for (const way of ['trees', 'text'] as const) {
       return ours
     }
 
+    /** The client's totals, last jobs and log, which show what became of its guesses. */
+    const history = async () => {
+      const jobs = await runCommand([HG, 'jobs', '--last', '7', '--json'], { env })
+      const log = await runCommand([HG, 'node', 'logs'], { env })
+      return [JSON.stringify(await guessTotals(env)), jobs.stdout, log.stdout].join('\n')
+    }
+
     test("guesses libtool's calls before it has made their directory, and the commands without libtool", async (t) => {
       const cwd = projectOf(t, { ...LIBTOOL_PROJECT, 'lib/inner.c': 'int inner;' })
       const { ending, used } = await compared(cwd, ['make'], 2)
@@ -95,7 +102,7 @@ for (const way of ['trees', 'text'] as const) {
         [],
       )
       // In preprocessed mode, warnings come from the local compiler.
-      assert.ok(used >= (way === 'trees' ? 4 : 3), `${used} guesses were used`)
+      assert.ok(used >= (way === 'trees' ? 4 : 3), `${used} guesses were used\n${await history()}`)
       assert.deepEqual((await pausedBuild([...HGBUILD, 'make'], { cwd, env })).ending, ending, 'from the cache')
     })
 
