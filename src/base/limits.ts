@@ -183,6 +183,8 @@ export const TOOLCHAIN_SLOW_QUERY_MS = 300_000
  * until identification finishes.
  */
 export const TOOLCHAIN_PATIENCE_MS = 10_000
+/** How many times a toolchain's file is hashed before giving up, if its ctime keeps changing. */
+export const TOOLCHAIN_HASH_ATTEMPTS = 4
 /** Exponential back-off after a failed identification: the disk may have been full, or an upgrade half done. */
 export const TOOLCHAIN_RETRY_MIN_MS = 5_000
 export const TOOLCHAIN_RETRY_MAX_MS = 600_000

@@ -2,6 +2,7 @@ import type { BigIntStats } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import type { Sha256Hex } from '../base/digest.ts'
+import { TOOLCHAIN_HASH_ATTEMPTS } from '../base/limits.ts'
 import { getOrInsert } from '../base/memoize.ts'
 import { type FileStat, isSameStat } from '../base/sync-files.ts'
 import type { PathTable } from '../inputs/path-table.ts'
@@ -91,11 +92,21 @@ export class AsyncStatCache {
   }
 }
 
-/** Hashes a file of a toolchain. Rejects if it cannot be read. */
+/**
+ * Hashes a file of a toolchain. Rejects if it cannot be read, or if a large file is modified during the read. If only its
+ * ctime changes, as with a new hard link, it is hashed again. Check the stamp again before reusing the digest.
+ */
 export async function digestOfFile(table: PathTable, stamp: FileStamp): Promise<Sha256Hex> {
-  const content = await table.digest(entryOf(table, stamp))
-  if (content === undefined) throw new Error(`${stamp.path} cannot be read`)
-  return content.digest
+  let before = stamp
+  for (let attempt = 0; attempt < TOOLCHAIN_HASH_ATTEMPTS; attempt += 1) {
+    const content = await table.digest(entryOf(table, stamp))
+    if (content !== undefined) return content.digest
+    const now = stampFile(stamp.path)
+    if (now === undefined || isSameStamp(now, before)) throw new Error(`${stamp.path} cannot be read`)
+    if (!isSameStamp({ ...now, ctimeNs: stamp.ctimeNs }, stamp)) break
+    before = now
+  }
+  throw new Error(`${stamp.path} changed while it was read`)
 }
 
 /** Many names lead to one compiler, which is read only once. */

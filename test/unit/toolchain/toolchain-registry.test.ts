@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import {
+  appendFileSync,
   chmodSync,
   existsSync,
   mkdirSync,
@@ -7,6 +8,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
@@ -16,11 +18,17 @@ import { describe, type TestContext, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { hasText } from '../../../src/base/large-files.ts'
-import { TOOLCHAIN_PATIENCE_MS, TOOLCHAIN_RETRY_MAX_MS, TOOLCHAIN_RETRY_MIN_MS } from '../../../src/base/limits.ts'
+import {
+  TOOLCHAIN_HASH_ATTEMPTS,
+  TOOLCHAIN_PATIENCE_MS,
+  TOOLCHAIN_RETRY_MAX_MS,
+  TOOLCHAIN_RETRY_MIN_MS,
+} from '../../../src/base/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../../src/base/settled.ts'
 import { StatTrust } from '../../../src/base/stat-trust.ts'
 import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
+import type { FileEntry } from '../../../src/inputs/entries.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { readToolchainCache } from '../../../src/toolchain/toolchain-cache.ts'
 import { absentPart, areUnchanged, digestOfFile, stampFile } from '../../../src/toolchain/toolchain-files.ts'
@@ -673,6 +681,38 @@ describe('the digest of a file', () => {
     await assert.rejects(digestOfFile(table, stamp))
     renameSync(`${path}.away`, path)
     assert.equal(await digestOfFile(table, stamp), sha256('one'))
+  })
+
+  /** Hashes a large file, to which `disturb` is applied during each of the first reads. */
+  async function disturbedDigest(context: TestContext, reads: number, disturb: (path: string) => void) {
+    const { path, table } = oldFile(context)
+    writeFileSync(path, LARGE)
+    const stamp = stampFile(path)
+    assert.ok(stamp !== undefined)
+    let left = reads
+    const digest = table.digest.bind(table)
+    context.mock.method(table, 'digest', (entry: FileEntry) => {
+      const reading = digest(entry)
+      const { ctimeMs } = statSync(path)
+      if (left-- > 0) while (statSync(path).ctimeMs === ctimeMs) disturb(path)
+      return reading
+    })
+    return digestOfFile(table, stamp)
+  }
+  const LARGE = Buffer.alloc(4 * 1024 * 1024, 'large')
+  const setMode = (path: string) => chmodSync(path, 0o755)
+
+  test('is made again at once if only the ctime changed during the read', async (context) => {
+    assert.equal(await disturbedDigest(context, TOOLCHAIN_HASH_ATTEMPTS - 1, setMode), sha256(LARGE))
+  })
+
+  test('is refused if the ctime keeps changing', async (context) => {
+    await assert.rejects(disturbedDigest(context, TOOLCHAIN_HASH_ATTEMPTS, setMode), /changed while it was read/)
+  })
+
+  test('is refused if the file is modified during the read', async (context) => {
+    const append = (path: string) => appendFileSync(path, 'more')
+    await assert.rejects(disturbedDigest(context, 1, append), /changed while it was read/)
   })
 })
 
