@@ -27,7 +27,8 @@ const DIST = join(import.meta.dirname, '../../dist')
 
 const WAYS: Readonly<Record<string, string>> = {
   'symbolic links': 'ln -s "$found" "$1/$tool"',
-  'hard links': 'ln -L "$found" "$1/$tool" 2>/dev/null || cp "$found" "$1/$tool"',
+  // Only the wrappers are linked. A link would change the ctime of the system's assembler, which other tests use.
+  'hard links': 'case $tool in gcc|g++) ln -L "$found" "$1/$tool" ;; *) cp "$found" "$1/$tool" ;; esac',
   copies: 'cp "$found" "$1/$tool"',
   'scripts that call them': 'printf "#!/bin/sh\\nexec %s \\"\\$@\\"\\n" "$found" >"$1/$tool"; chmod +x "$1/$tool"',
 }

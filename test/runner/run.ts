@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
 import { requirementsOf } from '../setup/install-test-packages.ts'
 import {
   describeInstallation,
@@ -10,6 +11,7 @@ import {
   installRequirements,
   type Unmet,
 } from '../setup/test-requirements.ts'
+import { watchInstalledFiles } from './installed-files.ts'
 import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
 import { EXPECTED_SKIPS, type Output, skipsIn, unexpected } from './skips.ts'
@@ -38,6 +40,9 @@ const VARIABLES = {
   HG_MDNS: 'off',
   FORCE_COLOR: '0',
 }
+
+/** Where most of the compilers and headers are that the system tests share. */
+const INSTALLED = ['/usr/bin', '/usr/include', '/usr/lib/gcc', PACKAGES_CACHE]
 
 /** Numbers that node's test runner closes with, and which are added up here. */
 const COUNTS = ['tests', 'pass', 'fail', 'cancelled', 'skipped', 'todo'] as const
@@ -77,6 +82,7 @@ async function main(): Promise<number> {
   ]
   const missing = ownNetworkMissing()
   if (missing) console.error(`warning: tests share this machine's network, with mDNS off: ${missing}`)
+  const touched = watchInstalledFiles(levels.every(({ name }) => QUICK_LEVELS.includes(name)) ? [] : INSTALLED)
   const begun = performance.now()
   const results = await runLevels(missing ? levels : levels.map(isolated))
   conclude(levels, results, unmet, secondsSince(begun))
@@ -85,7 +91,16 @@ async function main(): Promise<number> {
   for (const { name, what } of others)
     console.log(`  ${name} (${what}): ${QUICK_LEVELS.includes(name) ? 'npm test' : 'npm run test:system, as root'}`)
   const hasOddSkips = reportSkips(results, unmet) && Boolean(process.env['HG_CHECK_SKIPS'])
-  return !hasOddSkips && results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
+  if (reportTouched(touched()) || hasOddSkips) return 1
+  return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
+}
+
+/** Prints the first of the installed files that were touched. Returns whether there were any. */
+function reportTouched(paths: readonly string[]): boolean {
+  if (paths.length === 0) return false
+  const heading = `✖ The ctime of ${paths.length} installed file(s) changed, perhaps by a test's hard link or chmod:`
+  console.log(['', heading, ...paths.slice(0, 10)].join('\n'))
+  return true
 }
 
 /** Prints what was left out although CI runs it. Returns whether there was any. */

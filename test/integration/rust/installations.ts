@@ -32,11 +32,18 @@ export function ccacheAsCc(folder: string): string {
   return once(folder, (bin) => symlinkSync(CCACHE ?? '', join(bin, 'cc')))
 }
 
-/** The same toolchain at another path, with further components. It is made of hard links where that is possible. */
+/** The same toolchain at another path, with further components. */
 export function toolchainCopy(folder: string, rustBin: string, ...components: readonly string[]): string {
   const parts = [rustBin, ...[dirname(rustBin), ...components].map((each) => join(each, 'lib'))]
-  const script = 'for part; do cp -al "$part" "$0" 2>/dev/null || cp -a "$part" "$0"; done'
-  return once(folder, () => execFileSync('sh', ['-c', script, folder, ...parts]))
+  return once(folder, () => execFileSync('cp', ['-a', ...parts, folder]))
+}
+
+/** A further copy of what `toolchainCopy` has made. Its hard links take no room, but change the ctimes of the original. */
+export function linkedToolchain(folder: string, copyBin: string, ...components: readonly string[]): string {
+  return once(folder, () => {
+    execFileSync('cp', ['-al', copyBin, join(dirname(copyBin), 'lib'), folder])
+    for (const component of components) execFileSync('cp', ['-a', join(component, 'lib'), folder])
+  })
 }
 
 function once(folder: string, install: (bin: string) => void): string {

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { NEWEST_RUST_BIN, RUST_SOURCE } from '../../setup/rust-toolchain.ts'
 import { type OracleMesh, startMeshWithWorkerIn } from '../oracle/oracle-mesh.ts'
-import { toolchainCopy } from './installations.ts'
+import { linkedToolchain, toolchainCopy } from './installations.ts'
 import { skip, Workspace } from './workspace.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
@@ -24,7 +24,8 @@ const BUILD = 'cargo build -q'
 const GENERIC = 'fn unused() {} pub fn copy(all: &[u8]) -> Vec<u8> { all[1..].to_vec() }'
 
 function toolchainOf(user: string, kind: Kind): string {
-  return toolchainCopy(join(root, user, '.rustup/toolchains', kind), NEWEST_RUST_BIN, ...COMPONENTS[kind])
+  const original = toolchainCopy(join(root, 'original'), NEWEST_RUST_BIN)
+  return linkedToolchain(join(root, user, '.rustup/toolchains', kind), original, ...COMPONENTS[kind])
 }
 
 function workspaceOf(user: string, kind: Kind): Workspace {
