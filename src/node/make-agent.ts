@@ -138,6 +138,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ['last-guess', (source: unknown) => sources.lastGuess(String(source)) ?? null],
     ['record-failures', () => [...parts.privacy.checkRecords(), sources.check() ?? []].flat()],
     ['peer-failures', () => client.peerFailures.all()],
+    ['flush', () => flush(basics, parts)],
   ])
   const answer = async (name: string, args: unknown) => {
     basics.reports.catchUp()
@@ -170,6 +171,14 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget }
 }
 
+/** Finishes the work that ended calls have left behind. It does not wait for running calls, or for guesses. */
+async function flush({ flushes }: NodeBasics, { jobs, shared }: AgentParts): Promise<{ readonly flushed: true }> {
+  await drainEvents() // A launcher may have exited just before the request.
+  await jobs.exitedCallsCounted()
+  await shared.quiet.suspendDuring(() => flushes.flush())
+  return { flushed: true }
+}
+
 /** A job's result is stored after its launcher has ended. This lets a flush or a lookup wait for that. */
 function expectingStores(cache: SharedCache['compiles'], inner: Executor): Executor {
   return {
@@ -189,7 +198,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
   const { processes, toolchains } = compilers
   const costs = new JobCosts()
   const speedOf = (peer: PeerId) => speedRatio(peers.get(peer)?.announcement, parts.processor)
-  const relativeSpeeds = new RelativeSpeeds({ clock, speedOf })
+  const relativeSpeeds = new RelativeSpeeds({ clock, speedOf }, { measures: settings.fixedLoad === undefined })
   peers.subscribe({ left: (peer) => relativeSpeeds.forget(peer) })
   const latencyMs = (peer: PeerId) => mesh.latencyMs(peer)
   const { toolchainsInUse } = parts

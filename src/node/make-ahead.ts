@@ -146,6 +146,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     await pause(clock, WATCH_PAUSE_MS, stopping.signal)
     watchFolders()
   }
+  basics.flushes.add(() => memory.written())
   memory.start()
   watchFolders()
   ahead.start()

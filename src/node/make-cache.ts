@@ -133,6 +133,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const compiles = new CompileCache(compileCacheParts)
   stops.add(() => compiles.stop()) // Runs after the mesh cache stops: pending results go to no replica.
   stops.add(() => meshCache.stop())
+  basics.flushes.add(() => compiles.flush().then(() => meshCache.flush()))
 
   const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })

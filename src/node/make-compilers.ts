@@ -20,7 +20,7 @@ export interface CompilersInit extends Pick<Processes, 'queriesUntil'> {
 
 /** Sets up discovery and identification of the local compilers. Probes are cancelled when the node stops. */
 export function makeCompilers(
-  { clock, log, stateDirectory, statTrust, table, stops }: NodeBasics,
+  { clock, log, stateDirectory, statTrust, table, stops, flushes }: NodeBasics,
   { queriesUntil, changed, isBusy, isGathering }: CompilersInit,
 ) {
   const probing = new AbortController()
@@ -37,6 +37,7 @@ export function makeCompilers(
   const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, statTrust, table, untilIdle }, init)
   const watch = new ToolchainWatch({ clock, log, toolchains, changed })
   stops.add(() => toolchains.stop())
+  flushes.add(() => watch.scanned().then(() => toolchains.flush()))
   /** Cancels all running probes. */
   const cancelProbes = () => probing.abort(new Error('the node is stopping'))
   return { processes, toolchains, watch, cancelProbes }

@@ -19,7 +19,7 @@ import type { NodeBasics } from './node-basics.ts'
 
 /** Records this node's compiler calls in the build history. */
 export function startHistory(
-  { clock, random, log, settings, stateDirectory, stops }: NodeBasics,
+  { clock, random, log, settings, stateDirectory, stops, flushes }: NodeBasics,
   jobs: JobLog,
   cores: number,
   watched: Pick<BuildRecorderComponents, 'peers' | 'ownLoad'>,
@@ -34,6 +34,7 @@ export function startHistory(
   jobs.subscribe((record, called) => recorder.add(record, called))
   stops.add(() => history.stop())
   stops.add(() => recorder.stop())
+  flushes.add(() => history.write())
   history.start()
   return { history, recorder }
 }

@@ -49,6 +49,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
   noteSettings(basics)
   nodeState.add(START_STATE, basics.random.hex(8))
   stops.add(() => recorder.stop())
+  basics.flushes.add(() => recorder.flush())
   if (process.platform !== 'win32') {
     stops.add(() => reports.stop())
     reports.start((lines) => hits.read(lines))

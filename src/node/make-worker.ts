@@ -63,6 +63,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const host = { ...basics, ...parts, processes, toolchains, blobs: cache.blobs, scratchFolder: proved.temporaryFolder }
   const tools = forEachTool((tool) => tool.worker(host))
   const identified = identifyOnDemand({ ...parts, toolchains })
+  basics.flushes.add(identified)
   // A path from a peer is looked up only among known compilers, since identifying a program runs it.
   const knownAt = async (driver: string) => {
     const own = toolchains.knows(driver) ? await toolchains.ofProgram(driver) : undefined

@@ -7,6 +7,7 @@ import { systemSyncFiles } from '../base/system-sync-files.ts'
 import { NodeState } from '../inputs/node-state.ts'
 import { PathTable } from '../inputs/path-table.ts'
 import { Reports } from '../scheduler/repeats/reports.ts'
+import { Flushes } from './flushes.ts'
 import type { Settings } from './settings/settings-table.ts'
 import { Stops } from './stops.ts'
 import { FolderWatcher } from './watch-folder.ts'
@@ -31,6 +32,8 @@ export interface NodeBasics extends Readonly<ReturnType<typeof fileAccess>> {
   readonly reports: Reports
   /** Each component registers its shutdown step here. */
   readonly stops: Stops
+  /** Each component that defers work registers a step here that finishes it. */
+  readonly flushes: Flushes
 }
 
 /** Planning reads files through `table`, and everything else through `treeFiles`. */
@@ -59,5 +62,6 @@ export function makeBasics(
     nodeState: new NodeState(),
     reports: new Reports({ stateDirectory }),
     stops: new Stops(),
+    flushes: new Flushes(),
   }
 }

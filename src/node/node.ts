@@ -160,8 +160,9 @@ async function startParts(
     changed,
   })
   const running = () => worker.running + localSlots.used
+  const onLowMemory = () => worker.evictHeavy()
   const machine = new MachineLoad(
-    { clock, cpu, memory, running: () => running() + lentSlots.lent, onLowMemory: () => worker.evictHeavy() },
+    { clock, cpu, memory, running: () => running() + lentSlots.lent, onLowMemory, fixedLoad: settings.fixedLoad },
     availability,
   )
 

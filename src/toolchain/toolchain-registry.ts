@@ -384,6 +384,11 @@ export class ToolchainRegistry {
   /** Abandons running identifications. Call this after aborting the compiler queries. */
   async stop(): Promise<void> {
     this.#stopped = true
+    await this.flush()
+  }
+
+  /** Resolves when the running identifications have ended and are saved. */
+  async flush(): Promise<void> {
     await Promise.all([...this.#identifying.values()].map(({ done }) => done))
     await this.#saving
   }

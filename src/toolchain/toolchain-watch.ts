@@ -22,6 +22,7 @@ export class ToolchainWatch {
   readonly #components: ToolchainWatchComponents
   #wake = new AbortController()
   #stopping = new AbortController()
+  #scan: Promise<void> = Promise.resolve()
   #loop: Promise<void> | undefined
 
   constructor(components: ToolchainWatchComponents) {
@@ -33,6 +34,11 @@ export class ToolchainWatch {
     const found = await this.#components.toolchains.byId(id, driver)
     if (found === undefined) this.#wake.abort(WOKEN)
     return found
+  }
+
+  /** Resolves when the running scan, if any, has ended. */
+  scanned(): Promise<void> {
+    return this.#scan
   }
 
   async start(): Promise<void> {
@@ -58,7 +64,8 @@ export class ToolchainWatch {
       const looking = toolchains.look(stopping).catch((error: unknown) => {
         log.warn('the compilers of this machine could not be listed', { why: messageOf(error) })
       })
-      await Promise.race([looking, stopped]) // The scan may hang on an unresponsive disk.
+      this.#scan = Promise.race([looking, stopped]) // The scan may hang on an unresponsive disk.
+      await this.#scan
       if (stopping.aborted) return
       if (idsOf(toolchains.ofAllTools()) !== before) changed()
       this.#wake = new AbortController()

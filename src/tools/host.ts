@@ -28,6 +28,8 @@ interface Host {
   readonly toolchains: ToolchainRegistry
   /** The steps to take when the node stops. */
   readonly stops: { add(step: () => unknown): void }
+  /** The steps that finish deferred work on request. */
+  readonly flushes: { add(step: () => unknown): void }
 }
 
 export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponents, 'costs' | 'memory' | 'compileOn'> {

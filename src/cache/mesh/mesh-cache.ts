@@ -159,6 +159,12 @@ export class MeshCache {
     return this.#shares.hasBacklog
   }
 
+  /** Resolves when the queued results have been offered to their replicas, and their claims are released. */
+  async flush(): Promise<void> {
+    await this.#shares.flush()
+    await this.#background.ended()
+  }
+
   /** Nothing is sent after this resolves. */
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('this node is stopping'))

@@ -31,6 +31,11 @@ export class ShareQueue<T> {
     return this.#waiting.has(key) || this.#running.has(key)
   }
 
+  /** Resolves when the queue is empty. */
+  async flush(): Promise<void> {
+    while (this.#running.size > 0) await Promise.all(this.#running.values())
+  }
+
   /** Discards waiting keys, then aborts and awaits the running ones. Idempotent. */
   async stop(): Promise<void> {
     this.#waiting.clear()

@@ -13,6 +13,8 @@ export interface QuietTimesComponents {
 export class QuietTimes {
   readonly #clock: Clock
   readonly #isBuildBusy: () => boolean
+  readonly #sleepers = new Set<() => void>()
+  #suspensions = 0
   #calls = 0
   #lastAt = Number.NEGATIVE_INFINITY
 
@@ -35,7 +37,23 @@ export class QuietTimes {
    * Rejects if `signal` aborts.
    */
   async wait(signal: AbortSignal, isLate: () => boolean = () => false): Promise<void> {
-    while ((!this.isQuiet || this.#isBuildBusy()) && !isLate()) await this.#clock.sleep(QUIET_MS, signal)
+    while (this.#suspensions === 0 && (!this.isQuiet || this.#isBuildBusy()) && !isLate()) {
+      const { promise, resolve, reject } = Promise.withResolvers<void>()
+      this.#sleepers.add(resolve)
+      this.#clock.sleep(QUIET_MS, signal).then(resolve, reject)
+      await promise.finally(() => this.#sleepers.delete(resolve))
+    }
+  }
+
+  /** Ends all waits, and lets no new one begin until `work` has ended. */
+  async suspendDuring(work: () => Promise<void>): Promise<void> {
+    this.#suspensions += 1
+    for (const wake of this.#sleepers) wake()
+    try {
+      await work()
+    } finally {
+      this.#suspensions -= 1
+    }
   }
 
   get isQuiet(): boolean {

@@ -10,6 +10,8 @@ export interface MachineLoadComponents {
   readonly memory: () => Memory
   /** The number of compiles running on this machine, for peers and for local builds. */
   readonly running: () => number
+  /** Replaces the measured load, for tests that share their machine. */
+  readonly fixedLoad?: number | undefined
   /** Called for each sample in which memory is running out. */
   readonly onLowMemory?: () => void
 }
@@ -22,13 +24,17 @@ export class MachineLoad {
   #runningBefore = 0
   #stopping = new AbortController()
   #loop: Promise<void> | undefined
-  /** Cores in use by anything but our compiles. */
-  loadByOthers = 0
+  #measuredLoad = 0
 
   constructor(components: MachineLoadComponents, offer: { readonly slots: number }) {
     this.#components = components
     this.#offer = offer
     this.#before = components.cpu.times()
+  }
+
+  /** Cores in use by anything but our compiles. */
+  get loadByOthers(): number {
+    return this.#components.fixedLoad ?? this.#measuredLoad
   }
 
   get freeMemoryBytes(): number {
@@ -62,7 +68,7 @@ export class MachineLoad {
     const after = cpu.times()
     const running = this.#components.running()
     const newest = busyWithOthers(this.#before, after, cpu.loadCores, (running + this.#runningBefore) / 2)
-    this.loadByOthers = smoothedLoad(this.loadByOthers, newest)
+    this.#measuredLoad = smoothedLoad(this.#measuredLoad, newest)
     this.#before = after
     this.#runningBefore = running
     if (onLowMemory !== undefined && isRunningOut(memory())) onLowMemory()

@@ -318,6 +318,17 @@ export const SETTINGS = {
     help: 'extra time that a peer gets to answer a cache lookup',
     hidden: true,
   }),
+  fixedLoad: setting({
+    flag: 'fixed-load',
+    usage: '--fixed-load CORES',
+    shape: 'value',
+    variable: 'HG_FIXED_LOAD',
+    key: 'fixed-load',
+    kind: wholeNumber(0, SLOTS_MAX),
+    fallback: (): number | undefined => undefined,
+    help: 'assume that other programs use this many cores, and that no compile is slowed down, instead of measuring',
+    hidden: true,
+  }),
   idleExitMs: setting({
     flag: 'idle-exit-ms',
     usage: '--idle-exit-ms MS',

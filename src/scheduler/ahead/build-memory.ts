@@ -225,6 +225,11 @@ export class BuildMemory {
     return isDone
   }
 
+  /** Resolves when the compiles so far are stored. */
+  async written(): Promise<void> {
+    await this.#writing
+  }
+
   async #writeSoon(): Promise<void> {
     const { clock, quiet } = this.#components
     const { signal } = this.#stopping

@@ -246,9 +246,11 @@ export class JobLog {
     return this.#counted((call) => call.build === build)
   }
 
-  /** Like `over`, but only for the calls whose launchers have exited. */
-  exitedCallsCounted(build: string): Promise<void> {
-    return this.#counted((call) => call.build === build && call.launcherClosed?.aborted === true)
+  /** Like `over`, but only for the calls whose launchers have exited. Without a build, for all such calls. */
+  exitedCallsCounted(build?: string): Promise<void> {
+    return this.#counted(
+      (call) => (build === undefined || call.build === build) && call.launcherClosed?.aborted === true,
+    )
   }
 
   async #counted(matches: (call: PendingCall) => boolean): Promise<void> {

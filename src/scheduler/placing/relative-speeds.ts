@@ -45,10 +45,13 @@ export interface RelativeSpeedsComponents {
 export class RelativeSpeeds {
   readonly #clock: Pick<Clock, 'now'>
   readonly #speedOf: (peer: PeerId) => number
+  /** If not, every machine is assumed to compile at the full speed of its cores. */
+  readonly #measures: boolean
   readonly #peers = new Map<PeerId, Measured>()
   #local: Measured | undefined
 
-  constructor({ clock, speedOf = () => 1 }: RelativeSpeedsComponents) {
+  constructor({ clock, speedOf = () => 1 }: RelativeSpeedsComponents, { measures } = { measures: true }) {
+    this.#measures = measures
     this.#clock = clock
     this.#speedOf = speedOf
   }
@@ -80,7 +83,7 @@ export class RelativeSpeeds {
   }
 
   #now(seen: Measured | undefined): number {
-    if (seen === undefined) return 1
+    if (seen === undefined || !this.#measures) return 1
     return 1 - (1 - seen.cpuMs / seen.wallMs) * this.#unforgiven(seen)
   }
 

@@ -68,13 +68,18 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }
 
+  /** Resolves when the calls so far have their records, or cannot get any. That may wait for their files to settle. */
+  async flush(): Promise<void> {
+    this.#batcher.release()
+    await this.#tasks.ended()
+    await this.#draining
+  }
+
   /** Writes the waiting records, as far as that takes little time. */
   async stop(): Promise<void> {
     this.#stopBy = this.#components.clock.now() + STOP_MAX_MS
     this.#stopping.abort(new Error('the node is stopping'))
-    this.#batcher.release()
-    await this.#tasks.ended()
-    await this.#draining
+    await this.flush()
   }
 
   async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, dependencies, ...own }: ServedCall): Promise<void> {

@@ -106,6 +106,7 @@ function groupComponents(host: ClientHost): GroupComponents {
   const file = stateFile(log, stateDirectory, 'groups.cbor')
   const verdicts = new GroupVerdicts({ clock, log, file, probe: (...args) => probeGroups(host, ...args) })
   stops.add(() => verdicts.stop())
+  host.flushes.add(() => verdicts.flush())
   return { verdicts, processes: new PreprocessorGroups(host) }
 }
 

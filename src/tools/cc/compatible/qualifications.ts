@@ -184,6 +184,11 @@ export class Qualifications implements QualifiedCompilers {
 
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the node is stopping'))
+    await this.flush()
+  }
+
+  /** Resolves when the running probes have ended and their verdicts are saved. */
+  async flush(): Promise<void> {
     await this.#tasks.ended()
     await this.#verdicts.flush()
   }

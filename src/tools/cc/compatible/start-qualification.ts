@@ -52,6 +52,7 @@ export function startQualification(host: ClientHost): Qualifications {
     stopping.abort(new Error('the node is stopping'))
     return stopped
   })
+  host.flushes.add(() => qualifications.flush())
   return qualifications
 }
 

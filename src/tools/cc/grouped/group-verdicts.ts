@@ -87,6 +87,11 @@ export class GroupVerdicts {
 
   async stop(): Promise<void> {
     this.#stopping.abort()
+    await this.flush()
+  }
+
+  /** Resolves when the running probes have ended and their verdicts are saved. */
+  async flush(): Promise<void> {
     await this.#tasks.ended()
     await this.#saved.flush()
   }

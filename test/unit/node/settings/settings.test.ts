@@ -44,6 +44,7 @@ suite('settings', () => {
       workOnBattery: false,
       overdueMarginMs: 2_000,
       lookupGraceMs: 0,
+      fixedLoad: undefined,
       idleExitMs: 0,
       launcherHits: 'on',
     })
