@@ -1,10 +1,12 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { basename, join } from 'node:path'
 import type { Plugin } from 'esbuild'
 
 /** Entry points of what people and builds start. */
 const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.ts']
+/** Loaded before `hg` and `hgbuild`. */
+const CODE_CACHE = 'src/cli/code-cache.ts'
 /** Started by bin/build-copy.js. */
 const BUILDER = 'scripts/build-copy.ts'
 /** Started by src/cache/remote/s3-bucket.ts. */
@@ -19,7 +21,7 @@ const SCAN_THREAD = 'src/tools/cc/includes/scan-thread.ts'
  */
 export async function bundlePrograms(packageFolder: string, folder: string): Promise<boolean> {
   const bundled = Promise.all(
-    [...PROGRAMS, BUILDER, S3_THREAD, SCAN_THREAD].map((program) => bundle(packageFolder, program, folder)),
+    [...PROGRAMS, CODE_CACHE, BUILDER, S3_THREAD, SCAN_THREAD].map((program) => bundle(packageFolder, program, folder)),
   )
   const fits = await bundled.then(
     () => true,
@@ -39,7 +41,7 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     chunkNames: 'pieces/[name]-[hash]',
     bundle: true,
     external: ['esbuild'],
-    plugins: nameOf(program) === 'hg' || program === S3_THREAD ? [BUILTINS_BY_REQUIRE] : [],
+    plugins: program.startsWith('src/cli/') || program === S3_THREAD ? [BUILTINS_BY_REQUIRE, LAZY_NORMALIZER] : [],
     splitting: nameOf(program) === 'hg',
     format: 'esm',
     platform: 'node',
@@ -52,16 +54,35 @@ async function bundle(packageFolder: string, program: string, folder: string): P
 
 /**
  * Loads Node's own modules with `require`. An `import` reads all of a module's exports, including those that Node loads
- * only on demand: `node:http` alone then loads the whole `fetch` client.
+ * only on demand: `node:http` alone then loads the whole `fetch` client. All importers share one ES module around it,
+ * because esbuild would copy the exports for each of them.
  */
 const BUILTINS_BY_REQUIRE: Plugin = {
   name: 'builtins-by-require',
   setup(build) {
-    build.onResolve({ filter: /^[a-z][a-z0-9_:/]*$/ }, ({ path, kind }) =>
-      isBuiltin(path) && kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    build.onResolve({ filter: /^[a-z][a-z0-9_:/]*$/ }, ({ path, kind, namespace }) =>
+      isBuiltin(path) && kind === 'import-statement'
+        ? { path, namespace: namespace === 'shared' ? 'builtin' : 'shared' }
+        : undefined,
     )
+    build.onLoad({ filter: /^/, namespace: 'shared' }, ({ path }) => ({
+      contents: `export * from '${path}'; export default require('${path}')`,
+    }))
     build.onLoad({ filter: /^/, namespace: 'builtin' }, ({ path }) => ({
       contents: `module.exports = require('${path}')`,
+    }))
+  },
+}
+
+/** On loading, meow sorts a table of licenses to normalize a package.json, which takes 50 ms. This defers that until it is used. */
+const LAZY_NORMALIZER: Plugin = {
+  name: 'lazy-normalizer',
+  setup(build) {
+    build.onLoad({ filter: /meow.build.dependencies\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(
+        'var normalizeExports = requireNormalize();',
+        'var normalizeExports = (...args) => requireNormalize()(...args);',
+      ),
     }))
   },
 }
@@ -79,9 +100,11 @@ const REQUIRE = `import { createRequire as requireFor } from 'node:module'; cons
  */
 function gate(name: string): string {
   const called = name === 'launcher' ? 'hgbuild' : name
+  const load = `import('./pieces/${name}.js')`
+  const loadCached = `import('./pieces/code-cache.js').then(function (cache) { cache.enableCodeCache(); return ${load} })`
   return `var version = process.versions.node.split('.').map(Number)
 if (version[0] > 22 || (version[0] === 22 && version[1] >= 15)) {
-  import('./pieces/${name}.js')
+  ${name === 'launcher' ? load : loadCached}
 } else {
   process.stderr.write('${called}: needs Node 22.15 or newer; this is v' + process.versions.node + '. The prebuilt packages include Node: see docs/usage.md\\n')
   process.exitCode = 1

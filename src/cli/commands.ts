@@ -30,6 +30,7 @@ import { uninstall } from './commands/uninstall.ts'
 import { watch } from './commands/watch.ts'
 import { why } from './commands/why.ts'
 
+/** Every call of `hg` loads all of these, so a command imports large modules only when it runs. */
 export const SECTIONS: CommandSections = {
   'Run a node': [
     nodeStart,

@@ -7,11 +7,6 @@ import { makeFolder } from '../base/make-folder.ts'
 /** The log is rotated at this size, so that both files together stay below 20 MiB. */
 const LOG_FILE_MAX_BYTES = 10 * 1024 * 1024
 
-/** Log level names for `hg node logs`, by the numbers used in the file. */
-export const LOG_LEVELS: ReadonlyMap<number, string> = new Map(
-  Object.entries(pino.levels.labels).map(([number, label]) => [Number(number), label]),
-)
-
 /**
  * Opens the node's log: one JSON object per line in `path`, rotated to `path.1`. Writes are synchronous, because there
  * are few lines and the last ones before a crash matter most.

@@ -1,7 +1,5 @@
 import { type Command, JSON_FLAG } from '../command.ts'
-import { bugReport, bugReportText } from '../doctor/bug-report.ts'
 import type { Finding } from '../doctor/diagnosis.ts'
-import { runChecks } from '../doctor/doctor-checks.ts'
 import { EXIT } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
@@ -20,6 +18,7 @@ export const doctor: Command = {
   ],
   run: async ({ flags }, context) => {
     if (flags.report === true) {
+      const { bugReport, bugReportText } = await import('../doctor/bug-report.ts')
       const report = await bugReport(context)
       context.terminal.out(flags.json === true ? `${JSON.stringify({ report })}\n` : bugReportText(report))
       context.terminal.err(
@@ -27,6 +26,7 @@ export const doctor: Command = {
       )
       return EXIT.ok
     }
+    const { runChecks } = await import('../doctor/doctor-checks.ts')
     const findings = await runChecks({ ...context, settings: await nodeSettings({}, context) })
     const paint = paintFor(context.terminal.columns, context.env)
     const shown = () => findings.map((finding) => shownFinding(finding, paint)).join('')

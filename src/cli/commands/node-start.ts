@@ -5,7 +5,6 @@ import { askNetworks } from '../network-notices.ts'
 import { startDetached } from '../nodes/detach.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'
 import { nodeSettings, SETTING_FLAGS, settingsWarnings } from '../nodes/node-settings.ts'
-import { refuseSecond, runNode } from '../nodes/start-node.ts'
 import { leaveStarter, ownOrigin, starterOf } from '../nodes/starter.ts'
 
 export const nodeStart: Command = {
@@ -33,6 +32,7 @@ export const nodeStart: Command = {
     for (const { problem, hint } of settingsWarnings(settings, context.stateDirectory)) {
       context.terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
     }
+    const { refuseSecond, runNode } = await import('../nodes/start-node.ts')
     if (flags.background === true) leaveStarter(context.stateDirectory)
     const starter = starterOf(flags, ownOrigin(context.env))
     if (flags.detach !== true) return runNode(settings, context, starter, { flags, words })

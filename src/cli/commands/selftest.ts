@@ -1,27 +1,17 @@
-import { setMaxListeners } from 'node:events'
 import { resolve } from 'node:path'
-import { messageOf } from '../../base/errors.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
-import { nativeRemedy, packageVersion } from '../package-folder.ts'
+import { packageVersion } from '../package-folder.ts'
 import { reportMarkdown, reportText } from '../selftest/format-report.ts'
-import { checkGroups } from '../selftest/group-check.ts'
-import { checkLinkCache } from '../selftest/link-check.ts'
-import type { LocalCompiler } from '../selftest/local-compiler.ts'
-import { localNode } from '../selftest/local-node.ts'
 import { projectDirectory } from '../selftest/project-copy.ts'
 import type { Report } from '../selftest/report.ts'
-import { programRunner } from '../selftest/run-program.ts'
-import { runSelftest, type SelftestInit } from '../selftest/run-selftest.ts'
-import { Workspace } from '../selftest/workspace.ts'
+import type { SelftestInit } from '../selftest/run-selftest.ts'
 import { paintFor } from '../terminal/paint.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
-import { launcherProgram } from '../wrappers/launcher-program.ts'
 
 const MARKER_BYTES = 12
 const ERASE_LINE = '\r\u001b[K'
@@ -55,6 +45,7 @@ Example: hg selftest --project ~/src/lua -- make -j4`,
     const draw = terminal.columns !== undefined && env.TERM !== 'dumb' ? terminal.raw : undefined
     const progress = (step: string) =>
       draw === undefined ? terminal.err(`self-test: ${step}\n`) : draw(`${ERASE_LINE}self-test: ${step}`)
+    const { inWorkspace } = await import('../selftest/in-workspace.ts')
     let report: Report
     try {
       report = await withNode(context, progress, (status) => inWorkspace(context, { status, progress }, init)).finally(
@@ -116,35 +107,5 @@ async function withNode<T>(
         () => hasEnded(clock, pid),
         () => undefined,
       )
-  }
-}
-
-async function inWorkspace(
-  context: Context,
-  { status, progress }: { readonly status: NodeStatus; readonly progress: (step: string) => void },
-  init: SelftestInit,
-): Promise<Report> {
-  const { clock, random, stateDirectory, cwd, interrupted } = context
-  const { HG_MESH_KEY: key } = context.env
-  const env = { ...context.env, HG_MESH_KEY: key && resolveUserPath(cwd, key) } // The compiles run in another directory.
-  const launcher = launcherProgram()
-  if (launcher === undefined) throw new CommandError(EXIT.failed, 'the launcher is not built', nativeRemedy)
-  const node = localNode(context, status)
-  const workspace = new Workspace({ clock, random, node, run: programRunner(clock) }, { stateDirectory, env, launcher })
-  const ended = new AbortController()
-  const signal = AbortSignal.any([interrupted, ended.signal])
-  setMaxListeners(0, signal) // One for each peer.
-  try {
-    const { directory } = workspace
-    const checkCompiler = async (compiler: LocalCompiler) => ({
-      linkCache: await checkLinkCache({ clock }, { compiler, directory, env }, signal),
-      groups: await checkGroups(context.ask, { command: compiler.command, cwd: directory, env }),
-    })
-    return await runSelftest({ clock, node, workspace, progress, checkCompiler }, init, signal)
-  } finally {
-    ended.abort() // After an error, checks of other peers may still be running.
-    await workspace.remove().catch((error) => {
-      context.terminal.err(`warning: ${workspace.directory} could not be removed: ${messageOf(error)}\n`)
-    })
   }
 }

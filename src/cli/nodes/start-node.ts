@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
+import { flushCompileCache } from 'node:module'
 import { agentAddress } from '../../base/agent-address.ts'
 import { agentFolders } from '../../base/agent-connection.ts'
 import { type Clock, systemClock } from '../../base/clock.ts'
@@ -11,12 +12,12 @@ import { pause } from '../../base/repeat.ts'
 import { settingsFolder } from '../../base/settings-folder.ts'
 import { stateFile } from '../../base/state-files.ts'
 import { temporaryFolder } from '../../base/temporary-folder.ts'
-import { openLog } from '../../node/logging.ts'
 import type { Starter } from '../../node/networks/network-trust.ts'
 import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
+import { prepareCodeCache } from '../code-cache.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { CommandError, EXIT, type ExitCode } from '../exit-codes.ts'
 import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
@@ -63,6 +64,8 @@ export async function runNode(
     ['restart', () => answerRestart({ ...context, flags, settings: () => settings, restart: replace })],
   ])
   makeStateDirectory(stateDirectory)
+  prepareCodeCache(context.env, context.clock.wallTime())
+  const { openLog } = await import('../../node/logging.ts')
   const log = openLog(logFile(stateDirectory), settings.logLevel)
   // Builds on other machines depend on this process: a failed background task is logged and does not end it.
   process.on('unhandledRejection', (error) =>
@@ -75,6 +78,7 @@ export async function runNode(
     await refuseSecond(context)
     recordFileView(stateDirectory)
     const { startNode } = await import('../../node/node.ts') // Lazy: libp2p takes half a second to load.
+    flushCompileCache() // The next start would reject bytecode that is saved after V8's flags have changed.
     tuneV8() // After the import: with changed flags, V8 recompiles Node's built-in modules.
     const current = { ...settings }
     for (const name of LIVE_SETTINGS) Object.defineProperty(current, name, { get: () => settings[name] })
