@@ -1,5 +1,6 @@
 import { readlinkSync, statSync } from 'node:fs'
 import { ifThere } from './if-there.ts'
+import { inodeOf } from './inodes.ts'
 
 /**
  * Identifies the file system view of a process (by default this one). Two processes have the same value if they share a
@@ -8,7 +9,7 @@ import { ifThere } from './if-there.ts'
 export function fileView(pid?: number): string {
   if (process.platform !== 'linux') return ''
   const { dev, ino } = statSync(pid === undefined ? '/' : `/proc/${pid}/root/`, { bigint: true })
-  return `${mountNamespace(pid ?? 'self')} ${dev}:${ino}`
+  return `${mountNamespace(pid ?? 'self')} ${dev}:${inodeOf(ino)}`
 }
 
 function mountNamespace(process: number | 'self'): string {

@@ -34,7 +34,7 @@ export const FORMAT_VERSIONS = {
   // A field named `version`. Also raise it when the inputs to a toolchain's identity change.
   'toolchains.json': 3,
   // Part of its tag. Each release rebuilds this file, whoever wrote it.
-  'files.json': 4,
+  'files.json': 5,
   // Part of the digest on each line.
   'probed-linkers': 1,
   // SQLite's `user_version`, which is the number of migrations.

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { inodeOf } from './inodes.ts'
 
 /**
  * What a process finds at a path: `f DEVICE INODE /path` for a file, `d DEVICE INODE /path` for a directory, `-/path`
@@ -17,11 +18,11 @@ export interface Identity {
 }
 
 export function seenFile(path: string, { dev, ino }: Identity): PathState {
-  return `f ${dev} ${exact(ino)} ${path}`
+  return `f ${dev} ${inodeOf(BigInt(ino))} ${path}`
 }
 
 export function seenFolder(path: string, { dev, ino }: Identity): PathState {
-  return `d ${dev} ${exact(ino)} ${path}`
+  return `d ${dev} ${inodeOf(BigInt(ino))} ${path}`
 }
 
 /** Matches any directory at `path`. */
@@ -55,13 +56,8 @@ function whatIsAt(path: string): string {
   try {
     const found = statSync(path, { bigint: true, throwIfNoEntry: false })
     if (found === undefined) return '-'
-    return `${found.isDirectory() ? 'd' : found.isFile() ? 'f' : 'o'} ${found.dev} ${found.ino} `
+    return `${found.isDirectory() ? 'd' : found.isFile() ? 'f' : 'o'} ${found.dev} ${inodeOf(found.ino)} `
   } catch {
     return '!'
   }
-}
-
-/** An inode number beyond the safe integer range may have been rounded, so it must not match. */
-function exact(ino: Identity['ino']): Identity['ino'] {
-  return typeof ino !== 'number' || Number.isSafeInteger(ino) ? ino : '?'
 }

@@ -1,7 +1,7 @@
 // What the node and the native launcher agree on about call records. Every export appears in src/launcher/constants.h.
 
 /** Covers the records, the node's state and the reports. It is part of a record's name, so no version reads another's. */
-export const RECORD_FORMAT = 1
+export const RECORD_FORMAT = 2
 /** Enough for the branches that a developer switches between. A miss checks them all. */
 export const RECORD_VERSIONS_MAX = 4
 /** A source of LLVM takes 100 KB. */

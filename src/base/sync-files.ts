@@ -1,8 +1,10 @@
+import type { Inode } from './inodes.ts'
+
 /** The result of `stat`, following symlinks. Times are in ms since 1970, with the precision of a double (0.2 µs). */
 export interface FileStat {
   readonly kind: 'file' | 'folder' | 'other'
   readonly dev: number
-  readonly ino: number
+  readonly ino: Inode
   readonly size: number
   readonly mode: number
   readonly mtimeMs: number

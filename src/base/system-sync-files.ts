@@ -13,11 +13,10 @@ import {
 import { systemClock } from './clock.ts'
 import { errnoOf } from './errors.ts'
 import { ifThere } from './if-there.ts'
+import { statWithExactInode } from './inodes.ts'
 import { StatTrust } from './stat-trust.ts'
 import type { FileStat, SyncFiles } from './sync-files.ts'
 import { fromDrives } from './windows-path.ts'
-
-const NO_THROW = { throwIfNoEntry: false } as const
 
 /** Implements `SyncFiles` on the real file system. */
 export function systemSyncFiles(trust = new StatTrust({ clock: systemClock })): SyncFiles {
@@ -41,12 +40,12 @@ export function systemSyncFiles(trust = new StatTrust({ clock: systemClock })): 
 }
 
 function statOnPosix(path: string): FileStat | 'blocked' | undefined {
-  const stat = lstatSync(path, NO_THROW)
+  const stat = statWithExactInode(path, lstatSync)
   return stat && (stat.isSymbolicLink() ? followLink(path) : toFileStat(stat, undefined))
 }
 
 function lstatOnPosix(path: string): FileStat | undefined {
-  const stat = lstatSync(path, NO_THROW)
+  const stat = statWithExactInode(path, lstatSync)
   return stat && toFileStat(stat, stat.isSymbolicLink() ? readlinkSync(path) : undefined)
 }
 
@@ -75,7 +74,7 @@ export const ROOT_OF_DRIVES: FileStat = {
 /** Only symlinks, which are rare, cost three system calls instead of one. */
 function followLink(path: string): FileStat | 'blocked' | undefined {
   const link = readlinkSync(path)
-  const stat = statSync(path, NO_THROW)
+  const stat = statWithExactInode(path)
   if (stat === undefined) return undefined
   return link.includes('\uFFFD') ? 'blocked' : toFileStat(stat, link) // U+FFFD: the target is not valid UTF-8.
 }
@@ -90,7 +89,7 @@ function toFileStat({ dev, ino, size, mode, mtimeMs, ctimeMs }: StatFields, link
 
 /** Uses bigint, because Windows file ids do not fit in a double. */
 function statOnWindows(path: string): FileStat | 'blocked' | undefined {
-  const exactly = { bigint: true, ...NO_THROW } as const
+  const exactly = { bigint: true, throwIfNoEntry: false } as const
   const found = lstatSync(path, exactly)
   if (found === undefined) return undefined
   const link = found.isSymbolicLink() ? readlinkSync(path) : undefined

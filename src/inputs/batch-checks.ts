@@ -1,3 +1,4 @@
+import { lowerHalf, upperHalf } from '../base/inodes.ts'
 import type { FileStat, SyncFiles } from '../base/sync-files.ts'
 import type { Entry, FileEntry, Folder } from './entries.ts'
 
@@ -5,7 +6,7 @@ import type { Entry, FileEntry, Folder } from './entries.ts'
 export type StatBatch = (paths: string) => Promise<Float64Array | undefined>
 
 const SEPARATOR = '\0'
-const ROW_LENGTH = 6
+const ROW_LENGTH = 7
 
 /** The rows for a `StatBatch`. What is missing, a symlink, or not proved by its `stat` gets a row that equals nothing. */
 export function statRows(files: Pick<SyncFiles, 'stat'>, list: string): Float64Array {
@@ -13,7 +14,9 @@ export function statRows(files: Pick<SyncFiles, 'stat'>, list: string): Float64A
   const rows = new Float64Array(paths.length * ROW_LENGTH).fill(Number.NaN)
   paths.forEach((path, at) => {
     const stat = files.stat(path)
-    if (isPlain(stat)) rows.set([stat.dev, stat.ino, stat.size, stat.mode, stat.mtimeMs, stat.ctimeMs], at * ROW_LENGTH)
+    if (!isPlain(stat)) return
+    const { dev, ino, size, mode, mtimeMs, ctimeMs } = stat
+    rows.set([dev, upperHalf(ino), lowerHalf(ino), size, mode, mtimeMs, ctimeMs], at * ROW_LENGTH)
   })
   return rows
 }
@@ -68,10 +71,11 @@ function isRowOf(stat: FileStat | string | undefined, rows: Float64Array, at: nu
   return (
     isPlain(stat) &&
     stat.dev === rows[at] &&
-    stat.ino === rows[at + 1] &&
-    stat.size === rows[at + 2] &&
-    stat.mode === rows[at + 3] &&
-    stat.mtimeMs === rows[at + 4] &&
-    stat.ctimeMs === rows[at + 5]
+    upperHalf(stat.ino) === rows[at + 1] &&
+    lowerHalf(stat.ino) === rows[at + 2] &&
+    stat.size === rows[at + 3] &&
+    stat.mode === rows[at + 4] &&
+    stat.mtimeMs === rows[at + 5] &&
+    stat.ctimeMs === rows[at + 6]
   )
 }

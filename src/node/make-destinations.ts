@@ -1,8 +1,9 @@
-import { readFileSync, statSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parse } from 'smol-toml'
 import { statStamp } from '../base/file-stamp.ts'
 import { ifThere } from '../base/if-there.ts'
+import { statWithExactInode } from '../base/inodes.ts'
 import { storageEnvironment } from '../cache/remote/storage-environment.ts'
 import { isUploading, type Storages } from '../cache/remote/storages.ts'
 import { BuildDestinations } from '../scheduler/privacy/destinations.ts'
@@ -62,7 +63,7 @@ export function digestOfKey(meshKey: Uint8Array): string {
 function watchConfiguredKey(config: string): () => string | undefined {
   let last: { readonly stamp: string; readonly keyFile: string | undefined } | undefined
   return () => {
-    const stat = ifThere(() => statSync(config, { throwIfNoEntry: false }))
+    const stat = ifThere(() => statWithExactInode(config))
     if (!stat?.isFile()) return undefined
     if (statStamp(stat) !== last?.stamp) last = { stamp: statStamp(stat), keyFile: configuredKey(config) }
     return last.keyFile

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { statStamp } from '../base/file-stamp.ts'
+import { statWithExactInode } from '../base/inodes.ts'
 import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
 import { isPresent, misnamedFile } from './settings/misnamed-file.ts'
 import { decodeTextFile } from './settings/text-file.ts'
@@ -57,7 +58,8 @@ function keyWatch(file: string, hex: string): () => boolean {
   let last = { stamp: '', isReplaced: false }
   return () => {
     try {
-      const stat = statSync(file)
+      const stat = statWithExactInode(file)
+      if (stat === undefined) return last.isReplaced
       const stamp = statStamp(stat)
       if (!stat.isFile() || stamp === last.stamp) return last.isReplaced
       if (last.stamp !== '') last.isReplaced = true // A changed file that cannot be read may hold another key.

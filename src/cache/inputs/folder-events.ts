@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
+import type { Inode } from '../../base/inodes.ts'
 import type { Reached } from './path-walk.ts'
 
 export interface FolderEventsComponents {
@@ -20,7 +21,7 @@ export interface PossibleChange {
 
 interface Watch {
   readonly dev: number
-  readonly ino: number
+  readonly ino: Inode
   readonly since: number
   readonly end: () => void
 }

@@ -1,4 +1,5 @@
 import type { Sha256Hex } from '../../base/digest.ts'
+import type { Inode } from '../../base/inodes.ts'
 import type { DiskStat } from './disk.ts'
 import type { Used } from './use-order.ts'
 
@@ -23,7 +24,7 @@ export interface CacheFile extends Used<CacheFile> {
 
 /** A stamp that reveals changes to a file. It omits ctime, which changes with every new hard link. */
 export interface CheckedAs {
-  readonly ino: number
+  readonly ino: Inode
   readonly mtimeMs: number
 }
 

@@ -1,11 +1,12 @@
 import { HybridgridError } from '../../base/errors.ts'
+import type { Inode } from '../../base/inodes.ts'
 
 /** The `stat` fields of a regular file that the cache uses. */
 export interface DiskStat {
   readonly bytes: number
   /** Milliseconds since 1970. The cache uses it to store the time of last use. */
   readonly mtimeMs: number
-  readonly ino: number
+  readonly ino: Inode
 }
 
 export type DiskFailure =

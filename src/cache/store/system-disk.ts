@@ -14,7 +14,6 @@ import {
   renameSync,
   rm,
   statfsSync,
-  statSync,
   utimes,
   write,
   writeSync,
@@ -24,6 +23,7 @@ import { promisify } from 'node:util'
 import { CACHE_RESERVE_SHARE_MAX, CACHE_WRITE_NOW_MAX_BYTES, DISK_RESERVE_BYTES } from '../../base/cache-limits.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/if-there.ts'
+import { statWithExactInode } from '../../base/inodes.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import { type Disk, DiskError } from './disk.ts'
 
@@ -45,7 +45,7 @@ const FULL_ERRNOS: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT'])
 /** The real file system. */
 export const systemDisk: Disk = {
   stat: (path) => {
-    const stat = ifThere(() => statSync(path, { throwIfNoEntry: false }))
+    const stat = ifThere(() => statWithExactInode(path))
     return stat?.isFile() ? { bytes: stat.size, mtimeMs: stat.mtimeMs, ino: stat.ino } : undefined
   },
   spareBytes: (folder) => {

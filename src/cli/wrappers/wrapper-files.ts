@@ -141,7 +141,7 @@ const RUNNING = '.running'
 
 /** Compares by inode where the file system has hard links, otherwise by content. */
 function isSame(program: string, file: string): boolean {
-  const [one, other] = [program, file].map((path) => statSync(path, { throwIfNoEntry: false }))
+  const [one, other] = [program, file].map((path) => statSync(path, { bigint: true, throwIfNoEntry: false }))
   if (one === undefined || other === undefined) return false
   if (one.dev === other.dev && one.ino === other.ino) return true
   const hasLinks = one.nlink > 1 || other.nlink > 1

@@ -32,7 +32,7 @@ enum { BUCKETS = 16384, WAYS = 4 };
 static double in_ms(struct timespec time) { return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6; }
 
 struct stamp stamp_of(const struct stat *file) {
-  return (struct stamp){(double)file->st_dev, (double)file->st_ino, (double)file->st_size, in_ms(file->MTIME),
+  return (struct stamp){(double)file->st_dev, (uint64_t)file->st_ino, (double)file->st_size, in_ms(file->MTIME),
                         in_ms(file->CTIME)};
 }
 

@@ -6,9 +6,11 @@
 
 #include <sys/stat.h>
 
-/* What shows that a file is unchanged. The node has these numbers as doubles, so they are rounded in the same way here. */
+/* What shows that a file is unchanged. Where the node has a double, the number is rounded in the same way here. */
 struct stamp {
-  double dev, ino, size, mtime_ms, ctime_ms;
+  double dev;
+  uint64_t ino;
+  double size, mtime_ms, ctime_ms;
 };
 
 struct stamp stamp_of(const struct stat *file);

@@ -19,7 +19,7 @@
 
 /* Some property of a path, as it was recorded and as it is now. */
 struct pair {
-  double then[2], now[2];
+  uint64_t then[2], now[2];
 };
 
 struct pairs {
@@ -35,6 +35,12 @@ struct comparison {
   /* Compilers treat files as one if they have the same inode, or the same contents and time. */
   struct pairs inodes, times;
 };
+
+static uint64_t bits_at(const void *bytes) {
+  uint64_t bits;
+  memcpy(&bits, bytes, sizeof bits);
+  return bits;
+}
 
 static void add_pair(struct pairs *pairs, struct pair pair) {
   put(&pairs->list, &pair, sizeof pair);
@@ -64,7 +70,7 @@ static bool stat_through(int folder, const char *name, const char *link, struct 
 static bool compare_stamp(struct comparison *comparison, const struct stamp *now, struct stamp *then) {
   bool is_proof = take_u8(&comparison->paths);
   take_into(&comparison->paths, then, sizeof *then);
-  add_pair(&comparison->inodes, (struct pair){{then->dev, then->ino}, {now->dev, now->ino}});
+  add_pair(&comparison->inodes, (struct pair){{bits_at(&then->dev), then->ino}, {bits_at(&now->dev), now->ino}});
   return is_proof && memcmp(then, now, sizeof *now) == 0;
 }
 
@@ -91,11 +97,9 @@ static bool check_file(struct comparison *comparison) {
   if (!take_u8(&comparison->paths)) return is_unchanged;
   unsigned char digest[DIGEST_BYTES];
   take_into(&comparison->paths, digest, sizeof digest);
-  struct pair times = {{0, then.mtime_ms / 1000}, {0, now.mtime_ms / 1000}};
-  if (!(times.then[1] >= 0 && times.then[1] < 1e15 && times.now[1] >= 0)) return false;
-  times.then[1] = (double)(int64_t)times.then[1], times.now[1] = (double)(int64_t)times.now[1];
-  memcpy(times.then, digest, sizeof *times.then), memcpy(times.now, digest, sizeof *times.now);
-  add_pair(&comparison->times, times);
+  if (!(then.mtime_ms >= 0 && then.mtime_ms < 1e18 && now.mtime_ms >= 0 && now.mtime_ms < 1e18)) return false;
+  uint64_t then_seconds = (uint64_t)(then.mtime_ms / 1000), now_seconds = (uint64_t)(now.mtime_ms / 1000);
+  add_pair(&comparison->times, (struct pair){{bits_at(digest), then_seconds}, {bits_at(digest), now_seconds}});
   /* Only the node can tell whether a stamp proves anything on another device. */
   bool may_be_equal = S_ISREG(found.st_mode) && now.dev == then.dev && now.size == then.size;
   return is_unchanged || (may_be_equal && has_digest(comparison->fd, name, &now, digest));

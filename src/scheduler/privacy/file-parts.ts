@@ -1,7 +1,8 @@
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
+import { type ExactStats, statWithExactInode } from '../../base/inodes.ts'
 import { RESPONSE_FILE_MAX_BYTES } from '../../base/limits.ts'
 import { listArchive, type ReadRange } from '../../toolchain/formats/archive.ts'
 
@@ -17,8 +18,8 @@ export interface FilePart {
 export const HASHED_BYTES = 64 * 1024
 
 /** Undefined unless it is a regular file. */
-export function fileStat(path: string): Stats | undefined {
-  const stat = ifThere(() => statSync(path, { throwIfNoEntry: false }))
+export function fileStat(path: string): ExactStats | undefined {
+  const stat = ifThere(() => statWithExactInode(path))
   return stat?.isFile() ? stat : undefined
 }
 

@@ -1,8 +1,8 @@
-import type { Stats } from 'node:fs'
 import { basename } from 'node:path'
 import { HEADER } from '../../action/tree-files.ts'
 import { AgingMap } from '../../base/aging-map.ts'
 import { statStamp } from '../../base/file-stamp.ts'
+import type { ExactStats } from '../../base/inodes.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import type { Row, Tables } from '../../base/tables.ts'
 import {
@@ -280,7 +280,7 @@ function deferredFolders(lookUp: DeferredLookup): RecordedInputFolders {
   return { folders: [], isPrivate: false, deferred: [lookUp] }
 }
 
-function stampOf(stat: Stats | undefined): string | undefined {
+function stampOf(stat: ExactStats | undefined): string | undefined {
   return stat && statStamp(stat)
 }
 

@@ -1,4 +1,5 @@
 import { SHA256_BYTES, type Sha256Hex } from '../../base/digest.ts'
+import { lowerHalf, upperHalf } from '../../base/inodes.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import { PATH_CHECKS, PATH_TYPES } from '../../base/record-constants.ts'
 import { isLargeSettled, isSettled } from '../../base/settled.ts'
@@ -137,7 +138,8 @@ function writeFile(writer: RecordWriter, name: string, stat: FileStat): void {
 }
 
 function writeStamp(writer: RecordWriter, { link = '', dev, ino, size, mtimeMs, ctimeMs }: FileStat, isProof: boolean) {
-  writer.text(link).u8(Number(isProof)).double(dev).double(ino).double(size).double(mtimeMs).double(ctimeMs)
+  writer.text(link).u8(Number(isProof)).double(dev).u32(lowerHalf(ino)).u32(upperHalf(ino))
+  writer.double(size).double(mtimeMs).double(ctimeMs)
 }
 
 const STAMP_BYTES = 1 + 5 * 8

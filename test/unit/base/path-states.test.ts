@@ -41,9 +41,9 @@ test('a different, extra or missing file or directory is detected', () => {
   for (const place of others) assert.ok(!seesAll([seenSomeFolder(scratch), place]), place)
 })
 
-test('an inode number that may have been rounded is not used', () => {
-  assert.match(seenFile('/a', { dev: 1, ino: 2 ** 60 }), /^f 1 \? /)
-  assert.equal(seenFile('/a', { dev: 1, ino: 2n ** 60n }), 'f 1 1152921504606846976 /a')
+test('a large inode number is written as the launcher writes it, without a sign', () => {
+  for (const ino of [2n ** 63n + 1n, `${-(2n ** 63n) + 1n}`])
+    assert.equal(seenFile('/a', { dev: 1, ino }), 'f 1 9223372036854775809 /a')
 })
 
 test('a string without a path never matches', () =>

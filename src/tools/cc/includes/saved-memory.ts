@@ -1,6 +1,7 @@
 import { asBuffer } from '../../../base/bytes.ts'
 import { isSha256, type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
+import { type Inode, inodeOf } from '../../../base/inodes.ts'
 import { parseJson } from '../../../base/json.ts'
 import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
 import { listOf } from '../../../base/list-of.ts'
@@ -120,17 +121,23 @@ function fileFromRow(row: unknown): SavedFile | undefined {
   return scanRow !== null && scan === undefined ? undefined : { path, mark, digest, bytes, scan }
 }
 
-/** JSON preserves these numbers exactly. */
+/** JSON preserves these numbers exactly, but it has no bigint. */
 function markToRow({ dev, ino, size, mtimeMs, ctimeMs, link }: FileMark): unknown {
-  return [dev, ino, size, mtimeMs, ctimeMs, link ?? null]
+  return [dev, typeof ino === 'bigint' ? `${ino}` : ino, size, mtimeMs, ctimeMs, link ?? null]
 }
 
 function markFromRow(row: unknown): FileMark | undefined {
   if (!isRow(row, 6)) return undefined
-  const [dev, ino, size, mtimeMs, ctimeMs, link] = row
-  if (!number(dev) || !number(ino) || !count(size) || !number(mtimeMs) || !number(ctimeMs)) return undefined
+  const [dev, inode, size, mtimeMs, ctimeMs, link] = row
+  const ino = inodeFrom(inode)
+  if (!number(dev) || ino === undefined || !count(size) || !number(mtimeMs) || !number(ctimeMs)) return undefined
   if (link !== null && !isText(link)) return undefined
   return { dev, ino, size, mtimeMs, ctimeMs, link: link ?? undefined }
+}
+
+function inodeFrom(saved: unknown): Inode | undefined {
+  if (text(saved)) return /^\d{1,20}$/.test(saved) ? inodeOf(BigInt(saved)) : undefined
+  return count(saved) ? saved : undefined
 }
 
 function isRow(value: unknown, length: number): value is readonly unknown[] {

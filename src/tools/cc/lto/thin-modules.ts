@@ -1,8 +1,10 @@
-import { readFile, stat } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
 import { inFolder } from '../../../base/file-name.ts'
 import { statStamp } from '../../../base/file-stamp.ts'
+import { ifThere } from '../../../base/if-there.ts'
+import { statWithExactInode } from '../../../base/inodes.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { readBitcodeModule } from '../thin-lto/bitcode-module.ts'
@@ -46,11 +48,11 @@ export class ThinModule {
   }
 
   async isUnchanged(): Promise<boolean> {
-    return this.#stamp !== undefined && this.#stamp === (await stampOf(this.path))
+    return this.#stamp !== undefined && this.#stamp === stampOf(this.path)
   }
 
   async #examine(): Promise<ModuleContents | undefined> {
-    this.#stamp = await stampOf(this.path)
+    this.#stamp = stampOf(this.path)
     const bytes = await readFile(this.path)
     const module = bytes.length > INPUT_MAX_BYTES ? undefined : readBitcodeModule(bytes)
     if (module === undefined) return undefined
@@ -61,8 +63,8 @@ export class ThinModule {
   }
 }
 
-async function stampOf(path: string): Promise<string | undefined> {
-  const found = await stat(path).catch(() => undefined) // A file that is gone has changed.
+function stampOf(path: string): string | undefined {
+  const found = ifThere(() => statWithExactInode(path)) // A file that is gone has changed.
   return found && statStamp(found)
 }
 

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import { fileIdentity } from '../includes/file-identity.ts'
 
 /** A later name of a file in a tree. Both paths are free of symlinks. */
@@ -9,8 +10,9 @@ export interface HardLink {
   readonly first: string
 }
 
-/** The hard links among the files that `entries` lead to. */
+/** The hard links among the files that `entries` lead to. Files that differ are none, whatever their inode numbers say. */
 export function hardLinksAmong(
+  table: Pick<PathTable, 'content'>,
   entries: readonly FileEntry[],
   realPath: (entry: FileEntry) => string | undefined,
 ): readonly HardLink[] {
@@ -18,7 +20,8 @@ export function hardLinksAmong(
   for (const { stat } of entries) (seen.has(stat?.ino) ? repeated : seen).add(stat?.ino)
   if (repeated.size === 0) return []
   const suspects = entries.filter(({ stat }) => repeated.has(stat?.ino))
-  return [...Map.groupBy(suspects, fileIdentity).values()].flatMap((names) => {
+  const files = Map.groupBy(suspects, (entry) => `${fileIdentity(entry)} ${table.content(entry)?.digest}`)
+  return [...files.values()].flatMap((names) => {
     const [first = '', ...others] = new Set(names.map((entry) => realPath(entry) ?? entry.path))
     return others.map((path) => ({ path, first }))
   })

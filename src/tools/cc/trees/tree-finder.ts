@@ -98,7 +98,7 @@ export class TreeFinder {
     })
     if (found === undefined) return { built: unfit('unreadable') }
     const { files, unlisted, probed, folders } = found.examined
-    const hardLinks = identifiesFilesByInode ? hardLinksAmong(files, realPath) : []
+    const hardLinks = identifiesFilesByInode ? hardLinksAmong(this.#view, files, realPath) : []
     const usesPrecompiled = mode === 'precompile' || precompiled.length + included.precompiled.length > 0
     const usesRealPaths = usesPrecompiled || included.embeds || modules || query.showsRealPaths
     const unclear = usesRealPaths ? hardLinks[0] : hardLinks.find(differsInCase)
