@@ -21,6 +21,7 @@ export type UncachedReason =
   | 'assembler-input'
   | 'option-pragma'
   | 'modules'
+  | 'precompiled-header'
   | 'preprocess-failed'
   | 'input-too-large'
   | 'also-links'

@@ -31,6 +31,10 @@ const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
     why: 'it uses C++ modules whose files cannot be listed',
     remedy: 'See docs/compiler-support.md for the ways of building modules that are cached.',
   },
+  'precompiled-header': {
+    why: 'only the preprocessor could tell what it depends on, and that does not read its precompiled header',
+    remedy: 'Compile this source without the precompiled header.',
+  },
   'preprocess-failed': { why: 'its preprocessor failed, so the files that it reads are not known', remedy: '' },
   'input-too-large': { why: 'its preprocessed text is too large', remedy: 'Split the source.' },
 

@@ -101,21 +101,35 @@ suite('a compile without an input tree', { concurrency: 2 }, () => {
       await missThenHit({ 'assets/logo.bin': 'two' })
     })
 
-    test(`${cc}: covers its precompiled header`, async () => {
-      const { missThenHit, run } = project(`${cc} -include all.h -c a.c`, {
-        'a.c': '#include "odd.h"\nint n = N;\n',
-        'all.h': 'enum { N = M };\n',
-      })
-      for (const value of [1, 2]) {
-        await run(`echo 'enum { M = ${value} };' > m.h && ${cc} -include m.h -x c-header all.h -o all.h.gch`)
-        await missThenHit()
-      }
-    })
-
     test(`${cc}: fails as it does plainly, also in the preprocessor`, async () => {
       for (const error of ['int n = absent;', '#include "absent.h"']) {
         const { compile } = project(`${cc} -MD -c a.c`, { 'a.c': `#include "odd.h"\n${error}\n` })
         assert.deepEqual([(await compile()).cache, (await compile()).cache], [null, null])
+      }
+    })
+  }
+
+  test('gcc: covers its precompiled header', async () => {
+    const { missThenHit, run } = project('gcc -include all.h -c a.c', {
+      'a.c': '#include "odd.h"\nint n = N;\n',
+      'all.h': 'enum { N = M };\n',
+    })
+    for (const value of [1, 2]) {
+      await run(`echo 'enum { M = ${value} };' > m.h && gcc -include m.h -x c-header all.h -o all.h.gch`)
+      await missThenHit()
+    }
+  })
+
+  for (const use of ['-include all.h', '-include-pch all.h.pch', '-Xclang -include-pch -Xclang all.h.pch']) {
+    test(`clang-19 ${use}: is not cached, because its text lacks the macros of the precompiled header`, async () => {
+      const { compile, run } = project(`clang-19 ${use} -c a.c`, {
+        'a.c': '#include "odd.h"\n#ifdef WITH_LIMIT\n#include "limit.h"\n#endif\n',
+        'all.h': 'typedef int number;\n',
+      })
+      await run('clang-19 -DWITH_LIMIT all.h -o all.h.pch')
+      for (const value of [1, 2]) {
+        await run(`echo 'number limit = ${value};' > limit.h`)
+        assert.deepEqual((await compile()).uncached, { reason: 'precompiled-header', cause: 'all.h.pch' })
       }
     })
   }

@@ -27,7 +27,7 @@ const EVERY = RUNS_SLOW_TESTS ? 1 : 9
 const withGiveUp = (text: string | Buffer) => `${typeof text === 'string' ? text : text.toString('latin1')}${GIVE_UP}`
 
 /** Why the second call may run again. */
-const NEVER_STORED = new Set(['also-links', 'tells-time', 'modules', 'inputs-unknown'])
+const NEVER_STORED = new Set(['also-links', 'tells-time', 'modules', 'precompiled-header', 'inputs-unknown'])
 
 /** clang takes no option for colours when it assembles, so it has to print to the terminal itself. */
 const isNeverStored = ({ uncached, subject }: JobStatus) =>

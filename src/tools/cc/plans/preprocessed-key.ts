@@ -47,6 +47,8 @@ export async function preprocessedKey(
   const { compiler, calledAs, cwd } = call.hello
   if (modules !== undefined) return { reason: 'modules', cause: source }
   if (isPreprocessed(language) || language === 'assembler') return { reason: 'inputs-unknown' }
+  const unseen = unseenPrecompiled(invocation).find((name) => components.table.exists(inFolder(cwd, name)))
+  if (unseen !== undefined) return { reason: 'precompiled-header', cause: unseen }
   const run = await preprocess(components, call, invocation, signal)
   if ('reason' in run) return run
   const text = asBuffer(run.text).toString('latin1')
@@ -65,7 +67,7 @@ export async function preprocessedKey(
   const unreadable =
     read.find((name) => inputs.add(name) !== 'file') ??
     [...marked, ...optionalInputs(invocation)].find((name) => inputs.add(name) === 'blocked') ??
-    precompiledForms(invocation).find((name) => !['file', 'absent'].includes(inputs.add(name)))
+    unseenPrecompiled(invocation).find((name) => inputs.add(name) !== 'absent')
   if (unreadable !== undefined) return { reason: 'unreadable-input', cause: unreadable }
   const preprocessorFiles = inputs.files().length
   const assembled = isAssembly(language) ? assemblerInputsInAssembly(text) : assemblerInputsInC(text)
@@ -131,13 +133,17 @@ function optionalInputs({ extraInputs, specs, options }: CompileInvocation): rea
   return [...extraInputs, ...(specs?.paths ?? []), ...(sdk === undefined ? [] : [`${sdk}/SDKSettings.json`])]
 }
 
-/** clang takes these in place of an `-include`, but its preprocessed text shows the header itself. */
-function precompiledForms(invocation: CompileInvocation): readonly string[] {
+/**
+ * The precompiled headers that clang would use if they exist. With `-E` it reads their sources instead, and so lacks the
+ * macros that they were made with. Its text may then omit any header, and any use of the time.
+ */
+function unseenPrecompiled(invocation: CompileInvocation): readonly string[] {
   const { namesUsedHeader, suffixes } = FAMILIES[invocation.family].precompiled
   if (namesUsedHeader.length > 0) return []
-  return invocation.options.flatMap(({ trait, args }) =>
+  const inPlaceOfHeaders = invocation.options.flatMap(({ trait, args }) =>
     trait === 'forced-include' ? suffixes.map((suffix) => `${optionIn(invocation, args)?.value}${suffix}`) : [],
   )
+  return [...invocation.precompiled, ...inPlaceOfHeaders]
 }
 
 /** GNU's assembler searches the `-I` directories, and clang's its whole search path, which `-v` has printed. */
