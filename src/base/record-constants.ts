@@ -19,6 +19,13 @@ export const STATE_HEAD_BYTES = 8192
 /** A change also affects whatever shares its slot: after 3,000 changes, that is 4 % of the records. */
 export const STATE_SLOTS = 65_536
 export const ENVIRONMENT_SLOTS = 4_096
+/** Each takes two slots: a check value, and the time of the answer. */
+export const CONFIRMED_ANSWERS = 4_096
+
+/** How long a driver's answer is used if its probed paths are unknown. `hgbuild` may run an editor or a shell for days. */
+export const ANSWER_IN_BUILD_MS = 600_000
+/** Calls outside `hgbuild` do not tell where a build begins. Installing an SDK and starting a build takes longer than this. */
+export const ANSWER_OUTSIDE_BUILD_MS = 2_000
 
 /** These are in the state directory. */
 export const RECORDS_FOLDER = 'cache/records'
@@ -27,5 +34,14 @@ export const REPORTS_NAME = 'hit-reports'
 /** About 10,000 hits that a stopped node has not read. Further calls wait for it. */
 export const REPORTS_MAX_BYTES = 64 * 1024 * 1024
 
-export const PATH_CHECKS = { folder: 0, file: 1, type: 2, noFolder: 3, realPath: 4, replaceable: 5, noName: 6 } as const
+export const PATH_CHECKS = {
+  folder: 0,
+  file: 1,
+  type: 2,
+  noFolder: 3,
+  realPath: 4,
+  replaceable: 5,
+  noName: 6,
+  answer: 7,
+} as const
 export const PATH_TYPES = { absent: 0, file: 1, folder: 2, other: 3, blocked: 4 } as const

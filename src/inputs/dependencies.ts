@@ -54,7 +54,7 @@ export interface NotedAbsences {
 
 /** One read of an absolute path, with its result. All but `replaceable` follow symlinks. */
 export type Observation = { readonly path: string } & (
-  | { readonly kind: 'type'; readonly found: FileStat['kind'] | 'absent' }
+  | { readonly kind: 'type'; readonly found: FileStat['kind'] | 'absent' | 'blocked' }
   /** Any change counts. For a directory, that includes its entries, so take it before listing them. */
   | { readonly kind: 'stat'; readonly stat: FileStat }
   | { readonly kind: 'real-path'; readonly real: string }
@@ -108,6 +108,8 @@ export class Dependencies {
   readonly variables = new Set<string>()
   /** The slots of `NodeState` that count, with their values. */
   readonly states = new Map<number, number>()
+  /** The digests of the drivers' answers that the node has to confirm in each build. */
+  readonly answers = new Set<string>()
   /** The keys under which the local store had a result, each with whether a storage may learn of that. */
   readonly results = new Map<string, boolean>()
   /** Whether it rests on something that the node finds out once after each start, such as the processor's features. */

@@ -1,5 +1,6 @@
+import { hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { ENVIRONMENT_SLOTS, STATE_SLOTS } from '../base/record-constants.ts'
+import { CONFIRMED_ANSWERS, ENVIRONMENT_SLOTS, STATE_SLOTS } from '../base/record-constants.ts'
 import { type Dependencies, noting } from './dependencies.ts'
 
 /**
@@ -8,8 +9,8 @@ import { type Dependencies, noting } from './dependencies.ts'
  * its saved values at each start, so equal state gives equal slots after a restart.
  */
 export class NodeState {
-  /** The slots of the names, and then those that mark harmless environments. */
-  readonly slots = new Uint32Array(STATE_SLOTS + ENVIRONMENT_SLOTS)
+  /** The slots of the names, and then those that mark harmless environments and confirmed answers. */
+  readonly slots = new Uint32Array(STATE_SLOTS + ENVIRONMENT_SLOTS + 2 * CONFIRMED_ANSWERS)
   #onChange: ((slot: number) => void) | undefined
 
   /** Invalidates every answer that depends on `name`. */
@@ -27,6 +28,16 @@ export class NodeState {
   /** Marks the environment with this digest as harmless, until another takes its slot. */
   markEnvironment(digest: Buffer): void {
     this.#set(STATE_SLOTS + (digest.readUInt32LE(0) % ENVIRONMENT_SLOTS), digest.readUInt32LE(4) | 1)
+  }
+
+  /** Tells the launchers of one build when a driver last gave the answer with this digest. Mirrored in node-state.c. */
+  confirmAnswer(digest: string, build: string, wallTime: number): void {
+    const mark = hash('sha256', digest + build, 'buffer')
+    const slot = STATE_SLOTS + ENVIRONMENT_SLOTS + 2 * (mark.readUInt32LE(0) % CONFIRMED_ANSWERS)
+    const seconds = Math.floor(wallTime / 1000)
+    // The check value covers the time, so a launcher that reads between the two writes finds no confirmation.
+    this.#set(slot, mark.readUInt32LE(4) ^ seconds)
+    this.#set(slot + 1, seconds)
   }
 
   /** Has one listener called as part of each change. */

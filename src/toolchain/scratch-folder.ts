@@ -28,6 +28,10 @@ export async function removeScratchFolders(stateFolder: string): Promise<void> {
   await Promise.allSettled(left.map((name) => rm(join(stateFolder, name), REMOVAL)))
 }
 
+export function isScratchPath(path: string): boolean {
+  return path.includes(`/${PREFIX}`)
+}
+
 const PREFIX = 'hybridgrid-probe-'
 /** The children of a driver that was killed live on for a moment, and may create files during the removal. */
 const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const

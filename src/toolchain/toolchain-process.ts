@@ -15,6 +15,8 @@ export interface QueryInit {
   readonly withinMs?: number
   /** The limit on its output, TOOLCHAIN_ANSWER_MAX_BYTES by default. */
   readonly maxBytes?: number
+  /** A command that is put in front, and that becomes the program. */
+  readonly runUnder?: readonly string[]
 }
 
 /** Runs local compilers to query their properties. */
@@ -34,10 +36,15 @@ export function toolchainProcessesUntil(stopping: AbortSignal): ToolchainProcess
 
 async function ask(
   argv: readonly string[],
-  { cwd, env, withinMs = TOOLCHAIN_QUERY_MS, maxBytes = TOOLCHAIN_ANSWER_MAX_BYTES }: QueryInit,
+  { cwd, env, withinMs = TOOLCHAIN_QUERY_MS, maxBytes = TOOLCHAIN_ANSWER_MAX_BYTES, runUnder = [] }: QueryInit,
   signal?: AbortSignal,
 ): Promise<Answer | undefined> {
   const bounds = { timeout: withinMs, killSignal: 'SIGKILL', maxBuffer: maxBytes } as const
-  const { exitCode, stdout, stderr } = await runToEnd(argv, { cwd, env, ...bounds, ...(signal && { signal }) })
+  const { exitCode, stdout, stderr } = await runToEnd([...runUnder, ...argv], {
+    cwd,
+    env,
+    ...bounds,
+    ...(signal && { signal }),
+  })
   return exitCode === undefined ? undefined : { exitCode, stdout: stdout.toString(), stderr: stderr.toString() }
 }

@@ -3,14 +3,18 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "../agent-socket.h"
 #include "../constants.h"
 #include "../descriptors.h"
+#include "../monotonic.h"
 #include "../text.h"
 #include "../wire.h"
+#include "sha256.h"
 
 static int state = -1;
 static bool checks;
@@ -37,8 +41,30 @@ bool node_checks_records(void) { return checks; }
 
 char *in_state_directory(const char *name) { return text("%s/%s", state_directory, name); }
 
-bool slot_holds(uint32_t slot, uint32_t value) {
+static bool read_slot(uint32_t slot, uint32_t *value) {
   unsigned char bytes[4];
   struct fields fields = {bytes, bytes + sizeof bytes, false};
-  return pread(state, bytes, sizeof bytes, STATE_HEAD_BYTES + 4 * (off_t)slot) == sizeof bytes && take_u32(&fields) == value;
+  if (pread(state, bytes, sizeof bytes, STATE_HEAD_BYTES + 4 * (off_t)slot) != sizeof bytes) return false;
+  *value = take_u32(&fields);
+  return true;
+}
+
+bool slot_holds(uint32_t slot, uint32_t value) {
+  uint32_t found;
+  return read_slot(slot, &found) && found == value;
+}
+
+bool is_answer_confirmed(const char *digest) {
+  const char *build = getenv("HG_BUILD");
+  if (build == NULL) build = "";
+  unsigned char bytes[DIGEST_BYTES];
+  struct sha256 hash = begin_sha256();
+  add_to_sha256(&hash, digest, strlen(digest));
+  add_to_sha256(&hash, build, strlen(build));
+  end_sha256(&hash, bytes);
+  struct fields mark = {bytes, bytes + sizeof bytes, false};
+  uint32_t slot = STATE_SLOTS + ENVIRONMENT_SLOTS + 2 * (take_u32(&mark) % CONFIRMED_ANSWERS), seconds;
+  if (!read_slot(slot + 1, &seconds) || !slot_holds(slot, take_u32(&mark) ^ seconds)) return false;
+  double age_ms = wall_time_ms() - 1000.0 * seconds;
+  return age_ms >= 0 && age_ms < (*build == '\0' ? ANSWER_OUTSIDE_BUILD_MS : ANSWER_IN_BUILD_MS);
 }

@@ -14,4 +14,7 @@ char *in_state_directory(const char *name);
 
 bool slot_holds(uint32_t slot, uint32_t value);
 
+/* Whether a driver has given the answer with this digest recently, and after our build began. */
+bool is_answer_confirmed(const char *digest);
+
 #endif

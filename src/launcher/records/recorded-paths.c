@@ -11,6 +11,7 @@
 
 #include "../text.h"
 #include "file-digests.h"
+#include "node-state.h"
 #include "sha256.h"
 
 #ifndef O_PATH
@@ -141,10 +142,12 @@ static bool check_no_name(struct comparison *comparison) {
   return holds;
 }
 
+static bool check_answer(struct comparison *comparison) { return is_answer_confirmed(take_text(&comparison->paths)); }
+
 static bool (*const CHECKS[])(struct comparison *) = {
     [CHECK_FOLDER] = check_folder,       [CHECK_FILE] = check_file,           [CHECK_TYPE] = check_type,
     [CHECK_NO_FOLDER] = check_no_folder, [CHECK_REAL_PATH] = check_real_path, [CHECK_REPLACEABLE] = check_replaceable,
-    [CHECK_NO_NAME] = check_no_name,
+    [CHECK_NO_NAME] = check_no_name,     [CHECK_ANSWER] = check_answer,
 };
 
 /* Looks up the first pair with the same value as `pairs[at]` in a hash table of positions, and adds `at` if it is the first. */

@@ -18,6 +18,7 @@ import type { RecordWriter } from './record-writer.ts'
 //   realPath     path, and where it leads
 //   replaceable  path
 //   noName       path of a directory, a shell pattern for names that it lacks, and one for exceptions
+//   answer       the digest of a driver's answer, in place of the unknown paths that the driver has probed
 
 /** `unsettled`: a later attempt may succeed. */
 export type PathsObstacle = 'unsettled' | 'unprovable'
@@ -48,6 +49,7 @@ export function pathsObstacle(dependencies: Dependencies, began: number): PathsO
 /** Writes the checks for paths without an obstacle. Returns the files that `recordedFiles` will find. */
 export function writePaths(writer: RecordWriter, dependencies: Dependencies): readonly NotedFile[] {
   const { files, absences, folders, observations, readsTimes } = dependencies
+  for (const digest of dependencies.answers) writer.u8(PATH_CHECKS.answer).text(digest)
   const written = new Set<string>()
   for (const each of observations)
     if (written.size < written.add(`${each.kind}${each.path}${resultOf(each)}`).size) writeObservation(writer, each)

@@ -6,6 +6,7 @@ import { disk } from '../../inputs/reads.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
 import type { ClientHost } from '../host.ts'
+import { observerBeside } from '../shared/observer-program.ts'
 import { DriverQueries } from './compatible/driver-queries.ts'
 import { startQualification } from './compatible/start-qualification.ts'
 import type { GroupComponents, LinkComponents } from './components.ts'
@@ -25,6 +26,7 @@ import { CompatibleLedger } from './plans/compatible-ledger.ts'
 import { LinkCosts } from './plans/link-costs.ts'
 import { ScannerChecks } from './plans/scanner-checks.ts'
 import { TreePacker } from './plans/tree-packer.ts'
+import { AnswerChecks } from './toolchain/answer-checks.ts'
 import { type DecisionQuery, driverDecision } from './toolchain/driver-decisions.ts'
 import { Drivers } from './toolchain/drivers.ts'
 import { ImplicitOptions } from './toolchain/implicit-options.ts'
@@ -44,9 +46,13 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   const saved = readMemory(memoryFile)
   const reports = new StoredIncludeReports({ log }, { stateDirectory })
   stops.add(() => reports.close())
-  const seen = { clock, table, processes, saved, reports, scanLarge: scansInThreads() }
+  const answerChecks = makeAnswerChecks(host)
+  const seen = { clock, table, processes, answerChecks, saved, reports, scanLarge: scansInThreads() }
+  const isEager = process.env['HG_EAGER_SCAN_THREAD'] === '1'
   const scanAhead =
-    host.cores >= THREAD_CORES_MIN ? new ScanAhead({ clock, table, startThread: startCrawlThread }) : undefined
+    host.cores >= THREAD_CORES_MIN
+      ? new ScanAhead({ clock, table, startThread: startCrawlThread }, { isEager })
+      : undefined
   stops.add(() => scanAhead?.stop())
   const isWindows = process.platform === 'win32'
   const trees = isWindows
@@ -73,6 +79,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   return {
     ...host,
     files: disk,
+    answerChecks,
     trees,
     scanCache,
     treePacker,
@@ -97,9 +104,22 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,
     groups: isWindows ? undefined : groupComponents(host),
-    links: isWindows ? undefined : linkComponents(host),
+    links: isWindows ? undefined : linkComponents(host, answerChecks),
   }
 })
+
+function makeAnswerChecks({
+  clock,
+  table,
+  nodeState,
+  random,
+  launcherPath,
+  temporaryFolder,
+}: ClientHost): AnswerChecks {
+  const directory = observerBeside(launcherPath)
+  const observer = directory && { program: join(directory, 'observe'), logDirectory: temporaryFolder, random }
+  return new AnswerChecks({ clock, table, nodeState, observer: observer || undefined })
+}
 
 function groupComponents(host: ClientHost): GroupComponents {
   const { clock, log, stateDirectory, stops } = host
@@ -110,9 +130,9 @@ function groupComponents(host: ClientHost): GroupComponents {
   return { verdicts, processes: new PreprocessorGroups(host) }
 }
 
-function linkComponents(host: ClientHost): LinkComponents {
+function linkComponents(host: ClientHost, answerChecks: AnswerChecks): LinkComponents {
   const { clock, log, stateDirectory, temporaryFolder, processes, table: files } = host
-  const inputs = new LinkInputs(host)
+  const inputs = new LinkInputs({ ...host, answerChecks })
   const verdicts = new LinkerVerdicts({
     clock,
     log,

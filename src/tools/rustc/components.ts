@@ -3,8 +3,8 @@ import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ExecutorComponents } from '../../scheduler/execution/components.ts'
 import type { ToolComponents } from '../../scheduler/planning/tool.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
+import { observerBeside } from '../shared/observer-program.ts'
 import { nativeProcessor } from './native-processor.ts'
-import { observerBeside } from './observer-check.ts'
 
 /** What the tool for Rust uses of a node. */
 export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComponents, 'costs'> {

@@ -1,10 +1,10 @@
 import { basename, posix } from 'node:path'
 import { TRAPS_VARIABLE } from '../../base/launcher-constants.ts'
+import type { Access, ObserverLog, Report } from '../shared/observer-log.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'
 import { isOfKernel } from './crate-key.ts'
-import type { Access, ObserverLog, Report } from './observer-log.ts'
 import type { Obstacle } from './rustc-command.ts'
 
 /** What the allocator and the check for stack overflows read. */

@@ -6,6 +6,7 @@ import { disk } from '../../inputs/reads.ts'
 import { withAncestors } from '../../scheduler/privacy/marker.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
+import type { Access, ObserverLog } from '../shared/observer-log.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
@@ -21,7 +22,6 @@ import {
   macroVariables,
   timedAccesses,
 } from './macro-activity.ts'
-import type { Access, ObserverLog } from './observer-log.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { isLinkerName } from './rustc-command.ts'
 

@@ -1,20 +1,13 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { ifThere } from '../../base/if-there.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { findInPath } from '../../toolchain/toolchain-driver.ts'
 import type { ToolCheck } from '../definition.ts'
-import { parseLog } from './observer-log.ts'
-
-/** The directory of the observer; undefined where there is none. */
-export function observerBeside(launcherPath: string | undefined): string | undefined {
-  const folder = dirname(launcherPath ?? '/')
-  const isBuilt = ['observe', 'observe.so'].every((name) => existsSync(join(folder, name)))
-  // LD_PRELOAD splits at spaces and colons, and expands `$`.
-  return process.platform === 'linux' && isBuilt && !/[\s:$]/.test(folder) ? folder : undefined
-}
+import { parseLog } from '../shared/observer-log.ts'
+import { observerBeside } from '../shared/observer-program.ts'
 
 const LOSS = 'Rust programs and crates that load macros are not cached'
 const RUN_MAX_MS = 10_000

@@ -1,45 +1,32 @@
 import { asBuffer } from '../../../base/bytes.ts'
-import { isSha256, type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { isSha256, sha256 } from '../../../base/digest.ts'
 import { FORMAT_VERSIONS } from '../../../base/format-versions.ts'
 import { type Inode, inodeOf } from '../../../base/inodes.ts'
 import { parseJson } from '../../../base/json.ts'
-import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
+import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES } from '../../../base/limits.ts'
 import { listOf } from '../../../base/list-of.ts'
-import { added, cleanText, count, fields, flag, inJson, list, number, text } from '../../../base/shape.ts'
+import { cleanText, count, number, text } from '../../../base/shape.ts'
 import type { FileMark } from '../../../base/sync-files.ts'
 import type { SavedEntry } from '../../../inputs/path-table.ts'
-import type { DefaultSearchPath } from './default-search-path.ts'
 import { type DirectiveScan, SCAN_RULES_VERSION } from './directive-scan.ts'
 import { scanFromRow, scanToRow } from './saved-scan.ts'
 
 export type SavedFile = SavedEntry<DirectiveScan>
 
-/** A default search path as a compiler reported it. */
-export interface SavedAnswer {
-  /** Identifies the query. It includes the toolchain id, so no other compiler can match. */
-  readonly key: string
-  readonly defaults: DefaultSearchPath
-  /** The digest of the settled `stat` of each directory that it depends on. */
-  readonly stamp: Sha256Hex
-}
-
 /**
- * The include scanner's state that is saved across restarts: the digests and scans of settled files, and the compilers'
- * search paths. An entry counts only while its file or directories are unchanged. Macro definitions and linkers' answers
- * are not saved.
+ * The include scanner's state that is saved across restarts: the digests and scans of settled files. An entry counts only
+ * while its file is unchanged. Macro definitions and the answers of drivers are not saved.
  */
 export interface SavedMemory {
   readonly files: ReadonlyMap<string, SavedFile>
-  readonly answers: ReadonlyMap<string, SavedAnswer>
 }
 
 /** The state to save, with the most important entries first. */
 export interface StateToSave {
   readonly files: Iterable<SavedFile>
-  readonly answers: Iterable<SavedAnswer>
 }
 
-export const NOTHING_SAVED: SavedMemory = { files: new Map(), answers: new Map() }
+export const NOTHING_SAVED: SavedMemory = { files: new Map() }
 
 /** Increment this whenever the format below changes. */
 const FORMAT_VERSION = FORMAT_VERSIONS['files.json']
@@ -50,11 +37,9 @@ const TITLE_BYTES = TITLE.length + 64 + 1
  * Encodes the state as a line with the SHA-256 of the body, followed by JSON, which Node parses natively. Trailing
  * entries are dropped to stay within the limits of `decodeMemory`.
  */
-export function encodeMemory({ files, answers }: StateToSave, version: string): Uint8Array {
-  const room = { left: SAVED_MEMORY_MAX_BYTES - TITLE_BYTES - version.length * 6 - 64 }
-  const answerRows = rowsWithin(room, answers, SEARCH_PATHS_MAX, (answer) => answer)
-  const fileRows = rowsWithin(room, files, SAVED_FILES_MAX, fileToRow)
-  const body = Buffer.from(`[${JSON.stringify(tag(version))},[${answerRows.join()}],[${fileRows.join()}]]`)
+export function encodeMemory({ files }: StateToSave, version: string): Uint8Array {
+  const rows = rowsWithin(SAVED_MEMORY_MAX_BYTES - TITLE_BYTES - version.length * 6 - 64, files)
+  const body = Buffer.from(`[${JSON.stringify(tag(version))},[${rows.join()}]]`)
   return Buffer.concat([Buffer.from(`${TITLE}${sha256(body)}\n`), body])
 }
 
@@ -66,14 +51,9 @@ export function decodeMemory(bytes: Uint8Array, version: string): SavedMemory | 
   if (title !== `${TITLE}${sha256(body)}\n`) return undefined
   const content = parseJson(asBuffer(body).toString())
   if (!Array.isArray(content) || content[0] !== tag(version)) return undefined
-  const answers = byName(
-    content[1],
-    SEARCH_PATHS_MAX,
-    (row) => (isAnswer(row) ? row : undefined),
-    ({ key }) => key,
-  )
-  const files = byName(content[2], SAVED_FILES_MAX, fileFromRow, ({ path }) => path)
-  return answers === undefined || files === undefined ? undefined : { files, answers }
+  const listed = listOf(content[1], SAVED_FILES_MAX, fileFromRow)
+  const files = new Map(listed?.map((file) => [file.path, file]))
+  return files.size === listed?.length ? { files } : undefined // Reject duplicate paths.
 }
 
 /** Includes the release version in case the scan rules changed without an increment of `SCAN_RULES_VERSION`. */
@@ -81,31 +61,16 @@ function tag(version: string): string {
   return `${FORMAT_VERSION} ${SCAN_RULES_VERSION} ${version}`
 }
 
-function rowsWithin<T>(
-  room: { left: number },
-  given: Iterable<T>,
-  max: number,
-  toRow: (each: T) => unknown,
-): readonly string[] {
+function rowsWithin(maxBytes: number, files: Iterable<SavedFile>): readonly string[] {
   const rows: string[] = []
-  for (const each of given) {
-    const row = JSON.stringify(toRow(each))
-    room.left -= Buffer.byteLength(row) + 1
-    if (room.left < 0 || rows.length === max) break
+  let bytes = 0
+  for (const file of files) {
+    const row = JSON.stringify(fileToRow(file))
+    bytes += Buffer.byteLength(row) + 1
+    if (bytes > maxBytes || rows.length === SAVED_FILES_MAX) break
     rows.push(row)
   }
   return rows
-}
-
-function byName<T>(
-  rows: unknown,
-  max: number,
-  fromRow: (row: unknown) => T | undefined,
-  nameOf: (each: T) => string,
-): ReadonlyMap<string, T> | undefined {
-  const members = listOf(rows, max, fromRow)
-  const found = members && new Map(members.map((each) => [nameOf(each), each]))
-  return found?.size === members?.length ? found : undefined // Reject duplicate names.
 }
 
 function fileToRow({ path, mark, digest, bytes, scan }: SavedFile): unknown {
@@ -143,19 +108,6 @@ function inodeFrom(saved: unknown): Inode | undefined {
 function isRow(value: unknown, length: number): value is readonly unknown[] {
   return Array.isArray(value) && value.length === length
 }
-
-const isTexts = list(isText, SAVED_FILES_MAX)
-const isDecision = fields({ digest: isSha256, gcc: added(fields({ installation: added(isPath), watched: isTexts })) })
-const isDefaults = fields({
-  quote: isTexts,
-  system: list(fields({ path: isText, framework: flag }), SAVED_FILES_MAX),
-  absent: isTexts,
-  bracket: added(isTexts),
-  resources: added(isText),
-  inputs: added(isTexts),
-  decision: added(isDecision),
-})
-const isAnswer = inJson(fields({ key: text, defaults: isDefaults, stamp: isSha256 }))
 
 function isText(value: unknown): value is string {
   return cleanText(value) && value !== ''

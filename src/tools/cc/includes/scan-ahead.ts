@@ -22,6 +22,11 @@ export interface ScanAheadComponents {
   readonly startThread: (known: readonly string[]) => CrawlThread
 }
 
+export interface ScanAheadInit {
+  /** Whether the thread gets even the smallest work, so that tests with small projects reach it. */
+  readonly isEager?: boolean
+}
+
 /** The thread adds to the node's CPU time, so it pays only if a core is idle. A build soon fills a smaller machine. */
 export const THREAD_CORES_MIN = 5
 /** Scanning this many headers costs about as much as starting a thread. */
@@ -41,6 +46,7 @@ export type ScanHelper = Pick<ScanAhead, 'pending' | 'mayCheck' | 'check'>
 /** Has a thread read new sources and headers, and check the known ones, while there are many. */
 export class ScanAhead {
   readonly #components: ScanAheadComponents
+  readonly #isEager: boolean
   readonly #stopping = new AbortController()
   readonly #crawled = new AgingMap<string, true>(SOURCES_MAX)
   #burst = { since: Number.NEGATIVE_INFINITY, scans: 0, stats: 0 }
@@ -48,7 +54,8 @@ export class ScanAhead {
   readonly #requests = { begun: 0, ended: 0 }
   #lastCheck: Promise<void> = Promise.resolve()
 
-  constructor(components: ScanAheadComponents) {
+  constructor(components: ScanAheadComponents, { isEager = false }: ScanAheadInit = {}) {
+    this.#isEager = isEager
     this.#components = components
   }
 
@@ -69,7 +76,7 @@ export class ScanAhead {
   check(paths: ConstructorParameters<typeof BatchCheck>[0], pass: number): Promise<void> {
     this.#lastCheck = this.#lastCheck.then(async () => {
       const batch = new BatchCheck(paths, pass)
-      if (batch.size >= BATCH_PATHS_MIN) await this.#ask(({ statBatch }) => batch.run(statBatch))
+      if (this.#isEager || batch.size >= BATCH_PATHS_MIN) await this.#ask(({ statBatch }) => batch.run(statBatch))
     })
     return this.#lastCheck
   }
@@ -89,7 +96,7 @@ export class ScanAhead {
   /** Starts it if a burst of work has begun. */
   #hasThread(): boolean {
     if (this.#stopping.signal.aborted) return false
-    if (this.#thread === undefined && this.#isInBurst()) this.#thread = this.#start()
+    if (this.#thread === undefined && (this.#isEager || this.#isInBurst())) this.#thread = this.#start()
     return this.#thread !== undefined
   }
 

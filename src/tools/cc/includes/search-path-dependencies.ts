@@ -3,7 +3,7 @@ import type { PathTable } from '../../../inputs/path-table.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 
 /**
- * Returns a test of whether the directories and files from which a driver derived its default search path are unchanged.
+ * Returns a test for the usual changes to a default search path within one build, if the driver could not be observed.
  * A driver reports neither the directories that it probed without success (`usr/include/TRIPLE`, `include/c++/v1`) nor
  * the versions that it compared, but creating one of those modifies an ancestor of a directory that it does report.
  */
@@ -34,7 +34,7 @@ export function watchInstallation(
 const TOOLCHAIN_DIRECTORY = /\/(?:usr|include|c\+\+|clang-runtimes|gcc(?:-cross)?(?:\/[^/]+)?)$/
 
 /** Returns the files whose content decides which directories a driver uses. */
-export function choiceFiles({ inputs = [] }: DefaultSearchPath): readonly string[] {
+function choiceFiles({ inputs = [] }: DefaultSearchPath): readonly string[] {
   return inputs.filter((path) => path.endsWith('/multilib.yaml'))
 }
 

@@ -1,11 +1,9 @@
 import { isAbsolute } from 'node:path'
 import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { sha256 } from '../../../base/digest.ts'
 import { absolutePath } from '../../../base/file-name.ts'
-import { statStamp } from '../../../base/file-stamp.ts'
 import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits.ts'
-import { isSettled } from '../../../base/settled.ts'
 import { isAmongDrives } from '../../../base/windows-path.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.ts'
@@ -16,6 +14,7 @@ import { argsOf } from '../calls/shared-options.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
+import { AnswerChecks, type AnswerUse } from '../toolchain/answer-checks.ts'
 import { SELECTS_INSTALLATION } from '../toolchain/driver-decision.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { buildSearchPath } from './build-search-path.ts'
@@ -29,19 +28,16 @@ import {
 } from './default-search-path.ts'
 import { type IncludeOptions, includeOptions } from './include-options.ts'
 import { sanitizerLists } from './sanitizer-lists.ts'
-import type { SavedAnswer } from './saved-memory.ts'
 import type { SearchPath } from './search-path.ts'
-import { choiceFiles, foldersAround, watchInstallation } from './search-path-dependencies.ts'
+import { watchInstallation } from './search-path-dependencies.ts'
 import { targetDecision } from './target-decision.ts'
 
 export interface SearchPathsComponents {
   readonly files: PathTable
   readonly processes: ToolchainProcesses
   readonly clock: Clock
-  /**
-   * Default search paths saved before the last restart, by query. Each is valid while its directories are unchanged.
-   */
-  readonly saved?: ReadonlyMap<string, SavedAnswer>
+  /** By default, drivers are not observed. */
+  readonly answerChecks?: AnswerChecks | undefined
 }
 
 /** The compile whose search path is wanted. */
@@ -84,28 +80,22 @@ interface CachedResult {
 /** A default search path as a compiler reported it. */
 interface Reported {
   readonly defaults: DefaultSearchPath
-  /** Whether the directories and files from which the driver derived it are unchanged. */
-  readonly isCurrent: (pass: number) => boolean
-  /** Undefined if its directories had not settled or cannot be tracked. */
-  readonly saved: SavedAnswer | undefined
+  /** Whether the driver would still report it. */
+  readonly isCurrent: (use: AnswerUse) => boolean
 }
 
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
 export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
   readonly #processes: ToolchainProcesses
-  readonly #clock: Clock
   readonly #reported: QueryCache<Reported | undefined>
-  /** Saved entries that have not been used yet. */
-  readonly #saved: Map<string, SavedAnswer>
-  #answers = 0
+  readonly #answerChecks: AnswerChecks
   readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
 
-  constructor({ files, processes, clock, saved }: SearchPathsComponents) {
-    this.#saved = new Map(saved)
+  constructor({ files, processes, clock, answerChecks }: SearchPathsComponents) {
+    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock, table: files })
     this.#files = files
     this.#processes = processes
-    this.#clock = clock
     this.#reported = new QueryCache(clock, SEARCH_PATHS_MAX)
   }
 
@@ -117,23 +107,12 @@ export class SearchPaths {
     const key = queryKey(query)
     const result = this.#results.get(key)
     const { pass } = query
-    if (result?.isCurrent(pass) && this.#areSame(result.folders, pass)) return result.answer
+    if (result?.isCurrent(query) && this.#areSame(result.folders, pass)) return result.answer
     const options = includeOptions(query.options)
     if (options.unsupported !== undefined) return undefined
     const reported = this.#ask(query, options)
     const build = (found: Reported | undefined) => found && this.#build(key, query, options, found)
     return reported instanceof Promise ? reported.then(build) : build(reported)
-  }
-
-  /** Incremented by each query that changes what `saved` yields. */
-  get answers(): number {
-    return this.#answers
-  }
-
-  /** Yields the entries to save for the next start, most recently used first. */
-  *saved(): Generator<SavedAnswer> {
-    for (const reported of this.#reported.answers()) if (reported?.saved !== undefined) yield reported.saved
-    yield* this.#saved.values()
   }
 
   #build(
@@ -163,7 +142,7 @@ export class SearchPaths {
     return answer
   }
 
-  /** Returns the default search path: a cached one, the one saved before the last restart, or the compiler's answer. */
+  /** Returns the default search path: a cached one, or the compiler's answer. */
   #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): Reported | undefined | Promise<Reported | undefined> {
     const { toolchain, driver, language, cwd, env, pass } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
@@ -179,52 +158,20 @@ export class SearchPaths {
       Boolean(env.get('CPATH')),
       ...(query.state === undefined ? [] : [query.state]),
     ])
-    const ask = async () => {
-      const begun = this.#clock.wallTime()
-      const restored = this.#restored(key, begun, pass)
-      const defaults = restored ?? (await this.#answer(query, targetArgs).catch(() => undefined))
+    const ask = async (): Promise<Reported | undefined> => {
+      const { processes = this.#processes } = query
+      const { answer: defaults, check } = await this.#answerChecks.ask({ key, processes, env, pass }, (observed) =>
+        this.#answer(observed, query, targetArgs).catch(() => undefined),
+      )
       if (defaults === undefined) return undefined
-      const stamp = this.#stampOf(defaults, begun, pass)
-      if (stamp !== undefined && restored === undefined) this.#answers += 1
-      const isCurrent = watchInstallation(this.#files, defaults, query)
-      return { defaults, isCurrent, saved: stamp && { key, defaults, stamp } }
+      if (check.isObserved) return { defaults, isCurrent: check.holds }
+      const isUnchanged = watchInstallation(this.#files, defaults, query)
+      return { defaults, isCurrent: (use) => isUnchanged(use.pass) && check.holds(use) }
     }
     // Failures expire, since they may be transient.
     return this.#reported.get(key, ask, (found, ageMs) =>
-      found ? found.isCurrent(pass) && this.#hasFolders(found.defaults, pass) : ageMs < QUERY_RETRY_MS,
+      found ? found.isCurrent(query) && this.#hasFolders(found.defaults, pass) : ageMs < QUERY_RETRY_MS,
     )
-  }
-
-  /** Returns the result saved before the last restart, if it is still valid. */
-  #restored(key: string, now: number, pass: number): DefaultSearchPath | undefined {
-    const saved = this.#saved.get(key)
-    this.#saved.delete(key)
-    if (saved === undefined || this.#stampOf(saved.defaults, now, pass) !== saved.stamp) return undefined
-    return this.#hasFolders(saved.defaults, pass) ? saved.defaults : undefined
-  }
-
-  /**
-   * Digests the state of the search directories and their ancestors. Ancestors matter because a compiler chooses among
-   * sibling versions, so installing one changes the search path without changing any directory on it. Returns undefined
-   * if a change could go unnoticed.
-   */
-  #stampOf(defaults: DefaultSearchPath, begun: number, pass: number): Sha256Hex | undefined {
-    // Only directories are saved, so an edit to a multilib list would go unnoticed.
-    if (
-      choiceFiles(defaults).some((path) => !path.startsWith('/') || this.#files.lookup(path, pass).state !== 'absent')
-    )
-      return undefined
-    const stamps: unknown[] = []
-    const ofGcc = [...foldersAround(defaults.decision?.gcc?.watched ?? [])].filter(
-      (path) => this.#files.folderIdentity(path, pass) !== undefined,
-    )
-    for (const path of foldersAround([...defaults.quote, ...defaults.system.map(({ path }) => path), ...ofGcc])) {
-      const { state } = this.#files.refreshFolder(this.#files.folder(path), pass)
-      if (!path.startsWith('/') || typeof state !== 'object' || !isSettled(state, begun)) return undefined
-      if (state.period !== undefined) return undefined
-      stamps.push([path, statStamp(state), state.link])
-    }
-    return sha256(JSON.stringify(stamps))
   }
 
   #areSame(folders: ReadonlyMap<string, string | undefined>, pass: number): boolean {
@@ -240,8 +187,12 @@ export class SearchPaths {
     )
   }
 
-  async #answer(query: SearchPathQuery, targetArgs: readonly string[]): Promise<DefaultSearchPath | undefined> {
-    const { driver, family, language, cwd, env, pass, processes = this.#processes } = query
+  async #answer(
+    processes: ToolchainProcesses,
+    query: SearchPathQuery,
+    targetArgs: readonly string[],
+  ): Promise<DefaultSearchPath | undefined> {
+    const { driver, family, language, cwd, env, pass } = query
     const where = { cwd, env: Object.fromEntries(queryEnvironment(env, family)) }
     const ask = async (args: readonly string[]) => {
       const answer = await processes.ask([driver, ...searchPathArgs(language, args)], where)

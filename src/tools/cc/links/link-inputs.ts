@@ -9,6 +9,7 @@ import type { PathTable } from '../../../inputs/path-table.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
 import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { AnswerChecks } from '../toolchain/answer-checks.ts'
 import { isApplesObject } from './hidden-inputs.ts'
 import { LINK_LIMITS, LinkClosures, type LinkerKind } from './link-closure.ts'
 import { isBitcode, type LinkPart } from './link-part.ts'
@@ -19,6 +20,7 @@ export interface LinkInputsComponents {
   readonly clock: Clock
   readonly table: PathTable
   readonly processes: ToolchainProcesses
+  readonly answerChecks?: AnswerChecks
 }
 
 /** Files as they were at one moment. Their paths are as a program opens them, and their times are left out. */
@@ -62,11 +64,11 @@ export class LinkInputs {
   readonly #files: PathTable
   readonly #closures: LinkClosures
 
-  constructor({ clock, table, processes }: LinkInputsComponents) {
+  constructor({ clock, table, processes, answerChecks }: LinkInputsComponents) {
     this.machO = new MachOLinkers({ table, processes })
     this.#clock = clock
     this.#files = table
-    this.#closures = new LinkClosures({ files: table, processes, clock })
+    this.#closures = new LinkClosures({ files: table, processes, clock, answerChecks })
   }
 
   /** The inputs of an ELF link. Undefined if they are not all known. */

@@ -10,6 +10,7 @@ import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts
 import { movedText, reversed } from '../../shared/path-map.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import { joinedPath } from '../includes/header-name.ts'
+import { type AnswerCheck, AnswerChecks } from '../toolchain/answer-checks.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { type LinkerCall, parseLinkerCall } from './linker-call.ts'
@@ -45,12 +46,15 @@ interface CachedQuery {
   readonly names: RandomNames
   /** Undefined if the query failed or its output was unusable. */
   readonly answer: LinkerAnswer | undefined
+  readonly check: AnswerCheck
 }
 
 export interface LinkerAnswersComponents {
   readonly files: PathTable
   readonly processes: ToolchainProcesses
   readonly clock: Clock
+  /** By default, drivers are not observed. */
+  readonly answerChecks?: AnswerChecks | undefined
 }
 
 /** Queries compilers for how they link, and caches the result per set of link arguments. */
@@ -58,43 +62,56 @@ export class LinkerAnswers {
   readonly #files: PathTable
   readonly #processes: ToolchainProcesses
   readonly #clock: Clock
+  readonly #answerChecks: AnswerChecks
   readonly #cache: QueryCache<CachedQuery>
   readonly #facts: QueryCache<LinkerFacts | undefined>
 
-  constructor({ files, processes, clock }: LinkerAnswersComponents) {
+  constructor({ files, processes, clock, answerChecks }: LinkerAnswersComponents) {
     this.#files = files
     this.#processes = processes
     this.#clock = clock
+    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock, table: files })
     this.#cache = new QueryCache(clock, LINKER_ANSWERS_MAX)
     this.#facts = new QueryCache(clock, LINKER_ANSWERS_MAX)
   }
 
   /** Synchronous when cached; running the compiler takes about 20 ms. */
   find(query: LinkQuery, linkerQuery: LinkerQuery): LinkerAnswer | undefined | Promise<LinkerAnswer | undefined> {
-    const { toolchain, compiler, cwd, pass } = query
+    const { toolchain, compiler, cwd, env, pass } = query
     // Configure tests that differ only in their random names share an answer.
     const names = randomNamesOf({ cwd, args: linkerQuery.args })
     const key = sha256(movedText(JSON.stringify([toolchain, compiler, cwd, linkerQuery.args, linkerQuery.env]), names))
-    const ask = async () => ({ names, answer: await this.#ask(query, linkerQuery).catch(() => undefined) })
-    const cached = this.#cache.get(key, ask, ({ answer }, ageMs) => this.#isValid(answer, ageMs, pass))
+    const ask = async () => {
+      const checked = await this.#answerChecks.ask({ key, processes: this.#processes, env, pass }, (driver) =>
+        this.#ask(driver, query, linkerQuery).catch(() => undefined),
+      )
+      return { names, ...checked }
+    }
+    const cached = this.#cache.get(key, ask, (found, ageMs) => this.#isValid(found, ageMs, query))
     const own = (found: CachedQuery) => found.answer && movedAnswer(found.answer, found.names, names)
     return cached instanceof Promise ? cached.then(own) : own(cached)
   }
 
   /** Whether a cached result is still valid. Failures expire, since they may be transient. */
-  #isValid(answer: LinkerAnswer | undefined, ageMs: number, pass: number): boolean {
+  #isValid({ answer, check }: CachedQuery, ageMs: number, query: LinkQuery): boolean {
     if (answer === undefined) return ageMs < QUERY_RETRY_MS
     const absent = [...answer.absentFolders, ...answer.absentLinkers]
-    return absent.every((path) => this.#isAbsent(path, pass)) && areSpecsUnchanged(answer.specs)
+    return (
+      absent.every((path) => this.#isAbsent(path, query.pass)) && areSpecsUnchanged(answer.specs) && check.holds(query)
+    )
   }
 
   #isAbsent(path: string, pass: number): boolean {
     return this.#files.lookup(path, pass).state === 'absent'
   }
 
-  async #ask(query: LinkQuery, { args, env }: LinkerQuery): Promise<LinkerAnswer | undefined> {
+  async #ask(
+    driver: ToolchainProcesses,
+    query: LinkQuery,
+    { args, env }: LinkerQuery,
+  ): Promise<LinkerAnswer | undefined> {
     const { compiler, cwd, pass, invocation } = query
-    const ask = (extraArg: string) => this.#processes.ask([compiler, ...args, extraArg], { cwd, env })
+    const ask = (extraArg: string) => driver.ask([compiler, ...args, extraArg], { cwd, env })
     const begun = this.#clock.wallTime()
     const [linking, searchDirs] = await Promise.all([ask('-###'), ask('-print-search-dirs')])
     const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr, invocation.source) : undefined

@@ -18,6 +18,7 @@ import { DIRECTIVES } from '../includes/scan-directives.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-query.ts'
+import type { AnswerChecks } from '../toolchain/answer-checks.ts'
 import { driverState } from '../toolchain/environment-effects.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import type { ClosureTreesComponents, TreeParts } from './closure-tree.ts'
@@ -31,6 +32,7 @@ export interface TreeBuilderComponents extends ScanThreads {
   readonly table: PathTable
   readonly clock: Clock
   readonly processes: ToolchainProcesses
+  readonly answerChecks?: AnswerChecks
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
@@ -131,7 +133,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     this.#components = components
     this.#view = components.table
     this.#view.restore(DIRECTIVES, saved.files)
-    this.#searchPaths = new SearchPaths({ ...parts, saved: saved.answers })
+    this.#searchPaths = new SearchPaths(parts)
     this.#precompiled = new PrecompiledInputs(parts)
     this.#precompiledSources = new PrecompiledSources(parts)
     this.#reportedIncludes = new ReportedIncludes(parts)
@@ -141,11 +143,11 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   learned(): number {
-    return this.#view.reads + this.#searchPaths.answers
+    return this.#view.reads
   }
 
   memory(): StateToSave {
-    return { files: this.#view.saved(DIRECTIVES), answers: this.#searchPaths.saved() }
+    return { files: this.#view.saved(DIRECTIVES) }
   }
 
   build(invocation: CompileInvocation, context: TreeContext): BuiltTree | Promise<BuiltTree> {
@@ -224,8 +226,9 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
 
   #find(invocation: CompileInvocation, context: TreeContext, search: TreeSearch): BuiltTree | Promise<BuiltTree> {
     const { query, key, plainKey, pass } = search
-    const cached = this.#remembered.find(plainKey, pass) ?? this.#remembered.find(key, pass)
-    if (cached !== undefined) return cached
+    // A link's inputs follow from an answer of the driver, which a remembered tree does not check.
+    const cached = !context.linked && (this.#remembered.find(plainKey, pass) ?? this.#remembered.find(key, pass))
+    if (cached) return cached
     return after(this.#precompiledInputs(invocation, context, pass), (precompiled) => {
       if (precompiled === undefined) return unfit('unreadable', invocation.precompiled[0])
       const linked = context.linked ? this.#linked(invocation, context, pass) : NOTHING_LINKED

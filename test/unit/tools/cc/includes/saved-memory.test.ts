@@ -3,12 +3,7 @@ import { describe, test } from 'node:test'
 import { sha256 } from '../../../../../src/base/digest.ts'
 import { SAVED_FILES_MAX, SAVED_MEMORY_MAX_BYTES } from '../../../../../src/base/limits.ts'
 import { type DirectiveScan, SCAN_RULES_VERSION } from '../../../../../src/tools/cc/includes/directive-scan.ts'
-import {
-  decodeMemory,
-  encodeMemory,
-  type SavedAnswer,
-  type SavedFile,
-} from '../../../../../src/tools/cc/includes/saved-memory.ts'
+import { decodeMemory, encodeMemory, type SavedFile } from '../../../../../src/tools/cc/includes/saved-memory.ts'
 import { scanToRow } from '../../../../../src/tools/cc/includes/saved-scan.ts'
 import { scanDirectives } from '../../../../../src/tools/cc/includes/scan-directives.ts'
 
@@ -35,17 +30,11 @@ function fileOf(path: string, scan: DirectiveScan | undefined, link?: string): S
 const FILES: readonly SavedFile[] = [
   ...TEXTS.map((text, index) => fileOf(`/s/${index}.h`, scanDirectives(Buffer.from(text)))),
   fileOf('/s/linked "\ud800\n', undefined, '../away'),
-]
-const ANSWERS: readonly SavedAnswer[] = [
-  {
-    key: 'gcc c',
-    defaults: { quote: ['/q'], system: [{ path: '/usr/include', framework: false }], absent: ['/usr/local/include'] },
-    stamp: sha256('/usr'),
-  },
+  { ...fileOf('/s/large-inode.h', undefined), mark: { ...MARK, ino: 2n ** 63n + 1n } },
 ]
 
-function bytesOf(files: Iterable<SavedFile> = FILES, answers: Iterable<SavedAnswer> = ANSWERS): Buffer {
-  return Buffer.from(encodeMemory({ files, answers }, VERSION))
+function bytesOf(files: Iterable<SavedFile> = FILES): Buffer {
+  return Buffer.from(encodeMemory({ files }, VERSION))
 }
 
 /** A file with any content, and the digest that belongs to it. */
@@ -63,7 +52,6 @@ describe('the scanner state saved across restarts', () => {
   test('is read back as it was, to the last digit', () => {
     const found = decodeMemory(bytesOf(), VERSION)
     assert.deepEqual([...(found?.files.values() ?? [])], FILES)
-    assert.deepEqual([...(found?.answers.values() ?? [])], ANSWERS)
   })
 
   test('is discarded when a bit is flipped', () => {
@@ -114,11 +102,10 @@ describe('the scanner state saved across restarts', () => {
     }
   })
 
-  test('names each file and each query once, by absolute paths', () => {
+  test('names each file once, by its absolute path', () => {
     for (const files of [[...FILES, ...FILES], [fileOf('s/x.h', undefined)], [fileOf('/s/\0', undefined)]]) {
       assert.equal(decodeMemory(bytesOf(files), VERSION), undefined)
     }
-    assert.equal(decodeMemory(bytesOf(FILES, [...ANSWERS, ...ANSWERS]), VERSION), undefined)
   })
 
   test('is bounded: what comes last is left out, and what is larger is not read', () => {
@@ -131,10 +118,10 @@ describe('the scanner state saved across restarts', () => {
     assert.ok(bytes.length <= SAVED_MEMORY_MAX_BYTES)
     assert.ok((decodeMemory(bytes, VERSION)?.files.size ?? 0) > 10)
     assert.equal(decodeMemory(sealed([...bodyOf(bytesOf()), 'x'.repeat(SAVED_MEMORY_MAX_BYTES)]), VERSION), undefined)
-    const row = bodyOf(bytesOf([fileOf('/x', undefined)]))[2]
+    const row = bodyOf(bytesOf([fileOf('/x', undefined)]))[1]
     assert.ok(Array.isArray(row))
     const over = Array.from({ length: SAVED_FILES_MAX + 1 }, (_, index) => [`/${index}`, ...row[0].slice(1)])
-    assert.equal(decodeMemory(sealed([bodyOf(bytesOf())[0], [], over]), VERSION), undefined)
+    assert.equal(decodeMemory(sealed([bodyOf(bytesOf())[0], over]), VERSION), undefined)
   })
 })
 
@@ -144,6 +131,6 @@ test('the version of the scanner goes with what it finds', () => {
   assert.deepEqual([SCAN_RULES_VERSION, sha256(JSON.stringify(found)).slice(0, 16)], [15, '787c83352b27031c'])
 })
 
-function encoded(found: { files: ReadonlyMap<string, SavedFile>; answers: ReadonlyMap<string, SavedAnswer> }): Buffer {
-  return bytesOf(found.files.values(), found.answers.values())
+function encoded(found: { files: ReadonlyMap<string, SavedFile> }): Buffer {
+  return bytesOf(found.files.values())
 }

@@ -26,7 +26,7 @@ function keeperIn(t: TestContext) {
     learned() {
       return files.length
     },
-    memory: () => ({ files, answers: [] }),
+    memory: () => ({ files }),
     forget: () => undefined,
   }
   const learn = (path: string) => files.push({ path, mark: MARK, digest: sha256(path), bytes: 3, scan: undefined })

@@ -9,7 +9,7 @@ const IMPORT = 'i'
 const END = '\0e-\0'
 const REPORT = /^\/dev\/null\/(\w+)\/([^/]*)\/(.*)$/s
 
-/** A system call of rustc, a macro or the linker. */
+/** A system call of the observed program or one of its descendants. */
 export interface Access {
   readonly kind: (typeof KINDS)[keyof typeof KINDS]
   /** What was at the path before the call. */
@@ -32,7 +32,7 @@ export interface ObserverLog {
   readonly reports: readonly Report[]
   /** The trapped imports that macros have used. `environ` is listed for each use. */
   readonly usedImports: readonly string[]
-  /** Whether rustc has ended, nothing is missing, and all paths are UTF-8. */
+  /** Whether the program has ended, nothing is missing, and all paths are UTF-8. */
   readonly isComplete: boolean
 }
 

@@ -1,0 +1,134 @@
+import { unlink } from 'node:fs'
+import { join } from 'node:path'
+import { AgingMap } from '../../../base/aging-map.ts'
+import type { Clock } from '../../../base/clock.ts'
+import { sha256 } from '../../../base/digest.ts'
+import { getOrInsert } from '../../../base/memoize.ts'
+import type { Random } from '../../../base/random.ts'
+import { ANSWER_IN_BUILD_MS, ANSWER_OUTSIDE_BUILD_MS } from '../../../base/record-constants.ts'
+import { noting, unnoted } from '../../../inputs/dependencies.ts'
+import type { NodeState } from '../../../inputs/node-state.ts'
+import { disk, type Reads } from '../../../inputs/reads.ts'
+import type { QueryInit, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { type Access, parseLog } from '../../shared/observer-log.ts'
+import { installationAccesses, isAsProbed, probedPaths } from './probed-paths.ts'
+
+// A driver looks around its machine before it answers: for other versions of gcc, for C++ libraries, for SDKs. It does not
+// say where it has looked, so its answer can be outdated although the compiler itself is unchanged.
+//
+// Where the observer works, the query runs under it, and the answer holds while the probed paths are unchanged. Elsewhere,
+// the driver is asked again in each build. Either way, the check becomes part of every call record that rests on the answer.
+
+export interface AnswerChecksComponents {
+  readonly clock: Pick<Clock, 'now' | 'wallTime'>
+  readonly table: Reads
+  readonly nodeState?: Pick<NodeState, 'confirmAnswer'>
+  readonly observer?: { readonly program: string; readonly logDirectory: string; readonly random: Random } | undefined
+}
+
+/** The call that is about to use an answer. */
+export interface AnswerUse {
+  readonly env: ReadonlyMap<string, string>
+  readonly pass: number
+}
+
+export interface AnswerCheck {
+  readonly isObserved: boolean
+  /** Whether the driver would still give this answer. If so, the grounds for that are noted. */
+  holds(use: AnswerUse): boolean
+}
+
+export interface CheckedAnswer<T> {
+  readonly answer: T
+  readonly check: AnswerCheck
+}
+
+const BUILDS_MAX = 256
+const NEVER_HOLDS: AnswerCheck = { isObserved: true, holds: () => false }
+
+/** Runs queries whose answers depend on what else is installed, and tells for how long each answer holds. */
+export class AnswerChecks {
+  readonly #components: AnswerChecksComponents
+  #queryCount = 0
+  /** For each build, how many queries had begun before its first call. */
+  readonly #builds = new AgingMap<string, number>(BUILDS_MAX)
+
+  constructor(components: AnswerChecksComponents) {
+    this.#components = components
+  }
+
+  /** `query` must run the driver through the processes that it is given, and return plain data. `key` identifies it. */
+  async ask<T>(
+    { key, processes, ...use }: AnswerUse & { readonly key: string; readonly processes: ToolchainProcesses },
+    query: (processes: ToolchainProcesses) => Promise<T>,
+  ): Promise<CheckedAnswer<T>> {
+    const began = this.#components.clock.wallTime()
+    this.#queriesBefore(buildOf(use))
+    const number = ++this.#queryCount
+    const runs: (readonly Access[] | undefined)[] = []
+    const answer = await query({
+      ask: async (argv, init) => {
+        const run = await this.#observe(processes, argv, init)
+        runs.push(run.accesses)
+        return run.answer
+      },
+    })
+    const check = runs.every((accesses) => accesses !== undefined)
+      ? this.#byPaths(runs.flat(), began)
+      : this.#byBuild(sha256(JSON.stringify([key, answer])), number)
+    check.holds(use) // The other launchers of this build need not wait for a second call.
+    return { answer, check }
+  }
+
+  async #observe(processes: ToolchainProcesses, argv: readonly string[], init: QueryInit) {
+    const { observer } = this.#components
+    // An upgrade of hybridgrid may have removed it.
+    if (observer === undefined || !disk.exists(observer.program)) return { answer: await processes.ask(argv, init) }
+    const file = join(observer.logDirectory, `hg-${observer.random.hex(8)}.log`)
+    const answer = await processes.ask(argv, { ...init, runUnder: [observer.program, file, ''] })
+    const log = parseLog(unnoted(() => disk.read(file)) ?? new Uint8Array(), init.cwd)
+    unlink(file, () => undefined) // There may be none where tracing is forbidden.
+    return { answer, accesses: log.isComplete ? installationAccesses(log.accesses, argv, init) : undefined }
+  }
+
+  #byPaths(accesses: readonly Access[], began: number): AnswerCheck {
+    const { table } = this.#components
+    const paths = unnoted(() => probedPaths(table, accesses, began))
+    if (paths === undefined) return NEVER_HOLDS
+    let checkedIn = -1
+    return {
+      isObserved: true,
+      holds: ({ pass }) => {
+        if (checkedIn < pass && !unnoted(() => paths.every((path) => isAsProbed(table, path)))) return false
+        checkedIn = Math.max(checkedIn, pass)
+        noting()?.observations.push(...paths)
+        return true
+      },
+    }
+  }
+
+  #byBuild(digest: string, queryNumber: number): AnswerCheck {
+    const { clock, nodeState } = this.#components
+    const answeredAt = clock.wallTime() // Launchers have no other clock in common with the node.
+    return {
+      isObserved: false,
+      holds: (use) => {
+        const build = buildOf(use)
+        const ageMs = clock.wallTime() - answeredAt
+        const isRecent = ageMs >= 0 && ageMs < (build === '' ? ANSWER_OUTSIDE_BUILD_MS : ANSWER_IN_BUILD_MS)
+        if (queryNumber <= this.#queriesBefore(build) || !isRecent) return false
+        nodeState?.confirmAnswer(digest, build, answeredAt)
+        noting()?.answers.add(digest)
+        return true
+      },
+    }
+  }
+
+  #queriesBefore(build: string): number {
+    return build === '' ? 0 : getOrInsert(this.#builds, build, () => this.#queryCount)
+  }
+}
+
+function buildOf({ env }: AnswerUse): string {
+  return env.get('HG_BUILD') ?? ''
+}

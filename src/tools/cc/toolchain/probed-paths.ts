@@ -1,0 +1,71 @@
+import { posix } from 'node:path'
+import { folderOf } from '../../../base/file-name.ts'
+import { isUnchangedSince } from '../../../base/settled.ts'
+import { type FileStat, isSameFile } from '../../../base/sync-files.ts'
+import type { Observation } from '../../../inputs/dependencies.ts'
+import type { Reads } from '../../../inputs/reads.ts'
+import { isScratchPath } from '../../../toolchain/scratch-folder.ts'
+import type { QueryInit } from '../../../toolchain/toolchain-process.ts'
+import type { Access } from '../../shared/observer-log.ts'
+import { foldersAround } from '../includes/search-path-dependencies.ts'
+
+/** What a driver found at one path while it answered a query. */
+export type ProbedPath = Extract<Observation, { kind: 'type' | 'stat' | 'real-path' }>
+
+type Disk = Pick<Reads, 'stat' | 'realPath'>
+
+/** The accesses of one query that concern the installation, and not the call on whose behalf it was made. */
+export function installationAccesses(
+  accesses: readonly Access[],
+  argv: readonly string[],
+  { cwd, env }: QueryInit,
+): readonly Access[] {
+  const written = new Set(accesses.flatMap(({ kind, path }) => (kind === 'write' ? path : [])))
+  // A driver checks that these exist, and resolves their symlinks. Calls in other directories share its answer.
+  const named = ['.', env['PWD'] ?? '', env['TMPDIR'] ?? '', ...argv.map((arg) => arg.replace(/^-o/, ''))]
+  const ofCall = foldersAround(named.map((name) => posix.resolve(cwd, name)))
+  return accesses.filter(({ kind, path }) => {
+    if (written.has(path) || VIRTUAL_FILE.test(path) || isScratchPath(path)) return false
+    if (kind === 'look-up') return !ofCall.has(posix.resolve(path))
+    return kind === 'execute' || (kind === 'open' && !OF_LOADER.test(path))
+  })
+}
+
+const VIRTUAL_FILE = /^\/(?:dev(?!\/shm\/)|proc|sys)(?:\/|$)/
+/** The driver's own libraries are part of its toolchain, and `ld.so.cache` changes with every installed package. */
+const OF_LOADER = /\.so(?:\.[^/]*)?$/
+
+/** The present state of the accessed paths. Undefined if one may have changed since `began`, a wall time before the query. */
+export function probedPaths(disk: Disk, accesses: readonly Access[], began: number): readonly ProbedPath[] | undefined {
+  const probed = new Map<string, ProbedPath>()
+  for (const { kind, found, path } of accesses) {
+    const stat = disk.stat(path)
+    const exists = typeof stat === 'object'
+    if (found !== (exists ? stat.kind : 'nothing')) return undefined
+    if (exists && kind !== 'look-up' && !isUnchangedSince(stat, began)) return undefined
+    const state = exists ? stateOf(disk, path, stat, kind) : outermostMissing(disk, path)
+    probed.set(state.kind + state.path, state)
+  }
+  return [...probed.values()]
+}
+
+/** A directory's entries count only if the driver has listed them. */
+function stateOf(disk: Disk, path: string, stat: FileStat, access: Access['kind']): ProbedPath {
+  if (stat.kind !== 'folder' || access === 'open') return { kind: 'stat', path, stat }
+  const real = stat.link === undefined ? undefined : disk.realPath(path)
+  return real === undefined ? { kind: 'type', path, found: 'folder' } : { kind: 'real-path', path, real }
+}
+
+/** One missing directory stands for all that was looked for below it. */
+function outermostMissing(disk: Disk, path: string): ProbedPath {
+  let missing = path
+  while (missing !== '/' && typeof disk.stat(folderOf(missing)) !== 'object') missing = folderOf(missing)
+  return { kind: 'type', path: missing, found: disk.stat(missing) === 'blocked' ? 'blocked' : 'absent' }
+}
+
+export function isAsProbed(disk: Disk, probed: ProbedPath): boolean {
+  if (probed.kind === 'real-path') return disk.realPath(probed.path) === probed.real
+  const stat = disk.stat(probed.path)
+  if (probed.kind === 'stat') return typeof stat === 'object' && isSameFile(stat, probed.stat)
+  return probed.found === (typeof stat === 'object' ? stat.kind : (stat ?? 'absent'))
+}
