@@ -1,3 +1,4 @@
+import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
 import type { Scenario } from './scenario.ts'
 import { slips } from './slips.ts'
 
@@ -10,6 +11,15 @@ export const FOUND_SCENARIOS: Readonly<Record<string, Scenario>> = {
   'an assembler macro that puts its .incbin together, when what it reads has changed': scenario(
     { 'a.S': '.macro take what\n.inc\\what "a.bin"\n.endm\ntake bin\n', 'a.bin': 'first' },
     ['$GRID gcc -c a.S', 'printf other >a.bin; $GRID gcc -c a.S'],
+  ),
+  // Until files have settled, the node reads them again for each call.
+  'a settled header that is edited without a change of its size or modification time': scenario(
+    { 'a.c': '#include "limit.h"\nint limit = LIMIT;\n', 'limit.h': '#define LIMIT 1\n' },
+    [
+      `touch -r a.c limit.h; sleep ${(TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS) / 1000}; $GRID clang -MD -c a.c`,
+      '$GRID clang -MD -c a.c',
+      "echo '#define LIMIT 2' >limit.h; touch -r a.c limit.h; $GRID clang -MD -c a.c",
+    ],
   ),
   'mistyped calls': scenario({}, slips('gcc')),
   'a source, a header and a response file that are named pipes': scenario(

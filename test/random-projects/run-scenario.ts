@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import { type FolderSnapshot, folderSnapshot } from '../integration/oracle/folder-snapshot.ts'
 import { runCommand } from '../lab/command.ts'
 import { nextFileTime } from '../lab/file-time.ts'
+import { onMachinesFileSystem } from '../lab/large-machine.ts'
 import { isBuild, type Scenario } from './scenario.ts'
 
 /** What was there after one build of a scenario. */
@@ -30,9 +31,14 @@ const STEP_MAX_MS = 120_000
 
 /** Writes the project, takes all steps, and looks at everything after each build. */
 export async function runScenario(scenario: Scenario, place: ScenarioContext): Promise<readonly BuildOutcome[]> {
-  const { folder, grid } = place
+  const { folder } = place
   rmSync(folder, { recursive: true, force: true })
   writeScenario(scenario, join(folder, 'project'))
+  return onMachinesFileSystem(folder, () => takeSteps(scenario, place))
+}
+
+async function takeSteps(scenario: Scenario, place: ScenarioContext): Promise<readonly BuildOutcome[]> {
+  const { folder, grid } = place
   // What compilers forget to remove is found like all else.
   const TMPDIR = join(folder, 'tmp')
   mkdirSync(TMPDIR)
