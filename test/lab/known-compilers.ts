@@ -15,9 +15,9 @@ export function bringKnownCompilers(home: string): void {
   copyFileSync(join(KEPT, NAME), join(home, NAME))
 }
 
-/** Keeps what the node of `home` has learned. */
+/** Keeps what the node of `home` has learned, unless there is a list already: that of the runner is complete. */
 export function keepKnownCompilers(home: string): void {
-  if (KEPT === '' || !existsSync(KEPT) || !existsSync(join(home, NAME))) return
+  if (KEPT === '' || !existsSync(KEPT) || existsSync(join(KEPT, NAME)) || !existsSync(join(home, NAME))) return
   const fresh = join(KEPT, `${NAME}.${process.pid}`)
   copyFileSync(join(home, NAME), fresh)
   renameSync(fresh, join(KEPT, NAME))

@@ -13,7 +13,7 @@ let count = 0
  * Runs a command in a control group of its own, where those can be made. Workers compile at low priority, so tests that
  * run at the same time would otherwise starve each other's workers. Processes that the command leaves behind are killed.
  */
-export async function withOwnCpuShare<T>(
+export async function withOwnCpuShare<T extends { readonly cpuSeconds: number }>(
   command: readonly string[],
   run: (command: readonly string[]) => Promise<T>,
 ): Promise<T> {
@@ -24,7 +24,9 @@ export async function withOwnCpuShare<T>(
   const joins = group.memberFiles.map((file) => `echo $$ >'${file}'`)
   try {
     writeFileSync(join(group.folders[0] ?? '', weightFile), weight)
-    return await run(['sh', '-c', [...joins, 'exec "$@"'].join(' && '), 'sh', ...command])
+    const result = await run(['sh', '-c', [...joins, 'exec "$@"'].join(' && '), 'sh', ...command])
+    // The group also counts detached nodes, but not the hosts of a LAN.
+    return { ...result, cpuSeconds: Math.max(result.cpuSeconds, group.usedSeconds() ?? 0) }
   } finally {
     removeGroup(group)
   }

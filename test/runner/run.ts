@@ -2,8 +2,10 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
-import { requirementsOf } from '../setup/install-test-packages.ts'
+import { RUNS_SLOW_TESTS } from '../lab/slow-tests.ts'
+import { installTogether, requirementsOf } from '../setup/install-test-packages.ts'
 import {
   describeInstallation,
   describeUnmet,
@@ -15,7 +17,10 @@ import { watchInstalledFiles } from './installed-files.ts'
 import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
 import { EXPECTED_SKIPS, type Output, skipsIn, unexpected } from './skips.ts'
-import { type Command, heaviestFirst, LEVELS, type Level, QUICK_LEVELS } from './test-levels.ts'
+import { SLOW_SUITES } from './slow-suites.ts'
+import { commandsOf, LEVELS, type Level, type LevelCommand, QUICK_LEVELS } from './test-levels.ts'
+import { headingOf, minutesOf, nextIndex, readTimes, saveTimes, type Time, timesIn } from './test-times.ts'
+import { requestedTurn, selectSuites } from './turns.ts'
 
 /** Commands that run at once. One more than there are cores: tests of whole programs wait for a good part of their time. */
 const AT_ONCE = availableParallelism() + 1
@@ -33,13 +38,20 @@ const VARIABLES = {
   NODE_COMPILE_CACHE: join(SHARED, 'code'),
   // Other tests slow a worker down. Its compiles would be repeated locally, although tests assert where they run.
   HG_OVERDUE_MARGIN_MS: '60000',
-  // The node plans every call that a launcher repeats from a record, and the call fails if the answers differ.
-  HG_LAUNCHER_HITS: 'check',
+  // Nor must their load decide where a compile runs.
+  HG_FIXED_LOAD: '0',
   HG_WORK_ON_BATTERY: 'on',
   // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
   HG_MDNS: 'off',
   FORCE_COLOR: '0',
 }
+
+/** The node plans every call that a launcher repeats from a record, and the call fails if the answers differ. */
+const CHECKED_HITS = { HG_LAUNCHER_HITS: 'check' }
+
+/** Tests that build whole projects. Their launchers serve hits alone, as they do for users. */
+const WHOLE_BUILDS =
+  /^test\/(lan\/|smoke\/|random-projects\/|integration\/(ahead\/ahead|cmake-trees|team\/|two-worktrees))/
 
 /** Where most of the compilers and headers are that the system tests share. */
 const INSTALLED = ['/usr/bin', '/usr/include', '/usr/lib/gcc', PACKAGES_CACHE]
@@ -54,17 +66,30 @@ const TIMED = '"$@" 3>&-; code=$?; times >&3; exit $code'
 const FAILING_TESTS = /^✖ failing tests:$.*/ms
 
 /** A command, and how it ended. */
-interface Result extends Output {
+interface Result extends Output, Time {
+  readonly name: string
   readonly level: Level
   readonly ok: boolean
-  readonly seconds: number
-  /** On all cores together. */
-  readonly cpuSeconds: number
 }
 
-/** Runs the levels named on the command line, or the quick ones. Ends with the totals, and the levels that did not run. */
+/** CONTRIBUTING.md describes them. */
+const OPTIONS = {
+  plan: { type: 'boolean' },
+  'save-times': { type: 'boolean' },
+  'save-times-from': { type: 'string' },
+} as const
+
+const TIMES = readTimes()
+
+/** Runs the levels named on the command line, or the quick ones. Ends with the totals, and what did not run. */
 async function main(): Promise<number> {
-  const asked = process.argv.length > 2 ? process.argv.slice(2) : QUICK_LEVELS
+  const { values: options, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true })
+  const allNames = namesOf(commandsOf(LEVELS))
+  if (options['save-times-from'] !== undefined) {
+    saveTimes(timesIn(readFileSync(options['save-times-from'], 'utf8')), allNames)
+    return 0
+  }
+  const asked = positionals.length > 0 ? positionals : QUICK_LEVELS
   const unknown = asked.filter((name) => !LEVELS.some((level) => level.name === name))
   if (unknown.length > 0) {
     const names = LEVELS.map(({ name }) => name).join(', ')
@@ -74,18 +99,31 @@ async function main(): Promise<number> {
   const wanted = LEVELS.filter(({ name }) => asked.includes(name))
   const checked = wanted.map((level) => ({ level, obstacle: level.obstacle?.() }))
   const levels = checked.flatMap(({ level, obstacle }) => (obstacle ? [] : level))
+  const { commands, report } = plan(levels)
+  if (report) console.log(report)
+  console.log(`${commands.length} commands, about ${minutesOf(namesOf(commands), TIMES).toFixed(0)} min on two cores`)
+  if (options.plan) return 0
+  const installing = performance.now()
   const requirements = requirementsOf(levels.map(({ name }) => name))
   if (requirements.length > 0) console.log(describeInstallation(requirements))
+  installTogether(requirements)
   const unmet = [
     ...checked.flatMap(({ level, obstacle }) => (obstacle ? { name: `the level ${level.name}`, obstacle } : [])),
     ...installRequirements(requirements),
   ]
+  const installSeconds = secondsSince(installing)
   const missing = ownNetworkMissing()
   if (missing) console.error(`warning: tests share this machine's network, with mDNS off: ${missing}`)
   const touched = watchInstalledFiles(levels.every(({ name }) => QUICK_LEVELS.includes(name)) ? [] : INSTALLED)
   const begun = performance.now()
-  const results = await runLevels(missing ? levels : levels.map(isolated))
+  const results: Result[] = []
+  for (const step of [preparation(levels), commands])
+    results.push(...(await runAll(missing ? step : step.map(isolated))))
   conclude(levels, results, unmet, secondsSince(begun))
+  if (requirements.length > 0) console.log(`Downloads and installation took another ${installSeconds.toFixed(1)} s`)
+  if (report) console.log(`\n${report}`)
+  if (options['save-times'])
+    saveTimes(new Map(results.filter(({ ok }) => ok).map((result) => [result.name, result])), allNames)
   const others = LEVELS.filter((level) => !wanted.includes(level))
   if (others.length > 0) console.log('\nNot run:')
   for (const { name, what } of others)
@@ -115,42 +153,62 @@ function reportSkips(results: readonly Result[], unmet: readonly Unmet[]): boole
   return true
 }
 
-function isolated(level: Level): Level {
-  const commands = level.commands.map(({ title, argv }) => ({
-    title,
-    argv: () => {
-      const command = argv()
-      return command && inOwnNetwork(command)
-    },
-  }))
-  return { ...level, commands }
+function namesOf(commands: readonly LevelCommand[]): readonly string[] {
+  return commands.map(({ name }) => name)
 }
 
-/** Runs all commands of some levels, several at once: one runner has what takes all cores, and the others have what mostly waits. */
-async function runLevels(levels: readonly Level[]): Promise<readonly Result[]> {
-  const commands = levels.flatMap((level) => level.commands.map((command) => ({ ...command, level })))
-  const isQuick = ({ level }: { level: Level }) => QUICK_LEVELS.includes(level.name)
-  const left = [...commands.filter(isQuick), ...heaviestFirst(commands.filter((command) => !isQuick(command)))]
+/** The commands of these levels without the slow suites that wait for their turn, and a text that says which those are. */
+function plan(levels: readonly Level[]): { readonly commands: readonly LevelCommand[]; readonly report: string } {
+  const all = commandsOf(levels)
+  const turn = RUNS_SLOW_TESTS ? undefined : requestedTurn(process.env)
+  if (turn === undefined) return { commands: all, report: '' }
+  const { leftOut, report } = selectSuites(SLOW_SUITES, namesOf(all), TIMES, turn)
+  return { commands: all.filter(({ name }) => !leftOut.includes(name)), report }
+}
+
+/** What must have ended before any test starts a node. */
+function preparation(levels: readonly Level[]): readonly LevelCommand[] {
+  const level = levels.find(({ name }) => ['smoke', 'integration', 'lan'].includes(name))
+  const title = 'test/runner/identify-compilers.ts'
+  return level === undefined ? [] : commandsOf([{ ...level, commands: [{ title, argv: () => ['node', title] }] }])
+}
+
+function isolated(command: LevelCommand): LevelCommand {
+  const argv = () => {
+    const plain = command.argv()
+    return plain && inOwnNetwork(plain)
+  }
+  return { ...command, argv }
+}
+
+/** Runs several commands at once, in the order that their recorded times suggest. The quick levels come first. */
+async function runAll(commands: readonly LevelCommand[]): Promise<readonly Result[]> {
+  const { quick = [], slow = [] } = Object.groupBy(commands, ({ level }) =>
+    QUICK_LEVELS.includes(level.name) ? 'quick' : 'slow',
+  )
   const results: Result[] = []
-  const runner = async (index: number) => {
-    while (left.length > 0) {
-      const fromFront = index === 0 || left.some(isQuick)
-      const next = fromFront ? left.shift() : left.pop()
-      if (next !== undefined) results.push(await run(next))
+  const fill = async (slot: number) => {
+    for (const left of [quick, slow]) {
+      while (left.length > 0) {
+        const [next] = left.splice(nextIndex(namesOf(left), TIMES, slot), 1)
+        if (next !== undefined) results.push(await run(next))
+      }
     }
   }
-  await Promise.all(Array.from({ length: AT_ONCE }, (_, index) => runner(index)))
+  await Promise.all(Array.from({ length: AT_ONCE }, (_, slot) => fill(slot)))
   return results
 }
 
 /** Runs a command, and shows what it printed when it has ended: others print meanwhile. */
-async function run({ title, argv, level }: Command & { readonly level: Level }): Promise<Result> {
+async function run({ name, title, argv, level }: LevelCommand): Promise<Result> {
   const begun = performance.now()
   const command = argv()
-  const { exitCode, cpuSeconds, said } = command === undefined ? SKIPPED : await withOwnCpuShare(command, saidBy)
-  const seconds = secondsSince(begun)
-  console.log(`\n=== ${level.name}: ${title} (${seconds.toFixed(1)} s, CPU ${cpuSeconds.toFixed(1)} s)\n${said}`)
-  return { title, level, ok: exitCode === 0, seconds, cpuSeconds, said }
+  const env = { ...process.env, ...VARIABLES, ...(!WHOLE_BUILDS.test(title) && CHECKED_HITS) }
+  const { exitCode, cpuSeconds, said } =
+    command === undefined ? SKIPPED : await withOwnCpuShare(command, (shared) => saidBy(shared, env))
+  const time = { seconds: secondsSince(begun), cpuSeconds }
+  console.log(`\n${headingOf(name, time)}\n${said}`)
+  return { name, title, level, ok: exitCode === 0, ...time, said }
 }
 
 const SKIPPED: Ending = { exitCode: 0, cpuSeconds: 0, said: '﹣ all of it # what it needs is not there\n' }
@@ -168,6 +226,7 @@ function conclude(
   console.log('\n=== all')
   for (const level of levels) {
     const own = results.filter((result) => result.level.name === level.name)
+    if (own.length === 0) continue
     const mark = own.every(({ ok }) => ok) ? '✔' : '✖'
     const spent = `${sumOf(own, 'seconds').padStart(7)} s, CPU ${sumOf(own, 'cpuSeconds').padStart(7)} s`
     console.log(`${mark} ${level.name.padEnd(12)} ${spent}  ${level.what}`)
@@ -188,8 +247,7 @@ interface Ending {
 }
 
 /** Runs a command to its end, with all that it prints. */
-function saidBy(command: readonly string[]): Promise<Ending> {
-  const env = { ...process.env, ...VARIABLES }
+function saidBy(command: readonly string[], env: NodeJS.ProcessEnv): Promise<Ending> {
   // Windows has no `sh`, so CPU time is not measured there.
   const [program = '', ...args] = process.platform === 'win32' ? command : ['sh', '-c', TIMED, 'sh', ...command]
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe', 'pipe'], env })

@@ -72,26 +72,16 @@ export const LEVELS: readonly Level[] = [
   { name: 'lan', what: 'a LAN of namespaces', commands: filesOf('lan'), obstacle: namespacesMissing },
 ]
 
-/** What takes all cores for long, the longest first. */
-const BUSY: readonly string[] = [ORACLE, 'test/lan/main-build.test.ts', 'test/lan/cmake-build.test.ts']
+export interface LevelCommand extends Command {
+  readonly level: Level
+  /** `LEVEL: TITLE`, since some files run at two levels. */
+  readonly name: string
+}
 
-/** Tests of whole programs that take long and mostly wait, the longest last. */
-const WAITING: readonly string[] = [
-  'test/integration/page.test.ts',
-  'test/integration/launcher.test.ts',
-  'test/integration/cmake-trees.test.ts',
-  'test/integration/installed/installed.test.ts',
-  'test/integration/windows/windows.test.ts',
-  'test/lan/unlike-machines.test.ts',
-]
-
-/** The order for runners that come from both ends: first what takes all cores, last what mostly waits, and short files in between. */
-export function heaviestFirst<T extends Pick<Command, 'title'>>(commands: readonly T[]): readonly T[] {
-  const rank = ({ title }: T) => {
-    if (BUSY.includes(title)) return BUSY.indexOf(title) - BUSY.length
-    return title.startsWith('test/lan/') && !WAITING.includes(title) ? 0 : 1 + WAITING.indexOf(title) + 1
-  }
-  return [...commands].sort((one, other) => rank(one) - rank(other))
+export function commandsOf(levels: readonly Level[]): readonly LevelCommand[] {
+  return levels.flatMap((level) =>
+    level.commands.map((command) => ({ ...command, level, name: `${level.name}: ${command.title}` })),
+  )
 }
 
 function posixMissing(): string | false {

@@ -98,7 +98,15 @@ export function requirementsOf(wanted: readonly string[]): readonly Requirement[
   return [...programs, ...TOOLS].filter(isWanted)
 }
 
-/** Each program is installed by itself, because not every release has all of them. */
+/** Installs the missing Debian packages with one call of apt. If that fails, each requirement installs its own later. */
+export function installTogether(requirements: readonly Requirement[]): void {
+  const missing = requirements.flatMap(({ name, packages }) =>
+    packages !== undefined && missingPrograms({ [name]: packages }).length > 0 ? packages.split(' ') : [],
+  )
+  if (installObstacle() === undefined) installPackages(missing)
+}
+
+/** Each program can be installed by itself, because not every release has all of them. */
 function fromDebian(name: string, packages: string, levels: readonly string[]): Requirement {
   const isThere = () => missingPrograms({ [name]: packages }).length === 0
   const install = () => isThere() || (!installObstacle() && installPackages(packages.split(' ')) && isThere())
