@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DebianMachine, debianRoot, onDebian } from '../setup/debian-machines.ts'
 import { type CommandOptions, type CommandResult, mustRun, type Running } from './command.ts'
@@ -37,8 +37,11 @@ export class DebianHost {
 
   static async boot(host: Host, { machine, program, timeoutMs, emptied = [] }: DebianHostInit): Promise<DebianHost> {
     host.spawn(onDebian(machine, ['sh', '-c', BOOT], { home: host.folder, program }), { timeoutMs })
-    const keeper = await eventually('the machine is up', timeoutMs, () =>
-      readFileSync(join(host.folder, 'booted'), 'utf8').trim(),
+    const booted = join(host.folder, 'booted')
+    const keeper = await eventually(
+      'the machine is up',
+      timeoutMs,
+      () => existsSync(booted) && readFileSync(booted, 'utf8').trim(),
     )
     const enter = ['nsenter', '--target', keeper, '--user', '--preserve-credentials', '--mount']
     for (const folder of emptied)

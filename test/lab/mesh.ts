@@ -1,12 +1,15 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import { fields, type Shape } from '../../src/base/shape.ts'
+import { systemClock } from '../../src/base/clock.ts'
+import type { Shape } from '../../src/base/shape.ts'
+import { AgentError, agentOf } from '../../src/cli/agent-client.ts'
 import { isStats, type Stats } from '../../src/status/job-listing.ts'
-import { isWorkerList, type WorkerStatus } from '../../src/status/snapshot.ts'
+import { isNodeStatus, isWorkerList, type WorkerStatus } from '../../src/status/snapshot.ts'
 import { type CommandResult, describeResult, type Running } from './command.ts'
-import { eventually } from './eventually.ts'
+import { eventually, NotYet } from './eventually.ts'
 import type { Host } from './host.ts'
 import { bringKnownCompilers, keepKnownCompilers } from './known-compilers.ts'
+import { askNode, flushNodes, nodesReady, workersOf } from './nodes.ts'
 
 /** A node's start on two cores that other nodes and builds use too. */
 const START_MAX_MS = 20_000
@@ -36,7 +39,7 @@ export function launchNode(host: Host, ...options: readonly string[]): Running {
 export async function startMesh(hosts: readonly Host[], ...options: readonly string[]): Promise<readonly Running[]> {
   const nodes = hosts.map((host) => launchNode(host, ...options))
   await meshComplete(hosts, START_MAX_MS)
-  await compilersKnown(hosts)
+  await nodesReady(...hosts.map(({ home }) => home))
   for (const { home, isLinux } of hosts) if (isLinux) keepKnownCompilers(home)
   return nodes
 }
@@ -75,11 +78,21 @@ export function compilersInstalled(): number {
 export async function meshComplete(hosts: readonly Host[], withinMs: number): Promise<void> {
   const names = hosts.map(({ name }) => name).sort()
   await eventually(`each of ${names.join(', ')} lists all`, withinMs, async () => {
-    const views = await Promise.all(hosts.map(peersSeenBy))
-    const incomplete = views.find((view) => view.join() !== names.join())
-    if (incomplete === undefined) return true
-    throw new Error(`one lists ${incomplete.join(', ')}`)
+    const views = (await Promise.all(hosts.map(peersOnceUp))).map((peers) => peers.map(({ name }) => name).sort())
+    return views.every((view) => view.join() === names.join()) || new NotYet(views)
   })
+}
+
+/** Like `peersOf`, for waiting: empty while the node starts or restarts. */
+export async function peersOnceUp(host: Host): Promise<readonly WorkerStatus[]> {
+  const ask = agentOf(host.home, systemClock)
+  try {
+    const status = await ask('status', isNodeStatus)
+    return status?.httpPort ? ((await ask('peers', isWorkerList)) ?? []) : []
+  } catch (error) {
+    if (error instanceof AgentError && error.reason.code !== 'AGENT_REFUSED') return []
+    throw error
+  }
 }
 
 /** The names that `hg peers` lists on a host, sorted. */
@@ -89,7 +102,7 @@ export async function peersSeenBy(host: Host): Promise<readonly string[]> {
 
 /** What `hg peers` lists on a host: its own view, where `/workers` has the coordinator's. */
 export async function peersOf(host: Host): Promise<readonly WorkerStatus[]> {
-  return answer(await host.run(['hg', 'peers', '--json']), fields({ peers: isWorkerList })).peers
+  return workersOf(host.home)
 }
 
 /** What the node of a host serves as `/workers`. */
@@ -99,7 +112,7 @@ export async function workersSeenBy(host: Host): Promise<readonly WorkerStatus[]
 
 /** What the node of a host has counted since its start. */
 export async function statsOf(host: Host): Promise<Stats> {
-  return answer(await host.run(['hg', 'stats', '--json']), isStats)
+  return askNode(host.home, 'stats', isStats)
 }
 
 /** Compiles that the node of a host counted while `work` ran. */
@@ -109,6 +122,7 @@ export async function compilesDuring(
 ): Promise<{ readonly compiles: number; readonly remote: number; readonly cached: number; readonly told: string }> {
   const before = await statsOf(host)
   await work()
+  await flushNodes(host.home)
   const after = await statsOf(host)
   return {
     compiles: after.compiles - before.compiles,

@@ -5,10 +5,11 @@ import { after, before, suite, test } from 'node:test'
 import { type JobStatus, placeOf } from '../../src/status/job-listing.ts'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { peersOf } from '../lab/mesh.ts'
+import { flushNodes } from '../lab/nodes.ts'
 import { IDLE_CORES, MACH_O_ARM64, macMissing, simulatedMac } from '../lab/simulated-mac.ts'
 import { pcMissing, simulatedPc } from '../lab/simulated-pc.ts'
 import { simulatedPi } from '../lab/simulated-pi.ts'
@@ -22,7 +23,6 @@ const MACHINES = ['mac', 'pc', 'pi']
 const SOURCES = 6
 /** Replaces the counts of the page's loops. */
 const REPEATS = 4
-const PROJECTS_STEP = 'Build curl, redis and CPython'
 
 const REMOTE = /^(?:pc|pi)$/
 const CACHED = /^cache local$/
@@ -35,7 +35,7 @@ const PLACES: Readonly<Record<string, readonly RegExp[]>> = {
   'Check the set-up': [REMOTE],
   'Compile one file': [REMOTE, REMOTE],
   'Compile for another machine': [/^pc$/, /^pi$/],
-  [PROJECTS_STEP]: times(3 * SOURCES, PLACED),
+  'Build curl, redis and CPython': times(3 * SOURCES, PLACED),
   'Stop the PC during a build': [/^pc$/, /^(?:pi|peers-busy)$/],
   'Unplug the Pi': [/^pi$/, /^(?:pc|peers-busy)$/],
   'Time small compiles': [REMOTE, ...times(REPEATS - 1, CACHED), ...times(REPEATS, PLACED)],
@@ -68,8 +68,12 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
   const host = (machine: string): Host => lab.host(MACHINES.indexOf(machine) + 1)
   const onMac = (path: string) => join(host('mac').folder, path)
   const run = async (machine: string, line: string, variables = {}) => {
-    // The workers need spare slots, because they see the load of the whole test machine.
-    const env = { HG_NAME: machine, ...(machine === 'mac' ? IDLE_CORES : { HG_SLOTS: '8' }), ...variables }
+    const env = {
+      HG_NAME: machine,
+      HG_FIXED_LOAD: '0',
+      ...(machine === 'mac' ? IDLE_CORES : { HG_SLOTS: '8' }),
+      ...variables,
+    }
     const result = await host(machine).run(['bash', '-c', `exec 2>&1\n${line}`], { env, stderr: 'pipe' })
     assert.equal(result.exitCode, 0, describeResult(result))
     return result.stdout
@@ -81,15 +85,6 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
   const peersQualified = () => {
     const haveQualified = async () => (await run('mac', 'hg doctor')).includes('pc and pi qualified')
     return eventually('both peers have qualified', PATIENCE_MS, haveQualified, POLL_MS)
-  }
-  /**
-   * Other tests can slow the peers so much that a build of a few seconds is rightly kept from them. A new node has not
-   * measured them yet.
-   */
-  const forgetPeerSpeeds = async () => {
-    await run('mac', 'hg node restart')
-    await compilersSeen()
-    await peersQualified()
   }
 
   before(async () => {
@@ -133,14 +128,16 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
       .replace(/(PC|PI)_ADDRESS/g, (_, name: string) => host(name.toLowerCase()).address)
       .replace(/\$\(seq \d+\)/, `$(seq ${REPEATS})`)
     const victim = command.includes('hgbuild') ? VICTIMS[title] : undefined
-    if (title === PROJECTS_STEP) await forgetPeerSpeeds()
-    const check = async () => {
-      const printed = await (victim === undefined ? run(machine, command) : runLosing(victim, command))
-      for (const line of shown) assert.match(printed, patternOf(line))
-      return true
+    const type = () => (victim === undefined ? run(machine, command) : runLosing(victim, command))
+    const listing = async () => {
+      const printed = await type()
+      return shown.every((line) => patternOf(line).test(printed)) ? printed : new NotYet(printed)
     }
     // Only listings are repeated: a compile must go to the right place the first time.
-    await (/^(?:hg peers|curl)/.test(command) ? eventually(command, PATIENCE_MS, check, POLL_MS) : check())
+    const printed = await (/^(?:hg peers|curl)/.test(command)
+      ? eventually(command, PATIENCE_MS, listing, POLL_MS)
+      : type())
+    for (const line of shown) assert.match(printed, patternOf(line))
     if (command.startsWith('hg node start')) await compilersSeen()
     if (command.startsWith('hg config')) await peersQualified()
   }
@@ -155,13 +152,13 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
       if (title === 'Plug the Pi in again') host('pi').heal()
       for (const entry of entries) await follow(title, entry)
       const expected = PLACES[title] ?? []
-      const places = await eventually('the compiles are recorded', PATIENCE_MS, async () => {
-        const jobs: readonly JobStatus[] = JSON.parse(await run('mac', 'hg jobs --last 100 --json')).jobs
-        const own = jobs.filter(({ compile, startedAt }) => compile && startedAt >= since)
-        return own.length >= expected.length && own.map((job) => job.reason ?? placeOf(job))
-      })
+      await flushNodes(host('mac').home)
+      const jobs: readonly JobStatus[] = JSON.parse(await run('mac', 'hg jobs --last 100 --json')).jobs
+      const places = jobs
+        .filter(({ compile, startedAt }) => compile && startedAt >= since)
+        .map((job) => job.reason ?? placeOf(job))
       assert.ok(
-        places.every((place, at) => expected[at]?.test(place)),
+        places.length === expected.length && places.every((place, at) => expected[at]?.test(place)),
         `the compiles ran at: ${places.join(', ')}`,
       )
     })

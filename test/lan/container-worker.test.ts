@@ -4,13 +4,12 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { describeResult } from '../lab/command.ts'
 import { asInDocker } from '../lab/container.ts'
-import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab } from '../lab/lab.ts'
-import { compilesDuring, launchNode, meshComplete, peersOf } from '../lab/mesh.ts'
+import { compilesDuring, launchNode, peersOf } from '../lab/mesh.ts'
+import { nodesReady } from '../lab/nodes.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
-const NOTICED_MS = 90_000
 const skip = labMissing() || programsMissing('setpriv', 'gcc', 'clang')
 
 test('a worker that is restricted as by Docker compiles for its peer, and says what to allow', { skip }, async (t) => {
@@ -21,7 +20,7 @@ test('a worker that is restricted as by Docker compiles for its peer, and says w
   const container = asInDocker(worker.folder)
   launchNode(client, '--slots', '0')
   worker.spawn([...container, 'hg', 'node', 'start', '--slots', '4'], { log: join(worker.folder, 'node.log') })
-  await meshComplete(lab.hosts, NOTICED_MS)
+  await nodesReady(client.home, worker.home)
   assert.equal((await peersOf(client)).find(({ name }) => name === worker.name)?.sandboxed, false)
 
   const succeeds = async (...argv: readonly string[]) => {
@@ -29,14 +28,11 @@ test('a worker that is restricted as by Docker compiles for its peer, and says w
     assert.equal(result.exitCode, 0, describeResult(result))
   }
   const object = () => readFileSync(join(client.folder, 'a.o'))
-  let attempt = 0
+  writeFileSync(join(client.folder, 'a.c'), '#include <stdio.h>\nint show(void) { return printf("%d", 1); }\n')
   for (const compiler of ['gcc', 'clang']) {
     const call = [compiler, '-O2', '-c', 'a.c']
-    await eventually(`the worker runs ${compiler}`, NOTICED_MS, async () => {
-      const source = `#include <stdio.h>\nint show(void) { return printf("%d", ${attempt++}); }\n`
-      writeFileSync(join(client.folder, 'a.c'), source)
-      return (await compilesDuring(client, () => succeeds('hgbuild', ...call))).remote === 1
-    })
+    const counted = await compilesDuring(client, () => succeeds('hgbuild', ...call))
+    assert.equal(counted.remote, 1, counted.told)
     const remote = object()
     await succeeds(...call)
     assert.deepEqual(remote, object())

@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { describeResult } from '../lab/command.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab } from '../lab/lab.ts'
-import { compilersKnown, meshComplete } from '../lab/mesh.ts'
+import { flushNodes, nodesReady } from '../lab/nodes.ts'
 import { RUNNER_ENVIRONMENT } from '../lab/runner-environment.ts'
 import { labMissing } from '../lab/support.ts'
 
@@ -19,8 +19,7 @@ test('two machines with every default share a build, and cache it', { skip: labM
     bringKnownCompilers(host.home)
     host.spawn([...AS_TYPED, 'exec hg node start'], { log: join(host.folder, 'node.log'), timeoutMs: 600_000 })
   }
-  await meshComplete(lab.hosts, 60_000)
-  await compilersKnown(lab.hosts)
+  await nodesReady(...lab.hosts.map(({ home }) => home))
 
   const cwd = join(lab.host(1).folder, 'example')
   cpSync(join(import.meta.dirname, '../../examples/hello-mesh'), cwd, { recursive: true })
@@ -28,6 +27,7 @@ test('two machines with every default share a build, and cache it', { skip: labM
     const script = `make -s clean; ${command} >/dev/null; find . -type f | sort | xargs sha256sum`
     const result = await lab.host(1).run([...AS_TYPED, script], { cwd })
     assert.equal(result.exitCode, 0, describeResult(result))
+    await flushNodes(lab.host(1).home)
     return { files: result.stdout, summary: result.stderr }
   }
   const plain = await build('make -j4')

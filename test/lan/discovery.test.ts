@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, type TestContext, test } from 'node:test'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, meshComplete, workersSeenBy } from '../lab/mesh.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
@@ -25,17 +25,17 @@ suite('nodes that know nothing but mDNS', { skip: labMissing() || programsMissin
 
   test('each serves the same three workers over HTTP, one of them the coordinator', async () => {
     // Who has just met has not voted yet: as many takes a round of announcements.
-    await eventually('all agree', NOTICED_MS, async () => {
+    const agreed = await eventually('all agree', NOTICED_MS, async () => {
       const lists = await Promise.all(lab.hosts.map(workersSeenBy))
       const identities = lists.map((list) =>
         list.map(({ name, id, coordinator }) => `${name} ${id} ${coordinator}`).sort(),
       )
-      assert.equal(identities[0]?.length, lab.hosts.length)
-      assert.deepEqual(identities[1], identities[0])
-      assert.deepEqual(identities[2], identities[0])
-      assert.equal(lists[0]?.filter(({ coordinator }) => coordinator).length, 1)
-      return true
+      return new Set(identities.map(String)).size === 1 && coordinatorsIn(lists.flat()) !== ''
+        ? lists[0]
+        : new NotYet(identities)
     })
+    assert.equal(agreed.length, lab.hosts.length)
+    assert.equal(agreed.filter(({ coordinator }) => coordinator).length, 1)
   })
 
   test('when the coordinator is killed, the others soon have another', async (t) => {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { isNodeStatus, type NodeStatus } from '../../src/status/snapshot.ts'
 import { describeResult } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, meshComplete } from '../lab/mesh.ts'
+import { nodeListens } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
 
 const NOTICED_MS = 90_000
@@ -27,7 +27,7 @@ suite('three hosts are closed with two codes', { skip: labMissing() }, () => {
     launchNode(inviter, '--port', '9100')
     await succeeds(joiner, 'hgbuild', 'true')
     const both = [inviter, joiner]
-    const open = await eventually('both run', NOTICED_MS, () => Promise.all(both.map(statusOf)))
+    const open = await Promise.all(both.map(({ home }) => nodeListens(home)))
     assert.ok(open.every(({ meshOpen }) => meshOpen))
 
     assert.match(await fails(joiner, 'hg', 'mesh', 'join', WRONG_CODE), /no machine on this network has an invitation/)

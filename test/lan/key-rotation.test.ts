@@ -3,10 +3,10 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { describeResult } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { compilesDuring, meshComplete, peersSeenBy, startMesh } from '../lab/mesh.ts'
+import { nodesReady } from '../lab/nodes.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const NOTICED_MS = 90_000
@@ -68,12 +68,13 @@ suite('a mesh that has lost a laptop', { skip: labMissing() || programsMissing('
       [server, desk],
     ] as const) {
       writeFileSync(join(client.folder, 'Makefile'), 'all: unpublished.o\n')
-      let attempt = 0
-      await eventually(`${worker.name} compiles`, NOTICED_MS, async () => {
-        writeFileSync(join(client.folder, 'unpublished.c'), `int unpublished_${client.name} = ${attempt++};\n`)
-        const build = async () => void (await succeeds(client, 'hgbuild', 'make', '-B'))
-        return (await compilesDuring(client, build)).remote === 1
-      })
+      writeFileSync(join(client.folder, 'unpublished.c'), `int unpublished_${client.name};\n`)
+      await nodesReady(client.home, worker.home)
+      const { remote, told } = await compilesDuring(
+        client,
+        async () => void (await succeeds(client, 'hgbuild', 'make', '-B')),
+      )
+      assert.equal(remote, 1, told)
     }
     const activity = (host: Host) => succeeds(host, 'curl', '-fsS', 'http://127.0.0.1:8080/jobs')
     assert.match(await activity(server), /unpublished/)

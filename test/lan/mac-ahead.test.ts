@@ -6,10 +6,11 @@ import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
 import type { JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, type Running } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf, statsOf } from '../lab/mesh.ts'
+import { flushNodes } from '../lab/nodes.ts'
 import { IDLE_CORES, macMissing } from '../lab/simulated-mac.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 
@@ -65,11 +66,10 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
     const build = async (objects: readonly string[], ...options: string[]) => {
       const since = Date.now()
       await run('hgbuild', ...options, 'make', '-B', ...objects)
-      const jobs = await eventually('the compiles are recorded', PATIENCE_MS, async () => {
-        const all: readonly JobStatus[] = JSON.parse((await run('hg', 'jobs', '--json')).stdout).jobs
-        const own = all.filter(({ startedAt }) => startedAt >= since)
-        return own.length === objects.length && own
-      })
+      await flushNodes(mac.home)
+      const all: readonly JobStatus[] = JSON.parse((await run('hg', 'jobs', '--json')).stdout).jobs
+      const jobs = all.filter(({ startedAt }) => startedAt >= since)
+      assert.equal(jobs.length, objects.length)
       return jobs.map(({ cache, producer }) => (cache === null ? 'nobody' : producer))
     }
     const assertSameAsPlain = async (files = ['a.o', 'b.o', 'a.d', 'b.d']) => {
@@ -77,26 +77,29 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
       await run('make', '-B')
       assert.deepEqual(built, files.map(read))
     }
-    /** Starts `hg watch`. On a busy machine a compile ahead may be given up, so its functions save again if necessary. */
+    /** Starts `hg watch`. */
     const watch = async (context: TestContext) => {
       const log = join(mac.folder, `${name}.log`)
       const running = mac.spawn(['hg', 'watch'], { cwd, log, timeoutMs: 10 * PATIENCE_MS })
       context.after(() => running.kill('SIGTERM'))
       const printed = () => readFileSync(log, 'utf8')
       await eventually('hg watch has started', PATIENCE_MS, () => printed().includes('waiting for changes'))
-      const saveUntil = (file: string, text: string, isDone: (lines: string) => Promise<boolean> | boolean) =>
-        eventually(`saving ${file} has its effect`, PATIENCE_MS, async () => {
-          const { length } = printed()
-          save(file, text)
-          const hasEnded = () => / compiled: |no other machine/.test(printed().slice(length))
-          await eventually('hg watch reports the end', PATIENCE_MS, hasEnded)
-          return (await isDone(printed().slice(length))) || assert.fail(printed())
+      const reportAfterSaving = (file: string, text: string) => {
+        const { length } = printed()
+        save(file, text)
+        return eventually('hg watch reports the end', PATIENCE_MS, () => {
+          const report = printed().slice(length)
+          return / compiled: |no other machine/.test(report) ? report : new NotYet(report)
         })
+      }
       return {
-        reports: (file: string, text: string, line: RegExp) => saveUntil(file, text, (lines) => line.test(lines)),
+        reports: async (file: string, text: string, line: RegExp) =>
+          assert.match(await reportAfterSaving(file, text), line),
         async compiles(file: string, text: string, count: number) {
           const before = await compiledAhead()
-          await saveUntil(file, text, async () => (await compiledAhead()) === before + count)
+          const report = await reportAfterSaving(file, text)
+          await flushNodes(mac.home)
+          assert.equal(await compiledAhead(), before + count, report)
         },
       }
     }
@@ -130,7 +133,10 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
   test('Linux compiles a saved source only after a build with --compatible', { skip: SLOW }, async (context) => {
     const { read, build, run, assertSameAsPlain, watch } = project('compatible', C, '-g')
     const peer = `HG_PEER=${(await peersOf(mac)).find(({ name }) => name === lab.host(LINUX).name)?.id}`
-    const compileThere = () => run('env', peer, 'hgbuild', '--compatible', '--no-fallback', 'make', 'b.o')
+    const compileThere = async () => {
+      const { stderr } = await run('env', peer, 'hgbuild', '-v', '--compatible', '--no-cache', 'make', '-B', 'b.o')
+      return stderr.includes(`[remote ${lab.host(LINUX).name}`) || new NotYet(stderr)
+    }
     await eventually('the clang of Linux has qualified', PATIENCE_MS, compileThere, POLL_MS)
     const { reports, compiles } = await watch(context)
     const source = (text: string) => `#include "all.h"\nconst char *a(void) { return TEXT ${text}; }\n`

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode } from '../lab/mesh.ts'
@@ -52,11 +52,10 @@ suite('a universal object on a simulated Mac', { skip: macMissing() }, () => {
     const plain = await compile('cc')
     const ours = await eventually('a compiler qualifies', PATIENCE_MS, async () => {
       const result = await compile('hgbuild -v --compatible --no-cache cc')
-      assert.match(result.stderr, /\[remote/)
-      return result
+      assert.deepEqual([result.intel, result.dependencies], [plain.intel, plain.dependencies])
+      return result.stderr.includes('[remote') ? result : new NotYet(result.stderr)
     })
     assert.deepEqual(ours.stderr.match(/^\[\w+/gm), ['[local', '[remote'], ours.stderr)
-    assert.deepEqual([ours.intel, ours.dependencies], [plain.intel, plain.dependencies])
     assert.match(ours.arm, /on arm/)
     assert.deepEqual(readdirSync(cwd).toSorted(), ['a.c', 'a.d', 'a.o', 'arm.o', 'bin', 'intel.o'])
   })

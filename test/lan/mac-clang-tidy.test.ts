@@ -3,13 +3,12 @@ import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { JobStatus } from '../../src/status/job-listing.ts'
-import { eventually } from '../lab/eventually.ts'
 import { createLab } from '../lab/lab.ts'
-import { launchNode, peersOf } from '../lab/mesh.ts'
+import { launchNode } from '../lab/mesh.ts'
+import { flushNodes, nodesReady } from '../lab/nodes.ts'
 import { macMissing } from '../lab/simulated-mac.ts'
 
 const TIDY = '/usr/lib/llvm-19/bin/clang-tidy'
-const STEP_MAX_MS = 60_000
 const skip = macMissing() || (!existsSync(TIDY) && 'needs clang-tidy-19')
 
 test('on the simulated Mac, clang-tidy runs locally and is cached', { skip }, async (t) => {
@@ -17,7 +16,7 @@ test('on the simulated Mac, clang-tidy runs locally and is cached', { skip }, as
   t.after(() => lab.destroy())
   const mac = lab.host(1)
   launchNode(mac)
-  await eventually('its node is up', STEP_MAX_MS, () => peersOf(mac))
+  await nodesReady(mac.home)
   const cwd = join(mac.folder, 'project')
   mkdirSync(join(cwd, 'llvm'), { recursive: true })
   symlinkSync(TIDY, join(cwd, 'llvm/clang-tidy'))
@@ -30,10 +29,11 @@ test('on the simulated Mac, clang-tidy runs locally and is cached', { skip }, as
 
   const plain = await check('')
   assert.match(plain.stdout, /should be inside braces/)
-  const jobs = await eventually('a call is answered from the cache', STEP_MAX_MS, async () => {
-    assert.deepEqual(await check('hgbuild --quiet'), plain)
-    const listed: JobStatus[] = JSON.parse((await mac.run(['hg', 'jobs', '--json'])).stdout).jobs
-    return listed.some(({ cache }) => cache === 'local') && listed
-  })
+  for (const call of ['first', 'second']) {
+    assert.deepEqual(await check('hgbuild --quiet'), plain, call)
+    await flushNodes(mac.home)
+  }
+  const jobs: JobStatus[] = JSON.parse((await mac.run(['hg', 'jobs', '--json'])).stdout).jobs
+  assert.equal(jobs.filter(({ cache }) => cache === 'local').length, 1, JSON.stringify(jobs))
   assert.ok(jobs.some(({ subject, reason }) => subject === 'main.c (clang-tidy)' && reason === 'no-peers'))
 })

@@ -3,12 +3,13 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import type { JobStatus } from '../../src/status/job-listing.ts'
+import { isJobList } from '../../src/status/job-listing.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
-import { launchNode, peersOf } from '../lab/mesh.ts'
+import { launchNode } from '../lab/mesh.ts'
+import { askNode, flushNodes, nodesReady } from '../lab/nodes.ts'
 import { macMissing } from '../lab/simulated-mac.ts'
 import { appleTool } from '../setup/apple-linker.ts'
 import { MAC_TOOLS } from '../setup/mac-tools.ts'
@@ -51,7 +52,7 @@ suite('links on the simulated Mac', { skip: macMissing() }, () => {
     lab = createLab({ hosts: 1, macs: [1] })
     mac = lab.host(1)
     launchNode(mac)
-    await eventually('its node is up', STEP_MAX_MS, () => peersOf(mac))
+    await nodesReady(mac.home)
   })
   after(() => lab.destroy())
 
@@ -74,13 +75,10 @@ suite('links on the simulated Mac', { skip: macMissing() }, () => {
   async function link(cwd: string, command: string): Promise<'cache' | 'linker'> {
     await shell(cwd, `hgbuild ${command}`)
     linksSeen += 1
-    const last = await eventually('the link is in the job log', STEP_MAX_MS, async () => {
-      const jobs: readonly JobStatus[] = JSON.parse(
-        (await mac.run(['hg', 'jobs', '--json', '--last', '99'])).stdout,
-      ).jobs
-      const links = jobs.filter((job) => job.link).toSorted((a, b) => a.startedAt - b.startedAt)
-      return links[linksSeen - 1]
-    })
+    await flushNodes(mac.home)
+    const jobs = await askNode(mac.home, 'jobs', isJobList, { last: 99 })
+    const links = jobs.filter((job) => job.link).toSorted((a, b) => a.startedAt - b.startedAt)
+    const last = links[linksSeen - 1] ?? assert.fail('the link is not in the job log')
     return last.cache === null ? 'linker' : 'cache'
   }
 

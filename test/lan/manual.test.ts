@@ -4,18 +4,16 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { MANUAL_FILES } from '../../scripts/contents.ts'
 import { describeResult } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers, keepKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
-import { compilersKnown, peersOf } from '../lab/mesh.ts'
+import { nodesReady } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
 import { missingPrograms } from '../setup/install-packages.ts'
 
 // Runs the commands of docs/tutorial.md and docs/recipes.md. The installation has its own test, installed.test.ts.
 
 const ROOT = join(import.meta.dirname, '../..')
-const JOINED_MS = 60_000
 const INVITATION = /\b\w{4}(?:-\w{4}){3}\b/g
 
 /** The laptop has no slots, so that where a file is compiled does not depend on speed. */
@@ -61,11 +59,7 @@ suite('the manual', { skip: labMissing() }, () => {
     return result.stdout
   }
   const meshIsReady = async () => {
-    const isComplete = async (host: Host) => (await peersOf(host)).length === 2
-    await eventually('both list both', JOINED_MS, async () =>
-      (await Promise.all(lab.hosts.map(isComplete))).every(Boolean),
-    )
-    await compilersKnown(lab.hosts)
+    await nodesReady(...lab.hosts.map(({ home }) => home))
     keepKnownCompilers(hostOf('desktop').home)
   }
 

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { isCacheStatus } from '../../src/status/cache-listing.ts'
 import { describeResult } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { compilesDuring, launchNode, meshComplete, startMesh, statsOf } from '../lab/mesh.ts'
+import { flushNodes } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
 
 const SOURCES = 24
@@ -16,8 +16,6 @@ const LAUNCHERS = 20
 const SLOW_FUNCTIONS = 250
 /** Keeps real deadlines out of these tests. Those in test/unit/cache/mesh cover late replicas, on a simulated clock. */
 const PATIENT = ['--lookup-grace-ms', '10000']
-/** What was compiled is at its homes after so long, at the latest. */
-const STORED_MS = 10_000
 /** A restarted node has joined, and one that was switched off has been forgotten. */
 const REJOINED_MS = 60_000
 
@@ -35,7 +33,9 @@ suite('results of the mesh', { skip: labMissing() }, () => {
   test('what one machine built, the others build from the cache: the same objects, every compile a hit', async (t) => {
     const [first, ...others] = lab.hosts as [Host, ...Host[]]
     const objects = await built(first)
-    await settledAtReplicas(lab.hosts)
+    await flushNodes(...lab.hosts.map(({ home }) => home))
+    const counts = await Promise.all(lab.hosts.map(resultsOn))
+    assert.ok(counts.reduce((sum, count) => sum + count) >= 2 * SOURCES, `each result has two replicas: ${counts}`)
     for (const host of others) {
       let theirs: readonly string[] = []
       const { compiles, cached, told } = await compilesDuring(host, async () => {
@@ -129,18 +129,6 @@ function slowSource(): string {
     (_, at) =>
       `int f${at}(int n) { int s = ${at}; for (int i = 0; i < n; i++) s = s * 31 + i % ${at + 2}; return s; }\n`,
   ).join('')
-}
-
-/** Waits until two machines have each result, and nothing more is on its way. */
-async function settledAtReplicas(hosts: readonly Host[]): Promise<void> {
-  let before = 0
-  await eventually('each result has two homes', STORED_MS, async () => {
-    const counts = await Promise.all(hosts.map(resultsOn))
-    const sum = counts.reduce((all, count) => all + count, 0)
-    const settled = sum >= 2 * SOURCES && sum === before
-    before = sum
-    return settled
-  })
 }
 
 async function resultsOn(host: Host): Promise<number> {

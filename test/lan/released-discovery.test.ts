@@ -7,12 +7,13 @@ import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab } from '../lab/lab.ts'
-import { peersSeenBy } from '../lab/mesh.ts'
+import { peersOnceUp } from '../lab/mesh.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const MEET_MAX_MS = 20_000
 
-for (const [version, commit] of Object.entries(RELEASES)) {
+for (const version of ['0.1.0', '0.2.0'] as const) {
+  const commit = RELEASES[version]
   const skip = labMissing() || programsMissing('nft') || releasedMissing(commit)
   test(`a node of ${version} finds a new node over mDNS, and is found by one`, { skip }, async (t) => {
     const released = await buildReleased(commit)
@@ -26,7 +27,7 @@ for (const [version, commit] of Object.entries(RELEASES)) {
       for (const host of lab.hosts) await setInbound(host, host === finder ? 'drop' : 'accept')
       old.spawn([join(released, 'bin/hg'), 'node', 'start', '--slots', '0'], { log: join(old.folder, 'node.log') })
       current.spawn(['hg', 'node', 'start', '--slots', '0'], { log: join(current.folder, 'node.log') })
-      await eventually(`${finder.name} connects`, MEET_MAX_MS, async () => (await peersSeenBy(current)).length === 2)
+      await eventually(`${finder.name} connects`, MEET_MAX_MS, async () => (await peersOnceUp(current)).length === 2)
       for (const host of lab.hosts) host.powerOff()
     }
   })

@@ -3,13 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { fields } from '../../src/base/shape.ts'
-import { isWorkerList } from '../../src/status/snapshot.ts'
 import { isToolchainListing } from '../../src/status/toolchain-listing.ts'
 import type { Running } from '../lab/command.ts'
 import { DebianHost } from '../lab/debian-host.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
+import { nodesReady, workersOf } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
 import { withoutCompilers } from '../lab/without-compilers.ts'
 import { debianMachinesMissing } from '../setup/debian-machines.ts'
@@ -19,11 +18,11 @@ import { bringLua, COMPILERS, objectsMade } from './builds/lua-on-arm64.ts'
 const PROJECT = join(import.meta.dirname, '../..')
 const RUN_MAX_MS = 1_200_000
 const WAIT_MS = 60_000
-/** A worker that other tests starve rightly loses compiles to the client. */
-const BUILDS_MAX = 4
+/** Other tests must not make the client take compiles back. */
+const UNDISTURBED = ['--fixed-load', '0', '--overdue-margin-ms', '60000']
 /** A user whom the machine has never seen. */
 const USER_ID = 1_717_172
-/** More than there are cores, because the worker subtracts the load of other tests. */
+/** Enough for a whole build, so that no compile stays local for want of a slot. */
 const SLOTS = '32'
 /** Mounts the project at $1, where any user can reach it, and becomes that user. */
 const AS_USER = `mount --bind "$0" "$1" && shift && exec setpriv --reuid=${USER_ID} --regid=${USER_ID} --clear-groups -- "$@"`
@@ -48,12 +47,15 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
     await Promise.all(nodes.map(({ ended }) => ended))
   }
   const startNodes = async () => {
-    nodes = [desk.startNode('desk', '--slots', '0'), onWorker('node', 'start', '--name', 'bare', '--slots', SLOTS)]
-    return eventually('the client sees the worker’s slots', WAIT_MS, async () => {
-      const answer: unknown = JSON.parse((await desk.run('hg peers --json')).stdout)
-      assert(fields({ peers: isWorkerList })(answer))
-      return answer.peers.find(({ name, slots }) => name === 'bare' && slots > 0)
-    })
+    nodes = [
+      desk.startNode('desk', '--slots', '0', ...UNDISTURBED),
+      onWorker('node', 'start', '--name', 'bare', '--slots', SLOTS),
+    ]
+    const home = join(desk.folder, 'state')
+    await nodesReady(home, lab.host(2).home)
+    return eventually('the client sees the worker’s slots', WAIT_MS, async () =>
+      (await workersOf(home)).find(({ name, slots }) => name === 'bare' && slots > 0),
+    )
   }
   const listing = async () => {
     const answer: unknown = JSON.parse((await onWorker('toolchains', '--json').ended).stdout)
@@ -74,11 +76,8 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
 
   test('without a key nothing is fetched, and the summary says what an invitation would gain', async () => {
     assert.deepEqual((await startNodes()).toolchains, [])
-    await eventually('the summary suggests a key', WAIT_MS, async () => {
-      const { stderr } = await desk.run('hgbuild --no-cache make CC=gcc')
-      assert.match(stderr, /^hybridgrid: bare lacks gcc 14\.\S+; .* run `hg mesh invite`$/m)
-      return true
-    })
+    const { stderr } = await desk.run('hgbuild --no-cache make CC=gcc')
+    assert.match(stderr, /^hybridgrid: bare lacks gcc 14\.\S+; .* run `hg mesh invite`$/m)
     assert(!existsSync(join(lab.host(2).home, 'shipped-toolchains')))
   })
 
@@ -96,21 +95,19 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
   for (const compiler of COMPILERS) {
     test(`${compiler} is shipped, and the worker compiles lua to the same objects`, async () => {
       await eventually(`${compiler} compiles on the worker`, WAIT_MS, async () => {
-        assert.match((await desk.run(`hgbuild --no-cache make CC=${compiler}`)).stderr, /1 on bare/)
-        return true
+        const { exitCode, stderr } = await desk.run(`hgbuild --no-cache make CC=${compiler}`)
+        assert.equal(exitCode, 0, stderr)
+        return stderr.includes('1 on bare') || new NotYet(stderr) // Builds stay local until the worker has fetched it.
       })
       // Without optimization, which would triple the time; the probe covers it.
       const make = `make -C lua/src -B -j2 CC=${compiler} CFLAGS='-g -Wall -DLUA_USE_LINUX' o`
       assert.equal((await desk.run(`LC_ALL=C.UTF-8 ${make}`)).exitCode, 0)
       const plain = objectsMade(desk.folder)
-      for (let attempt = 1; ; attempt += 1) {
-        const { exitCode, stderr } = await desk.run(`LC_ALL=C.UTF-8 hgbuild --no-cache ${make}`)
-        assert.equal(exitCode, 0, stderr)
-        assert.deepEqual(objectsMade(desk.folder), plain)
-        const [, compiles = 0, remote = 0] = /(\d+) compiles: (\d+) on bare/.exec(stderr)?.map(Number) ?? []
-        if (compiles > 30 && remote >= 0.95 * compiles) break
-        assert(attempt < BUILDS_MAX, stderr)
-      }
+      const { exitCode, stderr } = await desk.run(`LC_ALL=C.UTF-8 hgbuild --no-cache ${make}`)
+      assert.equal(exitCode, 0, stderr)
+      assert.deepEqual(objectsMade(desk.folder), plain)
+      const [, compiles = 0, remote = 0] = /(\d+) compiles: (\d+) on bare/.exec(stderr)?.map(Number) ?? []
+      assert(compiles > 30 && remote >= 0.95 * compiles, stderr)
     })
   }
 

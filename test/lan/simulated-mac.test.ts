@@ -4,10 +4,11 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import type { Finding } from '../../src/cli/doctor/diagnosis.ts'
 import { describeResult } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { compilesDuring, launchNode, peersOf, startMesh } from '../lab/mesh.ts'
+import { nodeListens } from '../lab/nodes.ts'
 import { LOCAL_NETWORK_DENIED, MACH_O_ARM64, macMissing } from '../lab/simulated-mac.ts'
 import { programsMissing } from '../lab/support.ts'
 import { debianSourceMissing } from './builds/debian-source.ts'
@@ -46,7 +47,7 @@ suite('a simulated Mac beside two Linux nodes', { skip: macMissing() || programs
 
   test('started last, it sees both within 5 s', async (t) => {
     launchNode(mac)
-    await eventually('its node is up', START_MAX_MS, () => peersOf(mac))
+    await nodeListens(mac.home)
     const upAt = performance.now()
     const workers = await eventually('it sees both', DISCOVERY_MAX_MS, async () => {
       const seen = await peersOf(mac)
@@ -76,10 +77,12 @@ suite('a simulated Mac beside two Linux nodes', { skip: macMissing() || programs
     const start = ['hg', 'node', 'start', '--slots', '0', '--peer', `${lab.host(1).address}:9000`]
     for (const host of [lab.host(1), lab.host(2)]) await onHost(host, DROP_CONNECTIONS)
     mac.spawn(start, { env: LOCAL_NETWORK_DENIED, log: join(mac.folder, 'node.log') })
-    await eventually('it blames macOS for mDNS and for the named peer', START_MAX_MS, async () => {
-      assert.deepEqual(await deniedChecks(mac, {}), ['peers', 'peers'])
-      return true
+    await nodeListens(mac.home)
+    const denied = await eventually('it blames macOS for mDNS and for the named peer', START_MAX_MS, async () => {
+      const checks = await deniedChecks(mac, {})
+      return checks.length >= 2 ? checks : new NotYet(checks)
     })
+    assert.deepEqual(denied, ['peers', 'peers'])
   })
 })
 

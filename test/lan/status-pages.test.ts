@@ -8,6 +8,7 @@ import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, meshComplete, workersSeenBy } from '../lab/mesh.ts'
+import { flushNodes } from '../lab/nodes.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const START_MAX_MS = 20_000
@@ -36,6 +37,7 @@ suite('the status pages of three machines', { skip: labMissing() || programsMiss
     writeFileSync(join(builder.folder, 'Makefile'), 'all: $(patsubst %.c,%.o,$(wildcard *.c))\n')
     const built = await builder.run(['hgbuild', 'make', '-j3'])
     assert.equal(built.exitCode, 0, describeResult(built))
+    await flushNodes(builder.home)
   })
   after(() => lab.destroy())
 

@@ -3,13 +3,14 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from 'node:path'
 import { after, before, beforeEach, suite, test } from 'node:test'
 import type { Finding } from '../../src/cli/doctor/diagnosis.ts'
-import type { UnreachedPeer, UnreachedReason } from '../../src/status/unreached.ts'
+import { isUnreachedList, type UnreachedPeer, type UnreachedReason } from '../../src/status/unreached.ts'
 import type { Running } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { meshComplete } from '../lab/mesh.ts'
+import { askNode, nodeListens } from '../lab/nodes.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
@@ -127,7 +128,7 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
 
   test('a state folder that was copied: both machines take an identity of their own', async () => {
     const first = startNode(one)
-    await eventually('it serves', NOTICED_MS, async () => (await one.run(['hg', 'node', 'status'])).exitCode === 0)
+    await nodeListens(one.home)
     await onHost(one, 'hg node stop')
     await first.ended
     for (const name of ['identity.key', 'machine']) cpSync(join(one.home, name), join(other.home, name))
@@ -225,9 +226,8 @@ async function diagnoses(host: Host, check: string, env: Record<string, string> 
 }
 
 async function unreachedBy(host: Host): Promise<readonly UnreachedPeer[]> {
-  const { stdout, stderr } = await host.run(['hg', 'peers', '--json'])
-  if (stdout === '') throw new Error(stderr)
-  return JSON.parse(stdout).unreached
+  await nodeListens(host.home)
+  return askNode(host.home, 'unreached-peers', isUnreachedList)
 }
 
 /** What a node says of the one that it cannot reach, once it does. */

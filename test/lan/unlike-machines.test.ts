@@ -9,7 +9,7 @@ import { WindowsMachine, windowsMissing } from '../integration/windows/wine.ts'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
 import { DebianHost } from '../lab/debian-host.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf, workersSeenBy } from '../lab/mesh.ts'
 import { MACH_O_ARM64, macMissing, ROWS_WITHOUT_PROGRAMS } from '../lab/simulated-mac.ts'
@@ -68,9 +68,9 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
       timeoutMs: 3 * PATIENCE_MS,
       emptied: EMPTY_ON_PI,
     })
-    pi.startNode('pi', '--slots', '2')
+    pi.startNode('pi', '--slots', '2', '--fixed-load', '0')
     desk = await DebianHost.boot(lab.host(1), { machine: 'amd64', program: PROJECT, timeoutMs: 3 * PATIENCE_MS })
-    desk.startNode('desk', '--slots', '4')
+    desk.startNode('desk', '--slots', '4', '--fixed-load', '0')
     pc = await WindowsMachine.make(lab.host(3))
     pc.start('hg node start --name pc --slots 2', 'client')
     writeFileSync(join(desk.folder, 'hello.c'), HELLO)
@@ -124,7 +124,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
         assert.equal(exitCode, 0, stderr)
         if (/^hybridgrid: (\d+) compiles?: .*\b\1 on desk/m.test(stderr)) return true
         for (const name of OBJECTS) rmSync(join(pi.folder, 'lua/src', name), { force: true })
-        throw new Error(stderr)
+        return new NotYet(stderr)
       })
       const made = objectsMade(pi.folder)
       const { versions, digests } = recordedObjects()[compiler]

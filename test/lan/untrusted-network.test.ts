@@ -8,6 +8,7 @@ import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, meshComplete, peersSeenBy, startMesh } from '../lab/mesh.ts'
+import { nodeListens } from '../lab/nodes.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const NOTICED_MS = 20_000
@@ -37,7 +38,7 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
     stranger.spawn(['node', '-e', RECORD_MDNS])
     // It also dials the laptop's address, so that it needs no discovery to get in.
     launchNode(stranger, '--peer', `${laptop.address}:9000`)
-    await succeedsSoon(stranger, 'hg', 'node', 'status')
+    await nodeListens(stranger.home)
     await eventually('mDNS is recorded', NOTICED_MS, () => existsSync(join(stranger.folder, 'mdns.log')))
   })
   after(() => lab.destroy())
@@ -48,11 +49,8 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
       log,
       /this network \(10\.77\.0\.0\/24 on eth0\) that runs hybridgrid can now receive your source files/,
     )
-    let attempt = 0
-    await eventually('the peer compiles', NOTICED_MS, async () => {
-      save(`int at_home = ${attempt++};\n`)
-      return /1 on h2|1 cached/.test(await build())
-    })
+    save('int at_home;\n')
+    assert.match(await build(), /1 on h2/)
   })
 
   test('gives a stranger nothing on another network with the same addresses', async () => {
@@ -121,10 +119,6 @@ async function succeeds(host: Host, ...argv: readonly string[]): Promise<string>
   const result = await host.run(argv)
   assert.equal(result.exitCode, 0, describeResult(result))
   return result.stdout + result.stderr
-}
-
-function succeedsSoon(host: Host, ...argv: readonly string[]): Promise<string> {
-  return eventually(argv.join(' '), NOTICED_MS, () => succeeds(host, ...argv))
 }
 
 const RECORD_MDNS = `

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
+import { ifThere } from '../../src/base/if-there.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
@@ -122,7 +123,8 @@ async function useOwnNames(host: Host): Promise<(workers: readonly Host[]) => vo
 
 /** Suspends the host's compile of slow.cc, so that it cannot finish there. False if there is none. */
 function holdCompiler(host: Host): boolean {
-  const isCompiler = (pid: number) => /cc1plus\0.*slow\./.test(readFileSync(`/proc/${pid}/cmdline`, 'latin1'))
+  const isCompiler = (pid: number) =>
+    /cc1plus\0.*slow\./.test(ifThere(() => readFileSync(`/proc/${pid}/cmdline`, 'latin1')) ?? '')
   const pid = host.processes().find(isCompiler)
   return pid !== undefined && process.kill(pid, 'SIGSTOP')
 }

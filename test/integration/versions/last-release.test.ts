@@ -5,16 +5,15 @@ import { after, before, suite, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Command } from '../../../src/cli/command.ts'
 import { describeResult, runCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes, nodeListens } from '../../lab/nodes.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { startFaultyStorage } from '../storage/faulty-storage.ts'
 import { BUCKET } from '../storage/minio.ts'
 import { SmallProject } from '../storage/small-project.ts'
 import { undo } from '../undo.ts'
 import { buildReleased, LAST_RELEASE, releasedMissing } from './released-program.ts'
+import { bothOffer, PRESENT } from './version-node.ts'
 
-const PRESENT = join(import.meta.dirname, '../../..')
-const WAIT_MAX_MS = 60_000
 const REPORTS = ['node status', 'peers', 'stats', 'jobs', 'cache stats', 'config list']
 const ROUTES = ['/healthz', '/status', '/workers', '/jobs', '/builds', '/openapi.json']
 
@@ -67,25 +66,26 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     const old = installed(released, new SmallProject(t, env))
     await old.run('hgbuild make')
     await old.run('hg cache flush')
-    // On a busy machine, an answer may come too late.
-    const present = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
-      const runner = installed(PRESENT, new SmallProject(t, { ...env, HG_CACHE_REMOTE_MODE: 'read-only' }))
-      await runner.project.connectToStorage()
-      await runner.run('hgbuild make a.o')
-      return (await runner.json('jobs')).jobs[0].cache === 'storage' && runner
-    })
+    const present = installed(
+      PRESENT,
+      new SmallProject(t, { ...env, HG_CACHE_REMOTE_MODE: 'read-only', HG_LOOKUP_GRACE_MS: '10000' }),
+    )
+    await present.project.connectToStorage()
+    await present.run('hgbuild make a.o')
+    await flushNodes(present.project)
+    assert.equal((await present.json('jobs')).jobs[0].cache, 'storage')
     assert.deepEqual(present.object(), old.object())
   })
 
   test('its nodes compile for this version, and the other way round', async (t) => {
     const [old, present] = [installed(released, new SmallProject(t)), installed(PRESENT, new SmallProject(t))]
-    await old.start('--name', 'old')
+    await old.start('--name', 'old', '--slots', '16')
     await present.start('--name', 'present', '--peer', `127.0.0.1:${(await old.json('node status')).port}`)
     for (const compiler of ['gcc', 'g++']) {
+      await bothOffer(compiler, present.project.env['HG_HOME'] ?? '', old.project)
       for (const [worker, client] of Object.entries({ old: present, present: old })) {
-        await eventually(`${worker} compiles with ${compiler}`, WAIT_MAX_MS, async () =>
-          (await client.run(`hgbuild -v --no-cache --no-fallback ${compiler} -c a.c`)).includes(`[remote ${worker}]`),
-        )
+        const told = await client.run(`hgbuild -v --no-cache --no-fallback ${compiler} -c a.c`)
+        assert.ok(told.includes(`[remote ${worker}]`), told)
         const remote = client.object()
         await client.project.run(compiler, '-c', 'a.c')
         assert.deepEqual(remote, client.object())
@@ -138,12 +138,8 @@ async function stateOf({ json }: Installed) {
 }
 
 /** The fields of all reports and routes, and the metrics with their types. */
-async function fieldsOf({ json }: Installed, compiled: string): Promise<readonly string[]> {
-  const port = await eventually(
-    'the node serves',
-    WAIT_MAX_MS,
-    async () => (await json('node status')).httpPort || false,
-  )
+async function fieldsOf({ json, project }: Installed, compiled: string): Promise<readonly string[]> {
+  const port = (await nodeListens(project)).httpPort
   const get = (route: string) => fetch(`http://127.0.0.1:${port}${route}`)
   const fields: string[] = (await (await get('/metrics')).text()).match(/^# TYPE .*/gm) ?? assert.fail('no metrics')
   for (const report of REPORTS) fields.push(...pathsIn(await json(report), report))

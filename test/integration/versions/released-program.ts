@@ -1,17 +1,24 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { downloading } from '../../../scripts/packages/downloading.ts'
+import { keepFolder } from '../../../scripts/packages/keep-folder.ts'
 import { mustRun } from '../../lab/command.ts'
+import { cacheFolder } from '../../lan/builds/debian-source.ts'
 
 /** The commits of the versions that people have: what they said, wrote and kept goes on to be understood. */
 export const RELEASES = {
   '0.1.0': '610e2c49731b709931cec873e524da17655781a5',
   '0.2.0': '7c571f559e386231a510a80e4bbbffa322cda44f',
+  '0.3.0': '9cb6c994debcbbcbd04d5a75a5ec02729df5973b',
+  '0.4.0': 'a9f6fa69e44c7da42f9cefcf38d9911930d1fb7f',
+  '0.5.0': '8b50b0eaf3a5c26793be22fcf5eaf6efdc9618b9',
+  '0.6.0': '43a59d7fd9e27786d111f198eff8cbfc7655e313',
+  '0.7.0': '43b28b95918ea872040d716c852405504d1a5c4a',
 } as const
 
-export const LAST_RELEASE = { version: '0.6.0', commit: '43a59d7f' } as const
+export const LAST_RELEASE = { version: '0.7.0', commit: RELEASES['0.7.0'] } as const
 
 const ROOT = join(import.meta.dirname, '../../..')
 
@@ -23,9 +30,19 @@ export function releasedMissing(commit: string = RELEASES['0.1.0']): string | fa
   return `the history here lacks commit ${commit.slice(0, 7)}, as a shallow clone does (${why})`
 }
 
-/** Builds the released version in a folder of its own, and returns that; it is to be removed after use. */
+/** A built copy of a release, to be removed after use. The build itself is kept in the tests' cache. */
 export async function buildReleased(commit: string = RELEASES['0.1.0']): Promise<string> {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-released-')))
+  const kept = join(cacheFolder(), `release-${commit}-${process.arch}`)
+  if (!existsSync(kept)) await buildInto(kept, commit)
+  const copy = realpathSync(mkdtempSync(join(tmpdir(), 'hg-released-')))
+  cpSync(kept, copy, { recursive: true })
+  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'))
+  return copy
+}
+
+async function buildInto(kept: string, commit: string): Promise<void> {
+  mkdirSync(cacheFolder(), { recursive: true })
+  const folder = mkdtempSync(`${kept}.`)
   try {
     const archive = join(folder, 'released.tar')
     await mustRun(['git', '-C', ROOT, 'archive', '--output', archive, commit])
@@ -33,10 +50,11 @@ export async function buildReleased(commit: string = RELEASES['0.1.0']): Promise
     if (needsWhatWeHave(folder)) symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
     else await mustRun(downloading(['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund']), { cwd: folder })
     await mustRun([process.execPath, join(folder, 'scripts/build.ts')], { cwd: folder })
-    return folder
-  } catch (error) {
+    for (const unused of ['node_modules', 'released.tar', 'test', 'bench'])
+      rmSync(join(folder, unused), { recursive: true, force: true })
+    keepFolder(folder, kept)
+  } finally {
     rmSync(folder, { recursive: true, force: true })
-    throw error
   }
 }
 

@@ -11,13 +11,19 @@ import { isJobList, JOBS_LISTED_MAX } from '../../../src/status/job-listing.ts'
 import { isNodeStatus, type NodeStatus } from '../../../src/status/snapshot.ts'
 import { describeResult, runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { undo } from '../undo.ts'
 import { buildReleased, releasedMissing } from './released-program.ts'
-import { homeEnvironment, runVersion, startVersion, type VersionNode } from './version-node.ts'
-
-const PRESENT = join(import.meta.dirname, '../../..')
-/** Until a node has told the other of all its compilers. */
-const KNOWN_MAX_MS = 60_000
+import {
+  bothOffer,
+  compilesAt,
+  homeEnvironment,
+  KNOWN_MAX_MS,
+  PRESENT,
+  runVersion,
+  startVersion,
+  type VersionNode,
+} from './version-node.ts'
 
 suite('the released version and this one', { skip: releasedMissing() }, () => {
   let released = ''
@@ -28,7 +34,10 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
 
   test('in one mesh', async (t) => {
     const folder = folderOf(t)
-    const old = await startVersion(t, released, { home: join(folder, 'old'), options: ['--name', 'old'] })
+    const old = await startVersion(t, released, {
+      home: join(folder, 'old'),
+      options: ['--name', 'old', '--slots', '16'],
+    })
     const peer = `127.0.0.1:${old.status.port}`
     const options = ['--name', 'present', '--peer', peer]
     const present = await startVersion(t, PRESENT, { home: join(folder, 'present'), options })
@@ -36,6 +45,7 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
     for (const compiler of ['gcc', 'g++', 'clang', 'clang++']) {
       const skip = spawnSync(compiler, ['--version']).status === 0 ? false : `${compiler} is not installed`
       await t.test(`compile for each other with ${compiler}`, { skip }, async () => {
+        await bothOffer(compiler, present.home, old.home)
         await compilesAt('present', { program: released, node: old, folder, compiler })
         await compilesAt('old', { program: PRESENT, node: present, folder, compiler })
       })
@@ -64,10 +74,11 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
         const path = `/cache/versions/${one.status.name}`
         const put = await fetch(urlOf(one, path), { method: 'PUT', body: path })
         assert.equal(put.status, 201)
-        await eventually(`${other.status.name} gives it`, KNOWN_MAX_MS, async () => {
+        const reply = await eventually(`${other.status.name} gives it`, KNOWN_MAX_MS, async () => {
           const reply = await fetch(urlOf(other, path))
-          return reply.status === 200 && (await reply.text()) === path
+          return reply.status !== 404 && reply
         })
+        assert.deepEqual([reply.status, await reply.text()], [200, path])
       }
     })
     await t.test('show the mesh as either of them sees it when it is the coordinator', async () => {
@@ -136,9 +147,11 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
     const written = found.stdout.trim().replace('CC=', '').split('\n')
     assert.ok(written.length === 2 && written.every((each) => each.startsWith(home)), describeResult(found))
     const compile = ['hgbuild', '-v', 'gcc', '-c', 'a.c'] as const
-    await eventually('its result is kept', KNOWN_MAX_MS, async () =>
-      (await runVersion(released, compile, run)).stderr.includes('[cache local]'),
-    )
+    await eventually('its result is kept', KNOWN_MAX_MS, async () => {
+      const compiled = await runVersion(released, compile, run)
+      assert.equal(compiled.exitCode, 0, describeResult(compiled))
+      return compiled.stderr.includes('[cache local]') // 0.1.0 cannot be asked to finish storing.
+    })
     await old.stop()
 
     const present = await startVersion(t, PRESENT, { home })
@@ -152,6 +165,7 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
         const built = await runCommand([gcc, '-c', 'a.c'], { cwd: folder, env })
         assert.equal(built.exitCode, 0, describeResult(built))
       }
+      await flushNodes(home)
       const jobs = (await present.ask('jobs', isJobList, { last: JOBS_LISTED_MAX })) ?? []
       const caches = jobs.filter((job) => job.build === build).map(({ cache }) => cache)
       assert.deepEqual(caches, ['local', 'local'], build)
@@ -162,27 +176,6 @@ suite('the released version and this one', { skip: releasedMissing() }, () => {
 
 function urlOf({ status }: VersionNode, path: string): string {
   return `http://127.0.0.1:${status.httpPort}${path}`
-}
-
-interface Compile {
-  /** Whose launcher is called. */
-  readonly program: string
-  readonly node: VersionNode
-  readonly folder: string
-  readonly compiler: string
-}
-
-/** Has a source compiled that no node has seen, and nowhere but at `peer`. */
-async function compilesAt(peer: string, { program, node, folder, compiler }: Compile): Promise<void> {
-  const source = `${compiler}-at-${peer}.c`
-  writeFileSync(join(folder, source), `#include <stdio.h>\nint main(void) { return puts("${source}"); }\n`)
-  const words = ['hgbuild', '-v', '--no-fallback', compiler, '-c', source] as const
-  await eventually(`${peer} compiles ${source}`, KNOWN_MAX_MS, async () => {
-    const compiled = await runVersion(program, words, { home: node.home, cwd: folder })
-    assert.equal(compiled.exitCode, 0, describeResult(compiled))
-    assert.match(compiled.stderr, new RegExp(`\\[remote ${peer}\\]`))
-    return true
-  })
 }
 
 function folderOf(t: TestContext): string {

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict'
 import { globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type TestContext, test } from 'node:test'
-import { eventually } from '../../lab/eventually.ts'
+import { test } from 'node:test'
+import { eventually, NotYet } from '../../lab/eventually.ts'
 import { copyTree, debianSource, debianSourceMissing } from '../../lan/builds/debian-source.ts'
 import { undo } from '../undo.ts'
 import { WindowsMachine, windowsMissing } from './wine.ts'
 
 /** Wine starts a program in half a second, on a busy machine in ten. */
 const SLOW_MS = 120_000
-const TOO_SLOW_MS = 40_000
 
 /** Each compiler by another name, as makefiles call them; headers by their folder, in other letters, with a space in it. */
 const MAKEFILE = `all: one.o two.o three.o bad.o
@@ -27,27 +26,8 @@ const OF_LUA = ['lopcodes.o', 'lstring.o']
 const WRITTEN = ['one.o', 'one.d', 'two.o', 'three.o']
 
 test('a Windows machine builds with another one, and finds results again', { skip: windowsMissing() }, async (t) => {
-  const newMachine = async () => {
-    const windows = await WindowsMachine.make()
-    undo(t, () => windows.remove())
-    return windows
-  }
-  const first = await newMachine()
-  try {
-    await buildsOn(first, t)
-  } catch (error) {
-    // Wine 8's server has crashed on a busy machine. Any other failure counts, and so does a second crash.
-    if (!first.hasCrashed()) throw error
-    t.diagnostic("Wine's server crashed, so the test starts again on a new machine")
-    await buildsOn(await newMachine(), t)
-  }
-})
-
-async function buildsOn(windows: WindowsMachine, t: TestContext): Promise<void> {
-  const until = async (what: string, holds: () => Promise<boolean>) => {
-    await eventually(what, SLOW_MS, async () => windows.hasCrashed() || holds())
-    assert(!windows.hasCrashed(), windows.logs())
-  }
+  const windows = await WindowsMachine.make()
+  undo(t, () => windows.remove())
   const write = (name: string, text: string) => writeFileSync(join(windows.work, name), text)
   mkdirSync(join(windows.work, 'own headers'))
   write('own headers/answer.h', '#define ANSWER 42\n')
@@ -61,20 +41,20 @@ async function buildsOn(windows: WindowsMachine, t: TestContext): Promise<void> 
       renameSync(join(windows.work, name), join(windows.work, 'taken'))
       return readFileSync(join(windows.work, 'taken'))
     })
-  const begun = performance.now()
   const plain = await windows.run('make -k')
   const objects = taken()
   assert.match(plain.stderr, /'absent' undeclared/)
-  // All of this takes some thirty times as long, and a test has half an hour.
-  if (performance.now() - begun > TOO_SLOW_MS) return t.skip('this machine is too busy for another one inside')
 
   windows.start('hg node start --name worker --port 26210 --http-port 26211', 'worker')
   windows.start('hg node start --name client --port 26212 --http-port 26213 --slots 0 --peer 127.0.0.1:26210', 'client')
-  await until('both know each other and their compilers', async () => {
+  await eventually('both know each other and their compilers', SLOW_MS, async () => {
     const { stdout, stderr } = await windows.run('hg peers')
     if (/^client \*.* win32 .*gcc 7/m.test(stdout) && /^worker .* win32 .*gcc 7/m.test(stdout)) return true
-    throw new Error(`${stdout}${stderr}${windows.logs()}`)
+    assert(!windows.hasCrashed(), windows.logs())
+    return new NotYet(`${stdout}${stderr}${windows.logs()}`)
   })
+
+  for (const node of ['worker', 'client']) await windows.flush(node)
 
   /** The build ends as without us; returns how our last line sums it up. */
   const build = async () => {
@@ -83,14 +63,11 @@ async function buildsOn(windows: WindowsMachine, t: TestContext): Promise<void> 
     assert.deepEqual([exitCode, said], [plain.exitCode, plain.stderr])
     return summary
   }
-  let helped = false
-  await until('all results are found again', async () => {
-    const summary = await build()
-    assert.deepEqual(taken(), objects)
-    helped ||= summary.includes(' on worker')
-    return summary.startsWith('4 compiles: 3 cached')
-  })
-  assert.ok(helped, 'the other machine compiled')
+  assert.match(await build(), / on worker/)
+  assert.deepEqual(taken(), objects)
+  await windows.flush('client')
+  assert.match(await build(), /^4 compiles: 3 cached/)
+  assert.deepEqual(taken(), objects)
 
   const [ar = ''] = globSync('home/*-compilers/path-*/X/bin/*-mingw32-ar.exe', { cwd: join(windows.work, '..') })
   const beside = await windows.run(`X:\\${ar.replaceAll('/', '\\')} --version`)
@@ -116,4 +93,4 @@ async function buildsOn(windows: WindowsMachine, t: TestContext): Promise<void> 
 
   assert.match((await windows.run('hg doctor')).stdout, /^ok +launcher: .*launcher\.exe$/m)
   for (const node of ['client', 'worker']) assert.equal((await windows.run('hg node stop', node)).exitCode, 0)
-}
+})

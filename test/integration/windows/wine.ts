@@ -1,8 +1,21 @@
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import assert from 'node:assert/strict'
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fillPackage } from '../../../scripts/packages/fill-package.ts'
 import { PACKAGE_TARGETS } from '../../../scripts/packages/package-targets.ts'
+import { agentAddress } from '../../../src/base/agent-address.ts'
+import { encodeFromLauncher } from '../../../src/protocols/launcher-codec.ts'
 import { type CommandOptions, describeResult, type Running, startCommand } from '../../lab/command.ts'
 import { packagesMissing, WINE } from '../../setup/prepared-packages.ts'
 import { windowsCompiler } from '../../setup/windows-compiler.ts'
@@ -30,7 +43,11 @@ export interface WineHost {
   spawn(argv: readonly string[], options: CommandOptions): Running
 }
 
-const THIS_MACHINE: WineHost = { folder: tmpdir(), env: { HG_MDNS: 'off' }, spawn: startCommand }
+const THIS_MACHINE: WineHost = {
+  folder: tmpdir(),
+  env: { HG_MDNS: 'off', HG_FIXED_LOAD: '0', HG_OVERDUE_MARGIN_MS: '60000' },
+  spawn: startCommand,
+}
 
 /**
  * A machine with Windows, as Wine has one: `P:` is the package for Windows, `X:` has a gcc, a make, and what tests work with. Both are
@@ -77,6 +94,16 @@ export class WindowsMachine {
     const { exitCode } = await this.#spawn([...this.#shell(line), `${out}`, `${err}`], { env: homeOf(node) }).ended
     const read = (file = '') => readFileSync(file, 'utf8').replaceAll('\r\n', '\n')
     return { exitCode, stdout: read(out), stderr: read(err) }
+  }
+
+  /** Has a node finish its deferred work. Only a program inside Wine can reach its pipe. */
+  async flush(node: string): Promise<void> {
+    const pipe = JSON.stringify(agentAddress(`X:\\home\\${node}`, 'win32'))
+    const request = [...encodeFromLauncher({ type: 'query', name: 'flush', json: '' })]
+    const script = `require('net').connect(${pipe}).on('data', (data) => console.log(String(data))).write(Buffer.from([${request}]))`
+    writeFileSync(join(this.#folder, 'x/flush.cjs'), script)
+    const { stdout, stderr } = await this.run('P:\\node_modules\\node\\bin\\node.exe X:\\flush.cjs')
+    assert.match(stdout, /"flushed":true/, stderr)
   }
 
   /** Starts what is to go on. */

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describeResult } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import type { Host } from '../../lab/host.ts'
+import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
 
 /** A real project that tests build, first plainly and then over the mesh. */
 export interface Project {
@@ -82,14 +83,11 @@ const zlib: Project = {
   prove: (host, tree) => mustPrint(host, ['sh', '-c', `echo text | ${tree}/minigzip | gunzip`], 'text\n'),
 }
 
-/** Set while working on the harness or the program: a small project stands in for redis. */
-const QUICK = process.env['HG_LAN_QUICK'] !== undefined
-
 /** With the C library's own malloc, whose two thirds of the objects hold as much as all: the whole is for `npm run test:builds`. */
 const redisAlone: Project = { ...redis, command: [...redis.command, 'MALLOC=libc'] }
 
 export const PROJECTS = {
-  main: QUICK ? lua('gcc') : redisAlone,
+  main: RUNS_SLOW_TESTS ? redisAlone : lua('gcc'),
   clang: lua('clang'),
   cmake: yamlCpp,
   configure: zlib,

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type CommandOptions, type CommandResult, describeResult, mustRun, type Running } from '../../lab/command.ts'
@@ -42,7 +43,7 @@ export async function workbench(host: Host, project: Project, options?: CommandO
   const reference = await (await start([], options)).ended
   assert.equal(reference.exitCode, 0, describeResult(reference))
   await keepObjects(tree, kept)
-  const total = (await objectsIn(kept)).length
+  const objects = await objectsIn(kept)
 
   return {
     tree,
@@ -50,8 +51,8 @@ export async function workbench(host: Host, project: Project, options?: CommandO
     start,
     reached: async (build, share) => {
       const what = `${Math.round(share * 100)} % of the build`
-      const enough = async () => (await objectsIn(tree)).length >= total * share
-      await eventually(what, BUILD_MAX_MS, async () => !build.alive() || (await enough()))
+      const enough = () => objects.filter((path) => existsSync(join(tree, path))).length >= objects.length * share
+      await eventually(what, BUILD_MAX_MS, () => !build.alive() || enough())
       assert.ok(build.alive(), `the build ended before ${what}`)
     },
     verify: async (result) => {
