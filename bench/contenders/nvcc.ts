@@ -6,7 +6,7 @@ import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isWorkerList } from '../../src/status/snapshot.ts'
 import { describeResult } from '../../test/lab/command.ts'
-import { eventually } from '../../test/lab/eventually.ts'
+import { eventually, NotYet } from '../../test/lab/eventually.ts'
 import { bringKnownCompilers } from '../../test/lab/known-compilers.ts'
 import { installFromCondaForge } from '../../test/setup/build-tools.ts'
 import { CUDA_FOLDER } from '../workloads/ggml.ts'
@@ -103,8 +103,7 @@ async function compileFirstKernel({ client, shared }: Field, deployed: Deployed)
   for (const where of [{}, ...onEach]) {
     await eventually('a node knows the toolkit', READY_MAX_MS, async () => {
       const result = await client.run(argv, { cwd, env: { ...env, ...where } })
-      if (result.exitCode !== 0) throw new Error(describeResult(result))
-      return true
+      return result.exitCode === 0 || new NotYet(describeResult(result))
     })
   }
 }

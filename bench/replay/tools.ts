@@ -68,8 +68,8 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
   }
   const awaitNodes = (machine: Machine, count: number) => {
     const isComplete = async () => {
-      const response = await fetch(`http://127.0.0.1:${portOf(machine) + 1}/workers`)
-      const seen: unknown = await response.json()
+      const response = await fetch(`http://127.0.0.1:${portOf(machine) + 1}/workers`).catch(() => undefined) // It is still starting.
+      const seen: unknown = await response?.json()
       return isWorkerList(seen) && seen.filter(({ toolchains }) => toolchains.length >= 2).length >= count
     }
     return eventually(`${machine.name} sees ${count} nodes with gcc and g++`, START_MAX_MS, isComplete, POLL_MS)

@@ -1,5 +1,6 @@
 import { drainEvents } from '../base/clock.ts'
 import { fileView } from '../base/file-view.ts'
+import { fields, word } from '../base/shape.ts'
 import type { Slots } from '../base/slots.ts'
 import type { SyncFiles } from '../base/sync-files.ts'
 import { temporaryFolder } from '../base/temporary-folder.ts'
@@ -138,7 +139,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ['last-guess', (source: unknown) => sources.lastGuess(String(source)) ?? null],
     ['record-failures', () => [...parts.privacy.checkRecords(), sources.check() ?? []].flat()],
     ['peer-failures', () => client.peerFailures.all()],
-    ['flush', () => flush(basics, parts)],
+    ['flush', (args: unknown) => flush(basics, parts, args)],
   ])
   const answer = async (name: string, args: unknown) => {
     basics.reports.catchUp()
@@ -171,11 +172,20 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget }
 }
 
-/** Finishes the work that ended calls have left behind. It does not wait for running calls, or for guesses. */
-async function flush({ flushes }: NodeBasics, { jobs, shared }: AgentParts): Promise<{ readonly flushed: true }> {
+const isForCallsOnly = fields({ only: word('calls') })
+
+/**
+ * Finishes the work that ended calls have left behind. It does not wait for running calls, or for guesses. With
+ * `only: 'calls'` it hurries nothing, and waits until the calls are counted and this node can find their results.
+ */
+async function flush(
+  { flushes }: NodeBasics,
+  { jobs, shared }: AgentParts,
+  args: unknown,
+): Promise<{ readonly flushed: true }> {
   await drainEvents() // A launcher may have exited just before the request.
   await jobs.exitedCallsCounted()
-  await shared.quiet.suspendDuring(() => flushes.flush())
+  await (isForCallsOnly(args) ? shared.compiles.stored() : shared.quiet.suspendDuring(() => flushes.flush()))
   return { flushed: true }
 }
 

@@ -194,6 +194,7 @@ interface StorageParts {
 function openStorages(basics: NodeBasics, parts: StorageParts) {
   const { clock, log, stateDirectory, stops } = basics
   const { meshKey } = parts
+  const { lookupGraceMs } = basics.settings
   const isMarked = (key: string) => resultFolders.isMarked(key)
   const connect: StoragesComponents['connect'] = ({ url, mode, ...access }, onSettled) => {
     const place = parseBucketUrl(url)
@@ -202,7 +203,7 @@ function openStorages(basics: NodeBasics, parts: StorageParts) {
     const open = () => openS3Bucket({ ...place, ...access, allowsAnonymous: !isWritable })
     // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
     return new RemoteCache(
-      { ...parts, clock, log, open, isMarked, onSettled, signatures: signatureChecks() },
+      { ...parts, clock, log, open, isMarked, onSettled, lookupGraceMs, signatures: signatureChecks() },
       { isWritable },
     )
   }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { cpSync, existsSync, linkSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import type { LoggedCall } from './compile-time.ts'
 import type { Machine } from './machine.ts'
 import type { BuildInit } from './package-build.ts'
@@ -41,7 +41,10 @@ export async function startMesh(client: Machine, worker: Machine, { asUser, comp
   const compile = `${UNDER_HGBUILD.command} --no-cache --no-fallback`
   const [cc, cxx] = compiler === 'gcc' ? ['gcc', 'g++'] : ['clang', 'clang++']
   const both = `echo 'int one;' >one.c; ${compile} ${cc} -c one.c; ${compile} ${cxx} -x c++ -c one.c`
-  const compileBoth = () => client.mustRun(both, { asUser, env: ENV, cwd: '/var/tmp' })
+  const compileBoth = async () => {
+    const { exitCode, stderr } = await client.run(both, { asUser, env: ENV, cwd: '/var/tmp' })
+    return exitCode === 0 || new NotYet(stderr)
+  }
   await eventually('the worker compiles', READY_MS, compileBoth, 500)
 }
 

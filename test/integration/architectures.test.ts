@@ -14,13 +14,11 @@ import {
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { systemClock } from '../../src/base/clock.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
 import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
-import { isWorkerList } from '../../src/status/snapshot.ts'
 import { type CommandOptions, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nextFileTime } from '../lab/file-time.ts'
+import { flushCalls } from '../lab/nodes.ts'
 import { labMissing, namespacesMissing, programsMissing } from '../lab/support.ts'
 import { withoutCompilers } from '../lab/without-compilers.ts'
 import { startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
@@ -129,10 +127,6 @@ suite('a call with several architectures', { skip }, () => {
     project = new Project()
     mesh = await startOracleMesh('trees')
     project.nodeEnv = mesh.env
-    await eventually('the worker compiles', WITHIN_MS, async () => {
-      const [place] = await project.compare(`${CLANG} -c a.c`, { flags: ['--no-cache'] })
-      return place === 'remote worker'
-    })
   })
 
   after(async () => {
@@ -290,12 +284,9 @@ test('each architecture is compiled locally and cached if the worker lacks the c
   undo(t, () => stopLoopbackNodes([client]))
   const { HG_HOME = '' } = client.env
   project.nodeEnv = { HG_HOME }
-  const ask = agentOf(HG_HOME, systemClock)
-  await eventually('they are peers', WITHIN_MS, async () => (await ask('peers', isWorkerList))?.length === 2)
   const command = `${UNIVERSAL} -g -Wall -MD -c fails.c`
   const init = { prints: /2 warnings generated/ }
   assert.deepEqual(await project.compare(command, init), ['local no-toolchain', 'local no-toolchain'])
-  await eventually('both are cached', WITHIN_MS, async () =>
-    (await project.compare(command, init)).every((place) => place.startsWith('cache')),
-  )
+  await flushCalls(client)
+  assert.deepEqual(await project.compare(command, init), ['cache local', 'cache local'])
 })

@@ -13,12 +13,11 @@ import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { LinkInputs } from '../../src/tools/cc/links/link-inputs.ts'
 import { parseLink } from '../../src/tools/cc/links/link-invocation.ts'
-import { eventually } from '../lab/eventually.ts'
+import { flushCalls } from '../lab/nodes.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const HG = join(import.meta.dirname, '../../bin/hg')
-const NOTED_MAX_MS = 60_000
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-links-')))
 after(() => rmSync(root, { recursive: true, force: true }))
@@ -188,9 +187,7 @@ describe('a link through the node', skipWithout('gcc'), () => {
     const plain = run(cwd, frame.replace('%', command))
     const through = run(cwd, frame.replace('%', `${HGBUILD} --quiet ${command}`), { ...mesh.env, HG_BUILD: build })
     assert.deepEqual(through, plain)
-    const job = await eventually('the link was noted', NOTED_MAX_MS, async () =>
-      (await mesh.jobsOf(build)).find((each) => each.link),
-    )
+    const job = (await mesh.jobsOf(build)).find((each) => each.link) ?? assert.fail('the link has no job')
     return job.cache === null ? job.miss : 'hit'
   }
 
@@ -303,7 +300,9 @@ describe('a link through the node', skipWithout('gcc'), () => {
     await link(cwd, command)
     assert.equal(await link(cwd, command, 'mold -run %'), null)
     const compile = () => run(cwd, `mold -run ${HGBUILD} -v gcc -c n.c`, mesh.env).stderr
-    await eventually('the compile is a hit', NOTED_MAX_MS, () => compile().startsWith('[cache'))
+    compile()
+    await flushCalls(mesh)
+    assert.match(compile(), /^\[cache/)
   })
 
   test('is not cached if it fails or writes further files', async () => {

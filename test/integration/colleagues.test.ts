@@ -12,17 +12,13 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
-import { isStorageStatus } from '../../src/status/storage-listing.ts'
-import { mustRun, runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { runCommand } from '../lab/command.ts'
 import { nextFileTime } from '../lab/file-time.ts'
+import { flushNodes } from '../lab/nodes.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
-const WAIT_MAX_MS = 60_000
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'hg-')))
 
 /** In arguments and files, `$S`, `$B` and `$D` stand for the source, the build and a dependency. */
@@ -138,9 +134,6 @@ before(async () => {
   const flags = ['--slots', '0', '--lookup-grace-ms', '10000']
   ann = await startLoopbackNode(scratch, 'ann', { flags })
   bob = await startLoopbackNode(scratch, 'bob', { flags, others: [ann] })
-  await eventually('they have met', WAIT_MAX_MS, async () =>
-    (await mustRun([`${BIN}/hg`, 'peers'], { env: bob.env })).includes('ann'),
-  )
 })
 after(async () => {
   await stopLoopbackNodes([ann, bob])
@@ -162,10 +155,8 @@ for (const compiler of ['g++-12', 'clang++-14', 'clang++-19']) {
       await nextFileTime()
       const made = await hers(ann, 'hgbuild')
       const { place: _, ...plain } = await his(bob, 'plain')
-      await eventually('the first user has stored it', WAIT_MAX_MS, async () =>
-        (await hers(ann, 'hgbuild')).place?.startsWith('[cache'),
-      )
-      await agentOf(ann.env['HG_HOME'] ?? '', systemClock)('storage', isStorageStatus, { waitFor: 'uploads' })
+      await flushNodes(ann)
+      assert.match((await hers(ann, 'hgbuild')).place ?? '', /^\[cache/)
       const { place, ...got } = await his(bob, 'hgbuild')
       assert.deepEqual(got, plain)
       assert.equal(made.files['a.o'] === plain.files['a.o'], isEqual, 'whether the objects are equal')

@@ -15,16 +15,15 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
-import { isWorkerList } from '../../src/status/snapshot.ts'
 import { isProbeListing } from '../../src/tools/cc/compatible/probe-listing.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { flushNodes, workersOf } from '../lab/nodes.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const PATIENCE_MS = 30_000
-const POLL_MS = 1_000
 /** Hides the file $1, and puts the directory $2 into PATH. */
 const WITHOUT_CLANG = 'mount --bind /dev/null "$1" && PATH=$2:$PATH && shift 2 && exec "$@"'
 
@@ -52,13 +51,11 @@ test('a worker with another version of clang helps once the right one is install
     (await runCommand([HGBUILD, '--compatible', '--no-cache', ...options, 'make', '-B'], { cwd, env: client.env }))
       .stderr
 
-  await eventually('the worker has clang 14', PATIENCE_MS, async () => {
-    const worker = (await ask('peers', isWorkerList))?.find(({ self }) => !self)
-    return worker?.toolchains.some(({ llvmMajor }) => llvmMajor === 14)
-  })
-  // On a busy machine, a launcher may give up waiting until its compiler is identified.
+  const offersClang = async (major: number) =>
+    (await workersOf(client)).find(({ self }) => !self)?.toolchains.some(({ llvmMajor }) => llvmMajor === major)
+  assert.ok(await offersClang(14))
   const hint = /could help with clang 19; run `sudo apt install clang-19 [^`]+` on worker/
-  await eventually('the summary names the version', PATIENCE_MS, async () => hint.test(await build()), POLL_MS)
+  assert.match(await build(), hint)
   assert.deepEqual((await ask('compatible-probes', isProbeListing, {}))?.probes, [])
 
   const otherBuild = join(cwd, 'other-build')
@@ -66,8 +63,10 @@ test('a worker with another version of clang helps once the right one is install
   appendFileSync(otherBuild, '\n')
   symlinkSync(join(dirname(clang), '../lib'), join(bin, '../lib'))
   renameSync(otherBuild, join(bin, 'clang'))
-  const remotely = async () => /1 on worker .*\n.*1 object from compatible/.test(await build('--no-fallback'))
-  await eventually('the worker compiles', PATIENCE_MS, remotely, POLL_MS)
+  await eventually('the worker finds clang 19', PATIENCE_MS, () => offersClang(19))
+  await build() // Starts the probe.
+  await flushNodes(client)
+  assert.match(await build('--no-fallback'), /1 on worker .*\n.*1 object from compatible/)
   const comment = await runCommand(['readelf', '-p', '.comment', 'a.o'], { cwd })
   assert.match(comment.stdout, /clang version 19\./)
 })

@@ -9,6 +9,7 @@ import { checkGroups } from '../../src/cli/selftest/group-check.ts'
 import { isJobList, type JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, mustRun, type Running, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { askNode, flushCalls, flushNodes, workersOf } from '../lab/nodes.ts'
 import { programsMissing } from '../lab/support.ts'
 import { debianMachinesMissing, onDebian } from '../setup/debian-machines.ts'
 import { guessTotals, PAUSE, pausedBuild } from './ahead/paused-build.ts'
@@ -42,9 +43,10 @@ suite('a worker that has another build of the same clang version', { skip }, () 
   const read = (name: string) => readFileSync(join(cwd, name))
   const hgbuild = (...args: string[]) => runCommand([join(BIN, 'hgbuild'), ...args], { cwd, env: client.env })
   const lastJob = async (since: number): Promise<JobStatus> => {
-    const ask = agentOf(client.env['HG_HOME'] ?? '', systemClock)
-    const find = async () => (await ask('jobs', isJobList, { last: 1 }))?.find(({ startedAt }) => startedAt >= since)
-    return eventually('the job is recorded', PATIENCE_MS, find)
+    await flushCalls(client)
+    const [job] = await askNode(client, 'jobs', isJobList, { last: 1 })
+    assert.ok(job !== undefined && job.startedAt >= since, 'the call has a job')
+    return job
   }
   /** `--no-fallback` sends a job to the worker however small it is. */
   const compile = async (options: string, ...args: string[]) => {
@@ -65,7 +67,14 @@ suite('a worker that has another build of the same clang version', { skip }, () 
       env,
       timeoutMs: 20 * PATIENCE_MS,
     })
-    await eventually('its clang qualifies', PATIENCE_MS, async () => (await compile(REMOTELY, 'main.c')).job.compatible)
+    await eventually('it offers clang', PATIENCE_MS, async () =>
+      (await workersOf(client)).some(
+        ({ self, toolchains }) => !self && toolchains.some(({ llvmMajor }) => llvmMajor === 19),
+      ),
+    )
+    await compile('--compatible --no-cache', 'main.c') // Starts the probe.
+    await flushNodes(client)
+    assert.ok((await compile(REMOTELY, 'main.c')).job.compatible)
   })
 
   after(async () => {
@@ -170,10 +179,8 @@ suite('a worker that has another build of the same clang version', { skip }, () 
     const exact = read('a.o')
     await compile('--quiet', '-Werror', 'a.c')
     assert.deepEqual(read('a.o'), exact)
-    const isExactHit = ({ cache, compatible }: JobStatus) => (cache !== null && compatible === undefined) || undefined
-    await eventually('the exact result is preferred', PATIENCE_MS, async () =>
-      isExactHit((await compile('--compatible', '-Werror', 'a.c')).job),
-    )
+    const { job: hit } = await compile('--compatible', '-Werror', 'a.c')
+    assert.deepEqual([hit.cache, hit.compatible], ['local', undefined])
     assert.deepEqual(read('a.o'), exact)
   })
 })

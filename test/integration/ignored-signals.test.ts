@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { runCommand } from '../lab/command.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
@@ -13,7 +14,10 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-ignored-')))
 const home = join(folder, 'home')
 const env = { ...machineEnvironment(), HG_HOME: home, HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' }
 
-before(() => mkdirSync(home))
+before(() => {
+  mkdirSync(home)
+  bringKnownCompilers(home)
+})
 after(async () => {
   await runCommand([join(BIN, 'hg'), 'node', 'stop'], { env })
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 })

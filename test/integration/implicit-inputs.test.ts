@@ -15,13 +15,12 @@ import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
 import { runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { flushCalls } from '../lab/nodes.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh, type Way } from './oracle/oracle-mesh.ts'
 
 // What a driver takes from its name, its configuration files, its resource directory and the environment.
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const WITHIN_MS = 60_000
 const { PATH = '' } = machineEnvironment()
 const [CLANG, GXX] = ['clang-19', 'g++'].map((name) => findInPath(name, PATH.split(delimiter)))
 const SOURCE = '#ifndef BOARD\n#define BOARD 1\n#endif\nint board(int *p) { return p[BOARD]; }\n'
@@ -84,9 +83,11 @@ class Project {
     return (await runCommand([HGBUILD, '-v', ...command, '-c', 'a.c'], { cwd: this.folder, env })).stderr
   }
 
-  /** Repeats `compile` until the cache answers: results are stored only once their inputs have settled. */
+  /** Runs `compile` twice. The second must be a cache hit. */
   async cached(command: readonly string[], variables?: Readonly<Record<string, string>>): Promise<void> {
-    await eventually('a cache hit', WITHIN_MS, async () => (await this.compile(command, variables)).startsWith('cache'))
+    await this.compile(command, variables)
+    await flushCalls(this.#mesh)
+    assert.equal(await this.compile(command, variables), 'cache local')
   }
 }
 

@@ -30,6 +30,7 @@ import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
 import { kindOf } from '../../src/tools/registry.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { flushCalls, toolchainsFetched } from '../lab/nodes.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 // Compilers behind wrappers, and compilers outside the system's directories.
@@ -86,12 +87,12 @@ class Project {
   }
 
   async distributedAndCached(command: readonly string[], variables: Variables = {}): Promise<void> {
-    const endsUp = (place: string, more: Variables) =>
-      eventually(place, WITHIN_MS, async () =>
-        (await this.compile(command, { ...variables, ...more })).startsWith(place),
-      )
-    await endsUp('remote', { HG_CACHE: 'off' })
-    await endsUp('cache', {})
+    await this.compile(command, { ...variables, HG_CACHE: 'off' }) // The nodes may not know this compiler yet.
+    await toolchainsFetched(this.#mesh)
+    assert.equal(await this.compile(command, { ...variables, HG_CACHE: 'off' }), 'remote worker')
+    await this.compile(command, variables)
+    await flushCalls(this.#mesh)
+    assert.equal(await this.compile(command, variables), 'cache local')
   }
 }
 
@@ -117,7 +118,6 @@ suite('kinds of toolchains', { skip }, () => {
     )
     await project.distributedAndCached([wrapper])
     await project.compile([wrapper], { HG_BUILD: 'followed' })
-    await eventually('a job', WITHIN_MS, async () => (await mesh.jobsOf('followed')).length > 0)
     assert.deepEqual(
       (await mesh.jobsOf('followed')).map(({ subject }) => subject),
       ['a.c'],

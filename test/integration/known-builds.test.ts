@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { type CommandResult, runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
@@ -18,6 +19,7 @@ const env = {
   PATH: `${tools}:${usual['PATH']}`,
   ...{ HG_HOME: join(folder, 'home'), HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' },
 }
+bringKnownCompilers(env.HG_HOME)
 
 function build(script: string, changes: Readonly<Record<string, string>> = {}): Promise<CommandResult> {
   return runCommand([join(BIN, 'hgbuild'), 'sh', '-c', script], { env: { ...env, ...changes }, cwd: folder })

@@ -4,11 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { flushCalls } from '../lab/nodes.ts'
 import { machineEnvironment, type OracleMesh, startKeyedMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const WITHIN_MS = 60_000
 
 suite('what only the launcher knows', { skip: process.platform !== 'linux' && 'it needs /proc' }, () => {
   let mesh: OracleMesh
@@ -24,11 +23,9 @@ suite('what only the launcher knows', { skip: process.platform !== 'linux' && 'i
     }
     const [earlier, ours, later] = [await run(), await run(HGBUILD, '-v'), await run()]
     assert.ok(ours.object.equals(earlier.object) || ours.object.equals(later.object), variable) // Midnight may pass.
+    await flushCalls(mesh)
     return ours.place
   }
-
-  const reaches = (place: string, source: string, variable: string) =>
-    eventually(`${place} with ${variable}`, WITHIN_MS, async () => (await compile(source, variable)) === place)
 
   before(async () => {
     cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-facts-')))
@@ -37,7 +34,6 @@ suite('what only the launcher knows', { skip: process.platform !== 'linux' && 'i
     writeFileSync(join(cwd, 'a.c'), '#include <a.h>\n')
     writeFileSync(join(cwd, 'date.c'), 'const char built[] = __DATE__;\n')
     mesh = await startKeyedMesh()
-    await reaches('remote', 'a.c', 'HG_CACHE=off')
   })
 
   after(async () => {
@@ -48,15 +44,15 @@ suite('what only the launcher knows', { skip: process.platform !== 'linux' && 'i
   test('a peer and the cache give the date of the call’s time zone', async () => {
     for (const zone of ['TZ=WEST11', 'TZ=EAST-14']) {
       assert.equal(await compile('date.c', zone), 'remote')
-      await reaches('cache', 'date.c', zone)
+      assert.equal(await compile('date.c', zone), 'cache')
     }
   })
 
   test('a compile with PWD=/proc/self/cwd records that path, and is cached by the files of its real directory', async () => {
     const pwd = 'PWD=/proc/self/cwd'
-    await reaches('cache', 'a.c', `PWD=${cwd}`)
+    for (const place of ['remote', 'cache']) assert.equal(await compile('a.c', `PWD=${cwd}`), place)
     assert.equal(await compile('a.c', pwd), 'local')
-    await reaches('cache', 'a.c', pwd)
+    assert.equal(await compile('a.c', pwd), 'cache')
     writeFileSync(join(cwd, 'include/a.h'), 'int a = 2;\n')
     assert.equal(await compile('a.c', pwd), 'local')
     assert.equal(await compile('a.c', `PWD=${cwd}`), 'remote')

@@ -11,11 +11,9 @@ import { PathTable } from '../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { LinkClosures } from '../../src/tools/cc/links/link-closure.ts'
-import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const NOTED_MAX_MS = 10_000
 /** Some of the compiler's own, and a library. */
 const LINKED_MIN = 3
 const SOURCE = '#include <stdio.h>\n#include "confdefs.h"\nint main(void) { printf("%d\\n", VALUE); return 0; }\n'
@@ -68,20 +66,16 @@ async function callThrough(
   builds += 1
   const build = `whole-${builds}`
   const called = call(folder, [HGBUILD, '--quiet', ...words], output, { ...mesh.env, ...env, HG_BUILD: build })
-  const jobs = await eventually('the agent noted the call', NOTED_MAX_MS, async () => {
-    const noted = await mesh.jobsOf(build)
-    return noted.length > 0 && noted
-  })
+  const jobs = await mesh.jobsOf(build)
   return { called, where: jobs.map(({ cache, reason }) => (cache === null ? reason : 'cache')).join() }
 }
 
-/** The same from the cache. What was just compiled is in it a moment after its launcher has ended. */
-function callCached(folder: string, words: readonly string[], env: Readonly<Record<string, string>> = {}) {
-  return eventually('it was kept', NOTED_MAX_MS, async () => {
-    writeTest(folder)
-    const { called, where } = await callThrough(folder, words, 'conftest', env)
-    return where === 'cache' && called
-  })
+/** Repeats a configure test, which must come from the cache. */
+async function callCached(folder: string, words: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  writeTest(folder)
+  const { called, where } = await callThrough(folder, words, 'conftest', env)
+  assert.equal(where, 'cache')
+  return called
 }
 
 describe('a call that stays here is answered from the cache the second time, to the byte:', () => {
@@ -161,6 +155,7 @@ describe('a configure test is asked anew', () => {
     library(folder, 'first', 1)
     library(folder, 'second', 2)
     const words = ['gcc', '-o', 'conftest', 'conftest.c', '-lvalue']
+    await callThrough(folder, words, 'conftest', { LIBRARY_PATH: join(folder, 'first') })
     await callCached(folder, words, { LIBRARY_PATH: join(folder, 'first') })
     const { where } = await callThrough(folder, words, 'conftest', { LIBRARY_PATH: join(folder, 'second') })
     assert.equal(where, 'configure-test')
@@ -215,11 +210,7 @@ test('a configure test that fails says the same from the cache, until what it la
   assert.equal(plain.status, 1)
   const first = await ask()
   assert.deepEqual([first.where, first.called], ['configure-test', plain])
-  const again = await eventually('it was kept', NOTED_MAX_MS, async () => {
-    const { called, where } = await ask()
-    return where === 'cache' && called
-  })
-  assert.deepEqual(again, plain)
+  assert.deepEqual(await ask(), { where: 'cache', called: plain })
   writeFileSync(join(folder, 'later/later.h'), '')
   const { called, where } = await ask()
   assert.deepEqual([where, called.status], ['configure-test', 0])

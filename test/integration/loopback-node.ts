@@ -1,18 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemClock } from '../../src/base/clock.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
 import { isNodeStatus, type NodeStatus } from '../../src/status/snapshot.ts'
 import { type Running, startCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { askNode, nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 
 const HG = join(import.meta.dirname, '../../bin/hg')
 /** Longer than any file of tests takes. */
 const RUN_MAX_MS = 1_800_000
-/** A node's start on cores that others use too. */
-const START_MAX_MS = 60_000
 
 /** A node on this machine's loopback, on ports of its own. */
 export interface LoopbackNode {
@@ -30,7 +26,7 @@ export interface LoopbackNodeInit {
   readonly meshKey?: string
 }
 
-/** Starts one with its state in `folder`, as a peer of `others`. Returns once it serves. */
+/** Starts one with its state in `folder`, as a peer of `others`. Returns once they are all ready. */
 export async function startLoopbackNode(
   folder: string,
   name: string,
@@ -44,12 +40,13 @@ export async function startLoopbackNode(
   const peers = others.flatMap(({ status }) => ['--peer', `127.0.0.1:${status.port}`])
   const argv = [...prefix, HG, 'node', 'start', '--name', name, ...peers, ...flags]
   const running = startCommand(argv, { env, log: join(folder, `${name}.log`), timeoutMs: RUN_MAX_MS })
-  const ask = agentOf(home, systemClock)
-  const status = await eventually(`${name} serves`, START_MAX_MS, async () => {
-    const answer = await ask('status', isNodeStatus)
-    return answer?.httpPort ? answer : undefined // The agent answers before the HTTP server listens.
-  })
-  return { env, running, status }
+  try {
+    await nodesReady(home, ...others.filter((other) => other.running.alive()))
+    return { env, running, status: await askNode(home, 'status', isNodeStatus) }
+  } catch (error) {
+    running.kill('SIGKILL')
+    throw error
+  }
 }
 
 /** Ends nodes, and resolves when they have ended. */

@@ -80,11 +80,7 @@ describe("gcc's LTO partitions", () => {
     const first = await link(['-flto=auto'], { own: ['--no-fallback'] })
     assert.deepEqual([first.exitCode, first.places], [0, ['worker', 'worker', 'worker']])
     for (const form of [['-flto'], ['-flto=2'], []]) {
-      // Results are stored after they were delivered.
-      let { places } = await link(form)
-      for (let left = 3; left > 0 && places.some((place) => place !== 'cache'); left -= 1)
-        ({ places } = await link(form))
-      assert.deepEqual(places, ['cache', 'cache', 'cache'])
+      assert.deepEqual((await link(form)).places, ['cache', 'cache', 'cache'])
     }
     assert.equal((await link(['-flto=jobserver'], { own: ['--verify'] })).places.length, 3)
   })

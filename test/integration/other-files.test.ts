@@ -3,16 +3,13 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { systemClock } from '../../src/base/clock.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
-import { isJobList, JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
 import { describeResult, runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { jobsOfBuild } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
-const NOTED_MAX_MS = 20_000
 const isRoot = process.platform === 'linux' && process.getuid?.() === 0
 const ROOT_ONLY = { skip: isRoot ? false : 'only root of a Linux can mount over a folder' }
 
@@ -25,6 +22,7 @@ function project(t: TestContext, variables: (folder: string) => Readonly<Record<
     writeFileSync(join(folder, name, 'text.h'), `#define TEXT "${name}"\n`)
   }
   writeFileSync(join(folder, 'm.c'), '#include "text.h"\nconst char text[] = TEXT;\n')
+  bringKnownCompilers(join(folder, home))
   const ports = { HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' }
   const env = { ...machineEnvironment(), ...ports, ...variables(folder) }
   undo(t, () => runCommand([join(BIN, 'hg'), 'node', 'stop'], { env }))
@@ -38,12 +36,8 @@ function project(t: TestContext, variables: (folder: string) => Readonly<Record<
     const command = [...inside, join(BIN, 'hgbuild'), 'gcc', '-Ifirst', '-Iseen', '-c', 'm.c']
     const called = await runCommand(command, { cwd: folder, env: { ...env, HG_BUILD: build } })
     assert.equal(called.exitCode, 0, describeResult(called))
-    const reason = await eventually('the node noted the call', NOTED_MAX_MS, async () => {
-      const ask = agentOf(join(folder, home), systemClock)
-      const jobs = (await ask('jobs', isJobList, { last: JOBS_LISTED_MAX })) ?? []
-      const job = jobs.find((each) => each.build === build)
-      return job && (job.reason ?? 'known')
-    })
+    const [job] = await jobsOfBuild(join(folder, home), build)
+    const reason = job && (job.reason ?? 'known')
     return [/seen|mounted/.exec(readFileSync(join(folder, 'm.o'), 'latin1'))?.[0], reason]
   }
 }
@@ -55,7 +49,7 @@ test(
     const compile = project(t, (folder) => ({ HG_HOME: join(folder, 'home') }), 'home')
     assert.deepEqual(await compile(), ['seen', 'no-peers'])
     assert.deepEqual(await compile('--bind mounted seen'), ['mounted', 'other-files'])
-    await eventually('what the node saw is known', NOTED_MAX_MS, async () => (await compile())[1] === 'known')
+    assert.deepEqual(await compile(), ['seen', 'known'])
     assert.deepEqual(await compile('--bind mounted seen'), ['mounted', 'other-files'])
     assert.deepEqual(await compile('--bind mounted first'), ['mounted', 'other-files'], 'it comes first there')
     assert.deepEqual(await compile('--bind mounted/text.h seen/text.h'), ['mounted', 'other-files'])
@@ -72,7 +66,7 @@ test(
     const variables = (folder: string) => ({ HOME: join(folder, 'home'), HG_HOME: '', XDG_STATE_HOME: '' })
     const compile = project(t, variables, 'home/.local/state/hybridgrid')
     assert.deepEqual(await compile('-t tmpfs own aside'), ['seen', 'no-peers'])
-    await eventually('that is known', NOTED_MAX_MS, async () => (await compile())[1] === 'known')
+    assert.deepEqual(await compile(), ['seen', 'known'])
     // As services with ProtectSystem and PrivateTmp have it, but for /tmp, where this test lies.
     const own = ['--bind /usr /usr', '-o remount,bind,ro /usr', '-t tmpfs own /var/tmp', '-t tmpfs own aside']
     assert.deepEqual(await compile(...own), ['seen', 'known'])

@@ -8,6 +8,7 @@ import { agentOf, isAnything } from '../../src/cli/agent-client.ts'
 import { isNodeStatus, isWorkerList } from '../../src/status/snapshot.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { nodeListens, nodesReady } from '../lab/nodes.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
@@ -36,11 +37,10 @@ suite('a machine whose user wants it back', () => {
   const ask = ({ status }: LoopbackNode) => agentOf(status.home, systemClock)
   const listed = async () => (await ask(desk)('peers', isWorkerList))?.find(({ self }) => !self)
   const offers = (slots: number) => eventually(`${slots} slots`, 10_000, async () => (await listed())?.slots === slots)
-  const getsHelp = (node: LoopbackNode) => {
+  const getsHelp = async (node: LoopbackNode) => {
     writeFileSync(join(cwd, 'a.cc'), 'int a;\n')
-    return eventually('a remote compile', 20_000, async () =>
-      (await run(node, 'hgbuild --no-cache c++ -c a.cc')).includes('[remote'),
-    )
+    await nodesReady(desk, laptop)
+    assert.match(await run(node, 'hgbuild --no-cache c++ -c a.cc'), /\[remote/)
   }
 
   test('hands a running compile back, and still gets help itself', async () => {
@@ -83,7 +83,7 @@ suite('a machine whose user wants it back', () => {
     await run(laptop, 'hg pause')
     t.after(() => run(laptop, 'hg node stop'))
     await run(laptop, 'hgbuild c++ -c a.cc')
-    await eventually('its node runs', 20_000, () => ask(laptop)('status', isNodeStatus))
+    await nodeListens(laptop)
     await run(laptop, 'hg node restart')
     assert.match(await run(laptop, 'hg node status'), /slots +paused,/)
   })

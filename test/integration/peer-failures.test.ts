@@ -4,11 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
-const WITHIN_MS = 20_000
 
 test('hg doctor shows a compile that fails only on a peer, and none that fails everywhere', async (t) => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-peer-failures-')))
@@ -20,12 +18,11 @@ test('hg doctor shows a compile that fails only on a peer, and none that fails e
   writeFileSync(join(cwd, 'wrong.c'), 'int wrong = missing;\n')
   const run = (program: string, ...args: readonly string[]) =>
     runCommand([join(BIN, program), ...args], { cwd, env: { ...machineEnvironment(), ...mesh.env, HG_MDNS: 'off' } })
-  const failsOnPeer = (source: string, exitCode: number, ...options: readonly string[]) =>
-    eventually(`${source} fails on the worker`, WITHIN_MS, async () => {
-      const ended = await run('hgbuild', '-v', '--no-cache', 'gcc', source, ...options)
-      assert.match(ended.stderr, /^\[local remote-failed\]/)
-      return ended.exitCode === exitCode
-    })
+  const failsOnPeer = async (source: string, exitCode: number, ...options: readonly string[]) => {
+    const ended = await run('hgbuild', '-v', '--no-cache', 'gcc', source, ...options)
+    assert.match(ended.stderr, /^\[local remote-failed\]/)
+    assert.equal(ended.exitCode, exitCode)
+  }
 
   await failsOnPeer('hidden.c', 0, '-c', '-o', 'a.o')
   await failsOnPeer('hidden.c', 0)

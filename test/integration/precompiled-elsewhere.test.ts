@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
+import { flushCalls } from '../lab/nodes.ts'
 import { BuildFolder } from './build-folder.ts'
 
 const skip = spawnSync('gcc', ['-dumpspecs']).status !== 0 && 'gcc is not installed'
@@ -10,10 +11,9 @@ test('a compile is cached if its precompiled header lies apart from the source, 
   await project.run('mkdir', 'out')
   const script = 'cd out && gcc -c ../pre.h -o pre.h.gch && gcc -fpch-preprocess -include pre.h -S ../m.c'
   const build = () => project.hgbuild('sh', '-c', script)
-  let said = await build()
-  // Results are stored in the background.
-  for (let tries = 0; tries < 20 && !/2 cached/.test(said); tries += 1) said = await build()
-  assert.match(said, /2 cached/)
+  await build()
+  await flushCalls(project)
+  assert.match(await build(), /2 cached/)
   project.write('n.h', '#define N 4242\n')
   await build()
   assert.match(project.read('out/m.s'), /4242/)
@@ -26,9 +26,9 @@ test('so is one in a directory of them, as with qmake, also after a restart', { 
   const precompile = () => project.hgbuild('gcc', '-x', 'c-header', '-c', 'pre.h', '-o', 'app.gch/c')
   const compile = () => project.hgbuild('sh', '-c', 'gcc -include app -S m.c')
   await precompile()
-  let said = await compile()
-  for (let tries = 0; tries < 20 && !/1 cached/.test(said); tries += 1) said = await compile()
-  assert.match(said, /1 cached/)
+  await compile()
+  await flushCalls(project)
+  assert.match(await compile(), /1 cached/)
   // The program has the name of the forced include.
   await project.run('gcc', 'm.s', '-o', 'app')
   await project.stopNode()

@@ -13,11 +13,9 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const NOTED_MAX_MS = 10_000
 
 /** How CMake has precompiled headers made and used. */
 const COMPILERS = {
@@ -80,10 +78,8 @@ async function build(compiler: keyof typeof COMPILERS, folder: string, { remade 
   const lines = [...(remade ? [make] : []), ...SOURCES.map((source) => `${use} -c ${source} -o ${source}.o`)]
   const called = lines.map((line) => [compiler, ...line.replaceAll('$PWD', folder).split(' ')])
   const said = called.map((words) => run(folder, [HGBUILD, '--quiet', ...words], env))
-  const jobs = await eventually('the agent noted all calls', NOTED_MAX_MS, async () => {
-    const noted = await mesh.jobsOf(env.HG_BUILD)
-    return noted.length === lines.length && noted
-  })
+  const jobs = await mesh.jobsOf(env.HG_BUILD)
+  assert.equal(jobs.length, lines.length)
   const places = jobs
     .toSorted((a, b) => a.startedAt - b.startedAt)
     .map(({ cache, reason }) => (cache === null ? (reason ?? 'peer') : 'cache'))
@@ -100,18 +96,13 @@ for (const compiler of ['gcc', 'clang'] as const) {
   const skip = spawnSync(compiler, ['--version']).status === 0 ? false : `${compiler} is not installed`
   describe(`precompiled headers of ${compiler}`, { skip }, () => {
     const folder = join(root, compiler)
-    /** Until it is known: what was just compiled is kept a moment after its launcher has ended. */
-    const known = (places: string, prepare: () => void) =>
-      eventually(`it was ${places}`, NOTED_MAX_MS, async () => {
-        prepare()
-        const built = await build(compiler, folder)
-        return built.places === places && built
-      })
 
     test('and what uses them are known after a clean, and give the same', async () => {
       checkOut(folder, 1_700_000_000)
       assert.equal((await build(compiler, folder)).places, 'precompiled-header peer peer')
-      const { said } = await known('cache cache cache', () => clean(folder))
+      clean(folder)
+      const { places, said } = await build(compiler, folder)
+      assert.equal(places, 'cache cache cache')
       assert.deepEqual(said, ['0 ', '0 ', '0 '])
       const cached = objects(folder)
       clean(folder)

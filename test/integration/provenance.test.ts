@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { ifThere } from '../../src/base/if-there.ts'
 import { belongings } from '../../src/cli/belongings.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { flushCalls, flushNodes, nodesReady } from '../lab/nodes.ts'
 import { undo } from './undo.ts'
 import { runVersion, startVersion, type VersionNode } from './versions/version-node.ts'
 
@@ -17,7 +18,10 @@ test('results name their producer, and can be replaced and blocked', async (t) =
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-provenance-')))
   undo(t, () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
   const start = (name: string, ...options: string[]) =>
-    startVersion(t, PRESENT, { home: join(folder, name), options: ['--name', name, ...options] })
+    startVersion(t, PRESENT, {
+      home: join(folder, name),
+      options: ['--name', name, '--lookup-grace-ms', '10000', ...options],
+    })
   const attempt = ({ home }: VersionNode, ...words: ['hg' | 'hgbuild', ...string[]]) =>
     runVersion(PRESENT, words, { home, cwd: folder })
   const run = async (...args: Parameters<typeof attempt>) => {
@@ -27,25 +31,25 @@ test('results name their producer, and can be replaced and blocked', async (t) =
   }
   const compile = (node: VersionNode, source: string, ...options: string[]) =>
     run(node, 'hgbuild', '-v', ...options, 'gcc', '-c', source)
-  /** Waits until `source` is a cache hit that `producer` compiled. */
-  const hits = (node: VersionNode, source: string, producer: string) =>
-    eventually(`${node.status.name} gets the result of ${producer}`, WAIT_MS, async () => {
-      await compile(node, source)
-      return (await run(node, 'hg', 'why', source)).includes(`Produced by: ${producer}.`)
-    })
+  /** Asserts that `source` is a cache hit that `producer` compiled. */
+  const hits = async (node: VersionNode, source: string, producer: string) => {
+    await flushNodes(node.home)
+    assert.match(await compile(node, source), /\[cache/)
+    await flushCalls(node.home)
+    assert.match(await run(node, 'hg', 'why', source), new RegExp(`Produced by: ${producer}\\.`))
+  }
   let sources = 0
-  /** Compiles new sources until one is compiled on `worker`, and returns its name. */
-  const compiledOn = (worker: string, node: VersionNode) =>
-    eventually(`${worker} compiles`, WAIT_MS, async () => {
-      sources += 1
-      const source = `source${sources}.c`
-      writeFileSync(join(folder, source), `int value = ${sources};\n`)
-      const { stderr } = await attempt(node, 'hgbuild', '-v', '--no-fallback', 'gcc', '-c', source)
-      return stderr.includes(`[remote ${worker}]`) && source
-    })
+  /** Compiles a new source on `worker`, and returns its name. */
+  const compiledOn = async (worker: string, node: VersionNode) => {
+    const source = `source${++sources}.c`
+    writeFileSync(join(folder, source), `int value = ${sources};\n`)
+    assert.match(await compile(node, source, '--no-fallback'), new RegExp(`\\[remote ${worker}\\]`))
+    return source
+  }
 
   const pi = await start('pi')
   let laptop = await start('laptop', '--slots', '0', '--peer', `127.0.0.1:${pi.status.port}`)
+  await nodesReady(pi.home, laptop.home)
   const [replaced, blocked] = [await compiledOn('pi', laptop), await compiledOn('pi', laptop)]
   for (const source of [replaced, blocked]) await hits(laptop, source, 'pi')
 
@@ -59,11 +63,11 @@ test('results name their producer, and can be replaced and blocked', async (t) =
 
   await t.test('--recache replaces the result on the other node, which keeps the notice', async () => {
     await compile(pi, replaced, '--recache')
+    await flushNodes(pi.home)
+    await eventually('the notice arrives', WAIT_MS, () =>
+      ifThere(() => readFileSync(join(laptop.home, 'notices.cbor'), 'latin1'))?.includes(pi.status.id),
+    )
     await hits(laptop, replaced, 'pi')
-    await eventually('the notice arrives', WAIT_MS, async () => {
-      const notices = await readFile(join(laptop.home, 'notices.cbor'), 'latin1')
-      return notices.includes(pi.status.id)
-    })
   })
 
   await t.test('a machine that is off is named and can be blocked, which survives a restart', async () => {

@@ -5,11 +5,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { sha256 } from '../../src/base/digest.ts'
-import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const NOTED_MAX_MS = 30_000
 const CACHED = 'cache'
 const COMPILED = 'configure-test'
 
@@ -86,19 +84,15 @@ async function compared(trial: Trial, text: string): Promise<readonly unknown[]>
   const build = `random-${++serial}`
   const through = run(trial, text, build)
   assert.deepEqual(through, run(trial, text))
-  const jobs = await eventually('the agent noted the calls', NOTED_MAX_MS, async () => {
-    const noted = await mesh.jobsOf(build)
-    return noted.length === through.printed.length && noted
-  })
+  const jobs = await mesh.jobsOf(build)
+  assert.equal(jobs.length, through.printed.length)
   return jobs.map(({ cache, reason }) => (cache === null ? reason : CACHED))
 }
 
-/** Repeats a test under new names until it is cached: a result is stored a moment after its launcher has ended. */
+/** Checks that a test is compiled, and then comes from the cache under new names. */
 async function assertCached(trial: () => Trial, text: string): Promise<void> {
   assert.equal((await compared(trial(), text))[0], COMPILED)
-  await eventually('it came from the cache', NOTED_MAX_MS, async () =>
-    (await compared(trial(), text)).every((where) => where === CACHED),
-  )
+  assert.deepEqual(new Set(await compared(trial(), text)), new Set([CACHED]))
 }
 
 const SOURCES = {

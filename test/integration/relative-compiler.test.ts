@@ -14,14 +14,13 @@ import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
 import { runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { flushCalls, toolchainsFetched } from '../lab/nodes.ts'
 import { machineEnvironment, type OracleMesh, startKeyedMesh } from './oracle/oracle-mesh.ts'
 
 // Chromium calls clang by a relative path, which -no-canonical-prefixes lets into all outputs.
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const TWIN = [process.execPath, join(import.meta.dirname, '../../dist/launcher.js')]
-const WITHIN_MS = 60_000
 const { PATH = '' } = machineEnvironment()
 const [CLANG, NINJA] = ['clang-19', 'ninja'].map((name) => findInPath(name, PATH.split(delimiter)))
 const skip = (process.platform !== 'linux' || !CLANG || !NINJA) && 'it needs Linux, clang-19 and ninja'
@@ -55,9 +54,6 @@ suite('a compiler that is called by a relative path', { skip }, () => {
     return place
   }
 
-  const cached = (command: string, launcher?: readonly string[]) =>
-    eventually('a cache hit', WITHIN_MS, async () => (await compile(command, launcher)).startsWith('cache'))
-
   before(async () => {
     root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-relative-')))
     write(HEADER, '#warning built in\nconst char *name = __FILE__;\n')
@@ -68,8 +64,8 @@ suite('a compiler that is called by a relative path', { skip }, () => {
     copyFileSync(realpathSync(CLANG ?? ''), join(root, 'llvm/bin/clang'))
     symlinkSync('clang', join(root, 'llvm/bin/clang++'))
     mesh = await startKeyedMesh()
-    const isRemote = async () => (await compile(`${RELATIVE} ${OPTIONS}`, [HGBUILD, '--no-cache'])) === 'remote worker'
-    await eventually('the worker has the compiler', WITHIN_MS, isRemote)
+    await compile(`${RELATIVE} ${OPTIONS}`, [HGBUILD, '--no-cache'])
+    await toolchainsFetched(mesh)
   })
 
   after(async () => {
@@ -79,7 +75,8 @@ suite('a compiler that is called by a relative path', { skip }, () => {
 
   test('runs on a peer and is cached, also with a response file and with the JavaScript launcher', async () => {
     assert.equal(await compile(`${RELATIVE} @options`), 'remote worker')
-    await cached(`${RELATIVE} @options`)
+    await flushCalls(mesh)
+    assert.equal(await compile(`${RELATIVE} @options`), 'cache local')
     assert.equal(await compile(`${RELATIVE} ${OPTIONS} -DTWIN`, TWIN), 'remote worker')
   })
 
@@ -101,7 +98,9 @@ suite('a compiler that is called by a relative path', { skip }, () => {
 
   test('shares no result with its absolute path, and follows its built-in headers', async () => {
     const locally = [HGBUILD, '--no-remote']
-    await cached(`${RELATIVE} ${OPTIONS}`, locally)
+    await compile(`${RELATIVE} ${OPTIONS}`, locally)
+    await flushCalls(mesh)
+    assert.equal(await compile(`${RELATIVE} ${OPTIONS}`, locally), 'cache local')
     assert.match(await compile(`${root}/out/release/${RELATIVE} ${OPTIONS}`, locally), /^local/)
     write(HEADER, 'int changed;\n')
     assert.match(await compile(`${RELATIVE} ${OPTIONS}`, locally), /^local/)

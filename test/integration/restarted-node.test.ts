@@ -6,12 +6,8 @@ import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/digest.ts'
 import { silentLog } from '../../src/base/log.ts'
-import { TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
-import { isJobList, JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
-import { isNodeStatus } from '../../src/status/snapshot.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
@@ -20,8 +16,9 @@ import { mayBeShown } from '../../src/tools/cc/trees/shown-folders.ts'
 import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
 import { kindOf } from '../../src/tools/registry.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { filesSettle } from '../lab/file-time.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { jobsOfBuild, nodeListens } from '../lab/nodes.ts'
 import { compileOf as compileOfLine } from '../unit/tools/cc/calls/compile-of.ts'
 import { compileOf } from '../unit/tools/cc/trees/tree-rig.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
@@ -31,8 +28,6 @@ const ROOT = join(import.meta.dirname, '../..')
 const SOURCE = '#include <stdio.h>\n#include <stdlib.h>\n#include "a.h"\nint main(void) { return puts(A); }\n'
 const CLANG = '/usr/bin/clang-19'
 const NO_CLANG = !existsSync(CLANG) && 'clang-19 is not installed'
-const START_MAX_MS = 60_000
-const KEPT_MAX_MS = 20_000
 /** What `stdio.h` and `stdlib.h` bring along, at least. */
 const HEADERS_MIN = 10
 
@@ -44,7 +39,7 @@ async function projectOf(t: TestContext): Promise<{ readonly folder: string; rea
   mkdirSync(home)
   writeFileSync(join(folder, 'a.c'), SOURCE)
   writeFileSync(join(folder, 'a.h'), '#define A "one"\n')
-  await systemClock.sleep(TIMESTAMP_GRANULE_MS + 100) // What was just written is read again in any case.
+  await filesSettle() // What was just written is read again in any case.
   return { folder, home }
 }
 
@@ -128,8 +123,7 @@ async function startNode(t: TestContext, home: string) {
     await node.ended
   }
   undo(t, stop)
-  const ask = agentOf(home, systemClock)
-  await eventually('the node serves', START_MAX_MS, () => ask('status', isNodeStatus))
+  await nodeListens(home)
   /** Where a compile came from: `local`, when it was the cache of this node. */
   const compile = async (cwd: string) => {
     builds += 1
@@ -138,11 +132,8 @@ async function startNode(t: TestContext, home: string) {
     const command = [join(ROOT, 'bin/hgbuild'), 'gcc', '-c', 'a.c', '-o', 'a.o']
     const { exitCode, stderr } = await runCommand(command, { cwd, env })
     assert.equal(exitCode, 0, stderr)
-    return eventually('the node noted the call', KEPT_MAX_MS, async () => {
-      const jobs = (await ask('jobs', isJobList, { last: JOBS_LISTED_MAX })) ?? []
-      const [job] = jobs.filter((each) => each.build === build)
-      return job && (job.cache ?? 'compiled')
-    })
+    const [job] = await jobsOfBuild(home, build)
+    return job && (job.cache ?? 'compiled')
   }
   return { stop, compile }
 }
@@ -151,7 +142,7 @@ test('a node hits at once what the one before it knew, and not what was edited m
   const { folder, home } = await projectOf(t)
   const first = await startNode(t, home)
   assert.equal(await first.compile(folder), 'compiled')
-  await eventually('it was kept', KEPT_MAX_MS, async () => (await first.compile(folder)) === 'local')
+  assert.equal(await first.compile(folder), 'local')
   const object = readFileSync(join(folder, 'a.o'))
   await first.stop()
   assert.match(readFileSync(join(home, 'files.json'), 'latin1'), /"\/usr\/include\/stdio\.h"/)

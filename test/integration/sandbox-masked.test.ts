@@ -5,11 +5,12 @@ import { type TestContext, test } from 'node:test'
 import type { InputTree } from '../../src/action/input-tree.ts'
 import { RunnerError } from '../../src/action/runner.ts'
 import { systemClock } from '../../src/base/clock.ts'
+import { HybridgridError } from '../../src/base/errors.ts'
 import { MASKED_MAX } from '../../src/base/limits.ts'
 import { systemSyncFiles } from '../../src/base/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
 import { OwnFiles } from '../../src/scheduler/worker/own-files.ts'
-import { eventually } from '../lab/eventually.ts'
+import { eventually, NotYet } from '../lab/eventually.ts'
 import { descendants } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench } from './sandbox-rig.ts'
 import { undo } from './undo.ts'
@@ -91,7 +92,9 @@ test('several directories can be ceded, and stay so after the supervisor restart
   assert.equal(await both(), 'one\ntwo\n')
   for (const { pid, command } of descendants()) if (command === 'sandbox') process.kill(pid, 'SIGKILL')
   // Prepared sandboxes are lost with the supervisor.
-  assert.equal(await eventually('the next supervisor is there', NEXT_SUPERVISOR_MS, both), 'one\ntwo\n')
+  const ifStarted = () =>
+    both().catch((error: unknown) => (error instanceof HybridgridError ? new NotYet(error) : Promise.reject(error)))
+  assert.equal(await eventually('the next supervisor is there', NEXT_SUPERVISOR_MS, ifStarted), 'one\ntwo\n')
 })
 
 test('nothing in a ceded directory is executable, and its parent stays read-only', async (t) => {

@@ -12,16 +12,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { systemClock } from '../../src/base/clock.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
-import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { describeResult, runCommand, startCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { nodeListens } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
-const START_MAX_MS = 60_000
 
 test('a service is installed, may be installed again, starts a node by itself, and goes', {
   skip: process.platform !== 'linux' && 'only systemd is pretended',
@@ -46,8 +42,7 @@ test('a service is installed, may be installed again, starts a node by itself, a
     node.kill('SIGTERM')
     await node.ended
   })
-  const ask = agentOf(env.HG_HOME, systemClock)
-  const status = await eventually('the node serves', START_MAX_MS, () => ask('status', isNodeStatus))
+  const status = await nodeListens({ env })
   assert.deepEqual([status.name, status.slots], ['served', 1])
 
   called()

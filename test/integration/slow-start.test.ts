@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
+import { ifThere } from '../../src/base/if-there.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { AgentError, type AskAgent, agentOf } from '../../src/cli/agent-client.ts'
 import { EXIT } from '../../src/cli/exit-codes.ts'
@@ -15,6 +16,8 @@ import { resolveSettings } from '../../src/node/settings/settings.ts'
 import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { describeResult, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { nodeListens } from '../lab/nodes.ts'
 import { SimClock } from '../sim/clock.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -28,6 +31,7 @@ function ownHome(t: TestContext) {
   undo(t, () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
   const home = join(folder, 'home')
   mkdirSync(home)
+  bringKnownCompilers(home)
   const env = { ...machineEnvironment(), HG_HOME: home, HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' }
   undo(t, () => runCommand([HG, 'node', 'stop'], { env }))
   return { folder, home, env, ask: agentOf(home, systemClock) }
@@ -42,7 +46,7 @@ test('a build does not wait for a node that starts slowly, and the node is there
   await eventually('the build waits for the node', START_MAX_MS, () => clock.pending === 2) // Its patience, and its next look.
   await clock.run(BUILD_WAITS_MS)
   assert.deepEqual(await first, { kind: 'none', why: 'it is still starting', late: true })
-  const served = await eventually('the node serves', START_MAX_MS, () => ask('status', isNodeStatus))
+  const served = await nodeListens(home)
   const next = await ensureNode({ clock: systemClock, ask }, init)
   assert.deepEqual([next.kind === 'running' && next.status.pid, told], [served.pid, [served.pid]])
 })
@@ -84,7 +88,11 @@ test('a node ends at once although a compiler has not answered it', async (t) =>
   const asking = { ...env, PATH: `${folder}:${machineEnvironment()['PATH']}` }
   const started = await runCommand([HG, 'node', 'start', '--detach'], { env: asking })
   assert.equal(started.exitCode, 0, describeResult(started))
-  const asked = await eventually('the compiler is asked', START_MAX_MS, () => Number(readFileSync(pidFile, 'utf8')))
+  const asked = await eventually(
+    'the compiler is asked',
+    START_MAX_MS,
+    () => Number(ifThere(() => readFileSync(pidFile, 'utf8'))) || undefined,
+  )
   assert.ok(processAlive(asked))
   const stopped = await runCommand([HG, 'node', 'stop'], { env })
   assert.equal(stopped.exitCode, 0, describeResult(stopped))

@@ -8,12 +8,10 @@ import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isWorkerList } from '../../src/status/snapshot.ts'
 import { runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const PATIENCE_MS = 30_000
 const POLL_MS = 20
 /** Enough for the reserve of 512 MiB and one compile. */
 const MEMINFO = `MemTotal: ${4096 * 1024} kB\nMemAvailable: ${780 * 1024} kB\n`
@@ -39,7 +37,7 @@ test('a worker with four slots and memory for one compile runs one at a time', {
   nodes.push(worker)
   const make = (...targets: string[]) =>
     runCommand([HGBUILD, '--no-fallback', '--no-cache', 'make', '-j3', ...targets], { cwd, env: client.env })
-  await eventually('the worker compiles', PATIENCE_MS, async () => (await make('first.o')).exitCode === 0)
+  assert.equal((await make('first.o')).exitCode, 0)
 
   const ask = agentOf(worker.env['HG_HOME'] ?? '', systemClock)
   const build = make('a.o', 'b.o', 'c.o')

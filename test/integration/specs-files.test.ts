@@ -16,7 +16,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { runCommand } from '../lab/command.ts'
-import { eventually } from '../lab/eventually.ts'
+import { filesSettle } from '../lab/file-time.ts'
+import { flushCalls } from '../lab/nodes.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 import { startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
@@ -24,8 +25,6 @@ import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/o
 // The specs files that gcc's driver reads because of an option, such as avr-gcc's for `-mmcu=`.
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const WITHIN_MS = 20_000
-const RETRY_MS = 300
 const DEVICE_SPECS = 'device-specs/specs-atmega328p'
 const [VERSION = ''] = programsMissing('avr-gcc') ? [] : readdirSync('/usr/lib/gcc/avr')
 /** The first and the last directory in which the driver looks for specs files. */
@@ -67,20 +66,18 @@ suite('specs files', { skip: programsMissing('avr-gcc'), concurrency: 4 }, () =>
       return { object: readFileSync(at('a.o'), 'base64'), stderr }
     }
     let previous = ''
-    /** Compiles until the cache answers. Every object is the plain compiler's, and another than before the last edit. */
+    /** Compiles right after an edit, and twice once it has settled. Every object is the plain compiler's, and another than before the last edit. */
     const cachedAfterEdit = async () => {
       const { object } = await run()
       assert.notEqual(object, previous, 'the edit changes the object')
       previous = object
-      const objects = new Set<string>()
-      const isHit = async () => {
-        const ours = await run(HGBUILD, '-v')
-        objects.add(ours.object)
-        assert.match(ours.stderr, /^\[cache/)
-        return true
-      }
-      await eventually('a cache hit', WITHIN_MS, isHit, RETRY_MS)
-      assert.deepEqual([...objects], [object])
+      assert.equal((await run(HGBUILD)).object, object)
+      await filesSettle()
+      assert.equal((await run(HGBUILD)).object, object)
+      await flushCalls(mesh)
+      const hit = await run(HGBUILD, '-v')
+      assert.match(hit.stderr, /^\[cache/)
+      assert.equal(hit.object, object)
     }
     return { at, write, run, cachedAfterEdit }
   }
@@ -147,12 +144,7 @@ suite('specs files', { skip: programsMissing('avr-gcc'), concurrency: 4 }, () =>
       const command = [HGBUILD, '-v', '--no-cache', 'avr-gcc', `-mmcu=${device}`, '-c', 'a.c']
       return (await runCommand(command, { cwd: at('.'), env: client.env })).stderr
     }
-    await eventually(
-      'the worker compiles for another device',
-      WITHIN_MS,
-      async () => /^\[remote/.test(await placeOf('atmega8')),
-      RETRY_MS,
-    )
+    assert.match(await placeOf('atmega8'), /^\[remote/)
     assert.match(await placeOf('atmega328p'), /^\[local extra-input\]/)
   })
 

@@ -15,10 +15,11 @@ import { test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { OVERDUE_MARGIN_MS } from '../../src/base/limits.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
-import { isNodeStatus, isWorkerList } from '../../src/status/snapshot.ts'
+import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment, startOracleMesh } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
@@ -50,10 +51,7 @@ test('a compiler that is stopped on a worker holds no build, and is ended there'
     other.kill('SIGTERM')
     return other.ended
   })
-  await eventually('the client knows the compilers of both workers', PATIENT_MS, async () => {
-    const [first, ...others] = ((await ask('peers', isWorkerList)) ?? []).map(({ toolchains }) => toolchains.length)
-    return others.length === 2 && others.every((count) => count > 0 && count === first)
-  })
+  await nodesReady(...mesh.homes, home)
 
   const name = `stopped-${process.pid}.c`
   writeFileSync(join(folder, name), SOURCE)

@@ -1,12 +1,11 @@
+import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually } from '../lab/eventually.ts'
 import { machineEnvironment, type OracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const NOTED_MAX_MS = 10_000
 
 /** What a compile gave: its words, and its files by name. */
 export interface Given {
@@ -45,19 +44,15 @@ export class TwoWorktrees {
     this.#builds += 1
     const build = `worktrees-${process.pid}-${this.#builds}`
     const given = this.#call(tree, [HGBUILD, '--quiet', ...words], { ...this.#mesh.env, HG_BUILD: build })
-    const [job] = await eventually('the agent noted the call', NOTED_MAX_MS, async () => {
-      const noted = await this.#mesh.jobsOf(build)
-      return noted.length > 0 && noted
-    })
+    const [job] = await this.#mesh.jobsOf(build)
     return { given, where: job?.cache ? 'cache' : (job?.peer ?? job?.reason ?? 'nowhere') }
   }
 
-  /** Compiles in a worktree until the result comes from the cache: it is kept a moment after it was given. */
-  keep(tree: string, words: readonly string[]): Promise<Given> {
-    return eventually(`${words.join(' ')} is kept`, NOTED_MAX_MS, async () => {
-      const { given, where } = await this.throughNode(tree, words)
-      return where === 'cache' && given
-    })
+  /** Compiles twice in a worktree. The second result must come from the cache, and equal the first. */
+  async keep(tree: string, words: readonly string[]): Promise<Given> {
+    const { given } = await this.throughNode(tree, words)
+    assert.deepEqual(await this.throughNode(tree, words), { given, where: 'cache' })
+    return given
   }
 
   remove(): void {

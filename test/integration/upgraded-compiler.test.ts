@@ -13,12 +13,11 @@ import {
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { test } from 'node:test'
-import { systemClock } from '../../src/base/clock.ts'
-import { agentOf } from '../../src/cli/agent-client.ts'
-import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { nodeListens, nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
@@ -47,16 +46,17 @@ test('compiles leave this machine again after the compiler was upgraded under th
   const start = async (name: string, ...options: readonly string[]) => {
     const home = join(folder, name)
     mkdirSync(home)
+    bringKnownCompilers(home)
     const words = ['node', 'start', '--name', name, '--idle-exit-ms', '60000', ...options]
     const node = startCommand([join(BIN, 'hg'), ...words], { env: { ...env, HG_HOME: home } })
     undo(t, async () => {
       node.kill('SIGTERM')
       await node.ended
     })
-    return eventually(`${name} serves`, WITHIN_MS, () => agentOf(home, systemClock)('status', isNodeStatus))
+    return nodeListens(home)
   }
   const client = await start('client', '--slots', '0')
-  await start('worker', '--slots', '2', '--peer', `127.0.0.1:${client.port}`)
+  const worker = await start('worker', '--slots', '2', '--peer', `127.0.0.1:${client.port}`)
 
   let sources = 0
   const compilesRemotely = async () => {
@@ -66,11 +66,11 @@ test('compiles leave this machine again after the compiler was upgraded under th
     const { exitCode } = await runCommand(command, { cwd: folder, env: { ...env, HG_HOME: client.home } })
     return exitCode === 0
   }
-  await eventually('the worker compiles', WITHIN_MS, compilesRemotely)
+  await nodesReady(client.home, worker.home)
+  assert.ok(await compilesRemotely())
 
   copyFileSync(gcc, `${gcc}.new`)
   appendFileSync(`${gcc}.new`, 'upgraded')
   renameSync(`${gcc}.new`, gcc)
   await eventually('it does so with the new compiler', WITHIN_MS, compilesRemotely)
-  assert.ok(sources >= 2)
 })

@@ -13,9 +13,11 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, suite, type TestContext, test } from 'node:test'
 import { type ExplainedBuild, isExplainedBuild } from '../../src/status/explanation/explanation.ts'
+import { isStats } from '../../src/status/job-listing.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nextFileTime } from '../lab/file-time.ts'
+import { askNode, flushNodes } from '../lab/nodes.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 import { programsMissing } from '../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
@@ -66,9 +68,7 @@ suite('`hg why` for a build', () => {
     pc = await startLoopbackNode(folder, 'pc', { flags: ['--slots', '4'], prefix: ['env', `PATH=${RUST_PATH}`] })
     desk = await startLoopbackNode(folder, 'desk', { others: [pc], flags: ['--slots', '0'] })
     await write('small', { 'a.cc': 'int a;\n', 'b.cc': 'int b;\n' })
-    await eventually('pc helps', 20_000, async () =>
-      (await run('small', 'hgbuild --no-cache c++ -c a.cc')).includes('[remote pc]'),
-    )
+    assert.match(await run('small', 'hgbuild --no-cache c++ -c a.cc'), /\[remote pc\]/)
   })
   after(async () => {
     await stopLoopbackNodes([desk, pc])
@@ -101,14 +101,12 @@ suite('`hg why` for a build', () => {
   })
 
   test('says once that a hit was compiled on save', async () => {
+    await flushNodes(desk)
+    await write('small', { 'a.cc': 'int edited;\n' })
     await eventually(
       'a compile on save',
       20_000,
-      async () => {
-        if (JSON.parse(await run('small', 'hg stats --json')).ahead.compiles > 0) return true
-        return void (await write('small', { 'a.cc': 'int edited;\n' }))
-      },
-      2_000,
+      async () => ((await askNode(desk, 'stats', isStats)).ahead?.['compiles'] ?? 0) > 0,
     )
     assert.equal(
       await run('small', 'hgbuild -v g++ -c -o a.o a.cc 2>&1 | tail -n 1'),

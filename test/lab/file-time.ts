@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
 
 /**
  * Waits until a file written to the temporary folder is newer than all that is there. Files written within one tick of the
@@ -11,6 +12,11 @@ export async function nextFileTime(): Promise<void> {
   const before = fileTime()
   do await setTimeout(1)
   while (fileTime() <= before)
+}
+
+/** Waits until the files written so far are old enough for a node to rely on their timestamps. */
+export function filesSettle(): Promise<void> {
+  return setTimeout(TIMESTAMP_GRANULE_MS + 2 * FINE_GRANULE_MS)
 }
 
 function fileTime(): bigint {

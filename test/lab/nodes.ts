@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { systemClock } from '../../src/base/clock.ts'
 import { fields, flag, type Shape } from '../../src/base/shape.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
+import { isJobList, JOBS_LISTED_MAX, type JobStatus } from '../../src/status/job-listing.ts'
 import { isNodeStatus, isWorkerList, type NodeStatus, type WorkerStatus } from '../../src/status/snapshot.ts'
+import { isToolchainListing } from '../../src/status/toolchain-listing.ts'
 import { eventually, NotYet } from './eventually.ts'
 
 /** A node's state directory, or anything that has it as `HG_HOME` in its environment. */
@@ -11,6 +13,9 @@ export type TestNode = string | { readonly env: Readonly<Record<string, string |
 /** These only end a test that hangs. */
 const ANSWER_MAX_MS = 300_000
 const READY_MAX_MS = 30_000
+const FETCH_MAX_MS = 120_000
+
+const isFlushed = fields({ flushed: flag })
 
 /** Sends a request to a running node over its socket, which costs far less than starting `hg`. */
 export async function askNode<T>(node: TestNode, name: string, shape: Shape<T>, args?: unknown): Promise<T> {
@@ -24,7 +29,22 @@ export async function askNode<T>(node: TestNode, name: string, shape: Shape<T>, 
  * results, writing call records, probing and identifying compilers.
  */
 export async function flushNodes(...nodes: readonly TestNode[]): Promise<void> {
-  for (const node of nodes) await askNode(node, 'flush', fields({ flushed: flag }))
+  for (const node of nodes) await askNode(node, 'flush', isFlushed)
+}
+
+/** Waits only until a node has counted its ended calls and can find their results. Call records can take seconds more. */
+export async function flushCalls(node: TestNode): Promise<void> {
+  await askNode(node, 'flush', isFlushed, { only: 'calls' })
+}
+
+/** The jobs of a build that has ended, as far as they are among the node's `last` ones. Implies `flushCalls`. */
+export async function jobsOfBuild(
+  node: TestNode,
+  build: string,
+  last = JOBS_LISTED_MAX,
+): Promise<readonly JobStatus[]> {
+  await flushCalls(node)
+  return (await askNode(node, 'jobs', isJobList, { last })).filter((job) => job.build === build)
 }
 
 /** Waits until a starting node listens on its socket and both ports. Released versions can answer this too. */
@@ -44,6 +64,15 @@ export async function nodesReady(...nodes: readonly TestNode[]): Promise<void> {
     const offers = views.flatMap((view) => view.filter(({ self }) => self).map(offerOf))
     const seen = views.map((view) => view.map(offerOf))
     return seen.every((view) => offers.every((offer) => view.includes(offer))) || new NotYet(seen)
+  })
+}
+
+/** Waits until a client's workers offer every toolchain that its builds have used so far. */
+export async function toolchainsFetched(client: TestNode): Promise<void> {
+  await flushNodes(client)
+  await eventually("the workers offer the client's toolchains", FETCH_MAX_MS, async () => {
+    const { lacking } = await askNode(client, 'toolchains', isToolchainListing)
+    return lacking.length === 0 || new NotYet(lacking)
   })
 }
 

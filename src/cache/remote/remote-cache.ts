@@ -36,6 +36,8 @@ export interface RemoteCacheComponents extends WatchedBucketComponents, EntryChe
   readonly isMarked: (key: ActionKey) => boolean
   /** Called when a result needs no upload any more. */
   readonly onSettled: (key: ActionKey) => void
+  /** Extra time for each lookup. */
+  readonly lookupGraceMs?: number
 }
 
 /** What has happened since the node started. */
@@ -106,7 +108,7 @@ export class RemoteCache {
    * The download goes on after that. Rejects only with the reason of `signal`.
    */
   async fetch(key: ActionKey, signal: AbortSignal): Promise<boolean> {
-    const { clock } = this.#components
+    const { clock, lookupGraceMs = 0 } = this.#components
     const download = this.#downloads.get(key) ?? this.#startDownload(key)
     if (download === undefined) return false
     const begun = clock.now()
@@ -119,7 +121,7 @@ export class RemoteCache {
       this.#onUse(key)
       return true
     })
-    const allowedMs = this.#budget.allowedMs()
+    const allowedMs = this.#budget.allowedMs() + lookupGraceMs
     if (allowedMs === 0) return false
     const isFound = await withDeadline(clock, allowedMs, signal, () => arrival).catch(() => false) // Too late.
     signal.throwIfAborted()

@@ -315,7 +315,7 @@ export const SETTINGS = {
     key: 'lookup-grace-ms',
     kind: wholeNumber(0, CACHE_TRANSFER_MAX_MS),
     fallback: () => 0,
-    help: 'extra time that a peer gets to answer a cache lookup',
+    help: 'extra time that a peer or the storage gets to answer a cache lookup',
     hidden: true,
   }),
   fixedLoad: setting({

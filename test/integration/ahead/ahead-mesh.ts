@@ -1,10 +1,10 @@
+import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { systemClock } from '../../../src/base/clock.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isAheadStatus } from '../../../src/status/ahead-status.ts'
 import { isStats, type Stats } from '../../../src/status/job-listing.ts'
 import { type CommandResult, type Running, runCommand, startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { askNode, flushNodes } from '../../lab/nodes.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import type { Edited } from './edited-project.ts'
 
@@ -15,12 +15,10 @@ const DONE_MAX_MS = 60_000
 export class AheadMesh {
   readonly env: Readonly<Record<string, string>>
   readonly #mesh: OracleMesh
-  readonly #ask: ReturnType<typeof agentOf>
 
   constructor(mesh: OracleMesh) {
     this.#mesh = mesh
     this.env = { ...machineEnvironment(), ...mesh.env, HG_MDNS: 'off' }
-    this.#ask = agentOf(mesh.env['HG_HOME'] ?? '', systemClock)
   }
 
   static async start(): Promise<AheadMesh> {
@@ -40,15 +38,13 @@ export class AheadMesh {
   }
 
   async ahead(): Promise<NonNullable<Stats['ahead']>> {
-    return (await this.#ask('stats', isStats))?.ahead ?? {}
+    return (await askNode(this, 'stats', isStats)).ahead ?? {}
   }
 
   /** Waits until what builds compiled is remembered, and its folders are watched. */
   async watching(): Promise<void> {
-    await eventually('folders are watched', DONE_MAX_MS, async () => {
-      const status = await this.#ask('ahead', isAheadStatus)
-      return status !== undefined && status.folders > 0
-    })
+    await flushNodes(this)
+    assert.notEqual((await askNode(this, 'ahead', isAheadStatus)).folders, 0)
   }
 
   /** Waits until so many compiles were done ahead since the node started. */

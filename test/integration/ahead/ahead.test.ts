@@ -38,7 +38,6 @@ test('what a saved header changes is ready before the next build begins', async 
   const project = new EditedProject(join(scratch, 'ready'))
   await built(project)
   await mesh.watching()
-  await setTimeout(1_500) // The memory of the last compiles is written when the build has paused.
   project.write('include/all.h', '#include "some.h"\nstatic inline int all(int x) { return x + 2; }\n')
   await mesh.compiled(5)
   assert.match(await built(project), /5 compiles: 5 cached \(5 ready before it began\)/)
@@ -48,7 +47,7 @@ test('what a saved header changes is ready before the next build begins', async 
 test('whoever watches is told of errors where they are, as the compiler tells them', async () => {
   const project = new EditedProject(join(scratch, 'watched'))
   await built(project)
-  await setTimeout(1_500)
+  await mesh.watching()
   const log = join(scratch, 'watch.log')
   const watching = mesh.watch(project.path, log)
   const said = () => readFileSync(log, 'utf8')

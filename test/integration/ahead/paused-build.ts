@@ -6,6 +6,7 @@ import { isMeshActivity } from '../../../src/status/activity.ts'
 import { isStats } from '../../../src/status/job-listing.ts'
 import { runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { askNode, flushCalls } from '../../lab/nodes.ts'
 
 type Env = Readonly<Record<string, string>>
 
@@ -20,8 +21,8 @@ export async function guessTotals(env: Env): Promise<{ started: number; grouped:
 
 /** A guess that is still running may be dropped or refused, so the build has to wait for its end to be sure of using it. */
 async function haveGuessesEnded(env: Env): Promise<boolean> {
-  const nodes = await agentOf(env['HG_HOME'] ?? '', systemClock)('activity', isMeshActivity)
-  return nodes?.[0]?.running.every(({ guess }) => !guess) ?? false
+  const nodes = await askNode({ env }, 'activity', isMeshActivity)
+  return nodes[0]?.running.every(({ guess }) => !guess) ?? false
 }
 
 /**
@@ -38,6 +39,7 @@ export async function pausedBuild(words: readonly string[], { cwd = '', env = {}
     .then(made)
     .finally(() => writeFileSync(join(cwd, 'go'), ''))
   const { exitCode, stdout, stderr } = await running
+  if (guesses > 0) await flushCalls({ env })
   const files = new Map(made().map((name) => [name, readFileSync(join(cwd, name), 'latin1')]))
   for (const name of [...files.keys(), 'go']) rmSync(join(cwd, name))
   return { ending: { exitCode, stdout, stderr, files }, early, used: (await guessTotals(env)).used - before.used }

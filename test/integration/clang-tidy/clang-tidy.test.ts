@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { runCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { toolchainsFetched } from '../../lab/nodes.ts'
+import { PAUSE, pausedBuild } from '../ahead/paused-build.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { CONFIG, VERSIONS, writeDatabase, writeFile, writeProject } from './project.ts'
 
 const BIN = join(import.meta.dirname, '../../../bin')
-const LOGGED_MAX_MS = 10_000
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-tidy-')))
 let mesh: OracleMesh
 let builds = 0
@@ -48,10 +48,7 @@ async function expectAlike(cwd: string, script: string, places: readonly string[
   const plain = await outcomeOf(['sh', '-c', script], cwd, env)
   const command = [join(BIN, 'hgbuild'), ...options, 'sh', '-c', script]
   assert.deepEqual(await outcomeOf(command, cwd, { ...env, ...mesh.env, HG_BUILD: build }), plain, script)
-  const jobs = await eventually('the jobs are logged', LOGGED_MAX_MS, async () => {
-    const logged = (await mesh.jobsOf(build)).filter(({ subject }) => subject.includes('clang-tidy'))
-    return logged.length >= places.length && logged
-  })
+  const jobs = (await mesh.jobsOf(build)).filter(({ subject }) => subject.includes('clang-tidy'))
   const found = jobs.map(({ peer, cache, reason }) => peer ?? (cache === null ? reason : 'cache'))
   assert.deepEqual(found.toSorted(), places.toSorted(), script)
   return plain
@@ -62,10 +59,11 @@ for (const tidy of VERSIONS) {
     const one = `${tidy} -p build src/one.cpp`
 
     test('the worker has it', async () => {
-      await eventually('the worker checks a source', 60_000, async () => {
-        const command = [join(BIN, 'hgbuild'), '--no-fallback', tidy, 'src/clean.cpp', '--']
-        return (await outcomeOf(command, newProject(), mesh.env)).exitCode === 0
-      })
+      const check = (flag: string) =>
+        outcomeOf([join(BIN, 'hgbuild'), flag, tidy, 'src/clean.cpp', '--'], newProject(), mesh.env)
+      await check('--no-cache')
+      await toolchainsFetched(mesh)
+      assert.equal((await check('--no-fallback')).exitCode, 0)
     })
 
     test('a source is checked on a peer, and then comes from the cache, fixes included', async () => {
@@ -88,8 +86,8 @@ for (const tidy of VERSIONS) {
       const path = realpathSync(`/usr/bin/${tidy}`)
       const env = { ...mesh.env, HG_BUILD: `by-path-${tidy}` }
       await outcomeOf([join(BIN, 'hgbuild'), '--no-fallback', path, '-p=build', 'src/one.cpp'], newProject(), env)
-      const job = await eventually('it is logged', LOGGED_MAX_MS, async () => (await mesh.jobsOf(env.HG_BUILD))[0])
-      assert.equal(job.peer, 'worker')
+      const job = (await mesh.jobsOf(env.HG_BUILD))[0]
+      assert.equal(job?.peer, 'worker')
     })
 
     test('a repeated call in a script prints nothing of its own', async () => {
@@ -271,11 +269,11 @@ suite('programs that call clang-tidy', { skip: !VERSIONS.includes('clang-tidy-19
   const run = (command: readonly string[], env: Record<string, string> = {}) => outcomeOf(command, cwd, env)
   const ours = (HG_BUILD: string, command: readonly string[]) =>
     run([join(BIN, 'hgbuild'), '--no-fallback', ...command], { ...mesh.env, HG_BUILD })
-  const checked = (build: string) =>
-    eventually('all sources are logged', LOGGED_MAX_MS, async () => {
-      const jobs = (await mesh.jobsOf(build)).filter(({ subject }) => subject.endsWith('(clang-tidy)'))
-      return jobs.length === names.length && jobs
-    })
+  const checked = async (build: string) => {
+    const jobs = (await mesh.jobsOf(build)).filter(({ subject }) => subject.endsWith('(clang-tidy)'))
+    assert.equal(jobs.length, names.length)
+    return jobs
+  }
 
   before(async () => {
     for (const name of names) writeFile(cwd, `${name}.c`, `int ${name}(int x) { if (x) return 1; return 0; }\n`)
@@ -310,13 +308,14 @@ suite('programs that call clang-tidy', { skip: !VERSIONS.includes('clang-tidy-19
   })
 
   test('after two calls, the other sources of the database are checked before the script asks for them', async () => {
-    let round = 0
-    await eventually('a guess is used', LOGGED_MAX_MS, async () => {
-      round += 1
-      const calls = names.map((name) => `clang-tidy-19 -p build -extra-arg=-DROUND=${round} ./${name}.c`)
-      const script = calls.toSpliced(2, 0, 'sleep 0.5').join('\n')
-      assert.equal((await run([join(BIN, 'hgbuild'), '--no-fallback', 'sh', '-ec', script], mesh.env)).exitCode, 0)
-      return /used by builds +[1-9]/.test((await run([join(BIN, 'hg'), 'stats'], mesh.env)).stdout)
+    const calls = names.map((name) => `clang-tidy-19 -p build -extra-arg=-DGUESSED ./${name}.c`)
+    const command = [join(BIN, 'hgbuild'), '--no-fallback', 'sh', '-ec', calls.toSpliced(2, 0, PAUSE).join('\n')]
+    const { ending, used } = await pausedBuild(command, {
+      cwd,
+      env: { ...machineEnvironment(), ...mesh.env },
+      guesses: 1,
     })
+    assert.equal(ending.exitCode, 0, ending.stderr)
+    assert.notEqual(used, 0)
   })
 })

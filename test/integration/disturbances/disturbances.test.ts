@@ -7,6 +7,7 @@ import { setTimeout } from 'node:timers/promises'
 import { TOOL_NAMES } from '../../../src/base/tool-names.ts'
 import { isJobList, placeOf } from '../../../src/status/job-listing.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { flushCalls, nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
@@ -76,22 +77,28 @@ function onWorker({ node }: Setting): readonly string[] {
 }
 
 /** Also proves that the project is distributed and cached. Otherwise the disturbances would have nothing to spoil. */
-function learnSteps(setting: Setting) {
+async function learnSteps(setting: Setting) {
   const stepsAt = async (place: RegExp) => {
     const steps: string[] = []
     const { exitCode, stderr } = await (
       await relayed(setting, onWorker(setting), async ({ type }) => void steps.push(type))
     ).ended
     assert.equal(exitCode, 0, stderr)
+    await flushCalls(setting.node)
     await expectNoJobs(setting)
     const [job] = (await setting.node.ask('jobs', isJobList, { last: 1 })) ?? []
     assert.match(job ? placeOf(job) : '', place, JSON.stringify(job))
     return steps
   }
-  return eventually('the project is distributed and cached', 20_000, async () => {
+  if (setting.node === client) {
+    // A worker identifies some tools only once its client has used them.
     setting.folder.write(++versions)
-    return { miss: await stepsAt(setting.node === client ? /worker/ : /here/), hit: await stepsAt(/cache/) }
-  })
+    await setting.folder.build(HGBUILD).ended
+    await nodesReady(client, worker)
+    await toolchainsFetched(client)
+  }
+  setting.folder.write(++versions)
+  return { miss: await stepsAt(setting.node === client ? /worker/ : /here/), hit: await stepsAt(/cache/) }
 }
 
 async function expectNoJobs({ node }: Setting): Promise<void> {

@@ -7,6 +7,7 @@ import { isNodeStatus, type NodeStatus } from '../../../src/status/snapshot.ts'
 import { type Running, startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { askNode, nodeListens } from '../../lab/nodes.ts'
 
 const DAY_MS = 86_400_000
 
@@ -36,10 +37,9 @@ export class DisturbedNode {
     const dialed = peer?.address === undefined ? [] : ['--peer', peer.address]
     const options = { env: this.env, log: `${this.home}.log`, timeoutMs: DAY_MS }
     this.#running = startCommand(['hg', 'node', 'start', '--port', '0', ...dialed], options)
-    this.#status = await eventually('the node has started', 30_000, async () => {
-      const status = await this.ask('status', isNodeStatus)
-      return (dialed.length === 0 || status?.peers === 1) && status
-    })
+    this.#status = await nodeListens(this)
+    if (dialed.length > 0)
+      await eventually('it has a peer', 30_000, async () => (await askNode(this, 'status', isNodeStatus)).peers === 1)
   }
 
   async signal(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGTERM' | 'SIGKILL'): Promise<void> {

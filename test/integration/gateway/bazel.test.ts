@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { sha256 } from '../../../src/base/digest.ts'
 import { ENTRY_MAX_BYTES } from '../../../src/base/limits.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { BazelClient } from './bazel-client.ts'
 import { startGatewayNode, startTwoNodes } from './gateway-node.ts'
 
@@ -43,17 +43,13 @@ suite('Bazel, over the gateway', () => {
       [first, second, RESULT],
       [second, first, Buffer.from('another result')],
     ] as const) {
-      // A node offers once what it was given; a busy home may not take it in time.
-      await eventually('the other node gives it', 20_000, async () => {
-        await from.upload('ac', ACTION, result)
-        return (await to.download('ac', ACTION)).body.equals(result)
-      })
+      await from.upload('ac', ACTION, result)
+      await flushNodes(one.home, other.home)
+      assert.deepEqual((await to.download('ac', ACTION)).body, result)
     }
-    const output = await eventually('the other node gives the output', 20_000, async () => {
-      const { status, body } = await second.download('cas', sha256(OUTPUT))
-      return status === 200 && body
-    })
-    assert.ok(output.equals(OUTPUT))
+    const output = await second.download('cas', sha256(OUTPUT))
+    assert.equal(output.status, 200)
+    assert.ok(output.body.equals(OUTPUT))
   })
 
   test('is told that what it uploads is not what it says, and goes on', async (t) => {

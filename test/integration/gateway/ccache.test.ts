@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { newerTool } from '../../setup/newer-tools.ts'
 import { folderOf, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
 import { renamingProxy } from './renaming-proxy.ts'
@@ -73,12 +73,10 @@ suite('ccache, over the gateway', { skip }, () => {
       await writeFile(join(project.folder, 'value.h'), `#define VALUE ${value}\n`)
       const first = await project.compile(urlOf(from, '/cache/ccache'))
       assert.deepEqual(first.remote, { hits: 0, misses: 1 })
-      // A busy machine may answer too late; what it then compiles is kept nowhere.
-      const object = await eventually('the other node knows it', 20_000, async () => {
-        const second = await project.compile(`${urlOf(to, '/cache/ccache')}|read-only`)
-        return second.remote.hits === 1 && second.object
-      })
-      assert.deepEqual(object, first.object)
+      await flushNodes(from.home)
+      const second = await project.compile(`${urlOf(to, '/cache/ccache')}|read-only`)
+      assert.deepEqual(second.remote, { hits: 1, misses: 0 })
+      assert.deepEqual(second.object, first.object)
     }
   })
 

@@ -7,8 +7,11 @@ import { startNode } from '../../../src/node/node.ts'
 import type { RunningNode } from '../../../src/node/running-node.ts'
 import { resolveSettings } from '../../../src/node/settings/settings.ts'
 import { STARTS_NO_BUILDS } from '../../../src/scheduler/agent/build-launcher.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { nodesReady } from '../../lab/nodes.ts'
 import { undo } from '../undo.ts'
+
+export type GatewayNode = RunningNode & { readonly home: string }
 
 /** A folder that goes with its test. */
 export async function folderOf(t: TestContext): Promise<string> {
@@ -22,11 +25,12 @@ export async function startGatewayNode(
   t: TestContext,
   flags: Readonly<Record<string, unknown>> = {},
   homeOfAnother?: string,
-): Promise<RunningNode & { readonly home: string }> {
+): Promise<GatewayNode> {
   const home = homeOfAnother ?? (await folderOf(t))
+  bringKnownCompilers(home)
   const settings = resolveSettings({
     flags: { name: 'gateway', port: '0', 'http-port': '0', slots: '0', mdns: false, ...flags },
-    env: {},
+    env: { HG_LOOKUP_GRACE_MS: '10000' },
     file: undefined,
     machine: { hostname: 'gateway', cores: 1 },
     cwd: home,
@@ -51,14 +55,9 @@ export function urlOf(node: RunningNode, path = ''): string {
 }
 
 /** Two nodes that know each other, and no more. */
-export async function startTwoNodes(t: TestContext): Promise<readonly [RunningNode, RunningNode]> {
+export async function startTwoNodes(t: TestContext): Promise<readonly [GatewayNode, GatewayNode]> {
   const one = await startGatewayNode(t, { name: 'one' })
   const other = await startGatewayNode(t, { name: 'other', peer: [`127.0.0.1:${one.port}`] })
-  for (const node of [one, other]) {
-    await eventually(`${node.name} sees both`, 20_000, async () => {
-      const workers: unknown = await (await fetch(urlOf(node, '/workers'))).json()
-      return Array.isArray(workers) && workers.length === 2
-    })
-  }
+  await nodesReady(one.home, other.home)
   return [one, other]
 }

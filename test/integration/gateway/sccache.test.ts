@@ -3,6 +3,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
 import { eventually } from '../../lab/eventually.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { sccacheWithWebdav } from '../../setup/newer-tools.ts'
 import { startSccache } from '../sccache-server.ts'
 import { folderOf, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
@@ -29,12 +30,10 @@ suite('sccache, over the gateway as WebDAV', { skip }, () => {
     await writeFile(join(folder, 'main.c'), 'int main(void) { return 5; }\n')
     const first = await compileOnce(t, urlOf(one, '/cache/sccache'), folder)
     assert.equal(first.counts.misses, 1)
-    // A busy machine may answer too late; what it then compiles is kept nowhere.
-    const object = await eventually('the other node knows it', 20_000, async () => {
-      const second = await compileOnce(t, urlOf(other, '/cache/sccache'), folder, 'READ_ONLY')
-      return second.counts.hits === 1 && second.object
-    })
-    assert.deepEqual(object, first.object)
+    await flushNodes(one.home)
+    const second = await compileOnce(t, urlOf(other, '/cache/sccache'), folder, 'READ_ONLY')
+    assert.equal(second.counts.hits, 1)
+    assert.deepEqual(second.object, first.object)
   })
 })
 

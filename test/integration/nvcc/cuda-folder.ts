@@ -2,11 +2,9 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { TestContext } from 'node:test'
-import { systemClock } from '../../../src/base/clock.ts'
 import { parseSubject } from '../../../src/base/tool-names.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { askNode, flushCalls } from '../../lab/nodes.ts'
 import { NVCC } from '../../setup/cuda-toolkit.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 import { RepeatFolder } from '../repeats/repeat-folder.ts'
@@ -14,7 +12,6 @@ import { RepeatFolder } from '../repeats/repeat-folder.ts'
 const PLACE = /^\[(local|cache) (\S+)\].*\n/m
 /** What `hgbuild` says when it starts a node. */
 const NOTICES = /^hybridgrid: .*\n/gm
-const STORED_MAX_MS = 60_000
 
 type Variables = Readonly<Record<string, string>>
 
@@ -46,7 +43,8 @@ export class CudaFolder extends RepeatFolder {
   }
 
   async jobs(): Promise<readonly JobStatus[]> {
-    return (await agentOf(this.home, systemClock)('jobs', isJobList)) ?? []
+    await flushCalls(this)
+    return askNode(this, 'jobs', isJobList)
   }
 
   /** The names of a source's steps that have had such a job. */
@@ -59,11 +57,7 @@ export class CudaFolder extends RepeatFolder {
   async missThenHit(command: string, env?: Variables) {
     const miss = await this.served(command, env)
     assert.deepEqual([miss.place, miss.outcome.exitCode], ['cuda', 0], miss.outcome.stderr)
-    await eventually(
-      'the call is a hit',
-      STORED_MAX_MS,
-      async () => (await this.served(command, env)).place === 'cache',
-    )
+    await flushCalls(this)
     const hit = await this.served(command, env)
     assert.equal(hit.place, 'cache')
     return hit.outcome

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { DEVICE_QUERY } from '../../../src/tools/nvcc/native.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { flushCalls } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { CudaFolder } from './cuda-folder.ts'
@@ -55,9 +55,8 @@ test('a call with -arch=native is cached for the GPUs that it sees', { skip }, a
     const { place, outcome } = await folder.served(call)
     assert.deepEqual([place, outcome.exitCode], ['cuda', 0])
     folder.write('p/late', '')
-    await eventually('the node has checked the result', 10_000, async () =>
-      (await folder.hg('jobs', '--json')).includes('"uncached":{"reason":"changed","cause":"-arch=native"}'),
-    )
+    await flushCalls(folder)
+    assert.match(await folder.hg('jobs', '--json'), /"uncached":\{"reason":"changed","cause":"-arch=native"\}/)
     const again = await folder.served(call)
     assert.equal(again.place, 'cuda')
     assert.notEqual(again.outcome.object, outcome.object)

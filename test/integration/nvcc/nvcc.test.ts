@@ -7,7 +7,7 @@ import { ifThere } from '../../../src/base/if-there.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
 import { shellWords } from '../../../src/tools/nvcc/shell-words.ts'
 import { parseDeviceStep } from '../../../src/tools/nvcc/steps/device-step.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
@@ -28,7 +28,7 @@ test('a call with two architectures and a warning is cached, until a header of o
   const plain = await folder.plain(call)
   assert.match(plain.stderr, /"unused" was declared but never referenced/)
   assert.deepEqual(await folder.missThenHit(call), plain)
-  await folder.untilRepeated('cd p && rm -f a.o && hgbuild make', 1)
+  await folder.assertRepeated('cd p && rm -f a.o && hgbuild make', 1)
 
   folder.write('p/newer.cuh', '#define STEP 4\n')
   const changed = await folder.served(call)
@@ -136,13 +136,13 @@ test('a peer without nvcc keeps the results of open sources, and no private text
     'open.cu': text('OPEN_source_'),
   })
   await folder.hg('node', 'start', '--detach', '--peer', `127.0.0.1:${peer.status.port}`)
-  await eventually('the nodes meet', 60_000, async () => (await folder.hg('peers', '--json')).includes('"peer"'))
+  await nodesReady(folder, peer)
   for (const call of ['nvcc -c header.cu', '--no-remote nvcc -c option.cu', 'nvcc -c open.cu'])
     await folder.missThenHit(`${call} -MD -arch=sm_80 -o a.o`)
   const received = () =>
     readdirSync(peer.status.home, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .flatMap(({ parentPath, name }) => ifThere(() => plantedIn(readFileSync(join(parentPath, name)))) ?? [])
-  await eventually('the peer has the open result', 60_000, () => received().length > 0)
+  await flushNodes(folder, peer)
   assert.deepEqual([...new Set(received())], ['OPEN_source_'])
 })

@@ -11,6 +11,7 @@ import { isToolchainListing } from '../../../src/status/toolchain-listing.ts'
 import type { StoredToolchain } from '../../../src/toolchain/shipping/toolchain-store.ts'
 import { partOf } from '../../../src/tools/nvcc/toolkit.ts'
 import { eventually } from '../../lab/eventually.ts'
+import { nodesReady } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
@@ -37,7 +38,7 @@ test('a worker without the toolkit gets cicc and ptxas only with --ship-cuda', {
 
   async function startClient(...flags: readonly string[]): Promise<void> {
     await folder.hg('node', 'start', '--detach', '--slots', '0', '--peer', `127.0.0.1:${worker.status.port}`, ...flags)
-    await eventually('the nodes meet', WAIT_MS, async () => (await folder.hg('peers', '--json')).includes('"worker"'))
+    await nodesReady(folder, worker)
   }
 
   /** Compiles, and returns the device steps that have run on the worker. */

@@ -8,7 +8,7 @@ import { ifThere } from '../../../src/base/if-there.ts'
 import { parseSubject } from '../../../src/base/tool-names.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
 import { filesOf } from '../../../src/tools/nvcc/toolkit.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
@@ -49,10 +49,12 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
     Makefile: `all: ${GUESSED.map((name) => `${name}.o`).join(' ')}\n%.o: %.cu\n\tnvcc -arch=sm_80 -MD -c $< -o $@\n`,
   })
   await folder.hg('node', 'start', '--detach', '--slots', '0', '--peer', `127.0.0.1:${worker.status.port}`)
-  await eventually('the worker offers its toolkit', 120_000, async () => {
-    const { outcome } = await folder.served('--no-fallback --recache nvcc -arch=sm_80 -c open.cu -o a.o')
-    return outcome.exitCode === 0 && (await stepsOf('open.cu')).length > 0
-  })
+  await nodesReady(folder, worker)
+  // A worker looks for its toolkit only once its client has used one.
+  await folder.served('--recache nvcc -arch=sm_80 -c open.cu -o a.o')
+  await toolchainsFetched(folder)
+  await folder.served('--no-fallback --recache nvcc -arch=sm_80 -c open.cu -o a.o')
+  assert.notDeepEqual(await stepsOf('open.cu'), [])
 
   function stepsOf(source: string): Promise<readonly string[]> {
     return folder.steps(source, ({ peer }) => peer === 'worker')

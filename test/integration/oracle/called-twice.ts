@@ -1,9 +1,9 @@
+import assert from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
-import { eventually } from '../../lab/eventually.ts'
 import { type Called, call } from './call.ts'
 import { type FolderSnapshot, folderSnapshot, PROJECT_TIME_MS, snapshotDifferences } from './folder-snapshot.ts'
 import { linkTree } from './link-tree.ts'
@@ -44,7 +44,6 @@ export interface PlainCall {
 }
 
 const HGBUILD = join(import.meta.dirname, '../../../bin/hgbuild')
-export const JOB_NOTED_MAX_MS = 10_000
 /** Far more than rows that run at once have. */
 const JOBS_RECENT = 50
 let calls = 0
@@ -129,13 +128,12 @@ function stdinFrom(folder: string, file: string): string {
 /** A call whose words are not UTF-8 is sent away before anybody knows what it is for. */
 async function jobsOf(mesh: OracleMesh, build: string, place: Place): Promise<readonly JobStatus[]> {
   if (place.at === 'local' && place.reason === 'not-utf8') return mesh.jobsOf(build, JOBS_RECENT)
-  return eventually('the agent noted the call', JOB_NOTED_MAX_MS, async () => {
-    // A row names the place of the call's compiles. LTO partitions, and the link of a split call, are jobs of their own.
-    const isOwn = ({ subject, reason }: JobStatus) =>
-      !subject.includes('(LTO partition') && (place.at === 'local' || reason !== 'not-a-compile')
-    const noted = (await mesh.jobsOf(build, JOBS_RECENT)).filter(isOwn)
-    return noted.length > 0 && noted
-  })
+  // A row names the place of the call's compiles. LTO partitions, and the link of a split call, are jobs of their own.
+  const isOwn = ({ subject, reason }: JobStatus) =>
+    !subject.includes('(LTO partition') && (place.at === 'local' || reason !== 'not-a-compile')
+  const noted = (await mesh.jobsOf(build, JOBS_RECENT)).filter(isOwn)
+  assert.notEqual(noted.length, 0, 'the call has a job')
+  return noted
 }
 
 function wordDifferences(plain: Called, ours: Called, { varying }: Situation): readonly string[] {

@@ -6,9 +6,8 @@ import { after, before, suite, test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import type { LocalReason } from '../../../src/action/local-reason.ts'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
-import { eventually } from '../../lab/eventually.ts'
 import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
-import { calledTwice, JOB_NOTED_MAX_MS, type PlainCall, writeProject } from './called-twice.ts'
+import { calledTwice, type PlainCall, writeProject } from './called-twice.ts'
 import { CHAPTERS } from './chapters.ts'
 import { type OracleMesh, startOracleMesh } from './oracle-mesh.ts'
 import { type OracleRow, oracleTable, type Place } from './oracle-table.ts'
@@ -79,11 +78,8 @@ for (const way of WAYS) {
         const { differences, jobs, said } = await calledTwice({ mesh, project, root, plainCalls }, row, row.place)
         assert.deepEqual(differences, [], said)
         assert.match(said, /^plainly: .*1\n.*absent/s)
-        // The other source's job may be logged first.
-        const failed = await eventually('the failed compile is logged', JOB_NOTED_MAX_MS, async () =>
-          (await mesh.jobsOf(jobs[0]?.build ?? '')).find(({ subject }) => subject === 'one.cc'),
-        )
-        assert.match(failed.reason ?? '', /^(?:remote-failed|peers-busy)$/) // An idle local core may get it first.
+        const failed = jobs.find(({ subject }) => subject === 'one.cc')
+        assert.match(failed?.reason ?? '', /^(?:remote-failed|peers-busy)$/) // An idle local core may get it first.
       })
     }
   })

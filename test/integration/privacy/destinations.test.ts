@@ -12,6 +12,7 @@ import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { askNode, flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 import { undo } from '../undo.ts'
@@ -21,7 +22,12 @@ const [HG = '', HGBUILD = ''] = ['hg', 'hgbuild'].map((name) => join(import.meta
 const WAIT_MS = 90_000
 const KEYS = { 'one.key': '1'.repeat(64), 'two.key': '2'.repeat(64) }
 const ABSENT_PEER = '12D3KooWM899hRrvjk3zuHyh5kXaUVwZ4J65X14sn9cL7NSGEsaw'
-const MAKEFILE = 'CC = gcc\nCFLAGS = -flto\napp: main.o a.o b.o c.o\n\tgcc -flto=2 -flto-partition=1to1 $^ -o $@\n'
+const MAKEFILE = `CC = gcc
+CFLAGS = -flto
+all: main.o pause app
+pause: ; @while [ -e paused ]; do sleep 0.05; done
+app: main.o a.o b.o c.o ; gcc -flto=2 -flto-partition=1to1 $^ -o $@
+`
 
 type Variables = Readonly<Record<string, string>>
 
@@ -61,35 +67,37 @@ async function sharedRunner(t: TestContext) {
         return ended
       }
     }
-    return { write, run, build, begin }
+    return { cwd, write, run, build, begin }
   }
   const hg = (...args: string[]) => job().run(HG, ...args)
   undo(t, () => runCommand([HG, 'node', 'stop'], { env: { ...machineEnvironment(), ...machine } }))
   const exported = async (): Promise<number> =>
     Number(/exported (\d+)/.exec(await hg('cache', 'export', 'archive'))?.[1])
-  return { folder, storage, job, hg, exported, ask: agentOf(home, systemClock) }
+  return { folder, home, storage, job, hg, exported, ask: agentOf(home, systemClock) }
 }
 
 test('each way of sending obeys each way of forbidding it', async (t) => {
-  const { folder, storage, job, exported, ask } = await sharedRunner(t)
+  const { folder, home, storage, job, exported, ask } = await sharedRunner(t)
   const worker = await startLoopbackNode(folder, 'worker', { meshKey: KEYS['one.key'], flags: ['--slots', '4'] })
   undo(t, () => stopLoopbackNodes([worker]))
   const owner = { ...storage.variables('owners', 'owner'), HG_MESH_KEY: '../one.key' }
   await job(owner).run(HG, 'node', 'start', '--detach', '--peer', `127.0.0.1:${worker.status.port}`)
+  await nodesReady(home, worker)
+  const guesses = async () => (await askNode(home, 'stats', isStats)).lookAhead?.started ?? 0
 
   async function counts(): Promise<Readonly<Record<string, number>>> {
-    const inArchive = await exported() // First, because it waits until the results are stored.
+    await flushNodes(home, worker)
     const remote = ((await ask('jobs', isJobList)) ?? []).filter(({ peer }) => peer !== null)
     const compiles = remote.filter(({ subject }) => subject.endsWith('.c')).length
     const requests = (method: string) => storage.requests.filter((each) => each.startsWith(`${method} owners`)).length
     return {
       compile: compiles,
-      guess: (await ask('stats', isStats))?.lookAhead?.started ?? 0,
+      guess: await guesses(),
       lto: remote.length - compiles,
       replica: (await agentOf(worker.status.home, systemClock)('cache-stats', isCacheStatus))?.results ?? 0,
       lookup: requests('GET'),
       upload: requests('PUT'),
-      export: inArchive,
+      export: await exported(),
     }
   }
 
@@ -113,20 +121,17 @@ test('each way of sending obeys each way of forbidding it', async (t) => {
   for (const [what, variables, script, forbidden] of table) {
     await t.test(`${what} forbids ${forbidden.join(', ') || 'nothing'}`, async () => {
       const before = await counts()
-      let last = before
-      const used = () => ALL.filter((way) => last[way] !== before[way])
-      const allowed = ALL.filter((way) => !forbidden.includes(way))
-      // Whether one build uses a way depends on the load.
-      await eventually('every allowed way is used', WAIT_MS, async () => {
-        await job(variables).build(script)
-        last = await counts()
-        assert.deepEqual(
-          used().filter((way) => allowed.includes(way)),
-          allowed,
-        )
-        return true
-      })
-      assert.deepEqual(used(), allowed)
+      const { cwd, write, build } = job(variables)
+      // So small a build could otherwise end before its first guess.
+      const hasGuessed = async () => forbidden.includes('guess') || (await guesses()) !== before['guess']
+      write('paused')
+      const resumed = eventually('a guess starts', WAIT_MS, hasGuessed).finally(() => rmSync(join(cwd, 'paused')))
+      await Promise.all([build(script), resumed])
+      const after = await counts()
+      assert.deepEqual(
+        ALL.filter((way) => after[way] !== before[way]),
+        ALL.filter((way) => !forbidden.includes(way)),
+      )
     })
   }
 })

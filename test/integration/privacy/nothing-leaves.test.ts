@@ -9,10 +9,10 @@ import { isSha256 } from '../../../src/base/digest.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isAheadStatus } from '../../../src/status/ahead-status.ts'
 import { isJobList } from '../../../src/status/job-listing.ts'
-import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { workersOf } from '../../lab/nodes.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 import { undo } from '../undo.ts'
 import { startRecordingPeer } from './recording-peer.ts'
@@ -59,10 +59,11 @@ async function recordedNode(t: TestContext) {
   const stop = () => mustRun([HG, 'node', 'stop'], { env })
   const start = async () => {
     await mustRun([HG, 'node', 'start', '--detach', '--slots', '0', '--peer', peer.address], { env })
-    await eventually('the peer offers gcc', WAIT_MS, async () => {
-      const hasJoined = (await ask('status', isNodeStatus))?.peers === 1
-      return hasJoined && /^recorder .*gcc/m.test((await run('.', HG, 'peers')).stdout)
-    })
+    await eventually('the peer offers gcc', WAIT_MS, async () =>
+      (await workersOf(home)).some(
+        ({ self, toolchains }) => !self && toolchains.some(({ version }) => version.includes('gcc')),
+      ),
+    )
   }
   undo(t, stop)
   await start()

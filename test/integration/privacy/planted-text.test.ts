@@ -8,14 +8,13 @@ import { ifThere } from '../../../src/base/if-there.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { MARKER_NAME } from '../../../src/scheduler/privacy/marker.ts'
 import { isJobList } from '../../../src/status/job-listing.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes, nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { RUST_PATH, skip, Workspace } from '../rust/workspace.ts'
 import { undo } from '../undo.ts'
 import { plantedIn } from './planted-text.ts'
 import { startRecordingStorage } from './recording-storage.ts'
 
-const WAIT_MS = 60_000
 const KINDS = [
   'source',
   'header',
@@ -125,12 +124,9 @@ test('no text of a private input reaches a peer, a bucket or an export', { skip 
   await run(secret, 'hgbuild sh -e archives.sh')
   await stopLoopbackNodes([client])
   await run(first, `hg node start --detach --slots 0 --peer 127.0.0.1:${worker.status.port}`)
-  let messages = ''
-  await eventually('the worker compiles Rust', WAIT_MS, async () => {
-    const { exitCode, stderr } = await first.fromScratch('hgbuild --no-fallback cargo check || ! sleep 1')
-    messages += stderr
-    return exitCode === 0
-  })
+  await nodesReady(client, worker)
+  let messages = await run(first, 'hgbuild cargo check')
+  await toolchainsFetched(client)
   await run(open, 'hgbuild --no-fallback sh -e archives.sh')
   for (const project of [secret, open])
     messages += await run(project, 'hgbuild cargo build && cd inner && hgbuild make -C .. outside.o')
@@ -145,13 +141,12 @@ test('no text of a private input reaches a peer, a bucket or an export', { skip 
         .filter((entry) => entry.isFile())
         .flatMap(({ parentPath, name }) => ifThere(() => readFileSync(join(parentPath, name))) ?? []),
   }
+  await flushNodes(client, worker)
   const expected = KINDS.map((kind) => `OPEN_${kind}_`).sort()
   const jobs = (await agentOf(client.status.home, systemClock)('jobs', isJobList)) ?? []
   const places = jobs.map(({ subject, peer, reason }) => `${subject}: ${peer ?? reason}`).join('\n')
   for (const [name, received] of Object.entries(receivers)) {
     const texts = () => [...new Set(received().flatMap(plantedIn))].sort()
-    if (name === 'peer')
-      await eventually('the replica has the open results', WAIT_MS, () => texts().length >= KINDS.length)
     assert.deepEqual(texts(), expected, `the ${name} has ${texts()}\n${places}`)
   }
 })

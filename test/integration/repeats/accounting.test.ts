@@ -3,12 +3,11 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { test } from 'node:test'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { RepeatFolder } from './repeat-folder.ts'
 
 const COMPILE = 'cd p && hgbuild gcc -c a.c'
-const WRITTEN_MAX_MS = 5_000
 
 function rowsOf(folder: RepeatFolder, file: string, query: string) {
   const database = new DatabaseSync(join(folder.home, file), { readOnly: true })
@@ -21,7 +20,7 @@ function rowsOf(folder: RepeatFolder, file: string, query: string) {
 
 test('the node accounts for a hit that a launcher has served', { skip: programsMissing('gcc') }, async (t) => {
   const folder = new RepeatFolder(t, { 'p/a.c': '#include "a.h"\n', 'p/a.h': 'int a;\n', 'p/b.c': 'int b;\n' })
-  await folder.untilRepeated(COMPILE, 1)
+  await folder.assertRepeated(COMPILE, 1)
 
   await t.test('in the recipes for compiling on save, also after they were forgotten', async () => {
     const recipes = () => rowsOf(folder, 'recipes.sqlite', 'SELECT built_at, length(reads) / 4 AS files FROM recipes')
@@ -30,7 +29,8 @@ test('the node accounts for a hit that a launcher has served', { skip: programsM
     for (const round of ['stored', 'renewed']) {
       const began = Date.now()
       assert.equal(await folder.repeatedBy(COMPILE), 1)
-      await eventually(`the recipe is ${round}`, WRITTEN_MAX_MS, () => Number(recipes()[0]?.['built_at']) >= began)
+      await flushNodes(folder)
+      assert.ok(Number(recipes()[0]?.['built_at']) >= began, `the recipe is ${round}`)
       assert.equal(recipes()[0]?.['files'], 2)
     }
   })

@@ -75,7 +75,7 @@ test('a launcher notices a change of', { skip: programsMissing('gcc', 'clang'), 
     return { name, ...steps, folder: `case${at}`, plain: compile(''), ours: compile('hgbuild') }
   })
   for (const each of cases) await folder.run('sh', '-ec', `mkdir ${each.folder}; cd ${each.folder}; ${each.setUp}`)
-  await folder.untilRepeated(cases.map(({ ours }) => ours).join(' && '), cases.length)
+  await folder.assertRepeated(cases.map(({ ours }) => ours).join(' && '), cases.length)
 
   for (const each of cases) {
     await t.test(each.name, async () => {
@@ -92,7 +92,7 @@ test('a launcher notices a change of', { skip: programsMissing('gcc', 'clang'), 
 
   await t.test('an output that becomes a symlink', async () => {
     folder.write('a.c', 'int a;\n')
-    await folder.untilRepeated('hgbuild gcc -c a.c', 1)
+    await folder.assertRepeated('hgbuild gcc -c a.c', 1)
     assert.equal(await folder.repeatedBy('ln -sf /dev/null a.o && hgbuild gcc -c a.c'), 0)
   })
 })

@@ -17,7 +17,7 @@ const HEAD_BYTES = 12
 test('a damaged record never leads to another object', { skip: programsMissing('gcc') }, async (t) => {
   const files = { 'include/a.h': 'int a = 1;\n', 'a.c': '#include "a.h"\n' }
   const folder = new RepeatFolder(t, files, UNCHECKED)
-  await folder.untilRepeated(COMPILE, 1)
+  await folder.assertRepeated(COMPILE, 1)
   const expected = folder.take('a.o')
   const [path = ''] = folder.records()
   const name = (basename(dirname(path)) + basename(path)) as Sha256Hex
@@ -46,5 +46,5 @@ test('a damaged record never leads to another object', { skip: programsMissing('
     assert.deepEqual([exitCode, stderr], [0, '[cache local]\n'], `seed ${seed}`)
     assert.deepEqual(folder.take('a.o'), expected, `seed ${seed}`)
   }
-  await folder.untilRepeated(COMPILE, 1)
+  await folder.assertRepeated(COMPILE, 1)
 })

@@ -20,7 +20,7 @@ function commandOf({ clean, build, show }: Build, prefix: string, around = (scri
 
 /** Waits for a build's records. Launchers must then serve all its calls while the node is stopped. */
 async function assertServedWithoutNode(folder: RepeatFolder, build: Build): Promise<void> {
-  await folder.untilRepeated(commandOf(build, 'hgbuild'), build.calls)
+  await folder.assertRepeated(commandOf(build, 'hgbuild'), build.calls)
   const pid = await folder.pid()
   const stopping = (script: string) => `kill -STOP ${pid}; ${script}; kill -CONT ${pid}`
   assert.equal(await assertAsPlain(folder, build, stopping), build.calls)
@@ -38,7 +38,7 @@ async function assertAsPlain(folder: RepeatFolder, build: Build, around?: (scrip
 /** Makes each change in turn, after which launchers may serve only the given number of calls. */
 async function assertNoticed(folder: RepeatFolder, build: Build, changes: Readonly<Record<string, number>>) {
   for (const [change, unaffected] of Object.entries(changes)) {
-    await folder.untilRepeated(commandOf(build, 'hgbuild'), build.calls)
+    await folder.assertRepeated(commandOf(build, 'hgbuild'), build.calls)
     await folder.run('sh', '-ec', `cd p; ${change}`)
     assert.equal(await assertAsPlain(folder, build), unaffected, change)
   }
@@ -111,7 +111,7 @@ test('launchers serve a link whose objects were written again', { skip: withoutE
   }
   await assertServedWithoutNode(folder, build)
   await assertNoticed(folder, build, { 'gcc -O2 -c b.c; ar rc 1/libb.a b.o': 0, 'gcc -O2 -c a.c -o 1/a.o': 0 })
-  await folder.untilRepeated(commandOf(build, 'hgbuild'), 1)
+  await folder.assertRepeated(commandOf(build, 'hgbuild'), 1)
   assert.equal(await assertAsPlain(folder, { ...build, clean: 'rm app && touch app && chmod 600 app' }), 0)
 })
 

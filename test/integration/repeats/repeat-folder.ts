@@ -1,19 +1,16 @@
 import assert from 'node:assert/strict'
 import { globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemClock } from '../../../src/base/clock.ts'
 import { RECORDS_FOLDER } from '../../../src/base/record-constants.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isStats, type Stats } from '../../../src/status/job-listing.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { type CommandResult, runCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
 import { nextFileTime } from '../../lab/file-time.ts'
+import { askNode, flushNodes } from '../../lab/nodes.ts'
 import { BuildFolder } from '../build-folder.ts'
 
 const BIN = join(import.meta.dirname, '../../../bin')
 export const HGBUILD = join(BIN, 'hgbuild')
-const RECORDED_MAX_MS = 8_000
 
 /** A project with a node of its own, for tests of the hits that launchers serve by themselves. */
 export class RepeatFolder extends BuildFolder {
@@ -26,15 +23,12 @@ export class RepeatFolder extends BuildFolder {
   }
 
   async stats(): Promise<Stats & { readonly repeated: number }> {
-    const stats = await agentOf(this.home, systemClock)('stats', isStats)
-    assert(stats, 'a node runs')
+    const stats = await askNode(this, 'stats', isStats)
     return { ...stats, repeated: stats.repeated ?? 0 }
   }
 
   async pid(): Promise<number> {
-    const status = await agentOf(this.home, systemClock)('status', isNodeStatus)
-    assert(status, 'a node runs')
-    return status.pid
+    return (await askNode(this, 'status', isNodeStatus)).pid
   }
 
   records(): readonly string[] {
@@ -57,12 +51,12 @@ export class RepeatFolder extends BuildFolder {
     return (await this.stats()).repeated - before
   }
 
-  /** Repeats a shell command until launchers serve this many of its calls. */
-  async untilRepeated(command: string, calls: number): Promise<void> {
-    await this.shell(command)
-    // The node writes some records only when it has had no call for half a second.
-    const isRepeated = async () => (await this.repeatedBy(command)) === calls
-    await eventually(`${calls} calls of ${command} are repeated`, RECORDED_MAX_MS, isRepeated, 700)
+  /** Runs a shell command twice. Launchers must serve this many calls of the second run. */
+  async assertRepeated(command: string, calls: number): Promise<void> {
+    const { exitCode, stderr } = await this.shell(command)
+    assert.equal(exitCode, 0, stderr)
+    await flushNodes(this)
+    assert.equal(await this.repeatedBy(command), calls, `the repeated calls of ${command}`)
   }
 
   /** Runs `work` while the node is stopped. A launcher that asked it would give up and compile. */

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict'
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { test } from 'node:test'
-import { systemClock } from '../../../src/base/clock.ts'
 import type { Sha256Hex } from '../../../src/base/digest.ts'
-import { TIMESTAMP_GRANULE_MS } from '../../../src/base/settled.ts'
 import { versionsIn } from '../../../src/scheduler/repeats/record-format.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { filesSettle } from '../../lab/file-time.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
@@ -51,7 +50,8 @@ test('hits do not wait for the node', { skip }, async (t) => {
 
   await t.test('in the second build', async () => {
     assert.match((await folder.shell(BUILD)).stderr, /unused/)
-    await eventually('the calls have records', 8_000, () => folder.records().length === 3)
+    await flushNodes(folder)
+    assert.equal(folder.records().length, 3)
     await assertBuildsWithoutNode(folder)
     assert.match(await folder.hg('jobs'), /cache local.* a\.c/)
   })
@@ -63,7 +63,7 @@ test('hits do not wait for the node', { skip }, async (t) => {
 
   await t.test('after a fresh clone, for one read of each file', async () => {
     await folder.run('sh', '-c', 'mv p old && cp -R old p')
-    await systemClock.sleep(TIMESTAMP_GRANULE_MS + 100)
+    await filesSettle()
     await folder.shell('cd p && strace -f -e trace=openat -o ../trace hgbuild make')
     assert.equal(folder.read('trace').match(/"shared\.h"/g)?.length, 1)
     await assertBuildsWithoutNode(folder)
@@ -73,27 +73,27 @@ test('hits do not wait for the node', { skip }, async (t) => {
     folder.write('p/include/shared.h', '#define SHARED 2\n')
     assert.equal(await folder.repeatedBy(BUILD), 0)
     assert.match(await folder.hg('why', 'c.c'), /shared\.h/)
-    await folder.untilRepeated(BUILD, 3)
+    await folder.assertRepeated(BUILD, 3)
     folder.write('p/include/shared.h', PROJECT['p/include/shared.h'])
     await assertBuildsWithoutNode(folder)
   })
 
   await t.test('with another value of a harmless variable, once the node has seen that', async () => {
     const both = 'cd p && hgbuild gcc -Iinclude -c c.c && hgbuild gcc -Iinclude -c a.c'
-    await folder.untilRepeated(`export SESSION=1; ${both}`, 2)
+    await folder.assertRepeated(`export SESSION=1; ${both}`, 2)
     const [first, second] = both.split(' && hgbuild').slice(1)
-    await folder.untilRepeated(`export SESSION=2; cd p && hgbuild${first}`, 1)
+    await folder.assertRepeated(`export SESSION=2; cd p && hgbuild${first}`, 1)
     assert.equal(await folder.repeatedBy(`export SESSION=2; cd p && hgbuild${second}`), 1)
   })
 
   await t.test('with warnings in an English locale, and for this processor', async () => {
     const compile = 'cd p && LC_ALL=en_US.UTF-8 hgbuild gcc -Wall -march=native -Iinclude -c a.c'
-    await folder.untilRepeated(compile, 1)
+    await folder.assertRepeated(compile, 1)
     assert.equal((await folder.shell(compile)).stderr, (await folder.shell(compile.replace('hgbuild', ''))).stderr)
   })
 
   await t.test('and the next node counts those that a killed one has not read', async () => {
-    await folder.untilRepeated(ONE, 1)
+    await folder.assertRepeated(ONE, 1)
     const pid = await folder.pid()
     process.kill(pid, 'SIGSTOP')
     assert.equal((await folder.shell(ONE)).stderr, '[cache local]\n')
@@ -113,18 +113,18 @@ test('commands take effect at the next call', { skip }, async (t) => {
   }
   for (const [name, command] of Object.entries(commands)) {
     await t.test(name, async () => {
-      await folder.untilRepeated(ONE, 1)
+      await folder.assertRepeated(ONE, 1)
       assert.equal(await folder.repeatedBy(`(${command}) && ${ONE}`), 0)
     })
   }
 
   await t.test('a variable that may mean --no-remote', async () => {
-    await folder.untilRepeated(ONE, 1)
+    await folder.assertRepeated(ONE, 1)
     assert.equal(await folder.repeatedBy(ONE, { HG_NO_REMOTE: '1' }), 0)
   })
 
   await t.test('stopping the node', async () => {
-    await folder.untilRepeated(ONE, 1)
+    await folder.assertRepeated(ONE, 1)
     await folder.stopNode()
     assert.match((await folder.shell(ONE, { HG_NODE_STARTED: '1' })).stderr, /^\[local/)
   })
@@ -132,7 +132,7 @@ test('commands take effect at the next call', { skip }, async (t) => {
 
 test('records count towards the size of the cache', { skip }, async (t) => {
   const folder = new RepeatFolder(t, PROJECT)
-  await folder.untilRepeated(ONE, 1)
+  await folder.assertRepeated(ONE, 1)
   const stats = JSON.parse(await folder.hg('cache', 'stats', '--json'))
   assert.equal(stats.records, 1)
   assert.ok(stats.bytes >= 2 * 4096 + statSync(folder.records()[0] ?? '').size)
@@ -142,7 +142,7 @@ test('records count towards the size of the cache', { skip }, async (t) => {
 
 test('a node that checks records fails a call whose record has another answer', { skip }, async (t) => {
   const folder = new RepeatFolder(t, PROJECT, { HG_LAUNCHER_HITS: 'check' })
-  await folder.untilRepeated(ONE, 1)
+  await folder.assertRepeated(ONE, 1)
   const [path = ''] = folder.records()
   const record = readFileSync(path)
   for (const { details } of versionsIn((basename(dirname(path)) + basename(path)) as Sha256Hex, record))

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, utimesSyn
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { eventually } from '../../lab/eventually.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { SLOW, skip, Workspace } from './workspace.ts'
 
@@ -31,7 +31,8 @@ suite('the cache for Rust', { skip }, () => {
     mesh = await startOracleMesh('alone')
     // A call waits only so long for a toolchain to be identified.
     const first = workspace().crate('top', '')
-    await eventually('rustc is identified', 60_000, () => first.expect({ top: 'cache' }))
+    await first.fromScratch('hgbuild cargo build -q')
+    await flushNodes(mesh)
   })
 
   test('libraries, programs and build scripts are cached with their warnings, and the scripts still run', async () => {

@@ -3,10 +3,8 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { systemClock } from '../../../src/base/clock.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
-import { isJobList } from '../../../src/status/job-listing.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { flushNodes, jobsOfBuild } from '../../lab/nodes.ts'
 import { macCodePath } from '../../lab/simulated-mac.ts'
 import { NEWEST_RUST_BIN } from '../../setup/rust-toolchain.ts'
 import { homebrewRustup, RUSTUP } from './installations.ts'
@@ -15,8 +13,8 @@ import { skip, Workspace } from './workspace.ts'
 test('on the simulated Mac, libraries are cached, and macros and links run untouched', { skip }, async (t) => {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
   const home = join(root, 'state')
-  const jobsOf = async (build: string) =>
-    ((await agentOf(home, systemClock)('jobs', isJobList, { last: 100 })) ?? []).filter((job) => job.build === build)
+  bringKnownCompilers(home)
+  const jobsOf = (build: string) => jobsOfBuild(home, build)
   const project = new Workspace(root, { jobsOf, env: { HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0' } }, 'newest')
   project.firstInPath(`${macCodePath(root, []).program}/bin`)
   if (RUSTUP) project.firstInPath(homebrewRustup(join(root, 'keg'), NEWEST_RUST_BIN))
@@ -25,7 +23,9 @@ test('on the simulated Mac, libraries are cached, and macros and links run untou
     rmSync(root, { recursive: true, force: true })
   })
   await project.crate('top', '').run('hg node start --detach')
-  await eventually('rustc is identified', 30_000, () => project.expect({ top: 'cache' }))
+  await project.fromScratch('hgbuild cargo build -q')
+  await flushNodes(home)
+  await project.expect({ top: 'cache' })
 
   const rounds = [{ top: 'host-specific' }, { top: 'cache' }]
   const { outputs } = await project

@@ -3,7 +3,6 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { eventually } from '../../lab/eventually.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { undo } from '../undo.ts'
 import { RUST_PATH, skip, Workspace } from './workspace.ts'
@@ -22,11 +21,7 @@ test('hgbuild --verify cargo', { skip }, async (t) => {
   undo(t, () => stopLoopbackNodes([client]))
   const workspace = (source: string) =>
     new Workspace(root, { env: client.env, jobsOf: async () => [] }).crate('top', source)
-  await eventually(
-    'the worker has rustc',
-    120_000,
-    async () => (await workspace('').run('hgbuild --no-fallback cargo check -q || ! sleep 1')).exitCode === 0,
-  )
+  await workspace('').untilPeerCompiles()
 
   /** Resolves to the summary of a build that must end as plain cargo does. */
   async function verify(project: Workspace): Promise<string> {

@@ -4,7 +4,7 @@ import { basename, join, resolve } from 'node:path'
 import { sha256 } from '../../../src/base/digest.ts'
 import { parseSubject } from '../../../src/base/tool-names.ts'
 import { runCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { toolchainsFetched } from '../../lab/nodes.ts'
 import { NEWEST_RUST_BIN, NEXT_CARGO, RUST_BIN } from '../../setup/rust-toolchain.ts'
 import { writeFile } from '../clang-tidy/project.ts'
 import { machineEnvironment, type OracleMesh } from '../oracle/oracle-mesh.ts'
@@ -58,13 +58,9 @@ export class Workspace {
 
   /** A peer identifies its toolchains only when a client has used one. */
   async untilPeerCompiles(): Promise<void> {
-    await eventually('a peer has rustc', 180_000, async () => {
-      const { exitCode, stderr } = await this.crate('top', '').fromScratch(
-        'hgbuild --no-fallback cargo check -q || ! sleep 2',
-      )
-      assert.equal(exitCode, 0, stderr)
-      return true
-    })
+    const { exitCode, stderr } = await this.crate('top', '').fromScratch('hgbuild --recache cargo check -q')
+    assert.equal(exitCode, 0, stderr)
+    await toolchainsFetched(this)
   }
 
   write(name: string, text: string): this {
@@ -98,10 +94,7 @@ export class Workspace {
     builds += 1
     const build = `rust-${builds}`
     const outcome = await this.fromScratch(command, { HG_BUILD: build })
-    const jobs = await eventually(`the jobs are logged: ${outcome.stderr}`, 5_000, async () => {
-      const logged = (await this.#mesh.jobsOf(build)).filter(({ compile }) => compile)
-      return logged.length >= Object.keys(places).length && logged
-    })
+    const jobs = (await this.#mesh.jobsOf(build)).filter(({ compile }) => compile)
     const found = jobs.map(({ subject, peer, cache, reason }) => [
       /(\w+)\/src\//.exec(subject)?.[1] ?? parseSubject(subject).source,
       peer ?? (cache === null ? reason : 'cache'),
@@ -109,7 +102,7 @@ export class Workspace {
     assert.deepEqual(
       Object.fromEntries(found),
       places,
-      JSON.stringify(jobs.map(({ phases: _, ...job }) => Object.values(job).filter(Boolean))),
+      outcome.stderr + JSON.stringify(jobs.map(({ phases: _, ...job }) => Object.values(job).filter(Boolean))),
     )
     return outcome
   }

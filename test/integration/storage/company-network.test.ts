@@ -10,12 +10,12 @@ import { messageOf } from '../../../src/base/errors.ts'
 import { openS3Bucket } from '../../../src/cache/remote/s3-bucket.ts'
 import { causeOf } from '../../../src/cli/storage-causes.ts'
 import { type Running, startCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { eventually, NotYet } from '../../lab/eventually.ts'
 import { missingPrograms } from '../../setup/install-packages.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { NEVER } from '../../unit/cache/remote/runner.ts'
 import { awsEnvironment, BUCKET, minioCall } from './minio.ts'
-import { SmallProject } from './small-project.ts'
+import { PATIENT, SmallProject } from './small-project.ts'
 
 const WAIT_MAX_MS = 180_000
 const RUN_MAX_MS = 1_800_000
@@ -53,7 +53,11 @@ describe('MinIO with a private certificate authority, behind tinyproxy', { skip 
       HTTPS_PROXY: `http://ci:hunter2@${proxy}`,
     }
     const bucket = await open()
-    const write = () => bucket.put('ready', Uint8Array.of(1), NEVER).then(() => true)
+    const write = () =>
+      bucket.put('ready', Uint8Array.of(1), NEVER).then(
+        () => true,
+        (error: unknown) => new NotYet(error),
+      )
     await eventually('MinIO serves', WAIT_MAX_MS, write).finally(bucket.close)
   })
 
@@ -65,9 +69,9 @@ describe('MinIO with a private certificate authority, behind tinyproxy', { skip 
 
   test('one runner’s build stores its results, and another’s restores them', async (t) => {
     const runner = async () => {
-      const project = new SmallProject(t, { ...env, HG_CACHE_REMOTE: `s3://${BUCKET}/company` })
+      const project = new SmallProject(t, { ...env, ...PATIENT, HG_CACHE_REMOTE: `s3://${BUCKET}/company` })
       const tunnelsBefore = tunnels()
-      await project.hg('node', 'start', '--detach')
+      await project.connectToStorage()
       await eventually('the node uses the proxy', WAIT_MAX_MS, async () => tunnels() > tunnelsBefore)
       return project
     }
@@ -75,11 +79,8 @@ describe('MinIO with a private certificate authority, behind tinyproxy', { skip 
     assert.match(await first.hgbuild('make'), /2 compiles: 2 here/)
     assert.match((await first.hg('cache', 'flush')).stderr, /all uploads .* are done/)
     await first.stopNode()
-    // On a busy machine, an answer may come too late.
-    const second = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
-      const next = await runner()
-      return /1 compile: 1 cached/.test(await next.hgbuild('make', 'b.o')) && next
-    })
+    const second = await runner()
+    assert.match(await second.hgbuild('make', 'b.o'), /1 compile: 1 cached/)
     assert.deepEqual(readFileSync(join(second.path, 'b.o')), readFileSync(join(first.path, 'b.o')))
     assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
   })

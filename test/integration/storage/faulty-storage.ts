@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { S3 } from '@aws-sdk/client-s3'
 import { startCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { eventually, NotYet } from '../../lab/eventually.ts'
 import { awsEnvironment, BUCKET, minioCall } from './minio.ts'
 
 export type Fault = 'none' | 'throttled' | 'full' | 'cut' | 'slow-uploads' | 'hanging' | 'echoing'
@@ -54,7 +54,8 @@ export async function startFaultyStorage(): Promise<FaultyStorage> {
     rmSync(folder, { recursive: true, force: true })
   }
   const storage: FaultyStorage = { fault: 'none', env, requests: [], direct, stop }
-  const write = () => direct.putObject({ Bucket: BUCKET, Key: 'ready', Body: 'yes' })
+  const write = () =>
+    direct.putObject({ Bucket: BUCKET, Key: 'ready', Body: 'yes' }).catch((error: unknown) => new NotYet(error))
   await eventually('MinIO serves', START_MAX_MS, write).catch(async (error: unknown) => {
     await stop()
     throw error

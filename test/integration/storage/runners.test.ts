@@ -2,12 +2,13 @@ import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, beforeEach, describe, type TestContext, test } from 'node:test'
+import { ifThere } from '../../../src/base/if-there.ts'
 import { startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { type FaultyStorage, startFaultyStorage } from './faulty-storage.ts'
 import { BUCKET } from './minio.ts'
-import { HG, SmallProject } from './small-project.ts'
+import { HG, PATIENT, SmallProject } from './small-project.ts'
 
 const WAIT_MAX_MS = 180_000
 
@@ -44,27 +45,22 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     assert.deepEqual(storage.requests, [])
     await first.stopNode()
 
-    // On a busy machine, an answer may come too late.
-    const second = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
-      const next = await runner(t, 'shared', { HG_CACHE_REMOTE_MODE: 'read-only' }).connectToStorage()
-      return /1 compile: 1 cached/.test(await next.hgbuild('make', 'b.o')) && next
-    })
+    const second = await runner(t, 'shared', { ...PATIENT, HG_CACHE_REMOTE_MODE: 'read-only' }).connectToStorage()
+    assert.match(await second.hgbuild('make', 'b.o'), /1 compile: 1 cached/)
     assert.deepEqual(readFileSync(join(second.path, 'b.o')), readFileSync(join(first.path, 'b.o')))
     assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
   })
 
   test('a runner with another checkout and build directory gets a mapped debug build', async (t) => {
     const compile = async (build: string, mode: string) => {
-      const project = runner(t, 'mapped', { HG_CACHE_REMOTE_MODE: mode })
+      const project = runner(t, 'mapped', { ...PATIENT, HG_CACHE_REMOTE_MODE: mode })
       const maps = `-ffile-prefix-map=${project.path}=/m -ffile-prefix-map=$(CURDIR)=/m/_build`
       project.write(`${build}/Makefile`, `a.o:\n\tgcc -g ${maps} -c ${project.path}/a.c\n`)
       return { project, summary: await (await project.connectToStorage()).hgbuild('make', '-C', build) }
     }
     await (await compile('build', 'read-write')).project.stopNode()
-    const second = await eventually('a new runner has a hit', WAIT_MAX_MS, async () => {
-      const { project, summary } = await compile('out/debug', 'read-only')
-      return /1 compile: 1 cached/.test(summary) && project
-    })
+    const { project: second, summary } = await compile('out/debug', 'read-only')
+    assert.match(summary, /1 compile: 1 cached/)
     assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
     const cached = readFileSync(join(second.path, 'out/debug/a.o'))
     await second.run('make', '-B', '-C', 'out/debug')
@@ -117,7 +113,12 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     project.write('Makefile', 'all: a.o\n\t@echo $$PPID >make.pid\n')
     storage.fault = 'hanging'
     const build = startCommand([`${HG}build`, 'make'], { cwd: project.path, env: project.env })
-    await eventually('make has ended', WAIT_MAX_MS, async () => !existsSync(`/proc/${project.read('make.pid').trim()}`))
+    const pid = await eventually(
+      'make runs',
+      WAIT_MAX_MS,
+      () => ifThere(() => project.read('make.pid').trim()) || undefined,
+    )
+    await eventually('make has ended', WAIT_MAX_MS, () => !existsSync(`/proc/${pid}`))
     await eventually('hgbuild has ended', WAIT_MAX_MS, async () => {
       if (build.alive()) build.kill('SIGTERM')
       return !build.alive()

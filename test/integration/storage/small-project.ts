@@ -11,6 +11,9 @@ export const HG = join(import.meta.dirname, '../../../bin/hg')
 
 const CONNECT_MAX_MS = 180_000
 
+/** For a node whose hits in the storage are counted. By default, it compiles rather than wait for a slow answer. */
+export const PATIENT = { HG_LOOKUP_GRACE_MS: '10000' } as const
+
 const FILES = {
   Makefile: 'all: a.o b.o\n',
   'a.c': 'int a(void) { return 1; }\n',

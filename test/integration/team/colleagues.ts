@@ -2,11 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { systemClock } from '../../../src/base/clock.ts'
-import { agentOf } from '../../../src/cli/agent-client.ts'
-import { isWorkerList } from '../../../src/status/snapshot.ts'
 import { describeResult, runCommand } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
 import { nextFileTime } from '../../lab/file-time.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 
@@ -26,12 +22,6 @@ export async function startColleagues() {
   const flags = ['--lookup-grace-ms', '10000', '--ahead', 'off']
   const one = await startLoopbackNode(folder, 'one', { flags })
   const two = await startLoopbackNode(folder, 'two', { flags, others: [one] })
-  for (const { status } of [one, two])
-    await eventually(
-      'the nodes meet',
-      20_000,
-      async () => (await agentOf(status.home, systemClock)('peers', isWorkerList))?.length === 2,
-    )
   let projects = 0
   return {
     checkOut(): readonly [Checkout, Checkout] {

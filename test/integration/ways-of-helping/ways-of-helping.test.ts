@@ -16,10 +16,11 @@ import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import { sha256 } from '../../../src/base/digest.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
-import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
+import type { JobStatus } from '../../../src/status/job-listing.ts'
 import { isPeerFailureList } from '../../../src/status/peer-failure-listing.ts'
 import { mustRun } from '../../lab/command.ts'
-import { eventually } from '../../lab/eventually.ts'
+import { eventually, NotYet } from '../../lab/eventually.ts'
+import { flushNodes, jobsOfBuild } from '../../lab/nodes.ts'
 import { labMissing, programsMissing } from '../../lab/support.ts'
 import { withOtherBuilds, withoutCompilers } from '../../lab/without-compilers.ts'
 import { type LoopbackNode, type LoopbackNodeInit, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
@@ -129,10 +130,7 @@ suite('the ways of helping', { skip }, () => {
     for (const command of commands) await mustRun([...prefix, ...command.split(' ')], { cwd, env })
     const outputs = workload.outputs.map((name) => sha256(readFileSync(join(cwd, name))))
     if (node === undefined) return { outputs, jobs: [], hasCompatibleInputs: false }
-    const all = await eventually('the calls are recorded', WITHIN_MS, async () => {
-      const jobs = (await askOf(node)('jobs', isJobList, { last: 20 }))?.filter((job) => job.build === HG_BUILD) ?? []
-      return jobs.filter(({ subject }) => !subject.includes('partition')).length >= commands.length && jobs
-    })
+    const all = await jobsOfBuild(node, HG_BUILD, 20)
     const jobs = all.filter(({ subject }) => workload.subjects.test(subject))
     // A link stays local itself, and only its partitions are distributed.
     const compiles = jobs.filter(({ compile }) => compile)
@@ -150,30 +148,45 @@ suite('the ways of helping', { skip }, () => {
     return mustRun([join(cwd, 'a.out')])
   }
 
-  /** Builds a cell until its work is done in the documented place. Every attempt must give the outputs of a plain build. */
+  /** A cell's work must be done in the documented place, and give the outputs of a plain build. */
   async function check(cell: Cell, second: LoopbackNode | undefined): Promise<void> {
     const { way, compiler, work, language, expected } = cell
     const isHelped = (job: JobStatus) =>
       second
         ? job.cache !== null && job.producer !== second.status.name
         : job.peer === way && !job.compatible === (way !== 'Compatible')
-    const outputs: [actual: readonly string[], plain: readonly string[]][] = []
-    const attempt = async () => {
-      const round = second ? builds : 0
-      const key = [compiler, work, language, round].join()
-      const plain = plainOutputs.get(key) ?? (await build(cell, round)).outputs
-      plainOutputs.set(key, plain)
-      if (second) await build(cell, round, client)
-      const built = await build(cell, round, second ?? client)
-      if (built.jobs.some((job) => job.compatible)) outputs.push([[await resultOfProgram(cell)], ['9']])
-      else if (!built.hasCompatibleInputs) outputs.push([built.outputs, plain])
-      const places = new Set(built.jobs.map((job) => (isHelped(job) ? 'yes' : (job.reason ?? JSON.stringify(job)))))
-      if (places.delete('declined-before')) places.add('peers-unable') // The client remembers a refusal.
-      assert.deepEqual([...places], [expected])
-      return true
+    const round = second ? builds : 0
+    const key = [compiler, work, language, round].join()
+    const plain = plainOutputs.get(key) ?? (await build(cell, round)).outputs
+    plainOutputs.set(key, plain)
+    const compared = async (each: Cell, node: LoopbackNode) => {
+      const { jobs, outputs, hasCompatibleInputs } = await build(each, round, node)
+      if (jobs.some((job) => job.compatible)) assert.equal(await resultOfProgram(cell), '9')
+      else if (!hasCompatibleInputs) assert.deepEqual(outputs, plain)
+      return jobs
     }
-    await eventually(`the place is ${expected}`, WITHIN_MS, attempt, RETRY_MS)
-    for (const [actual, plain] of outputs) assert.deepEqual(actual, plain)
+    // A first build fills the cache, or starts the probes of compatible compilers.
+    if (second || (way === 'Compatible' && expected === 'yes')) {
+      await compared({ ...cell, expected: 'anywhere' }, client)
+      await flushNodes(client)
+    }
+    // These workers fetch or compare a compiler only once a build has asked for it.
+    const isNotYet = (place: string) =>
+      ['Shipped', 'Equivalent'].includes(way) &&
+      place !== expected &&
+      ['no-toolchain', 'toolchain-in-transit'].includes(place)
+    const places = await eventually(
+      'the worker has the compiler',
+      WITHIN_MS,
+      async () => {
+        const jobs = await compared(cell, second ?? client)
+        const found = jobs.map((job) => (isHelped(job) ? 'yes' : (job.reason ?? JSON.stringify(job))))
+        return found.some(isNotYet) ? new NotYet(found) : new Set(found)
+      },
+      RETRY_MS,
+    )
+    if (places.delete('declined-before')) places.add('peers-unable') // The client remembers a refusal.
+    assert.deepEqual([...places], [expected])
   }
 
   for (const [way, { worker }] of Object.entries(WAYS)) {
@@ -181,7 +194,13 @@ suite('the ways of helping', { skip }, () => {
       const nodes: LoopbackNode[] = []
       before(async () => {
         nodes.push(await start(way, { ...worker, others: [client], flags: [...SLOTS, ...(worker.flags ?? [])] }))
-        if (way === 'Cache') nodes.push(await start('second', { others: [client, ...nodes], flags: ['--slots', '0'] }))
+        if (way === 'Cache')
+          nodes.push(
+            await start('second', {
+              others: [client, ...nodes],
+              flags: ['--slots', '0', '--lookup-grace-ms', '10000'],
+            }),
+          )
       })
       after(() => stopLoopbackNodes(nodes))
 
