@@ -15,7 +15,7 @@ import {
   type StoreArea,
 } from './cache-file.ts'
 import { CacheIndex } from './cache-index.ts'
-import type { Disk } from './disk.ts'
+import { type Disk, DiskError } from './disk.ts'
 import { ImportMarks } from './import-marks.ts'
 import { SavedUses } from './saved-uses.ts'
 
@@ -201,15 +201,23 @@ export class CacheFiles {
     this.#temporary += 1
     const temporary = `${this.#folder}/${TEMPORARY_FOLDER}/${this.#run}-${this.#temporary}`
     const path = `${this.#folder}/${pathOf(area, name)}`
-    try {
+    const write = async () => {
       await this.#makeFolder(TEMPORARY_FOLDER)
       await this.#makeFolder(folderOf(area, name))
       await this.#disk.write(temporary, bytes)
       await this.#disk.rename(temporary, path)
+    }
+    try {
+      await write().catch(async (error: unknown) => {
+        if (!(error instanceof DiskError) || error.reason.errno !== 'ENOENT') throw error
+        this.#foldersMade.clear() // One of them has been deleted.
+        await this.#disk.remove(temporary)
+        await write()
+      })
     } catch (error) {
       this.counts.unwritten += 1
       this.#log.debug('the cache could not store a file', { why: messageOf(error) })
-      this.#foldersMade.clear() // They may have been deleted.
+      this.#foldersMade.clear() // They may have been replaced.
       await this.#disk.remove(temporary).catch(() => undefined) // The next start removes it.
       return false
     }
