@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { globSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { RECORDS_FOLDER } from '../../../src/base/record-constants.ts'
 import { isStats, type Stats } from '../../../src/status/job-listing.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { type CommandResult, runCommand } from '../../lab/command.ts'
 import { nextFileTime } from '../../lab/file-time.ts'
-import { askNode, flushNodes } from '../../lab/nodes.ts'
+import { askNode, flushNodes, nodeListens } from '../../lab/nodes.ts'
 import { BuildFolder } from '../build-folder.ts'
 
 const BIN = join(import.meta.dirname, '../../../bin')
@@ -53,6 +53,9 @@ export class RepeatFolder extends BuildFolder {
 
   /** Runs a shell command twice. Launchers must serve this many calls of the second run. */
   async assertRepeated(command: string, calls: number): Promise<void> {
+    // A call that starts the node has another environment than later ones, so its record would not serve them.
+    if (!existsSync(join(this.home, 'agent.sock'))) await this.hgbuild('true')
+    await nodeListens(this)
     const { exitCode, stderr } = await this.shell(command)
     assert.equal(exitCode, 0, stderr)
     await flushNodes(this)

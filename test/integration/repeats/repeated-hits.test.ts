@@ -88,6 +88,7 @@ test('hits do not wait for the node', { skip }, async (t) => {
 
   await t.test('with warnings in an English locale, and for this processor', async () => {
     const compile = 'cd p && LC_ALL=en_US.UTF-8 hgbuild gcc -Wall -march=native -Iinclude -c a.c'
+    await folder.shell(compile) // The first warning makes the node find out whether this locale is installed.
     await folder.assertRepeated(compile, 1)
     assert.equal((await folder.shell(compile)).stderr, (await folder.shell(compile.replace('hgbuild', ''))).stderr)
   })
