@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { describeResult, runCommand, startCommand } from '../lab/command.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { nodeListens } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -37,6 +38,7 @@ test('a service is installed, may be installed again, starts a node by itself, a
   assert.deepEqual(JSON.parse(await hg('service', 'status', '--json')), { installed: true, active: true, file: unit })
 
   const { command, variables } = readUnit(written)
+  bringKnownCompilers(env.HG_HOME)
   const node = startCommand(command, { cwd: '/', env: variables })
   undo(t, async () => {
     node.kill('SIGTERM')

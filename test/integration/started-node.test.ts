@@ -9,6 +9,7 @@ import { logFile } from '../../src/cli/nodes/log-file.ts'
 import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { describeResult, runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { BuildFolder } from './build-folder.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -21,6 +22,7 @@ test('a node that a build starts lives on without holding any of the build’s d
   const home = join(folder, 'home')
   mkdirSync(home)
   writeFileSync(join(folder, 'a.c'), 'int a;\n')
+  bringKnownCompilers(home)
   const env = { ...machineEnvironment(), HG_HOME: home, HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' }
   undo(t, () => runCommand([join(BIN, 'hg'), 'node', 'stop'], { env }))
 

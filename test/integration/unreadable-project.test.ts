@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { mustRun, runCommand } from '../lab/command.ts'
+import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
@@ -31,6 +32,7 @@ test('a node that may not read the project fails no build, and hg doctor says so
     HG_PORT: '0',
     HG_HTTP_PORT: '0',
   }
+  bringKnownCompilers(env.HG_HOME)
   await mustRun(['setpriv', ...WITH_FEWER_RIGHTS, HG, 'node', 'start', '--detach'], { cwd: folder, env })
   undo(t, () => mustRun([HG, 'node', 'stop'], { cwd: folder, env }))
 

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
 import { mustRun, type Running, startCommand } from '../../lab/command.ts'
 import { bringKnownCompilers, keepKnownCompilers } from '../../lab/known-compilers.ts'
+import { IS_LARGE_MACHINE, SIXTEEN_CORES } from '../../lab/large-machine.ts'
 import { jobsOfBuild, nodeListens, nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { RUNNER_ENVIRONMENT } from '../../lab/runner-environment.ts'
 import { withoutCompilers } from '../../lab/without-compilers.ts'
@@ -82,6 +83,7 @@ async function startMesh(
         {
           env: {
             ...machineEnvironment(),
+            ...(IS_LARGE_MACHINE && SIXTEEN_CORES),
             ...(name === 'worker' && workerEnv),
             HG_HOME: home,
             HG_PORT: '0',

@@ -22,6 +22,13 @@ test('a peer that has not compiled yet is taken to be fast, and again when it wa
   assert.equal(relativeSpeeds.of(A), 1)
 })
 
+test('without measuring, only the speed of the cores counts', () => {
+  const relativeSpeeds = new RelativeSpeeds({ clock: new SimClock(), speedOf: () => 2 }, { measures: false })
+  relativeSpeeds.noteAt(A, 300, 3_000)
+  relativeSpeeds.noteLocal(300, 3_000)
+  assert.deepEqual([relativeSpeeds.of(A), relativeSpeeds.local], [2, 1])
+})
+
 test('a machine that gets busy is noticed within a few compiles', () => {
   const relativeSpeeds = new RelativeSpeeds({ clock: new SimClock() })
   relativeSpeeds.noteAt(A, 1_000, 1_000)
