@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts'
+import { statStamp } from '../../../base/file-stamp.ts'
 import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { disk } from '../../../inputs/reads.ts'
@@ -94,7 +95,8 @@ const IN_UTF8 = ['LC_ALL=C.UTF-8', 'LANGUAGE']
 function installedLocales(env: ReadonlyMap<string, string>): string {
   if (!isEnglishLocale(env) || ['LOCPATH', 'NLSPATH', 'LOCALE_ARCHIVE'].some((name) => env.has(name)))
     noting()?.addObstacle('the installed translations may change')
-  return JSON.stringify(['/usr/lib/locale', '/usr/lib/locale/locale-archive'].map((path) => disk.stat(path)))
+  const stats = ['/usr/lib/locale', '/usr/lib/locale/locale-archive'].map((path) => disk.stat(path))
+  return JSON.stringify(stats.map((stat) => (typeof stat === 'object' ? [statStamp(stat), stat.period] : stat)))
 }
 
 function localeKey({ id }: Toolchain, env: ReadonlyMap<string, string>): string {

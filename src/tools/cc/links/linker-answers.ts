@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/digest.ts'
 import { baseName, tidyPath } from '../../../base/file-name.ts'
+import { statStamp } from '../../../base/file-stamp.ts'
 import { LINKER_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { loadedLibraries } from '../../../toolchain/loaded-libraries.ts'
@@ -130,7 +131,8 @@ export class LinkerAnswers {
     if (!absentLinkers.every((path) => this.#isAbsent(path, pass))) return undefined
     const argv = [linker, ...emulation(linking.stderr)] as const
     const isTest = invocation.source !== undefined
-    const key = JSON.stringify([argv, isTest, this.#files.lookup(linker, pass).stat])
+    const { stat } = this.#files.lookup(linker, pass)
+    const key = JSON.stringify([argv, isTest, stat && statStamp(stat), stat?.link, stat?.period])
     const facts = await this.#facts.get(key, () => this.#factsOf(argv, isTest, env))
     const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
     const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
