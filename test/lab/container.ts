@@ -28,7 +28,8 @@ export function withoutConfinement(folder: string): readonly string[] {
   return refusing(folder, [...REFUSED_BY_DOCKER, 'landlock_create_ruleset'])
 }
 
-function refusing(folder: string, calls: readonly string[]): readonly string[] {
+/** A command prefix under which these system calls fail with EPERM. */
+export function refusing(folder: string, calls: readonly string[]): readonly string[] {
   const input = `#include <sys/syscall.h>\n${calls.map((name) => `SYS_${name}`).join(' ')}\n`
   const numbers = execFileSync('cc', ['-E', '-P', '-'], { input, encoding: 'utf8' }).trim().split(/\s+/)
   return [buildRefuseCalls(folder), `${EPERM}`, ...numbers, '--']

@@ -49,9 +49,9 @@ export function queriesThrough(
   return {
     async ask(argv, init) {
       if (!isAbsolute(argv[0] ?? '')) return forking.ask(argv, init)
-      const { cwd, withinMs = TOOLCHAIN_QUERY_MS, maxBytes = TOOLCHAIN_ANSWER_MAX_BYTES } = init
+      const { cwd, withinMs = TOOLCHAIN_QUERY_MS, maxBytes = TOOLCHAIN_ANSWER_MAX_BYTES, runUnder = [] } = init
       const env = Object.entries(init.env).map((variable) => variable.join('='))
-      const run = (signal: AbortSignal) => runInNode(argv, { cwd, env, maxBytes }, signal)
+      const run = (signal: AbortSignal) => runInNode([...runUnder, ...argv], { cwd, env, maxBytes }, signal)
       const child = await withDeadline(clock, withinMs, stopping, run).catch(() => 'given-up' as const)
       if (child === undefined) return forking.ask(argv, init)
       if (child === 'given-up' || child.exitCode === undefined) return undefined

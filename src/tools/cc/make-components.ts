@@ -98,7 +98,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     universalCommands: new UniversalCommands(host),
     driverDecisions: { of: (query: DecisionQuery) => driverDecision(drivers, query) },
     nativeTuning: new NativeTuning({ drivers, files: disk }),
-    implicitOptions: new ImplicitOptions({ clock, drivers, files: disk }),
+    implicitOptions: new ImplicitOptions({ clock, drivers, answerChecks, files: disk }),
     diagnosticsProbe: new DiagnosticsProbe({ clock }),
     localOnlyLookups: new LookupThrottle(),
     // Version 0.1.0 announces no version.
@@ -117,8 +117,8 @@ function makeAnswerChecks({
   temporaryFolder,
 }: ClientHost): AnswerChecks {
   const directory = observerBeside(launcherPath)
-  const observer = directory && { program: join(directory, 'observe'), logDirectory: temporaryFolder, random }
-  return new AnswerChecks({ clock, table, nodeState, observer: observer || undefined })
+  const observer = directory && { program: join(directory, 'observe'), logDirectory: temporaryFolder, random, table }
+  return new AnswerChecks({ clock, nodeState, observer: observer || undefined })
 }
 
 function groupComponents(host: ClientHost): GroupComponents {

@@ -14,7 +14,7 @@ import { argsOf } from '../calls/shared-options.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
-import { AnswerChecks, type AnswerUse } from '../toolchain/answer-checks.ts'
+import { AnswerChecks } from '../toolchain/answer-checks.ts'
 import { SELECTS_INSTALLATION } from '../toolchain/driver-decision.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { buildSearchPath } from './build-search-path.ts'
@@ -81,7 +81,7 @@ interface CachedResult {
 interface Reported {
   readonly defaults: DefaultSearchPath
   /** Whether the driver would still report it. */
-  readonly isCurrent: (use: AnswerUse) => boolean
+  readonly isCurrent: (query: SearchPathQuery) => boolean
 }
 
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
@@ -93,7 +93,7 @@ export class SearchPaths {
   readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
 
   constructor({ files, processes, clock, answerChecks }: SearchPathsComponents) {
-    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock, table: files })
+    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock })
     this.#files = files
     this.#processes = processes
     this.#reported = new QueryCache(clock, SEARCH_PATHS_MAX)

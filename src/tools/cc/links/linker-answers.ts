@@ -71,7 +71,7 @@ export class LinkerAnswers {
     this.#files = files
     this.#processes = processes
     this.#clock = clock
-    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock, table: files })
+    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock })
     this.#cache = new QueryCache(clock, LINKER_ANSWERS_MAX)
     this.#facts = new QueryCache(clock, LINKER_ANSWERS_MAX)
   }

@@ -14,6 +14,7 @@ import { OPT_IN } from '../compatible/opt-in.ts'
 import { compileNeeds } from '../compatible/options.ts'
 import type { CcComponents } from '../components.ts'
 import { isExact, textObjection } from '../preprocessed/preprocess.ts'
+import type { AnswerUse } from '../toolchain/answer-checks.ts'
 import type { OptionsCall } from '../toolchain/config-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
@@ -70,7 +71,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
 
   const complete = await withDriverInputs(
     components,
-    { ...hello, family: toolchain.family, toolchain, args, env },
+    { ...hello, family: toolchain.family, toolchain, args, env, after: call.began.now },
     parsed,
   )
   const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
@@ -133,7 +134,7 @@ function aheadPlan(components: CcComponents, call: Call, invocation: CompileInvo
 /** Adds what the driver takes from files and from the environment. If that is unknown, the call is local and uncached. */
 async function withDriverInputs(
   { implicitOptions }: CcComponents,
-  call: OptionsCall,
+  call: OptionsCall & AnswerUse,
   invocation: Invocation,
 ): Promise<Invocation> {
   const complete = (compile: CompileInvocation) => implicitOptions.withInputs(call, compile)

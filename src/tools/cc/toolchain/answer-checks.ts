@@ -8,7 +8,8 @@ import type { Random } from '../../../base/random.ts'
 import { ANSWER_IN_BUILD_MS, ANSWER_OUTSIDE_BUILD_MS } from '../../../base/record-constants.ts'
 import { noting, unnoted } from '../../../inputs/dependencies.ts'
 import type { NodeState } from '../../../inputs/node-state.ts'
-import { disk, type Reads } from '../../../inputs/reads.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import { disk } from '../../../inputs/reads.ts'
 import type { QueryInit, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { type Access, parseLog } from '../../shared/observer-log.ts'
 import { installationAccesses, isAsProbed, probedPaths } from './probed-paths.ts'
@@ -21,19 +22,29 @@ import { installationAccesses, isAsProbed, probedPaths } from './probed-paths.ts
 
 export interface AnswerChecksComponents {
   readonly clock: Pick<Clock, 'now' | 'wallTime'>
-  readonly table: Reads
   readonly nodeState?: Pick<NodeState, 'confirmAnswer'>
-  readonly observer?: { readonly program: string; readonly logDirectory: string; readonly random: Random } | undefined
+  readonly observer?: QueryObserver | undefined
+}
+
+interface QueryObserver {
+  readonly program: string
+  readonly logDirectory: string
+  readonly random: Random
+  readonly table: PathTable
 }
 
 /** The call that is about to use an answer. */
 export interface AnswerUse {
   readonly env: ReadonlyMap<string, string>
-  readonly pass: number
+  /** The check of the file system that counts. By default, any that began after `after` on the monotonic clock. */
+  readonly pass?: number
+  readonly after?: number | undefined
 }
 
 export interface AnswerCheck {
   readonly isObserved: boolean
+  /** Equal for checks that look at the same paths, or confirm the same answer. */
+  readonly digest: string
   /** Whether the driver would still give this answer. If so, the grounds for that are noted. */
   holds(use: AnswerUse): boolean
 }
@@ -44,7 +55,7 @@ export interface CheckedAnswer<T> {
 }
 
 const BUILDS_MAX = 256
-const NEVER_HOLDS: AnswerCheck = { isObserved: true, holds: () => false }
+const NEVER_HOLDS: AnswerCheck = { isObserved: true, digest: '', holds: () => false }
 
 /** Runs queries whose answers depend on what else is installed, and tells for how long each answer holds. */
 export class AnswerChecks {
@@ -73,9 +84,11 @@ export class AnswerChecks {
         return run.answer
       },
     })
-    const check = runs.every((accesses) => accesses !== undefined)
-      ? this.#byPaths(runs.flat(), began)
-      : this.#byBuild(sha256(JSON.stringify([key, answer])), number)
+    const { observer } = this.#components
+    const check =
+      observer && runs.every((accesses) => accesses !== undefined)
+        ? this.#byPaths(observer, runs.flat(), began)
+        : this.#byBuild(sha256(JSON.stringify([key, answer])), number)
     check.holds(use) // The other launchers of this build need not wait for a second call.
     return { answer, check }
   }
@@ -91,15 +104,20 @@ export class AnswerChecks {
     return { answer, accesses: log.isComplete ? installationAccesses(log.accesses, argv, init) : undefined }
   }
 
-  #byPaths(accesses: readonly Access[], began: number): AnswerCheck {
-    const { table } = this.#components
+  #byPaths({ table }: QueryObserver, accesses: readonly Access[], began: number): AnswerCheck {
     const paths = unnoted(() => probedPaths(table, accesses, began))
     if (paths === undefined) return NEVER_HOLDS
     let checkedIn = -1
     return {
       isObserved: true,
-      holds: ({ pass }) => {
-        if (checkedIn < pass && !unnoted(() => paths.every((path) => isAsProbed(table, path)))) return false
+      digest: sha256(
+        paths
+          .map(({ kind, path }) => kind + path)
+          .sort()
+          .join('\0'),
+      ),
+      holds: ({ after, pass = table.passes.after(after) }) => {
+        if (checkedIn < pass && !unnoted(() => paths.every((path) => isAsProbed(table, path, pass)))) return false
         checkedIn = Math.max(checkedIn, pass)
         noting()?.observations.push(...paths)
         return true
@@ -112,6 +130,7 @@ export class AnswerChecks {
     const answeredAt = clock.wallTime() // Launchers have no other clock in common with the node.
     return {
       isObserved: false,
+      digest,
       holds: (use) => {
         const build = buildOf(use)
         const ageMs = clock.wallTime() - answeredAt

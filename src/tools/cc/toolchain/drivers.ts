@@ -64,10 +64,12 @@ export function dryRunOf(options: readonly string[], language: string): readonly
 
 /** Runs compiler drivers to learn what they would do, and caches their answers. */
 export class Drivers {
+  readonly processes: ToolchainProcesses
   readonly #components: DriversComponents
   readonly #runs: QueryCache<{ readonly cwd: string; readonly run: DriverRun | undefined }>
 
   constructor(components: DriversComponents) {
+    this.processes = components.processes
     this.#components = components
     this.#runs = new QueryCache(components.clock, DRIVER_RUNS_MAX)
   }
@@ -90,8 +92,12 @@ export class Drivers {
   }
 
   /** Like `run`, but bypasses the cache. */
-  async runAgain(call: DriverCall, { args, variables }: DriverQuery): Promise<DriverRun | undefined> {
-    const { clock, processes } = this.#components
+  async runAgain(
+    call: DriverCall,
+    { args, variables }: DriverQuery,
+    processes = this.processes,
+  ): Promise<DriverRun | undefined> {
+    const { clock } = this.#components
     const { toolchain, compiler, cwd } = call
     // A wrapper would need the call's PATH to find the driver.
     const program = isNameOf(compiler, toolchain.driver) ? compiler : toolchain.driver

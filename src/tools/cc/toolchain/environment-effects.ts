@@ -12,9 +12,11 @@ import {
 import { getOrInsert, memoize, oncePerObject } from '../../../base/memoize.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { Variables } from '../../../inputs/variables.ts'
+import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { comparedVariables, type Variable } from '../calls/environment.ts'
 import type { CompileInvocation, EnvironmentEffect } from '../calls/invocation.ts'
 import { includeOptions } from '../includes/include-options.ts'
+import { AnswerChecks, type AnswerUse, type CheckedAnswer } from './answer-checks.ts'
 import { decidingOptions, NAMES_INPUT, SELECTS_INSTALLATION } from './driver-decision.ts'
 import { type DriverCall, type DriverRun, type Drivers, dryRunOf, namesRelativePath } from './drivers.ts'
 import { QueryCache } from './query-cache.ts'
@@ -38,6 +40,13 @@ export interface UnknownEffect {
 
 type Effect = EnvironmentEffect | UnknownEffect | undefined
 
+export interface EnvironmentEffectsComponents {
+  readonly clock: Pick<Clock, 'now' | 'wallTime'>
+  readonly drivers: Drivers
+  /** By default, drivers are not observed. */
+  readonly answerChecks?: AnswerChecks
+}
+
 /** What has been seen for one toolchain and set of options. */
 interface Observations {
   /** By variable, values that had no effect. */
@@ -53,34 +62,38 @@ interface Observations {
  */
 export class EnvironmentEffects {
   readonly #drivers: Drivers
-  readonly #effects: QueryCache<Effect>
+  readonly #effects: QueryCache<CheckedAnswer<Effect>>
+  readonly #answerChecks: AnswerChecks
   readonly #observations = new AgingMap<string, Observations>(DRIVER_RUNS_MAX / 2)
 
-  constructor({ clock, drivers }: { readonly clock: Pick<Clock, 'now'>; readonly drivers: Drivers }) {
+  constructor({ clock, drivers, answerChecks }: EnvironmentEffectsComponents) {
+    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock })
     this.#drivers = drivers
     this.#effects = new QueryCache(clock, SEARCH_ANSWERS_MAX)
   }
 
   /** Undefined if the environment has no effect. */
-  of(call: Required<DriverCall>, invocation: CompileInvocation): Effect | Promise<Effect> {
+  of(call: DriverCall & AnswerUse, invocation: CompileInvocation): Effect | Promise<Effect> {
     const args = dryRunOf(interpretedOptions(invocation.options)(invocation.family), invocation.language)
     const where = namesRelativePath(args) ? call.cwd : ''
     const query = [call.toolchain.id, call.compiler, where, invocation.specs?.state, ...args].join('\0')
     const seen = getOrInsert(this.#observations, query, () => ({ harmless: new Map(), suspects: [] }))
     const variables = comparedVariables(Variables.unnoted(call.env))
     const counted = variables.map((variable) => (isIgnored(variable, seen) ? variable[0] : variable.join('=')))
-    const ask = async () => {
-      const effect = await this.#compare(call, args, variables, seen.suspects)
-      observe(seen, variables, effect)
-      return effect
-    }
+    const ask = () =>
+      this.#answerChecks.ask({ ...call, key: query, processes: this.#drivers.processes }, async (observed) => {
+        const effect = await this.#compare(observed, call, args, variables, seen.suspects)
+        observe(seen, variables, effect)
+        return effect
+      })
     // An effect may also depend on the files that a variable leads to.
-    const isValid = (effect: Effect, ageMs: number) =>
-      effect === undefined || (ageMs < QUERY_RETRY_MS && isFound(effect))
-    const noted = (effect: Effect) => {
+    const isValid = ({ answer: effect, check }: CheckedAnswer<Effect>, ageMs: number) =>
+      (effect === undefined || (ageMs < QUERY_RETRY_MS && isFound(effect))) && check.holds(call)
+    const noted = ({ answer: effect, check }: CheckedAnswer<Effect>) => {
       const dependencies = noting()
       if (effect !== undefined) dependencies?.addObstacle('the effect of the environment expires')
-      dependencies?.harmlessEnvironment.queries.push(query)
+      // A record serves another environment only if the record's own checks cover what that leads the driver to.
+      dependencies?.harmlessEnvironment.queries.push(query, check.digest)
       for (const [at, [name]] of variables.entries())
         if (counted[at] !== name) dependencies?.harmlessEnvironment.variables.add(name)
       return effect
@@ -90,14 +103,15 @@ export class EnvironmentEffects {
   }
 
   async #compare(
+    observed: ToolchainProcesses,
     call: DriverCall,
     args: readonly string[],
     variables: readonly Variable[],
     suspects: readonly string[],
   ): Promise<Effect> {
-    const runWith = (some: readonly Variable[]) =>
-      this.#drivers.runAgain(call, { args, variables: Object.fromEntries(some) })
-    const [own, earlier] = await Promise.all([runWith(variables), this.#drivers.run(call, { args })])
+    const runWith = (some: readonly Variable[], processes?: ToolchainProcesses) =>
+      this.#drivers.runAgain(call, { args, variables: Object.fromEntries(some) }, processes)
+    const [own, earlier] = await Promise.all([runWith(variables, observed), this.#drivers.run(call, { args })])
     if (own === undefined) return { variables: {} }
     if (areAlike(own, earlier)) return undefined
     // The machine may have changed since the cached run.

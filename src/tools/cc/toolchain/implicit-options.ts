@@ -1,5 +1,4 @@
 import { isAbsolute } from 'node:path'
-import type { Clock } from '../../../base/clock.ts'
 import { oncePerObject } from '../../../base/memoize.ts'
 import { isAppleTarget, targetOf } from '../calls/call-target.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
@@ -7,16 +6,15 @@ import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { SELECTED_SPECS } from '../cause-advice.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { AnswerUse } from './answer-checks.ts'
 import { type OptionsCall, type OptionsComponents, withConfigOptions } from './config-options.ts'
 import { NAMES_INPUT } from './driver-decision.ts'
 import { dryRunOf } from './drivers.ts'
-import { EnvironmentEffects } from './environment-effects.ts'
+import { EnvironmentEffects, type EnvironmentEffectsComponents } from './environment-effects.ts'
 import { withoutIdlePrefixes } from './program-prefixes.ts'
 import { withoutSpecsFiles } from './specs-files.ts'
 
-export interface ImplicitOptionsComponents extends OptionsComponents {
-  readonly clock: Pick<Clock, 'now'>
-}
+export type ImplicitOptionsComponents = OptionsComponents & EnvironmentEffectsComponents
 
 /** Accounts for what a driver takes from `-B`, gcc's specs files, clang's configuration files and the environment. */
 export class ImplicitOptions {
@@ -36,7 +34,7 @@ export class ImplicitOptions {
   }
 
   /** The compile with the files that its options make the driver read, and with the effect of its environment. */
-  async withInputs(call: OptionsCall, given: CompileInvocation): Promise<Invocation> {
+  async withInputs(call: OptionsCall & AnswerUse, given: CompileInvocation): Promise<Invocation> {
     const invocation = readsSpecs(call) ? await this.#withSelectedSpecs(call, given) : given
     if (invocation === undefined) return { kind: 'local', reason: 'host-specific', cause: SELECTED_SPECS, light: false }
     const effect = await this.#effects.of(call, invocation)

@@ -3,6 +3,7 @@ import { folderOf } from '../../../base/file-name.ts'
 import { isUnchangedSince } from '../../../base/settled.ts'
 import { type FileStat, isSameFile } from '../../../base/sync-files.ts'
 import type { Observation } from '../../../inputs/dependencies.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 import { isScratchPath } from '../../../toolchain/scratch-folder.ts'
 import type { QueryInit } from '../../../toolchain/toolchain-process.ts'
@@ -63,9 +64,12 @@ function outermostMissing(disk: Disk, path: string): ProbedPath {
   return { kind: 'type', path: missing, found: disk.stat(missing) === 'blocked' ? 'blocked' : 'absent' }
 }
 
-export function isAsProbed(disk: Disk, probed: ProbedPath): boolean {
-  if (probed.kind === 'real-path') return disk.realPath(probed.path) === probed.real
-  const stat = disk.stat(probed.path)
-  if (probed.kind === 'stat') return typeof stat === 'object' && isSameFile(stat, probed.stat)
-  return probed.found === (typeof stat === 'object' ? stat.kind : (stat ?? 'absent'))
+/** Most probed paths are directories or absent. The table checks those once for all answers, and often by a listing. */
+export function isAsProbed(table: PathTable, probed: ProbedPath, pass: number): boolean {
+  const { kind, path } = probed
+  if (kind === 'real-path') return table.realPath(path) === probed.real
+  if (kind === 'type' && probed.found === 'folder') return table.folderIdentity(path, pass) !== undefined
+  if (kind === 'type') return table.lookup(path, pass).state === probed.found
+  const stat = table.stat(path)
+  return typeof stat === 'object' && isSameFile(stat, probed.stat)
 }

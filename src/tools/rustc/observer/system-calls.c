@@ -12,6 +12,7 @@
 #include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
@@ -155,6 +156,12 @@ static bool is_harmless(const struct call *call) {
   return call->number == SYS_getrandom && call->args[1] <= 16 && (uint32_t)call->args[2] != 0;
 }
 
+/* The log's relative paths start from there, so a program may enter only that directory. */
+static bool names_working_directory(pid_t thread, uint64_t address) {
+  char name[PATH_MAX], real[PATH_MAX], own[PATH_MAX];
+  return read_string(thread, address, name) && realpath(name, real) && getcwd(own, sizeof own) && strcmp(real, own) == 0;
+}
+
 bool record_call(FILE *log, pid_t program, pid_t thread) {
   struct call call = {0};
   char number[24];
@@ -162,7 +169,8 @@ bool record_call(FILE *log, pid_t program, pid_t thread) {
   if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread, sizeof call, &call) < 0 && errno == ESRCH) return false;
   if (call.arch != ARCH) is_incomplete = true;
   if (call.arch != ARCH || call.operation == SYSCALL_INFO_EXIT || is_harmless(&call)) return false;
-  if (call.number == SYS_chdir || call.number == SYS_fchdir || call.number == OPENAT2) is_incomplete = true;
+  bool changes_directory = call.number == SYS_chdir && !names_working_directory(thread, call.args[0]);
+  if (changes_directory || call.number == SYS_fchdir || call.number == OPENAT2) is_incomplete = true;
   needs_privileges = false;
   if (record_paths(log, thread, &call)) return needs_privileges;
   if (call.number == SYS_exit_group && syscall(SYS_tgkill, program, thread, 0) == 0) {

@@ -50,11 +50,13 @@ function driver(added: (env: Variables) => string | false | undefined) {
   return { compile, machine }
 }
 
-test('an environment without effect adds nothing to the key, and is tried once for all directories and macros', async () => {
+test('an environment without effect adds nothing to the key, and is tried once a build for all directories and macros', async () => {
   const { compile, machine } = driver(() => undefined)
   assert.equal(await compile({ PWD: '/work', HG_BUILD: '1' }), '')
-  assert.equal(await compile({ PWD: '/other', HG_BUILD: '2' }, '/other', '-DX', '-Iinclude', '-Wall'), '')
+  assert.equal(await compile({ PWD: '/other', HG_BUILD: '1' }, '/other', '-DX', '-Iinclude', '-Wall'), '')
   assert.equal(machine.runs, 2)
+  assert.equal(await compile({ PWD: '/work', HG_BUILD: '2' }), '')
+  assert.equal(machine.runs, 3)
 })
 
 test('include directories that a variable adds are part of the key', async () => {
