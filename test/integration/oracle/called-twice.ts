@@ -4,6 +4,7 @@ import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
+import { onMachinesFileSystem } from '../../lab/large-machine.ts'
 import { type Called, call } from './call.ts'
 import { type FolderSnapshot, folderSnapshot, PROJECT_TIME_MS, snapshotDifferences } from './folder-snapshot.ts'
 import { linkTree } from './link-tree.ts'
@@ -101,14 +102,16 @@ async function compareCalls(
     if (situation.before === undefined) plainCalls.set(row, plain)
     const chosen = options ?? ['--no-cache', ...(place.at === 'local' ? [] : ['--no-fallback'])]
     const words = [HGBUILD, '--quiet', ...chosen, tool, ...args]
-    const ours = await call(words, { ...inPlace, env: { ...env, ...mesh.env, HG_BUILD: build } }, situation)
-    const jobs = await jobsOf(mesh, build, place)
-    await onEnded?.(jobs)
-    const differences = [
-      ...wordDifferences(plain.called, ours, situation),
-      ...fileDifferences(plain.files, folderSnapshot(home), place, situation),
-    ]
-    return { differences, jobs, said: `plainly: ${inWords(plain.called)}\nthrough the mesh: ${inWords(ours)}` }
+    return await onMachinesFileSystem(home, async () => {
+      const ours = await call(words, { ...inPlace, env: { ...env, ...mesh.env, HG_BUILD: build } }, situation)
+      const jobs = await jobsOf(mesh, build, place)
+      await onEnded?.(jobs)
+      const differences = [
+        ...wordDifferences(plain.called, ours, situation),
+        ...fileDifferences(plain.files, folderSnapshot(home), place, situation),
+      ]
+      return { differences, jobs, said: `plainly: ${inWords(plain.called)}\nthrough the mesh: ${inWords(ours)}` }
+    })
   } finally {
     for (const made of [home, pristine, script]) rmSync(made, { recursive: true, force: true })
   }
