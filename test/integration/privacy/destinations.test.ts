@@ -24,7 +24,7 @@ const KEYS = { 'one.key': '1'.repeat(64), 'two.key': '2'.repeat(64) }
 const ABSENT_PEER = '12D3KooWM899hRrvjk3zuHyh5kXaUVwZ4J65X14sn9cL7NSGEsaw'
 const MAKEFILE = `CC = gcc
 CFLAGS = -flto
-all: main.o pause app
+all: main.o a.o pause app
 pause: ; @while [ -e paused ]; do sleep 0.05; done
 app: main.o a.o b.o c.o ; gcc -flto=2 -flto-partition=1to1 $^ -o $@
 `
