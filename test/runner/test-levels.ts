@@ -55,7 +55,14 @@ export const LEVELS: readonly Level[] = [
   {
     name: 'integration',
     what: 'whole programs on this machine',
-    commands: filesOf('integration', 'random-projects'),
+    commands: [
+      ...filesOf('integration', 'random-projects'),
+      onLargeMachine(ORACLE, ['--test-name-pattern=shipping trees'], [`HG_ORACLE_EVERY=${RUNS_SLOW_TESTS ? 1 : 9}`]),
+      onLargeMachine(
+        'test/random-projects/random-projects.test.ts',
+        RUNS_SLOW_TESTS ? [] : ['--test-name-pattern=trees:'],
+      ),
+    ],
     obstacle: namespacesMissing,
   },
   {
@@ -101,6 +108,12 @@ function inOneProcess(...folders: readonly string[]): Command {
 function filesOf(...folders: readonly string[]): readonly Command[] {
   const files = folders.flatMap((folder) => globSync(`test/${folder}/**/*.test.ts`).sort())
   return files.map((file) => ({ title: file, argv: () => [...NODE_TEST, file] }))
+}
+
+/** As with sixteen cores and large inode numbers: see test/lab/large-machine.ts. */
+function onLargeMachine(file: string, options: readonly string[], variables: readonly string[] = []): Command {
+  const argv = ['unshare', '--mount', 'env', 'HG_LARGE_MACHINE=1', ...variables, ...NODE_TEST, ...options, file]
+  return { title: `${file} on a large machine`, argv: () => argv }
 }
 
 /** In the small Debian that has them. */
