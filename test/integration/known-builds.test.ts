@@ -19,7 +19,6 @@ const env = {
   PATH: `${tools}:${usual['PATH']}`,
   ...{ HG_HOME: join(folder, 'home'), HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' },
 }
-bringKnownCompilers(env.HG_HOME)
 
 function build(script: string, changes: Readonly<Record<string, string>> = {}): Promise<CommandResult> {
   return runCommand([join(BIN, 'hgbuild'), 'sh', '-c', script], { env: { ...env, ...changes }, cwd: folder })
@@ -47,6 +46,7 @@ suite('a build that was started before', {
 }, () => {
   before(async () => {
     mkdirSync(join(folder, 'home'))
+    bringKnownCompilers(env.HG_HOME)
     mkdirSync(tools)
     await becomesKnown()
   })
