@@ -65,6 +65,7 @@ async function buildsOf(project: Project, hgbuild: readonly string[] = HGBUILD) 
   let known = first
   await eventually('the node starts the build by itself', 60_000, async () => {
     known = await build(hgbuild)
+    if (!known.isKnown) assert.deepEqual(known.seen, first.seen)
     return known.isKnown
   })
   return { plain: plain.seen, first: first.seen, known: known.seen }
@@ -125,7 +126,11 @@ test('with --strict-jobs, ninja gets no -j', { skip }, async () => {
 test('a build is still known after its node has restarted', { skip }, async () => {
   const build = builderOf({ command: 'make', files: { Makefile: FLAGS } })
   const plain = await build([])
-  await eventually('the node starts the build by itself', 60_000, async () => (await build(HGBUILD)).isKnown)
+  await eventually('the node starts the build by itself', 60_000, async () => {
+    const { isKnown, seen } = await build(HGBUILD)
+    assert.deepEqual(seen, plain.seen)
+    return isKnown
+  })
   const restart = await runCommand([join(BIN, 'hg'), 'node', 'restart'], { env: { ...machineEnvironment(), ...node } })
   assert.equal(restart.exitCode, 0, restart.stderr)
   assert.deepEqual(await build(HGBUILD), { isKnown: true, seen: plain.seen })

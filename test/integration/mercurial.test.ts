@@ -39,7 +39,7 @@ test('Mercurial later in PATH gets every command that is not ours, with its inpu
 test('with Mercurial first in PATH, messages say hybridgrid, and data stays as it is', (t) => {
   const { folder, run } = machine(t, 'first')
   assert.match(run(`'${OURS}/hg' node status`).stderr, /start one with `hybridgrid node start`/)
-  assert.doesNotMatch(run('hybridgrid --help').stdout, /\bhg\b/)
+  assert.doesNotMatch(run('hybridgrid --help').stdout, /(?<!\S*\/\S*)\bhg\b/) // The manual's path may have that word.
   assert.match(run('hybridgrid doctor').stdout, /^ok +command: hg is another program[\s\S]*`hybridgrid node start`/m)
   assert.match(run('hybridgrid doctor --json').stdout, /`hg node start`/)
   assert.match(run('hybridgrid completion bash').stdout, /-F _hybridgrid hybridgrid$/m)

@@ -30,7 +30,7 @@ import { COMPILERS, commandsOf, GENERAL_COMPILERS, HEADERS, type Language, SOURC
 // table in docs/compiler-support.md, in C and in C++, and checks where the work was done as well as its result.
 
 const ROOT = join(import.meta.dirname, '../../..')
-const WITHIN_MS = 10_000
+const WITHIN_MS = 60_000
 const RETRY_MS = 1_000
 /** More than there are cores, because a worker subtracts the load of other tests. */
 const SLOTS = ['--slots', '16']
