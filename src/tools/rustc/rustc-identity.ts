@@ -32,6 +32,8 @@ export const RUSTC_TOOLCHAINS: ToolchainKind = {
 /** The real rustc is a small program that loads the compiler as a library. */
 const DRIVER_MAX_BYTES = 16 * 1024 * 1024
 const LIBRARIES = /^lib(?:rustc_driver|LLVM|std-)/
+/** rustc takes the one for its word size instead of `lib/rustlib`, if it exists. */
+const PREFERRED = ['lib64/rustlib', 'lib32/rustlib']
 
 /** Identifies rustc by its program, its libraries and the standard library for its host. */
 async function identify(
@@ -42,7 +44,7 @@ async function identify(
   const isSmall = Number(stampFile(driver)?.size) < DRIVER_MAX_BYTES
   if (!isSmall || !isBinary(driver) || !(await hasText(driver, 'librustc_driver'))) return undefined
   const ask = async (arg: string) => (await askToIdentify(processes, [driver, arg], { cwd, env: {} })).stdout.trim()
-  const [about, sysroot] = await Promise.all([ask('-vV'), ask('--print=sysroot')])
+  const [about, sysroot, libdir] = await Promise.all([ask('-vV'), ask('--print=sysroot'), ask('--print=target-libdir')])
   const [, target, release] = /^host: (\S+)\nrelease: (\S+)/m.exec(about) ?? []
   if (target === undefined) throw broken('it does not report its version', about)
   if (sysroot !== sysrootOf(driver)) throw broken(`its libraries are not beside it, but in ${sysroot}`)
@@ -53,16 +55,17 @@ async function identify(
   const compiler = new Set([...own.map((name) => `${sysroot}/lib/${name}`), ...loaded])
   const source = sourceMarker(driver)
   const sources = disk.exists(source) ? new Set([source, disk.realPath(source) ?? source]) : []
-  const files = [driver, ...compiler, ...standardLibrary(driver, target), ...sources].flatMap(
-    (path) => stampFile(path) ?? [],
-  )
+  const usual = standardDirectory(driver, target)
+  const standard = cratesIn(disk.realPath(libdir) === disk.realPath(usual) ? usual : libdir)
+  const files = [driver, ...compiler, ...standard, ...sources].flatMap((path) => stampFile(path) ?? [])
   const lines = await Promise.all(
     files.map(async (file) => `${basename(file.path)} ${await digestOfFile(table, file)}`),
   )
   // Outputs may name where a link to the source leads.
   const identity = [about, ...lines, ...[...sources].slice(1)].join('\n')
   const toolchain = { id: sha256(identity) as ToolchainId, version: `rustc ${release}`, target, driver }
-  return { toolchain, identity, files, absent: [absentPart(source) ?? []].flat(), configFolders: [], fromPath: [] }
+  const absent = [source, ...PREFERRED.map((name) => `${sysroot}/${name}`)].flatMap((path) => absentPart(path) ?? [])
+  return { toolchain, identity, files, absent, configFolders: [], fromPath: [] }
 }
 
 /** If this file of the standard library's source is installed, outputs name that source instead of `/rustc/…`. */
@@ -76,7 +79,14 @@ export function sysrootOf(driver: string): string {
 
 /** The crates that a toolchain brings for a target. */
 export function standardLibrary(driver: string, target: string): readonly string[] {
-  const folder = `${sysrootOf(driver)}/lib/rustlib/${target}/lib`
+  return cratesIn(standardDirectory(driver, target))
+}
+
+function standardDirectory(driver: string, target: string): string {
+  return `${sysrootOf(driver)}/lib/rustlib/${target}/lib`
+}
+
+function cratesIn(folder: string): readonly string[] {
   return disk
     .namesIn(folder)
     .filter((name) => /\.(?:rlib|rmeta|so|dylib)$/.test(name))
