@@ -2,7 +2,7 @@ import { asBuffer } from '../../base/bytes.ts'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { inFolder } from '../../base/file-name.ts'
-import { DRIVER_RUNS_MAX, PRINTED_MAX_BYTES } from '../../base/limits.ts'
+import { DRIVER_RUNS_MAX, PRINTED_MAX_BYTES, QUERY_RETRY_MS } from '../../base/limits.ts'
 import { getOrInsert } from '../../base/memoize.ts'
 import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
@@ -12,6 +12,7 @@ import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import { filesOfRule } from '../cc/plans/reported-inputs.ts'
+import type { AnswerChecks, CheckedAnswer } from '../cc/toolchain/answer-checks.ts'
 import { QueryCache } from '../cc/toolchain/query-cache.ts'
 import { type DryRun, PLACEHOLDERS, parseDryRun } from './dry-run.ts'
 import { agreesWith, findDeviceQuery, type NativeArchitectures, parseDeviceQuery } from './native.ts'
@@ -19,6 +20,7 @@ import type { NvccCommand } from './nvcc-command.ts'
 import { SEARCH_VARIABLES } from './variables.ts'
 
 export interface NvccQueriesComponents {
+  readonly answerChecks: AnswerChecks
   readonly clock: Clock
   readonly processes: ToolchainProcesses
   readonly scratchFolder: string
@@ -30,7 +32,7 @@ const LISTING_MAX_MS = 600_000
 /** Asks nvcc what a compile reads. */
 export class NvccQueries {
   readonly #components: NvccQueriesComponents
-  readonly #dryRuns: QueryCache<DryRun | undefined>
+  readonly #dryRuns: QueryCache<CheckedAnswer<DryRun | undefined>>
   readonly #deviceAnswers = new WeakMap<LauncherHello, Promise<string | undefined>>()
 
   constructor(components: NvccQueriesComponents) {
@@ -76,28 +78,46 @@ export class NvccQueries {
     const argv = [compiler, '--dryrun', ...options, mode, PLACEHOLDERS.source, '-o', PLACEHOLDERS.output]
     const isFolder = hostCompiler !== undefined && disk.typeOf(inFolder(cwd, hostCompiler)) === 'folder'
     const key = sha256(JSON.stringify([id, disk.realPath(compiler), argv, cwd, env, optionsFiles, isFolder, native]))
-    return this.#dryRuns.get(key, async () => {
-      // Any variable may tell the driver which GPUs to show.
-      const answer = await this.#ask(argv, cwd, native ? [...call.env] : env)
+    const query = async (observed: ToolchainProcesses) => {
+      // Any variable may tell the driver which GPUs to show. Its answer is in the key, so it is not observed.
+      const answer = await (native
+        ? this.#ask(argv, cwd, [...call.env])
+        : this.#ask(argv, cwd, env, { processes: observed }))
       if (native && (await this.#devicesOfNode(call, native.query)) !== native.answer) return undefined
       // nvcc has read the options files later than the plan.
       const isCurrent = optionsFiles.every(({ path, text }) => disk.read(inFolder(cwd, path))?.toString() === text)
       if (answer?.exitCode !== 0 || !isCurrent) return undefined
       const dryRun = parseDryRun(answer.stderr)
       return dryRun && native && !agreesWith(native, dryRun.images, answer.stderr) ? undefined : dryRun
-    })
+    }
+    // nvcc asks the host compiler what it is, so its steps change when that is replaced.
+    const { answerChecks, processes } = this.#components
+    const use = { env: call.env, after: call.began.now }
+    const found = this.#dryRuns.get(
+      key,
+      () => answerChecks.ask({ key, processes, ...use }, query),
+      ({ answer, check }, ageMs) => (answer !== undefined || ageMs < QUERY_RETRY_MS) && check.holds(use),
+    )
+    return found instanceof Promise ? found.then(({ answer }) => answer) : found.answer
   }
 
   /** The files that nvcc lists for the host and all architectures. Empty if it fails. */
   async inputs({ hello, env }: Call, { mode, options, source }: NvccCommand): Promise<readonly string[]> {
     const argv = [hello.compiler, ...options, ...(mode === '-dc' ? ['-rdc=true'] : []), '-M', source]
-    const answer = await this.#ask(argv, hello.cwd, [...env], LISTING_MAX_MS)
+    const answer = await this.#ask(argv, hello.cwd, [...env], { withinMs: LISTING_MAX_MS })
     return answer?.exitCode === 0 ? filesOfRule(Buffer.from(answer.stdout)) : []
   }
 
-  #ask(argv: readonly string[], cwd: string, variables: readonly (readonly [string, string])[], withinMs?: number) {
-    const { processes, scratchFolder } = this.#components
-    return inScratchFolder(scratchFolder, (folder) => {
+  #ask(
+    argv: readonly string[],
+    cwd: string,
+    variables: readonly (readonly [string, string])[],
+    {
+      processes = this.#components.processes,
+      withinMs,
+    }: { readonly processes?: ToolchainProcesses; readonly withinMs?: number } = {},
+  ) {
+    return inScratchFolder(this.#components.scratchFolder, (folder) => {
       const env = { ...Object.fromEntries(variables), TMPDIR: folder }
       return processes.ask(argv, { cwd, env, maxBytes: PRINTED_MAX_BYTES, ...(withinMs && { withinMs }) })
     })
