@@ -9,6 +9,8 @@ export const NO_STRACE =
 export interface TracedFile {
   /** Absolute, without links as far as it exists. */
   readonly path: string
+  /** As the program has named it. */
+  readonly given: string
   /** `missed` if opening it failed; `probed` if it was only looked at, be it there or not. */
   readonly use: 'read' | 'listed' | 'missed' | 'probed'
 }
@@ -33,11 +35,13 @@ export async function tracedFiles(
   const calls = [...readFileSync(log, 'latin1').matchAll(SYSTEM_CALL)].flatMap(([, name = '', hex = '', rest = '']) => {
     const path = Buffer.from(hex.replaceAll('\\x', ''), 'hex').toString()
     if (!real.has(path)) real.set(path, withoutLinks(isAbsolute(path) ? path : `${cwd}/${path}`))
-    return { name, rest, path: real.get(path) ?? path }
+    return { name, rest, given: path, path: real.get(path) ?? path }
   })
   rmSync(log)
   const created = new Set(calls.filter(({ rest }) => rest.includes('O_CREAT')).map(({ path }) => path))
-  const used = calls.filter(({ path }) => !created.has(path)).map((call) => ({ path: call.path, use: useOf(call) }))
+  const used = calls
+    .filter(({ path }) => !created.has(path))
+    .map((call) => ({ path: call.path, given: call.given, use: useOf(call) }))
   return succeeded ? used : undefined
 }
 

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { test } from 'node:test'
+import { PACKAGES_CACHE } from '../../../scripts/packages/npm-package.ts'
+import { sample } from '../../../src/base/random.ts'
+import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
+import { labMissing, programsMissing } from '../../lab/support.ts'
+import { SimRandom } from '../../sim/random.ts'
+import { seeds } from '../../unit/tools/seeds.ts'
+import { NO_STRACE } from '../oracle/traced-files.ts'
+import { runInOverlay } from './overlay.ts'
+import { Project } from './project.ts'
+import type { SearchInit } from './search.ts'
+import { SUBJECTS } from './subjects.ts'
+import { BIN } from './tested-node.ts'
+
+const SAMPLE = { subjects: 2, paths: 12, changes: 3 } as const
+const SELECTED = SUBJECTS.filter(({ name }) => new RegExp(process.env['HG_SUBJECTS'] ?? '').test(name))
+const skip = labMissing() || NO_STRACE || programsMissing('gcc', 'g++', 'clang-19', 'clang-tidy-19')
+const AVAILABLE = SELECTED.filter((each) => !each.skip)
+/** A sample must reach the launcher's checks, so it has calls without a record only on request. */
+const SAMPLED = AVAILABLE.filter(({ isServedByNode }) => !isServedByNode || process.env['HG_SUBJECTS'])
+/** Each commit gets another sample. */
+const COMMIT_COUNT = spawnSync('git', ['rev-list', '--count', 'HEAD'], { cwd: import.meta.dirname }).stdout
+
+for (const { name, skip } of SELECTED) if (skip) test(`the paths of ${name}`, { skip })
+
+for (const seed of seeds(String(Number(COMMIT_COUNT) || 1))) {
+  const isLargeMachine = seed % 2 === 1
+  const machine = isLargeMachine ? ', on sixteen cores with large inode numbers' : ''
+  test(`a hit follows a change to any path that the plain call touches (seed ${seed}${machine})`, {
+    skip,
+    ...(RUNS_SLOW_TESTS && { timeout: Number.POSITIVE_INFINITY }),
+  }, async (t) => {
+    const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-paths-')))
+    t.after(() => rmSync(root, { recursive: true }))
+    mkdirSync(join(root, 'nodes'))
+    const subjects = RUNS_SLOW_TESTS ? AVAILABLE : sample(new SimRandom(seed), SAMPLED, SAMPLE.subjects)
+    for (const subject of subjects) await new Project(root, subject).create()
+    const init: SearchInit = {
+      root,
+      seed,
+      subjects: subjects.map(({ name }) => name),
+      isLargeMachine,
+      limits: RUNS_SLOW_TESTS ? undefined : SAMPLE,
+    }
+    const directories = [
+      root,
+      join(import.meta.dirname, '../../..'),
+      dirname(BIN),
+      dirname(process.execPath),
+      PACKAGES_CACHE,
+    ]
+    const command = [process.execPath, join(import.meta.dirname, 'search.ts'), JSON.stringify(init)]
+    const exitCode = runInOverlay(command, { directories, xino: isLargeMachine ? 'on' : 'off' })
+    assert.equal(exitCode, 0, 'the output above has the differences')
+  })
+}
