@@ -130,7 +130,9 @@ export class LinkClosures {
   ): readonly FileEntry[] | undefined {
     if (!call.plugins.some((path) => path.endsWith('/liblto_plugin.so'))) return undefined
     if ([...this.searchHiddenInputs(linked.keys())].includes(true)) return undefined
-    return programs.filter((path) => /\/lto(?:1|-wrapper)$/.test(path)).map((path) => this.#files.lookup(path, pass))
+    return programs
+      .filter((path) => /[/-](?:lto1|lto-wrapper|as|specs)$/.test(path))
+      .map((path) => this.#files.lookup(path, pass))
   }
 
   /**

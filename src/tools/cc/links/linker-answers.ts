@@ -16,6 +16,7 @@ import { QueryCache } from '../toolchain/query-cache.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { type LinkerCall, parseLinkerCall } from './linker-call.ts'
 import type { LinkerQuery, LinkQuery } from './linker-query.ts'
+import { ltoDriverPaths } from './lto-driver-paths.ts'
 
 /** A driver's linker command and search directories. */
 export interface LinkerAnswer {
@@ -143,6 +144,7 @@ export class LinkerAnswers {
     const programs = [
       ...facts.libraries,
       ...own.flatMap((folder) => ['lto1', 'lto-wrapper'].map((program) => joinedPath(folder, program))),
+      ...ltoDriverPaths(linking.stderr, searched),
       ...[...own, ...inPath].map((folder) => joinedPath(folder, prefixed)),
     ]
     return {
