@@ -22,6 +22,7 @@ export interface LinkClosure {
   readonly missing: readonly FileEntry[]
   /** Absent paths where a linker would take precedence over the one in `files`. These vary with PATH. */
   readonly absentLinkers: readonly FileEntry[]
+  readonly answer?: Pick<LinkerAnswer, 'settings'>
 }
 
 export interface FoundLink extends LinkClosure {

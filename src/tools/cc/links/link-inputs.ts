@@ -36,7 +36,7 @@ export interface InputSnapshot extends FileSnapshot {
 
 export interface LinkSnapshot extends InputSnapshot {
   readonly linker: Pick<LinkerKind, 'colours'>
-  /** The sizes and times of further programs and their libraries, which are hashed only where those prove nothing. */
+  /** The linker's options, and the stamps of further programs and libraries, or their digests where stamps prove nothing. */
   readonly programs: string
   /** The main output first. */
   readonly outputs: readonly string[]
@@ -91,7 +91,7 @@ export class LinkInputs {
     return {
       ...snapshot,
       linker,
-      programs: JSON.stringify(stamps),
+      programs: JSON.stringify([stamps, answer.settings]),
       outputs: [output, ...answer.call.extraOutputs],
       isComplete: this.#completeness(linked.keys()),
     }

@@ -14,13 +14,15 @@ import { joinedPath } from '../includes/header-name.ts'
 import { type AnswerCheck, AnswerChecks } from '../toolchain/answer-checks.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
-import { type LinkerCall, parseLinkerCall } from './linker-call.ts'
+import { type LinkerCall, linkerSettings, parseLinkerCall } from './linker-call.ts'
 import type { LinkerQuery, LinkQuery } from './linker-query.ts'
 import { ltoDriverPaths } from './lto-driver-paths.ts'
 
 /** A driver's linker command and search directories. */
 export interface LinkerAnswer {
   readonly call: LinkerCall
+  /** The linker's options. clang chooses some by the distribution, such as `--hash-style` and `-z now`. */
+  readonly settings: string
   /** The absolute path of the linker. */
   readonly linker: string
   /** The directories in which the driver looks for its own files, in order, whether or not they exist. */
@@ -147,8 +149,11 @@ export class LinkerAnswers {
       ...ltoDriverPaths(linking.stderr, searched),
       ...[...own, ...inPath].map((folder) => joinedPath(folder, prefixed)),
     ]
+    const names = randomNamesOf({ cwd, args })
+    const settings = linkerSettings(linking.stderr).filter((arg) => !hasRandomName(arg, names))
     return {
       call,
+      settings: settings.join(' '),
       linker,
       linkerFolders: facts.folders,
       driverFolders: ownFolders,

@@ -47,6 +47,12 @@ export function parseLinkerCall(printed: string, source: string | undefined): Li
   return rest.length < args.length ? parseLinkerArgs(program, rest) : undefined
 }
 
+/** The linker's arguments in such output, except for paths: those are inputs, outputs or temporary files. */
+export function linkerSettings(printed: string): readonly string[] {
+  const command = printed.split('\n').findLast((line) => line.startsWith(' '))
+  return splitCommand(command ?? '').filter((arg) => !arg.includes('/'))
+}
+
 /** Splits a command as drivers quote it: in double quotes, with backslashes before `"`, `\` and `$`. */
 export function splitCommand(line: string): readonly string[] {
   return [...line.matchAll(/"((?:[^"\\]|\\.)*)"|([^\s"]+)/g)].map(([, quoted, bare]) =>

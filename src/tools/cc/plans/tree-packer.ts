@@ -167,6 +167,7 @@ export class TreePacker {
         ...environmentFacts(invocation),
         ...(invocation.processor ? [invocation.processor] : []),
         ...(decision?.gcc ? [decision.digest] : []),
+        ...(built.linkerSettings ? [built.linkerSettings] : []),
         ...(calledAs ? [`called as ${calledAs}`] : []),
       ],
       // Up to 0.4.0, such objects from preprocessed mode were stored as exact.

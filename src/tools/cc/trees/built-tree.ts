@@ -11,6 +11,8 @@ export interface FitTree extends FileNaming, TreeAccessors {
   /** Whether this build of the tree found no name that passes the test in a directory. It spares a `stat`, and is false if unsure. */
   lacked?(folder: string, test: (name: string) => boolean): boolean
   readonly decision?: TargetDecision | undefined
+  /** For a call that also links, the options that the driver gives the linker. */
+  readonly linkerSettings?: string | undefined
   readonly absoluteLookups?: IncludeClosure['absoluteLookups']
   /** Whether 0.6.0 and earlier may have stored a stale result for the same tree, which its key must not match. */
   readonly isRevised?: boolean

@@ -108,7 +108,8 @@ export class TreeFinder {
     const searched = looked.map((path) => this.#view.refreshFolder(this.#view.folder(path), pass))
     const accessors = treeAccessors(this.#view, { tree, examined, searched, included })
     const isRevised = included.isRevised || reportedIncludes !== undefined
-    const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision, isRevised } as const
+    const linkerSettings = linked.answer?.settings
+    const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision, linkerSettings, isRevised } as const
     // The graph and the routes skip what another call has checked in this pass, so they have not noted that.
     if (closure.listsFolder) versionsOf(this.#view, ungrouped(examined), pass)
     return closure.listsFolder ? { built } : { built, examined, reported: included.reported }
