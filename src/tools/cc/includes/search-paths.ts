@@ -199,6 +199,8 @@ export class SearchPaths {
       return answer?.exitCode === 0 ? answer.stderr : undefined
     }
     const printed = (await ask(targetArgs)) ?? ''
+    // gcc warns of this in every compile, and no tree would show why.
+    if (/: not a directory$/m.test(printed)) return undefined
     const parsed = parseSearchPath(printed)
     const mayBeRelative = isRelative(driver) || targetArgs.some((arg) => arg.startsWith('-iprefix'))
     const defaults = parsed && (isAmongDrives(cwd) || mayBeRelative) ? this.#absolute(parsed, cwd, pass) : parsed
