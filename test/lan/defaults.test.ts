@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cpSync } from 'node:fs'
+import { cpSync, globSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { describeResult } from '../lab/command.ts'
@@ -35,4 +35,5 @@ test('two machines with every default share a build, and cache it', { skip: labM
   assert.deepEqual([first.files, second.files], [plain.files, plain.files])
   assert.match(first.summary, /\d on h2\b/)
   assert.match(second.summary, /compiles: .*\d cached/)
+  assert.notDeepEqual(globSync('.cache/hybridgrid/code/*/*', { cwd: lab.host(1).folder }), [], 'bytecode is kept')
 })

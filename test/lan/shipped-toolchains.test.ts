@@ -6,9 +6,9 @@ import { after, before, suite, test } from 'node:test'
 import { isToolchainListing } from '../../src/status/toolchain-listing.ts'
 import type { Running } from '../lab/command.ts'
 import { DebianHost } from '../lab/debian-host.ts'
-import { eventually, NotYet } from '../lab/eventually.ts'
+import { eventually } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
-import { nodesReady, workersOf } from '../lab/nodes.ts'
+import { nodesReady, toolchainsFetched, workersOf } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
 import { withoutCompilers } from '../lab/without-compilers.ts'
 import { debianMachinesMissing } from '../setup/debian-machines.ts'
@@ -94,11 +94,10 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
 
   for (const compiler of COMPILERS) {
     test(`${compiler} is shipped, and the worker compiles lua to the same objects`, async () => {
-      await eventually(`${compiler} compiles on the worker`, WAIT_MS, async () => {
-        const { exitCode, stderr } = await desk.run(`hgbuild --no-cache make CC=${compiler}`)
-        assert.equal(exitCode, 0, stderr)
-        return stderr.includes('1 on bare') || new NotYet(stderr) // Builds stay local until the worker has fetched it.
-      })
+      // The first build stays local, and has the worker fetch the compiler.
+      const first = await desk.run(`hgbuild --no-cache make CC=${compiler}`)
+      assert.equal(first.exitCode, 0, first.stderr)
+      await toolchainsFetched(join(desk.folder, 'state'))
       // Without optimization, which would triple the time; the probe covers it.
       const make = `make -C lua/src -B -j2 CC=${compiler} CFLAGS='-g -Wall -DLUA_USE_LINUX' o`
       assert.equal((await desk.run(`LC_ALL=C.UTF-8 ${make}`)).exitCode, 0)

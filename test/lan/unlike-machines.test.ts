@@ -9,9 +9,10 @@ import { WindowsMachine, windowsMissing } from '../integration/windows/wine.ts'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
 import { DebianHost } from '../lab/debian-host.ts'
-import { eventually, NotYet } from '../lab/eventually.ts'
+import { eventually } from '../lab/eventually.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
-import { launchNode, peersOf, workersSeenBy } from '../lab/mesh.ts'
+import { launchNode, peersOf } from '../lab/mesh.ts'
+import { workersOf } from '../lab/nodes.ts'
 import { MACH_O_ARM64, macMissing, ROWS_WITHOUT_PROGRAMS } from '../lab/simulated-mac.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing } from '../lab/support.ts'
@@ -110,7 +111,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
     await bringLua(pi.folder)
     for (const compiler of TRIED) {
       await eventually(`the desk stands in for ${compiler} and its like for C++`, PATIENCE_MS, async () => {
-        const workers = await workersSeenBy(lab.host(1))
+        const workers = await workersOf(join(pi.folder, 'state'))
         const [own, others] = ['desk', 'pi'].map((name) => {
           const { toolchains = [] } = workers.find((worker) => worker.name === name) ?? {}
           return toolchains.filter(({ version }) => version.startsWith(compiler)).map(({ id }) => id)
@@ -118,14 +119,9 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
         // The Pi stands in for some of the desk's, too.
         return others !== undefined && others.length >= 2 && others.every((id) => own?.includes(id))
       })
-      // On a busy machine, the emulated node can be silent for so long that launchers give up. Then make continues.
-      await eventually('every object has come from a peer', PATIENCE_MS, async () => {
-        const { exitCode, stderr } = await pi.run(`hgbuild --no-cache --no-fallback ${makeLua(compiler, OBJECTS)}`)
-        assert.equal(exitCode, 0, stderr)
-        if (/^hybridgrid: (\d+) compiles?: .*\b\1 on desk/m.test(stderr)) return true
-        for (const name of OBJECTS) rmSync(join(pi.folder, 'lua/src', name), { force: true })
-        return new NotYet(stderr)
-      })
+      const { exitCode, stderr } = await pi.run(`hgbuild --no-cache --no-fallback ${makeLua(compiler, OBJECTS)}`)
+      assert.equal(exitCode, 0, stderr)
+      assert.match(stderr, /^hybridgrid: (\d+) compiles?: .*\b\1 on desk/m)
       const made = objectsMade(pi.folder)
       const { versions, digests } = recordedObjects()[compiler]
       const unlike = OBJECTS.filter((name) => made[name] !== digests[name])
