@@ -3,7 +3,8 @@ export type Turn = 1 | 2
 /** Tests that CI runs only in their turn, or when their own code has changed. */
 export interface SlowSuite {
   readonly name: string
-  readonly turn: Turn
+  /** Without this, it gets the turn that balances the recorded times. */
+  readonly turn?: Turn
   /** The starts of its commands' names, which are `LEVEL: FILE`. */
   readonly tests: readonly string[]
   /** Matches the paths of its own code. Its test files count too. */
@@ -17,7 +18,7 @@ export const ALWAYS_RUN =
 const integration = (...names: readonly string[]) => names.map((name) => `integration: test/integration/${name}`)
 const lan = (...names: readonly string[]) => names.map((name) => `lan: test/lan/${name}`)
 
-/** Keep the turns about equally long; the runner's `--plan` prints their times. Tests that are in no suite always run. */
+/** Tests that are in no suite always run. */
 export const SLOW_SUITES: readonly SlowSuite[] = [
   // The first two have different turns, because the sanitizers repeat most of the other's files.
   { name: 'sanitizers', turn: 1, tests: integration('sanitizers/'), code: /^src\/.*\.[ch]$/ },
@@ -27,80 +28,106 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
     tests: integration('launcher.', 'launcher-slots', 'known-builds', 'sandbox'),
     code: /^src\/(launcher|sandbox)\//,
   },
-  { name: 'Wine', turn: 1, tests: integration('windows/'), code: /windows/ },
-  { name: 'CUDA', turn: 1, tests: integration('nvcc/'), code: /nvcc|cuda/ },
-  { name: 'Rust', turn: 2, tests: integration('rust/'), code: /\b(rustc?|cargo)\b/ },
-  { name: 'clang-tidy', turn: 1, tests: integration('clang-tidy/'), code: /clang-tidy/ },
+  { name: 'Wine', tests: integration('windows/'), code: /windows/ },
+  { name: 'CUDA', tests: integration('nvcc/'), code: /nvcc|cuda/ },
+  { name: 'Rust', tests: integration('rust/'), code: /\b(rustc?|cargo)\b/ },
+  { name: 'clang-tidy', tests: integration('clang-tidy/'), code: /clang-tidy/ },
   {
     name: 'storage',
-    turn: 2,
     tests: integration('storage/', 'gateway/'),
     code: /^src\/cache\/(remote|archive)|storage|gateway/,
   },
   {
     name: 'packages and services',
-    turn: 2,
     tests: integration('packages/', 'installed/', 'service', 'invite-service'),
     code: /^(bin|scripts|src\/cli\/service)\/|^package/,
   },
   {
     name: 'old releases',
-    turn: 1,
     tests: [...integration('versions/'), ...lan('released-')],
     code: /^src\/protocols\/|format-versions/,
   },
   {
     name: 'newest compilers',
-    turn: 2,
     tests: ['compilers: '],
     code: /^src\/tools\/cc\/(option-allowlist|families|lto|thin-lto)\/|newest-compilers/,
   },
   {
     name: 'large LAN builds',
-    turn: 2,
-    tests: lan('cmake-build', 'clang-build', 'configure-build', 'terminal-build'),
+    tests: lan('main-build', 'cmake-build', 'clang-build', 'configure-build', 'terminal-build'),
     code: /^src\/scheduler\/placing\/|^test\/lan\/builds\//,
   },
   {
     name: 'simulated Mac and PC',
-    turn: 1,
     tests: lan('mac-', 'simulated-', 'checklist'),
     code: /\b(mac|macos|mach-o|darwin|apple|simulated|desk)\b/,
   },
   {
     name: 'other compilers on peers',
-    turn: 2,
     tests: [...integration('compatible', 'equivalent-', 'shipping/'), ...lan('shipped-')],
     code: /\/(compatible|equivalence|shipping)\//,
   },
   {
     name: 'networks',
-    turn: 1,
-    tests: lan('trouble', 'without-multicast', 'invite', 'key-rotation'),
+    tests: lan('trouble', 'without-multicast', 'invite', 'key-rotation', 'lab.', 'container-worker'),
     code: /^src\/node\/(libp2p|networks|invite|rotation)\//,
   },
   {
     name: 'status pages',
-    turn: 1,
     tests: [...integration('page', 'prometheus'), ...lan('status-pages')],
     code: /^src\/page\/|^src\/status\/(http|metrics)|^examples\/monitoring/,
   },
   {
     name: 'self-test and manual',
-    turn: 2,
     tests: lan('selftest', 'manual'),
     code: /selftest|^docs\/(tutorial|recipes)/,
   },
   {
     name: 'compiling ahead',
-    turn: 1,
     tests: integration('ahead/', 'replay'),
     code: /^src\/scheduler\/(ahead|speculation)\/|^bench\/replay\//,
   },
   {
     name: 'CMake and teams',
-    turn: 2,
-    tests: integration('cmake-trees', 'team/'),
+    tests: integration('cmake-trees', 'team/', 'colleagues'),
     code: /cmake|^src\/tools\/cc\/sharing\//,
   },
+  {
+    name: 'disturbances',
+    tests: integration('disturbances/', 'peer-failures', 'small-worker', 'stopped-compiler'),
+    code: /^src\/scheduler\/(agent|execution|remote|worker)\//,
+  },
+  {
+    name: 'wrappers and shells',
+    tests: integration(
+      'compilers-by-path',
+      'invisible-wrappers',
+      'job-control',
+      'linked-tools',
+      'ways-of-helping/',
+      'mercurial',
+      'spawners',
+    ),
+    code: /^src\/cli\/(build|wrappers)\//,
+  },
+  {
+    name: 'starting nodes',
+    tests: integration(
+      'odd-',
+      'slow-start',
+      'started-node',
+      'shared-state',
+      'two-users',
+      'other-identities',
+      'unreadable-',
+      'pause',
+    ),
+    code: /^src\/(cli\/nodes|node\/settings)\//,
+  },
+  {
+    name: 'architectures and LTO',
+    tests: integration('architectures', 'lto-', 'module-scans'),
+    code: /architectures|\blto\b/,
+  },
+  { name: 'explanations', tests: integration('why'), code: /^src\/status\/(explanation|history)\/|\/why/ },
 ]

@@ -15,10 +15,12 @@ export type Times = ReadonlyMap<string, Time>
 const FILE = join(import.meta.dirname, 'test-times.txt')
 const HEADER =
   '# Wall and CPU seconds on two cores, three commands at a time. The runner writes this with --save-times.'
-const RECORDED_AT_ONCE = 3
+
+/** A run keeps two cores nearly busy. CPU time predicts its length better than wall times, which depend on the load. */
+const CPU_SECONDS_PER_MINUTE = 110
 
 /** Assumed for a command that the table lacks. */
-const TYPICAL: Time = { seconds: 40, cpuSeconds: 20 }
+const TYPICAL: Time = { seconds: 60, cpuSeconds: 30 }
 
 export function readTimes(): Times {
   const rows = readFileSync(FILE, 'utf8').matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)
@@ -53,7 +55,7 @@ export function timesIn(log: string): Times {
 
 /** How long these commands make a run on two cores. */
 export function minutesOf(names: readonly string[], times: Times): number {
-  return names.reduce((sum, name) => sum + (times.get(name) ?? TYPICAL).seconds, 0) / RECORDED_AT_ONCE / 60
+  return names.reduce((sum, name) => sum + (times.get(name) ?? TYPICAL).cpuSeconds, 0) / CPU_SECONDS_PER_MINUTE
 }
 
 /**

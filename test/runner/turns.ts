@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { ALWAYS_RUN, type SlowSuite, type Turn } from './slow-suites.ts'
 import { minutesOf, type Times } from './test-times.ts'
 
-/** What changed suites may add to a run outside their turn. */
-const EXTRA_MINUTES_MAX = 4
+/** Changed suites run outside their turn only while the run stays within this time. `npm test` comes on top. */
+const BUDGET_MINUTES = 28
 /** A fresh clone does not know which commit was tested last, so this many count as new. */
 const RECENT_COMMITS = 30
 
@@ -40,28 +40,46 @@ export function selectSuites(
     .map((suite) => ({ suite, own: commandsOf(suite, names) }))
     .filter(({ own }) => own.length > 0)
     .map((each) => ({ ...each, minutes: minutesOf(each.own, times) }))
-    .sort((one, other) => one.suite.turn - other.suite.turn || one.minutes - other.minutes)
+    .sort((one, other) => one.minutes - other.minutes)
+  const waiting = divide(timed)[turn === 1 ? 2 : 1]
   const leftOut: string[] = []
   const lines: string[] = []
-  let spareMinutes = EXTRA_MINUTES_MAX
-  for (const { suite, own, minutes } of timed) {
+  let spareMinutes = BUDGET_MINUTES - minutesOf(names, times) + totalMinutes(waiting)
+  for (const each of timed) {
+    const { suite, own, minutes } = each
     const note = (verdict: string) =>
       lines.push(`  ${suite.name.padEnd(26)}${minutes.toFixed(1).padStart(4)} min  ${verdict}`)
     const changed = changedPaths.find((path) => belongsTo(suite, own, path))
-    if (suite.turn === turn) {
+    if (!waiting.includes(each)) {
       note('runs: its turn')
     } else if (changed !== undefined && minutes <= spareMinutes) {
       spareMinutes -= minutes
       note(`runs: ${changed} has changed`)
     } else {
       leftOut.push(...own)
-      note(
-        `left out: ${changed === undefined ? 'unchanged' : `changed, but over the budget of ${EXTRA_MINUTES_MAX} min`}`,
-      )
+      note(`left out: ${changed === undefined ? 'unchanged' : `changed, but over the budget of ${BUDGET_MINUTES} min`}`)
     }
   }
   const heading = `Slow suites take turns. This is turn ${turn}; HG_TEST_TURN=${3 - turn} runs what it leaves out.`
   return { leftOut, report: timed.length === 0 ? '' : [heading, ...lines].join('\n') }
+}
+
+interface TimedSuite {
+  readonly suite: SlowSuite
+  readonly minutes: number
+}
+
+/** After the suites with a fixed turn, gives each one to the shorter turn, the longest first. */
+function divide(suites: readonly TimedSuite[]): Record<Turn, readonly TimedSuite[]> {
+  const withTurn = (turn: Turn | undefined) => suites.filter(({ suite }) => suite.turn === turn)
+  const turns = { 1: withTurn(1), 2: withTurn(2) }
+  for (const each of withTurn(undefined).sort((one, other) => other.minutes - one.minutes))
+    turns[totalMinutes(turns[1]) <= totalMinutes(turns[2]) ? 1 : 2].push(each)
+  return turns
+}
+
+function totalMinutes(suites: readonly TimedSuite[]): number {
+  return suites.reduce((sum, { minutes }) => sum + minutes, 0)
 }
 
 function commandsOf({ tests }: SlowSuite, names: readonly string[]): readonly string[] {

@@ -25,12 +25,12 @@ test('slow suites name only tests that exist', () => {
 })
 
 test('changed suites run outside their turn until the budget is spent', () => {
-  const seconds = { long: 600, short: 200, edited: 100, same: 1 }
+  const seconds = { long: 2900, short: 200, edited: 100, same: 1 }
   const suites = Object.keys(seconds).map(
     (name): SlowSuite => ({ name, turn: 2, tests: [`lan: test/${name}`], code: new RegExp(`^src/${name}`) }),
   )
   const times = new Map(
-    Object.entries(seconds).map(([name, seconds]) => [`lan: test/${name}`, { seconds, cpuSeconds: 1 }]),
+    Object.entries(seconds).map(([name, seconds]) => [`lan: test/${name}`, { seconds, cpuSeconds: seconds }]),
   )
   const changedPaths = ['src/long.ts', 'src/short.ts', 'test/edited']
   const { leftOut, report } = selectSuites(suites, [...times.keys()], times, { turn: 1, changedPaths })
