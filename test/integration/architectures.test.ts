@@ -150,6 +150,14 @@ suite('a call with several architectures', { skip }, () => {
     })
   }
 
+  test('is split and cached with -isystem and an SDK from SDKROOT', async () => {
+    project.write('MacOSX.sdk/SDKSettings.json', '{"Version":"15.5","MaximumDeploymentTarget":"15.5.99"}')
+    const compare = () =>
+      project.compare(`${UNIVERSAL} -isystem out -c a.c`, { env: { SDKROOT: join(project.root, 'MacOSX.sdk') } })
+    assert.deepEqual(await compare(), REMOTE)
+    assert.deepEqual(kindsOf(await compare()), ['cache', 'cache'])
+  })
+
   test('compiles only the architecture whose options have changed', async () => {
     const command = (value: number) => `${UNIVERSAL} -Xarch_x86_64 -DWHICH=3 -Xarch_arm64 -DWHICH=${value} -c which.c`
     await project.compare(command(4))

@@ -44,12 +44,12 @@ export class UniversalCommands {
     const objects = whole.map((command) => command[command.indexOf('-o') + 1])
     if (isJoined && !(isAbsolute(lipo) && isDeepStrictEqual(lipoArgs, [...joining, ...objects]))) return undefined
 
-    const expected = whole.map(withoutOutputs)
+    const expected = whole.map(comparable)
     const key = keyOf(toolchain, split, expected)
     if (!this.#confirmed.get(key)) {
       for (const [at, { args }] of compiles.entries()) {
         const apart = await this.#commands(launcher, args)
-        if (!isDeepStrictEqual(apart?.map(withoutOutputs), [expected[at]])) return undefined
+        if (!isDeepStrictEqual(apart?.map(comparable), [expected[at]])) return undefined
       }
       this.#confirmed.set(key, true)
     }
@@ -71,8 +71,11 @@ export class UniversalCommands {
   }
 }
 
-function withoutOutputs(command: Command): Command {
-  return command.filter((_, at) => !NAMES_OUTPUT.has(command[at - 1] ?? ''))
+/** Leaves out the outputs, and puts the SDK last. Its position depends on whether it came from SDKROOT, and has no effect. */
+function comparable(command: Command): Command {
+  const kept = command.filter((_, at) => !NAMES_OUTPUT.has(command[at - 1] ?? ''))
+  const namesSdk = (at: number) => kept[at] === '-isysroot' || kept[at - 1] === '-isysroot'
+  return [...kept.filter((_, at) => !namesSdk(at)), ...kept.filter((_, at) => namesSdk(at))]
 }
 
 /** Leaves out the names of files, so that the sources of a build share it. */
