@@ -52,7 +52,8 @@ const CODEGEN =
   codegen-units metadata extra-filename prefer-dynamic rpath target-cpu target-feature relocation-model code-model
   force-frame-pointers force-unwind-tables symbol-mangling-version dwarf-version split-debuginfo linker link-arg link-args
   link-dead-code link-self-contained linker-features default-linker-libraries relro-level instrument-coverage`)
-const UNSTABLE = names('-Zembed-metadata -Zshare-generics -Zmacro-backtrace')
+/** An option keeps its name when it is stabilized, and moves from `-Z` to `-C`. */
+const UNSTABLE = names('embed-metadata share-generics macro-backtrace').flatMap((name) => [`-Z${name}`, `-C${name}`])
 const KNOWN = new Set([...WITH_VALUE, '--test', '-g', '-O', ...UNSTABLE, ...CODEGEN.map((name) => `-C${name}`)])
 
 /** These change only the messages. `--json` does not belong here: it is part of a crate's hash. */

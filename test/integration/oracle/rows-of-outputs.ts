@@ -109,6 +109,7 @@ export const OUTPUT_ROWS = oracleTable(`
   a precompiled header out of date     | clang | -include-pch pre.pch -c forced.c | remote-failed | precompiled-header | before: clang -x c-header -c pre.h -o pre.pch; cp pre.h new; mv new pre.h; touch -d 2001-02-03 pre.h
   a precompiled header that is none    | clang | -include-pch pre.pch -c forced.c | precompiled-header | | before: echo none >pre.pch
   a precompiled header that is lacking | clang | -include-pch pre.pch -c forced.c | precompiled-header
+  a precompiled header, as Unreal does | clang | -fpch-validate-input-files-content -include-pch pre.pch -c forced.c | tree | precompiled-header | before: clang -fpch-validate-input-files-content -x c-header -c pre.h -o pre.pch; cp pre.h new; mv new pre.h; touch -d 2001-02-03 pre.h
   a precompiled header, without time   | clang | -Xclang -fno-pch-timestamp -include-pch pre.pch -c forced.c | tree | precompiled-header | before: clang -Xclang -fno-pch-timestamp -x c-header -c pre.h -o pre.pch
   a precompiled header, found          | clang | -include pre.h -c forced.c | tree | precompiled-header | before: clang -x c-header -c pre.h -o pre.h.pch
   a precompiled header to be warned of | gcc | -Winvalid-pch -include pre.h -c forced.c | tree | precompiled-header

@@ -96,7 +96,7 @@ const ROWS: readonly Row[] = [
   { value: 'either', names: '-F', role: 'framework' },
   { value: 'either', names: '-iframework', role: 'system-framework' },
   { value: 'either', names: '-iframeworkwithsysroot -iwithsysroot -isystem-after', role: 'unsupported' },
-  { value: 'either', names: '-ivfsoverlay -B -specs= --specs= --config -fmodule-map-file=', role: 'unsupported' },
+  { value: 'either', names: '-ivfsoverlay -B --config -fmodule-map-file=', role: 'unsupported' },
   { value: 'next', names: '-working-directory', role: 'unsupported' },
   { value: 'none', names: '-remap -traditional-cpp -fms-compatibility', role: 'unsupported' },
   { value: 'next', names: '-mllvm -include-pch', role: 'ignored' },

@@ -41,6 +41,12 @@ const CLANG_ROWS: readonly OptionRow[] = [
     means: { stage: 'both', paths: 'none' },
   },
   { value: 'none', names: '--no-default-config', means: { stage: 'both', paths: 'none' } },
+  // clang does not read gcc's specs files. It only warns that the option is unused, once for the whole call.
+  {
+    value: 'glued',
+    names: '-specs= --specs=',
+    means: { stage: 'both', trait: 'one-call', needsTree: 'host-specific' },
+  },
   // These select the gcc whose headers are used. Distributions set them in clang's configuration files.
   { value: 'glued', names: '--gcc-triple=', means: { stage: 'preprocess', paths: 'none' } },
   {
@@ -152,6 +158,12 @@ const CLANG_ROWS: readonly OptionRow[] = [
     value: 'next',
     names: '-include-pch',
     means: { stage: 'both', names: 'precompiled', needsTree: 'precompiled-header' },
+  },
+  // The files that it compares are inputs already.
+  {
+    value: 'none',
+    names: '-fpch-validate-input-files-content',
+    means: { stage: 'both', needsTree: 'precompiled-header' },
   },
   { value: 'next', names: '-emit-pch', means: { local: 'precompiled-header' } },
   { value: 'none', names: '-fmodule-output --precompile', means: { role: 'modules' } },

@@ -11,10 +11,18 @@ export const FRONTEND_OPTIONS = optionTable([
     value: 'none',
     names: `-disable-O0-optnone -disable-lifetime-markers -disable-noundef-analysis -enable-noundef-analysis
       -disable-red-zone -fmerge-functions -vectorize-loops -vectorize-slp -no-opaque-pointers -opaque-pointers
-      -debug-info-kind=constructor -debug-info-kind=limited -fexperimental-assignment-tracking=disabled`,
+      -debug-info-kind=constructor -debug-info-kind=limited -fexperimental-assignment-tracking=disabled
+      -flto-visibility-public-std`,
     means: { stage: 'both', needsTree: 'unknown-option' },
   },
   { value: 'none', names: '-fuse-ctor-homing', means: { stage: 'both', paths: 'none', needsTree: 'unknown-option' } },
+  // CMake selects the runtime library and the debug format for MSVC targets with these.
+  { value: 'glued', names: '--dependent-lib=', means: { stage: 'both', paths: 'none', needsTree: 'unknown-option' } },
+  {
+    value: 'none',
+    names: '-gcodeview',
+    means: { stage: 'both', trait: 'one-call', needsTree: 'recorded-command-line' },
+  },
   // A directory below the sysroot. Emscripten passes it.
   {
     value: 'glued',
@@ -64,6 +72,10 @@ enable-loopinterchange enable-machine-outliner enable-matrix enable-merge-functi
 enable-tail-merge enable-unroll-and-jam hot-cold-split
 disable-partial-inlining disable-tail-calls disable-tail-duplicate disable-lsr disable-auto-upgrade-debug-info
 combiner-global-alias-analysis split-threshold-for-reg-with-hint
+
+accel-tables dwarf-extended-loc dwarf-inlined-strings dwarf-linkage-names dwarf-op-convert dwarf-sections-as-references
+dwarf-use-key-instructions generate-arange-section generate-type-units minimize-addr-in-v5 no-dwarf-ranges-section
+use-dwarf-ranges-base-address-specifier use-unknown-locations
 
 enable-emscripten-cxx-exceptions emscripten-cxx-exceptions-allowed enable-emscripten-sjlj wasm-enable-eh wasm-enable-sjlj
 wasm-use-legacy-eh

@@ -13,6 +13,7 @@ const WITH_SEPARATE_VALUE = `
 -segs_read_only_addr -segs_read_write_addr -sub_library -sub_umbrella -umbrella -undefined -unexported_symbols_list
 -vfsoverlay -weak_framework -weak_library -weak_reference_mismatches
 -fexperimental-openacc-macro-override -ftrapv-handler -lazy_framework -lazy_library --embed-directory --output-pch
+-Xoffload-compiler
 `
 
 const OTHERS = `
@@ -60,6 +61,11 @@ const OTHERS = `
 -segaddr -segcreate -seglinkedit -segprot -segs_read_ -single_module -startfiles -static-openmp -std-default= -stdlib
 -sycl-std= -traditional -twolevel_namespace -twolevel_namespace_hints -use-spirv-backend -utf-8 -validator-version
 -verify-pch -version -via-file-asm -weak-l -whatsloaded -why_load -whyload -y
+--cstdlib= --no-xcselect --precompile-reduced-bmi --spirv-val-path= --ssaf-compilation-unit-id=
+--ssaf-extract-summaries= --ssaf-include-local-entities --ssaf-list-extractors --ssaf-list-formats
+--ssaf-tu-summary-file= -clangir-enable-idiom-recognizer -clangir-lib-opt -clangir-lib-opt= -fcrash-diagnostics-tar=
+-fdebug-record-sysroot -fno-debug-record-sysroot -fno-modules-driver -fno-openmp-target-fast -fopenmp-target-fast
+-nolibsycl
 `
 
 /**

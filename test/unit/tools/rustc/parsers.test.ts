@@ -30,6 +30,11 @@ test('the outputs follow from the crate type and from what is emitted', () => {
   }
 })
 
+test('an allowed unstable option is also allowed as a codegen option', () => {
+  for (const option of ['-Z embed-metadata=no', '-C embed-metadata=no', '-Cshare-generics'])
+    assert.ok('outputs' in parseRustcCommand(argsOf(`${LIBRARY} ${option}`)), option)
+})
+
 test('what reads, writes or runs more is refused in every spelling', () => {
   const options = `-Zthreads=2;-Z threads=2;-Cprofile-use=x;-C profile_use=x;--codegen save-temps;-o x
     --sysroot=/x;--target x.json;--emit=asm;--emit=link=/x;@more;other.rs;--extern b;-Clinker=./script;--print cfg
