@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/digest.ts'
 import { ifThere } from '../../base/if-there.ts'
+import { inodeOf } from '../../base/inodes.ts'
 import { TABLE_MARK, TABLE_MAX_BYTES } from '../../base/launcher-constants.ts'
 import { makeFolder } from '../../base/make-folder.ts'
 import type { Random } from '../../base/random.ts'
@@ -87,7 +88,7 @@ export function preloadLibrary(
 /** Mirrored in programs.c. */
 function identityOf(tool: string): string {
   const { ino, size, mtimeMs } = statSync(tool, { bigint: true })
-  return `${ino} ${size} ${mtimeMs / 1000n}`
+  return `${inodeOf(ino)} ${size} ${mtimeMs / 1000n}`
 }
 
 function listed(pairs: Iterable<readonly [program: string, note: string]>): string {

@@ -40,7 +40,8 @@ export function publishState(
     isPublished = false
     state.follow(undefined)
     // Another node may have taken this one's place.
-    if (ifThere(() => statSync(path).ino) === fstatSync(file).ino) withdrawState(socketFolder)
+    if (ifThere(() => statSync(path, { bigint: true }).ino) === fstatSync(file, { bigint: true }).ino)
+      withdrawState(socketFolder)
     closeSync(file)
   }
   state.follow((slot) => {

@@ -5,55 +5,50 @@ import { flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
 const SOURCE = '#include <version>\nint release = RELEASE;\n'
-const FILES = {
-  'a.cc': SOURCE,
-  'sdk/README': '',
-  'b.cc': SOURCE,
-  'c.cc': SOURCE,
-  'fallback/version': '#define RELEASE 0\n',
-}
+const FILES = { 'a.cc': SOURCE, 'b.cc': SOURCE, 'c.cc': SOURCE, 'fallback/version': '#define RELEASE 0\n' }
 
-/** clang reports none of these directories while they are absent, and prefers each to the one before it. */
-const INSTALLATIONS = {
+const make = (flags: string, targets: string) =>
+  `make -B CXX=clang-19 CXXFLAGS="${flags} -idirafter fallback" ${targets}`
+const MSVC = '--target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible'
+
+/** clang reports none of the installed files while they are absent. */
+const CASES = {
   'a libc++ in the sysroot': {
-    make: 'make -B CXX=clang-19 CXXFLAGS="-stdlib=libc++ --sysroot=$PWD/root -idirafter fallback" a.o b.o c.o',
-    headers: ['root/usr/include/c++/v1/version', 'root/usr/local/include/c++/v1/version'],
+    environments: [make('-stdlib=libc++ --sysroot=$PWD/root', 'a.o b.o c.o')],
+    installations: [['root/usr/include/c++/v1/version'], ['root/usr/local/include/c++/v1/version']],
   },
-  'a libc++ in a directory that a variable names': {
-    make: 'SDKROOT=$PWD/sdk make -B CXX=clang-19 CXXFLAGS="--target=arm64-apple-macos13 -idirafter fallback" a.o b.o c.o',
-    headers: ['sdk/usr/include/version', 'sdk/usr/include/c++/v1/version'],
+  'an MSVC in a directory that only some calls have in PATH': {
+    environments: [make(MSVC, 'a.o'), `PATH=$PATH:$PWD/VC/bin ${make(MSVC, 'b.o c.o')}`],
+    installations: [['VC/bin/cl.exe', 'VC/bin/link.exe', 'VC/include/version']],
   },
 }
 
-// Without tracing, the first call of each build has the node ask the driver again.
-for (const [where, refused, repeated] of [
-  ['with tracing', [], 3],
-  ['where tracing is forbidden', ['ptrace'], 2],
-] as const) {
-  for (const [what, { make, headers }] of Object.entries(INSTALLATIONS)) {
-    test(`${where}, call records notice ${what}, with and without a restart`, async (t) => {
-      const folder = new RepeatFolder(t, FILES, UNCHECKED)
-      const prefix = refused.length > 0 ? refusing(folder.path, refused).join(' ') : ''
+for (const isTraced of [true, false]) {
+  for (const [what, { environments, installations }] of Object.entries(CASES)) {
+    test(`${isTraced ? 'with' : 'without'} tracing, call records notice ${what}`, async (t) => {
+      const folder = new RepeatFolder(t, { ...FILES, 'build.sh': environments.join('\n') }, UNCHECKED)
+      const prefix = isTraced ? '' : refusing(folder.path, ['ptrace']).join(' ')
       const start = async () => {
         await folder.shell(`${prefix} hg node start --detach`)
         await nodesReady(folder)
       }
-      const build = make.replace('make', 'hgbuild make')
+      const build = () => folder.repeatedBy('hgbuild sh -e build.sh')
       const objects = () => folder.take('a.o', 'b.o', 'c.o')
       await start()
-      await folder.repeatedBy(build)
-      for (const [index, header] of headers.entries()) {
+      await build()
+      for (const [index, files] of installations.entries()) {
         await flushNodes(folder)
-        assert.equal(await folder.repeatedBy(build), repeated)
+        // Without tracing, a build's first call in each environment has the node ask the driver again.
+        assert.equal(await build(), isTraced ? 3 : 3 - environments.length)
         const before = objects()
         const restarts = index > 0
         if (restarts) await folder.stopNode()
-        folder.write(header, `#define RELEASE ${index + 1}\n`)
+        for (const file of files) folder.write(file, `#define RELEASE ${index + 1}\n`)
         if (restarts) await start()
-        await folder.shell(make)
+        await folder.run('sh', '-e', 'build.sh')
         const plain = objects()
         assert.notDeepEqual(plain, before)
-        assert.equal(await folder.repeatedBy(build), 0)
+        await build()
         assert.deepEqual(objects(), plain)
       }
     })

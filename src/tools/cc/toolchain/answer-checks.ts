@@ -105,7 +105,7 @@ export class AnswerChecks {
   }
 
   #byPaths({ table }: QueryObserver, accesses: readonly Access[], began: number): AnswerCheck {
-    const paths = unnoted(() => probedPaths(table, accesses, began))
+    const paths = unnoted(() => probedPaths(table, accesses, { began, ended: this.#components.clock.wallTime() }))
     if (paths === undefined) return NEVER_HOLDS
     let checkedIn = -1
     return {

@@ -80,8 +80,10 @@ export class EnvironmentEffects {
     const seen = getOrInsert(this.#observations, query, () => ({ harmless: new Map(), suspects: [] }))
     const variables = comparedVariables(Variables.unnoted(call.env))
     const counted = variables.map((variable) => (isIgnored(variable, seen) ? variable[0] : variable.join('=')))
+    // Environments that name the same paths lead the driver to the same files, so they share one confirmation.
+    const key = [query, ...counted.filter((variable) => /[\\/]/.test(variable)).sort()].join('\0')
     const ask = () =>
-      this.#answerChecks.ask({ ...call, key: query, processes: this.#drivers.processes }, async (observed) => {
+      this.#answerChecks.ask({ ...call, key, processes: this.#drivers.processes }, async (observed) => {
         const effect = await this.#compare(observed, call, args, variables, seen.suspects)
         observe(seen, variables, effect)
         return effect

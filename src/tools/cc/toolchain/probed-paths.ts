@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { folderOf } from '../../../base/file-name.ts'
-import { isUnchangedSince } from '../../../base/settled.ts'
+import { isUnchangedSince, TIMESTAMP_GRANULE_MS } from '../../../base/settled.ts'
 import { type FileStat, isSameFile } from '../../../base/sync-files.ts'
 import type { Observation } from '../../../inputs/dependencies.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
@@ -12,6 +12,11 @@ import { foldersAround } from '../includes/search-path-dependencies.ts'
 
 /** What a driver found at one path while it answered a query. */
 export type ProbedPath = Extract<Observation, { kind: 'type' | 'stat' | 'real-path' }>
+
+interface WallTimes {
+  readonly began: number
+  readonly ended: number
+}
 
 type Disk = Pick<Reads, 'stat' | 'realPath'>
 
@@ -36,14 +41,20 @@ const VIRTUAL_FILE = /^\/(?:dev(?!\/shm\/)|proc|sys)(?:\/|$)/
 /** The driver's own libraries are part of its toolchain, and `ld.so.cache` changes with every installed package. */
 const OF_LOADER = /\.so(?:\.[^/]*)?$/
 
-/** The present state of the accessed paths. Undefined if one may have changed since `began`, a wall time before the query. */
-export function probedPaths(disk: Disk, accesses: readonly Access[], began: number): readonly ProbedPath[] | undefined {
+/** The present state of the accessed paths. Undefined if one may have changed since the query began. */
+export function probedPaths(
+  disk: Disk,
+  accesses: readonly Access[],
+  { began, ended }: WallTimes,
+): readonly ProbedPath[] | undefined {
   const probed = new Map<string, ProbedPath>()
   for (const { kind, found, path } of accesses) {
     const stat = disk.stat(path)
     const exists = typeof stat === 'object'
     if (found !== (exists ? stat.kind : 'nothing')) return undefined
-    if (exists && kind !== 'look-up' && !isUnchangedSince(stat, began)) return undefined
+    // A time in the future comes from another clock, and not from a change during the query.
+    if (exists && kind !== 'look-up' && !isUnchangedSince(stat, began) && stat.ctimeMs < ended + TIMESTAMP_GRANULE_MS)
+      return undefined
     const state = exists ? stateOf(disk, path, stat, kind) : outermostMissing(disk, path)
     probed.set(state.kind + state.path, state)
   }
