@@ -49,6 +49,8 @@ export class InputAudit {
     const { cwd } = traced
     const env = new Map(Object.entries(traced.env))
     const compiler = tool.includes('/') ? tool : (findInPath(tool, env.get('PATH')?.split(delimiter) ?? []) ?? '')
+    // The first answer comes after a time limit, even if the identification goes on.
+    await this.#toolchains.byDriver(compiler).then(() => this.#toolchains.flush())
     const toolchain = await this.#toolchains.byDriver(compiler)
     if (toolchain === undefined) throw new Error(`${tool} was not identified`)
     const call = { family: toolchain.family, toolchain, compiler, tool, cwd, env }
