@@ -52,8 +52,7 @@ export class Comparison {
           waiting = new Set(all)
           break
         }
-        const needsRecord = node.writesRecords && !project.subject.isServedByNode
-        if (served.by === 'launcher' || (served.by === 'node' && !needsRecord)) waiting.delete(each)
+        if (served.by === 'launcher' || (served.by === 'node' && project.subject.isServedByNode)) waiting.delete(each)
         else if (attempt >= ATTEMPTS_MAX)
           assert.fail(`no hit for ${project.subject.name}, ${when}: ${await node.explain()}`)
         // A change may have made a query fail, and a node waits for a while before it asks again.

@@ -28,7 +28,7 @@ export async function findChange(baseline: Baseline, path: string): Promise<Chan
 }
 
 export async function hasEffect({ project, outcome }: Baseline): Promise<boolean> {
-  return !isDeepStrictEqual(await project.run(), outcome)
+  return project.hasProgram && !isDeepStrictEqual(await project.run(), outcome)
 }
 
 function firstSteps(trace: Trace, path: string): readonly Change[] {

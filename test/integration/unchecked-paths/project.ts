@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { sha256 } from '../../../src/base/digest.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
@@ -36,6 +36,11 @@ export class Project {
     const [program = '', ...args] = subject.command.split(' ').map((word) => word.replace('$PWD', this.cwd))
     // A launcher starts a program by its path, and the loader's messages show that.
     this.#argv = [resolve('/usr/bin', program), ...args]
+  }
+
+  /** Without it, there is no plain call to compare with. */
+  get hasProgram(): boolean {
+    return existsSync(this.#argv[0] ?? '')
   }
 
   async create(): Promise<void> {

@@ -41,12 +41,10 @@ const SELECTED = process.env['HG_PATHS']
 const random = new SimRandom(seed)
 const shuffled = <T>(values: readonly T[]) => sample(random, values, values.length)
 
+const nodeEnv = isLargeMachine ? SIXTEEN_CORES : {}
 const nodes = {
-  running: new TestedNode(join(root, 'nodes/running'), isLargeMachine ? SIXTEEN_CORES : {}),
-  restarted: new TestedNode(
-    join(root, 'nodes/restarted'),
-    isLargeMachine ? { NODE_OPTIONS: SIXTEEN_CORES.NODE_OPTIONS } : {},
-  ),
+  running: new TestedNode(join(root, 'nodes/running'), nodeEnv),
+  restarted: new TestedNode(join(root, 'nodes/restarted'), nodeEnv),
 }
 const comparison = new Comparison(nodes)
 try {

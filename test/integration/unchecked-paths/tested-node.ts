@@ -29,11 +29,6 @@ export class TestedNode {
     this.#env = { ...env, PATH, HOME: home, HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0', HG_MDNS: 'off' }
   }
 
-  /** A plan that waits for the scan thread leaves no record, so a node that always uses it serves the hits itself. */
-  get writesRecords(): boolean {
-    return this.#env['HG_EAGER_SCAN_THREAD'] === undefined
-  }
-
   copyKnownCompilers({ home }: TestedNode): void {
     mkdirSync(this.home, { mode: 0o700 })
     if (existsSync(join(home, COMPILERS))) copyFileSync(join(home, COMPILERS), join(this.home, COMPILERS))
