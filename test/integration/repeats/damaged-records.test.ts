@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, chmodSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { crc32 } from 'node:zlib'
@@ -37,7 +37,7 @@ test('a damaged record never leads to another object', { skip: programsMissing('
       damaged[isResealed ? HEAD_BYTES + below(commandsAt) : below(damaged.length)] = [0, 255, below(256)][below(3)] ?? 0
     if (isResealed) damaged.writeUInt32LE(crc32(damaged.subarray(HEAD_BYTES, HEAD_BYTES + body.length), crc32(name)), 8)
     await folder.whileStopped(async () => {
-      if (folder.records().length > 0) chmodSync(path, 0o600)
+      rmSync(path, { force: true }) // The node may have been stopped while it was replacing the record.
       writeFileSync(path, seed % 9 === 0 ? damaged.subarray(0, below(damaged.length)) : damaged)
     })
     if (seed % 10 === 0) writeFileSync(join(folder.home, DIGESTS_NAME), Buffer.alloc(below(6e6), damaged))

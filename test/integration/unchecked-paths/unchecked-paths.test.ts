@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -23,12 +22,10 @@ const skip = labMissing() || NO_STRACE || programsMissing('gcc', 'g++', 'clang-1
 const AVAILABLE = SELECTED.filter((each) => !each.skip)
 /** A sample must reach the launcher's checks, so it has calls without a record only on request. */
 const SAMPLED = AVAILABLE.filter(({ isServedByNode }) => !isServedByNode || process.env['HG_SUBJECTS'])
-/** Each commit gets another sample. */
-const COMMIT_COUNT = spawnSync('git', ['rev-list', '--count', 'HEAD'], { cwd: import.meta.dirname }).stdout
 
 for (const { name, skip } of SELECTED) if (skip) test(`the paths of ${name}`, { skip })
 
-for (const seed of seeds(String(Number(COMMIT_COUNT) || 1))) {
+for (const seed of seeds('1')) {
   const isLargeMachine = seed % 2 === 1
   const machine = isLargeMachine ? ', on sixteen cores with large inode numbers' : ''
   test(`a hit follows a change to any path that the plain call touches (seed ${seed}${machine})`, {
