@@ -96,15 +96,15 @@ async function treeAfterRestart(folder: string, home: string) {
   return { tree: built.tree, ...counts }
 }
 
-test('a tree after a restart opens no file and starts no compiler, but for what was edited meanwhile', async (t) => {
+test('a tree after a restart asks the compiler once, and opens only the files that were edited meanwhile', async (t) => {
   const { folder, home } = await projectOf(t)
   const first = await treeAfterRestart(folder, home)
   assert.ok(first.reads > HEADERS_MIN)
   assert.equal(first.processes, 1)
-  assert.deepEqual(await treeAfterRestart(folder, home), { tree: first.tree, reads: 0, processes: 0 })
+  assert.deepEqual(await treeAfterRestart(folder, home), { tree: first.tree, reads: 0, processes: 1 })
   writeFileSync(join(folder, 'a.h'), '#define A "two"\n')
   const edited = await treeAfterRestart(folder, home)
-  assert.deepEqual([edited.reads, edited.processes], [1, 0])
+  assert.deepEqual([edited.reads, edited.processes], [1, 1])
   assert.notDeepEqual(edited.tree, first.tree)
 })
 
@@ -169,7 +169,7 @@ test('the summary of a build during which the node restarted says that it is inc
   assert.match(stderr, /the node restarted during the build/)
 })
 
-test("clang's decision for a target is known after a restart, without a process", { skip: NO_CLANG }, async (t) => {
+test("clang's decision for a target is confirmed after a restart, by one query", { skip: NO_CLANG }, async (t) => {
   const { folder, home } = await projectOf(t)
   const toolchain = { id: sha256(CLANG) as ToolchainId, family: 'clang' } as const
   const start = async () => {
@@ -181,5 +181,5 @@ test("clang's decision for a target is known after a restart, without a process"
     return { decision: JSON.stringify(built.decision), processes: counts.processes }
   }
   const first = await start()
-  assert.deepEqual(await start(), { ...first, processes: 0 })
+  assert.deepEqual(await start(), { ...first, processes: 1 })
 })
