@@ -20,7 +20,7 @@ import { EXPECTED_SKIPS, type Output, skipsIn, unexpected } from './skips.ts'
 import { SLOW_SUITES } from './slow-suites.ts'
 import { commandsOf, LEVELS, type Level, type LevelCommand, QUICK_LEVELS } from './test-levels.ts'
 import { headingOf, minutesOf, nextIndex, readTimes, saveTimes, type Time, timesIn } from './test-times.ts'
-import { requestedTurn, selectSuites } from './turns.ts'
+import { requestedTurn, selectSuites, TURNS } from './turns.ts'
 
 /** Commands that run at once. One more than there are cores: tests of whole programs wait for a good part of their time. */
 const AT_ONCE = availableParallelism() + 1
@@ -28,6 +28,8 @@ const AT_ONCE = availableParallelism() + 1
 /** What one test learns and others may use: the compilers of this machine, and the code of modules. */
 const SHARED = mkdtempSync(join(tmpdir(), 'hg-tests-'))
 process.once('exit', () => rmSync(SHARED, { recursive: true, force: true }))
+
+const TURN = RUNS_SLOW_TESTS ? undefined : requestedTurn(process.env)
 
 /** For every command. `test/lab/runner-environment.ts` passes some of them on to the nodes that tests start. */
 const VARIABLES = {
@@ -44,6 +46,7 @@ const VARIABLES = {
   // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
   HG_MDNS: 'off',
   FORCE_COLOR: '0',
+  ...(TURN && { HG_ORACLE_TURN: `${TURN.turn}/${TURNS}` }),
 }
 
 /** The node plans every call that a launcher repeats from a record, and the call fails if the answers differ. */
@@ -160,9 +163,8 @@ function namesOf(commands: readonly LevelCommand[]): readonly string[] {
 /** The commands of these levels without the slow suites that wait for their turn, and a text that says which those are. */
 function plan(levels: readonly Level[]): { readonly commands: readonly LevelCommand[]; readonly report: string } {
   const all = commandsOf(levels)
-  const turn = RUNS_SLOW_TESTS ? undefined : requestedTurn(process.env)
-  if (turn === undefined) return { commands: all, report: '' }
-  const { leftOut, report } = selectSuites(SLOW_SUITES, namesOf(all), TIMES, turn)
+  if (TURN === undefined) return { commands: all, report: '' }
+  const { leftOut, report } = selectSuites(SLOW_SUITES, namesOf(all), TIMES, TURN)
   return { commands: all.filter(({ name }) => !leftOut.includes(name)), report }
 }
 

@@ -1,10 +1,6 @@
-export type Turn = 1 | 2
-
 /** Tests that CI runs only in their turn, or when their own code has changed. */
 export interface SlowSuite {
   readonly name: string
-  /** Without this, it gets the turn that balances the recorded times. */
-  readonly turn?: Turn
   /** The starts of its commands' names, which are `LEVEL: FILE`. */
   readonly tests: readonly string[]
   /** Matches the paths of its own code. Its test files count too. */
@@ -20,11 +16,9 @@ const lan = (...names: readonly string[]) => names.map((name) => `lan: test/lan/
 
 /** Tests that are in no suite always run. */
 export const SLOW_SUITES: readonly SlowSuite[] = [
-  // The first two have different turns, because the sanitizers repeat most of the other's files.
-  { name: 'sanitizers', turn: 1, tests: integration('sanitizers/'), code: /^src\/.*\.[ch]$/ },
+  { name: 'sanitizers', tests: integration('sanitizers/'), code: /^src\/.*\.[ch]$/ },
   {
     name: 'launcher and sandbox',
-    turn: 2,
     tests: integration('launcher.', 'launcher-slots', 'known-builds', 'sandbox'),
     code: /^src\/(launcher|sandbox)\//,
   },
@@ -54,7 +48,7 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
   },
   {
     name: 'large LAN builds',
-    tests: lan('main-build', 'cmake-build', 'clang-build', 'configure-build', 'terminal-build'),
+    tests: lan('main-build', 'cmake-build', 'clang-build', 'configure-build', 'terminal-build', 'single-compile'),
     code: /^src\/scheduler\/placing\/|^test\/lan\/builds\//,
   },
   {
@@ -69,7 +63,7 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
   },
   {
     name: 'networks',
-    tests: lan('trouble', 'without-multicast', 'invite', 'key-rotation', 'lab.', 'container-worker'),
+    tests: lan('trouble', 'without-multicast', 'invite', 'key-rotation', 'lab.', 'untrusted-', 'container-worker'),
     code: /^src\/node\/(libp2p|networks|invite|rotation)\//,
   },
   {
@@ -89,7 +83,7 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
   },
   {
     name: 'CMake and teams',
-    tests: integration('cmake-trees', 'team/', 'colleagues'),
+    tests: integration('cmake-trees', 'team/', 'colleagues', 'two-worktrees'),
     code: /cmake|^src\/tools\/cc\/sharing\//,
   },
   {

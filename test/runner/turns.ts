@@ -1,15 +1,20 @@
 import { execFileSync } from 'node:child_process'
-import { ALWAYS_RUN, type SlowSuite, type Turn } from './slow-suites.ts'
+import { ALWAYS_RUN, type SlowSuite } from './slow-suites.ts'
 import { minutesOf, type Times } from './test-times.ts'
 
-/** Changed suites run outside their turn only while the run stays within this time. `npm test` comes on top. */
-const BUDGET_MINUTES = 28
+/** Odd, so that each turn's rows of the oracle have both gcc and clang. */
+export const TURNS = 5
 /** A fresh clone does not know which commit was tested last, so this many count as new. */
 const RECENT_COMMITS = 30
+/** The suites that they have changed are added while the run stays within this time. `npm test` comes on top. */
+const BUDGET_MINUTES = 22
 
 export interface TurnInit {
-  readonly turn: Turn
+  /** From 1 to TURNS. */
+  readonly turn: number
   readonly changedPaths: readonly string[]
+  /** Whether these are exactly the untested changes. All their suites then run, however long that takes. */
+  readonly hasBase?: boolean
 }
 
 export interface Selection {
@@ -19,29 +24,33 @@ export interface Selection {
   readonly report: string
 }
 
-/** The turn that `HG_TEST_TURN` asks for; undefined if all suites run. With `auto`, consecutive commits alternate. */
+/** The turn that `HG_TEST_TURN` asks for; undefined if all suites run. With `auto`, consecutive commits take turns. */
 export function requestedTurn(env: NodeJS.ProcessEnv): TurnInit | undefined {
   const asked = env['HG_TEST_TURN'] || 'all'
   if (asked === 'all') return undefined
-  if (!['1', '2', 'auto'].includes(asked)) throw new Error(`HG_TEST_TURN is 1, 2, auto or all, not '${asked}'`)
-  const number = Number(asked === 'auto' ? git('rev-list', '--count', 'HEAD') : asked)
-  const commits = env['HG_TEST_BASE'] ? `${env['HG_TEST_BASE']}..HEAD` : `--max-count=${RECENT_COMMITS}`
-  return { turn: number % 2 === 1 ? 1 : 2, changedPaths: git('log', '--format=', '--name-only', commits).split('\n') }
+  const turn = asked === 'auto' ? (Number(git('rev-list', '--count', 'HEAD')) % TURNS) + 1 : Number(asked)
+  if (!Number.isInteger(turn) || turn < 1 || turn > TURNS)
+    throw new Error(`HG_TEST_TURN is 1 to ${TURNS}, auto or all, not '${asked}'`)
+  const base = env['HG_TEST_BASE']
+  const commits = base ? `${base}..HEAD` : `--max-count=${RECENT_COMMITS}`
+  return { turn, changedPaths: git('log', '--format=', '--name-only', commits).split('\n'), hasBase: Boolean(base) }
 }
 
-/** Selects the suites of one turn, and as many changed ones of the other as the budget allows, the shortest first. */
+/** Selects the suites of one turn, and as many changed ones of the others as the budget allows, the shortest first. */
 export function selectSuites(
   suites: readonly SlowSuite[],
   names: readonly string[],
   times: Times,
-  { turn, changedPaths }: TurnInit,
+  { turn, changedPaths, hasBase = false }: TurnInit,
 ): Selection {
   const timed = suites
     .map((suite) => ({ suite, own: commandsOf(suite, names) }))
     .filter(({ own }) => own.length > 0)
     .map((each) => ({ ...each, minutes: minutesOf(each.own, times) }))
     .sort((one, other) => one.minutes - other.minutes)
-  const waiting = divide(timed)[turn === 1 ? 2 : 1]
+  const waiting = divide(timed)
+    .toSpliced(turn - 1, 1)
+    .flat()
   const leftOut: string[] = []
   const lines: string[] = []
   let spareMinutes = BUDGET_MINUTES - minutesOf(names, times) + totalMinutes(waiting)
@@ -52,7 +61,7 @@ export function selectSuites(
     const changed = changedPaths.find((path) => belongsTo(suite, own, path))
     if (!waiting.includes(each)) {
       note('runs: its turn')
-    } else if (changed !== undefined && minutes <= spareMinutes) {
+    } else if (changed !== undefined && (hasBase || minutes <= spareMinutes)) {
       spareMinutes -= minutes
       note(`runs: ${changed} has changed`)
     } else {
@@ -60,7 +69,7 @@ export function selectSuites(
       note(`left out: ${changed === undefined ? 'unchanged' : `changed, but over the budget of ${BUDGET_MINUTES} min`}`)
     }
   }
-  const heading = `Slow suites take turns. This is turn ${turn}; HG_TEST_TURN=${3 - turn} runs what it leaves out.`
+  const heading = `Slow suites take turns. This is turn ${turn} of ${TURNS}; HG_TEST_TURN selects another.`
   return { leftOut, report: timed.length === 0 ? '' : [heading, ...lines].join('\n') }
 }
 
@@ -69,12 +78,11 @@ interface TimedSuite {
   readonly minutes: number
 }
 
-/** After the suites with a fixed turn, gives each one to the shorter turn, the longest first. */
-function divide(suites: readonly TimedSuite[]): Record<Turn, readonly TimedSuite[]> {
-  const withTurn = (turn: Turn | undefined) => suites.filter(({ suite }) => suite.turn === turn)
-  const turns = { 1: withTurn(1), 2: withTurn(2) }
-  for (const each of withTurn(undefined).sort((one, other) => other.minutes - one.minutes))
-    turns[totalMinutes(turns[1]) <= totalMinutes(turns[2]) ? 1 : 2].push(each)
+/** Gives each suite to the shortest turn, the longest first. */
+function divide(suites: readonly TimedSuite[]): readonly (readonly TimedSuite[])[] {
+  const turns = Array.from({ length: TURNS }, (): TimedSuite[] => [])
+  for (const each of suites.toSorted((one, other) => other.minutes - one.minutes))
+    turns.reduce((shortest, turn) => (totalMinutes(turn) < totalMinutes(shortest) ? turn : shortest)).push(each)
   return turns
 }
 
