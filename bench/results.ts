@@ -1,4 +1,4 @@
-import { fields, flag, list, nullable, number, type Shape, type Shaped, text } from '../src/base/shape.ts'
+import { fields, flag, list, nullable, number, type Shape, type Shaped, text } from '../src/base/data/shape.ts'
 
 /** More than any measurement here has of anything; a bound that every list of a shape must have. */
 const MANY = 10_000

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { systemClock } from '../src/base/clock.ts'
-import { makeFolder } from '../src/base/make-folder.ts'
+import { makeFolder } from '../src/base/files/make-folder.ts'
 import { systemRandom } from '../src/base/random.ts'
 import { commandOf, processAlive } from '../src/cli/nodes/processes.ts'
 import { withStartLock } from '../src/cli/nodes/start-lock.ts'

@@ -1,10 +1,10 @@
-import { BUILD_VARIABLES, RESTORED_VARIABLE } from '../src/base/build-variables.ts'
-import { ARCHITECTURES } from '../src/base/compiler-name.ts'
-import * as shared from '../src/base/launcher-constants.ts'
-import * as limits from '../src/base/limits.ts'
-import * as records from '../src/base/record-constants.ts'
-import { FINE_GRANULE_MS, LARGE_FILE_BYTES, TIMESTAMP_GRANULE_MS } from '../src/base/settled.ts'
-import { DEFAULT_TOOL } from '../src/base/tool-names.ts'
+import { FINE_GRANULE_MS, LARGE_FILE_BYTES, TIMESTAMP_GRANULE_MS } from '../src/base/files/settled.ts'
+import { BUILD_VARIABLES, RESTORED_VARIABLE } from '../src/base/launcher/build-variables.ts'
+import * as shared from '../src/base/launcher/launcher-constants.ts'
+import * as records from '../src/base/launcher/record-constants.ts'
+import * as limits from '../src/base/limits/limits.ts'
+import { ARCHITECTURES } from '../src/base/programs/compiler-name.ts'
+import { DEFAULT_TOOL } from '../src/base/programs/tool-names.ts'
 import * as messages from '../src/protocols/launcher-messages.ts'
 import { FAMILIES } from '../src/tools/cc/families/families.ts'
 import { TOOLS } from '../src/tools/registry.ts'
@@ -17,7 +17,7 @@ export function generatedSources(): Readonly<Record<string, string>> {
   const rows = tools.map(({ tool, programs }) => `  "${tool}": ${JSON.stringify(programs)},\n`).join('')
   const extensions = JSON.stringify(Object.values(TOOLS).flatMap((tool) => tool.guessedExtensions ?? []))
   return {
-    'src/base/tool-programs.ts': `// ${NOTICE}\n// biome-ignore format: generated\nexport const TOOL_PROGRAMS = {\n${rows}}\n// biome-ignore format: generated\nexport const GUESSED_EXTENSIONS = new Set(${extensions})\n`,
+    'src/base/programs/tool-programs.ts': `// ${NOTICE}\n// biome-ignore format: generated\nexport const TOOL_PROGRAMS = {\n${rows}}\n// biome-ignore format: generated\nexport const GUESSED_EXTENSIONS = new Set(${extensions})\n`,
     'src/launcher/constants.h': `/* ${NOTICE} */\n#ifndef HG_CONSTANTS_H\n#define HG_CONSTANTS_H\n\n${constants()}\n#endif\n`,
   }
 }

@@ -1,4 +1,4 @@
-import { JobLog } from '../src/scheduler/calls/job-log.ts'
+import { JobLog } from '../src/execution/calls/job-log.ts'
 import { metrics } from '../src/status/metrics.ts'
 
 const HEAD = '|Metric|Type|Meaning|\n|---|---|---|\n'

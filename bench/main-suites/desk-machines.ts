@@ -1,6 +1,6 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { LAUNCHER_SILENCE_MS } from '../../src/base/limits.ts'
+import { LAUNCHER_SILENCE_MS } from '../../src/base/limits/limits.ts'
 import type { HostSystem } from '../../test/lab/host.ts'
 import { macCodePath } from '../../test/lab/simulated-mac.ts'
 import { pcWithLinuxCompilers, withDebian13 } from '../../test/lab/simulated-pc.ts'

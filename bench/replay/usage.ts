@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ifThere } from '../../src/base/if-there.ts'
-import { TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
+import { ifThere } from '../../src/base/files/if-there.ts'
+import { TIMESTAMP_GRANULE_MS } from '../../src/base/files/settled.ts'
 import { sum } from '../statistics.ts'
 import type { Machine } from './machine.ts'
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { sha256 } from '../../src/base/digest.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
 import { mustRun } from '../../test/lab/command.ts'
 import { debianSource } from '../../test/lan/builds/debian-source.ts'
 import { FIXED_KERNEL_STAMPS } from '../../test/look-ahead/projects.ts'

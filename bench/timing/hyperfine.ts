@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fields, list, number } from '../../src/base/shape.ts'
+import { fields, list, number } from '../../src/base/data/shape.ts'
 import { type CommandOptions, describeResult } from '../../test/lab/command.ts'
 import type { Host } from '../../test/lab/host.ts'
 import type { Deployed } from '../contenders/contender.ts'

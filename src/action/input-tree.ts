@@ -1,4 +1,4 @@
-import type { Sha256Hex } from '../base/digest.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
 
 // Besides what the source includes, a driver reads some inputs by itself. They are accounted for as follows, and the
 // answers are remembered, so a compile costs a few `stat` calls and no process.

@@ -1,6 +1,6 @@
-import { AgingMap } from '../base/aging-map.ts'
-import { asBuffer } from '../base/bytes.ts'
-import { oncePerObject } from '../base/memoize.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
+import { oncePerObject } from '../base/collections/memoize.ts'
+import { asBuffer } from '../base/data/bytes.ts'
 
 /** The names of the files that preprocessed source was made from, according to its line markers. */
 export function preprocessedFiles(text: Uint8Array): readonly string[] {

@@ -1,4 +1,4 @@
-import { printable } from '../base/printable.ts'
+import { printable } from '../base/data/printable.ts'
 
 /** How the CLI and the web page explain a reason. */
 export interface ReasonText {

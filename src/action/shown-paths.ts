@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { isBelow } from '../base/is-below.ts'
+import { isBelow } from '../base/paths/is-below.ts'
 
 /** Additions to and exceptions from the host directories that sandboxes expose by default. */
 export interface ShownFolders {

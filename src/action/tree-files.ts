@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
-import { type Sha256Hex, sha256 } from '../base/digest.ts'
-import { folderOf, isPrecompiledName } from '../base/file-name.ts'
-import { memoize } from '../base/memoize.ts'
+import { memoize } from '../base/collections/memoize.ts'
+import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
+import { folderOf, isPrecompiledName } from '../base/paths/file-name.ts'
 import type { TreeFile } from './input-tree.ts'
 import { isOfMachine } from './shown-paths.ts'
 

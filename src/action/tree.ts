@@ -1,5 +1,5 @@
-import type { Sha256Hex } from '../base/digest.ts'
-import { isPrecompiledName } from '../base/file-name.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
+import { isPrecompiledName } from '../base/paths/file-name.ts'
 import { noting } from '../inputs/dependencies.ts'
 import type { InputTree, TreeFile, TreeLink } from './input-tree.ts'
 import { digestFiles, factsOf, type Rename } from './tree-files.ts'

@@ -1,5 +1,5 @@
 import { encode } from 'cborg'
-import { ACTION_RESULT_MAX_BYTES } from '../base/cache-limits.ts'
+import { ACTION_RESULT_MAX_BYTES } from '../base/limits/cache-limits.ts'
 import { decodeCbor } from '../protocols/cbor.ts'
 import { ACTION_RESULT, type ActionResult } from './action-result.ts'
 

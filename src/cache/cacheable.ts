@@ -1,5 +1,5 @@
-import { ACTION_PRINTED_MAX_BYTES } from '../base/cache-limits.ts'
 import type { Clock } from '../base/clock.ts'
+import { ACTION_PRINTED_MAX_BYTES } from '../base/limits/cache-limits.ts'
 
 /** Why a compile is not looked up or stored in the cache. */
 const UNCACHEABLE_REASONS = [

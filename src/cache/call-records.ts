@@ -1,4 +1,4 @@
-import type { Sha256Hex } from '../base/digest.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
 import type { ActionResults } from './action-result.ts'
 import type { ActionKey } from './digest.ts'
 import { pathOf, type StoreArea } from './store/cache-file.ts'

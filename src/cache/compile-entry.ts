@@ -1,4 +1,4 @@
-import { bytesOf, type Content, isInStore } from '../base/content.ts'
+import { bytesOf, type Content, isInStore } from '../base/data/content.ts'
 import { isDamaged, isDamagedExtraOutput } from '../toolchain/formats/outputs.ts'
 import type { ActionOutput, ActionResult } from './action-result.ts'
 import type { CompileResult } from './compile-result.ts'

@@ -1,5 +1,5 @@
-import type { Content } from '../base/content.ts'
-import { STDOUT_NAME } from '../base/file-name.ts'
+import type { Content } from '../base/data/content.ts'
+import { STDOUT_NAME } from '../base/paths/file-name.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { BlobDigest } from './digest.ts'
 import type { CheckableFile } from './store/blob-store.ts'

@@ -1,4 +1,4 @@
-import { DEFERRED_STORES_MAX } from '../base/limits.ts'
+import { DEFERRED_STORES_MAX } from '../base/limits/limits.ts'
 import type { CompileResult } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
 import type { QuietTimes } from './store/quiet-times.ts'

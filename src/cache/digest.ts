@@ -1,4 +1,4 @@
-import { type Sha256Hex, sha256 } from '../base/digest.ts'
+import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
 
 /** The digest of a blob. Contents can be verified against it, so they may come from any peer. */
 export type BlobDigest = Sha256Hex & { readonly __blob: true }

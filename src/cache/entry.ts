@@ -1,4 +1,4 @@
-import { sha256 } from '../base/digest.ts'
+import { sha256 } from '../base/data/digest.ts'
 import type { ActionResult } from './action-result.ts'
 import type { ActionKey, BlobDigest } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'

@@ -1,4 +1,4 @@
-import { sha256 } from '../base/digest.ts'
+import { sha256 } from '../base/data/digest.ts'
 import type { ActionOutput } from './action-result.ts'
 import { formatOf } from './stored-diagnostics.ts'
 

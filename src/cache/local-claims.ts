@@ -1,6 +1,6 @@
-import { CACHE_CLAIM_MS } from '../base/cache-limits.ts'
+import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { withDeadline } from '../base/deadline.ts'
+import { CACHE_CLAIM_MS } from '../base/limits/cache-limits.ts'
 import type { ActionKey } from './digest.ts'
 
 /** The actions that calls on this machine are running, so that equal calls can wait for their results. */

@@ -1,5 +1,5 @@
 import type { InputTree, TreeFile } from '../action/input-tree.ts'
-import { fields, flag, type Shaped, text } from '../base/shape.ts'
+import { fields, flag, type Shaped, text } from '../base/data/shape.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 /** What a tool tells of an action besides its key, so that a miss can be explained. */

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import { ACTION_RESULT_MAX_BYTES, CACHE_ENTRY_MAX_BYTES } from '../base/cache-limits.ts'
+import { ACTION_RESULT_MAX_BYTES, CACHE_ENTRY_MAX_BYTES } from '../base/limits/cache-limits.ts'
 import { packedMaxBytes } from '../protocols/compression.ts'
 import type { ActionResult } from './action-result.ts'
 import { decodeActionResult, encodeActionResult } from './action-result-codec.ts'

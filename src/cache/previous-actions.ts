@@ -1,6 +1,6 @@
-import { AgingMap } from '../base/aging-map.ts'
-import { ACTIONS_KNOWN_MAX } from '../base/cache-limits.ts'
-import { baseName } from '../base/file-name.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
+import { ACTIONS_KNOWN_MAX } from '../base/limits/cache-limits.ts'
+import { baseName } from '../base/paths/file-name.ts'
 import { type ActionFacts, type MissReason, missReason, type SharingAdvice } from './miss-reason.ts'
 
 /** Identifies a build step across rebuilds. */

@@ -1,3 +1,7 @@
+import { pause } from '../base/async/repeat.ts'
+import { Slots } from '../base/async/slots.ts'
+import { untilAborted } from '../base/async/until-aborted.ts'
+import type { Clock } from '../base/clock.ts'
 import {
   RESULT_LEASE_BYTES_PER_MS,
   RESULT_LEASE_MS,
@@ -5,11 +9,7 @@ import {
   RESULT_UNCOUNTED_MAX_BYTES,
   RESULTS_IN_FLIGHT_MAX_BYTES,
   RESULTS_IN_FLIGHT_MEMORY_SHARE,
-} from '../base/cache-limits.ts'
-import type { Clock } from '../base/clock.ts'
-import { pause } from '../base/repeat.ts'
-import { Slots } from '../base/slots.ts'
-import { untilAborted } from '../base/until-aborted.ts'
+} from '../base/limits/cache-limits.ts'
 
 export interface ResultMemoryComponents {
   readonly clock: Clock

@@ -1,6 +1,6 @@
 import { encode } from 'cborg'
-import { SavedState, type SavedStateComponents } from '../base/saved-state.ts'
-import { count, fields, list } from '../base/shape.ts'
+import { count, fields, list } from '../base/data/shape.ts'
+import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
 import type { NodeState } from '../inputs/node-state.ts'
 import { decodeAs } from '../protocols/cbor.ts'
 import { EPOCH_MAX, isKeyRule, type KeyRule } from '../protocols/notices.ts'

@@ -1,4 +1,4 @@
-import { ACTION_PRINTED_MAX_BYTES } from '../base/cache-limits.ts'
+import { ACTION_PRINTED_MAX_BYTES } from '../base/limits/cache-limits.ts'
 import type { ActionOutput, ActionResult } from './action-result.ts'
 import type { CompileResult } from './compile-result.ts'
 

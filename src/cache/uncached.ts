@@ -1,4 +1,4 @@
-import { added, fields, type Shaped, text } from '../base/shape.ts'
+import { added, fields, type Shaped, text } from '../base/data/shape.ts'
 import type { UncacheableReason } from './cacheable.ts'
 import type { Doubt } from './inputs/input-check.ts'
 

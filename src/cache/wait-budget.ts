@@ -1,11 +1,11 @@
+import type { Clock } from '../base/clock.ts'
 import {
   LOOKUP_WAIT_MAX_MS,
   LOOKUP_WAIT_MIN_MS,
   WAIT_BUDGET_INITIAL_MS,
   WAIT_BUDGET_MAX_MS,
   WAIT_BUDGET_REFILL_SHARE,
-} from '../base/cache-limits.ts'
-import type { Clock } from '../base/clock.ts'
+} from '../base/limits/cache-limits.ts'
 
 /**
  * Decides how long a lookup may wait for the storage, or for a late replica. Waiting spends the budget, and hits add the compile time that they

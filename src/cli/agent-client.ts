@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net'
-import { agentFolders, connectToAgent } from '../base/agent-connection.ts'
+import { DeadlineError, withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { DeadlineError, withDeadline } from '../base/deadline.ts'
+import type { Shape } from '../base/data/shape.ts'
 import { errnoOf, HybridgridError } from '../base/errors.ts'
-import type { Shape } from '../base/shape.ts'
+import { agentFolders, connectToAgent } from '../base/launcher/agent-connection.ts'
 import { decodeToLauncher, encodeFromLauncher } from '../protocols/launcher-codec.ts'
 import { FrameSplitter } from '../protocols/launcher-frames.ts'
 

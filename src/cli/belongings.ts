@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
-import { FORMAT_VERSIONS } from '../base/format-versions.ts'
-import { namesIn } from '../base/names-in.ts'
-import { privateFolder } from '../base/private-folder.ts'
-import { DIGESTS_NAME, REPORTS_NAME, STATE_NAME } from '../base/record-constants.ts'
+import { namesIn } from '../base/files/names-in.ts'
+import { privateFolder } from '../base/files/private-folder.ts'
+import { DIGESTS_NAME, REPORTS_NAME, STATE_NAME } from '../base/launcher/record-constants.ts'
+import { FORMAT_VERSIONS } from '../base/state/format-versions.ts'
 import { compilersRoots } from './wrappers/compilers-root.ts'
 
 /** A file or directory that hybridgrid created for a user outside its package. */

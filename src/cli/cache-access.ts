@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { silentLog } from '../base/log.ts'
-import { stateFile } from '../base/state-files.ts'
+import { stateFile } from '../base/state/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
 import type { MaintenanceProgress, MaintenanceTask } from '../cache/store/cache-maintenance.ts'

@@ -1,5 +1,5 @@
+import { printableLines } from '../base/data/printable.ts'
 import { errnoOf, HybridgridError, messageOf } from '../base/errors.ts'
-import { printableLines } from '../base/printable.ts'
 import { SettingsError } from '../node/settings/settings-error.ts'
 import { PLAIN } from './terminal/paint.ts'
 import type { Terminal } from './terminal/terminal.ts'

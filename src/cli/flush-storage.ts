@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts'
-import type { NamedDestinations } from '../scheduler/privacy/named-destinations.ts'
+import type { NamedDestinations } from '../execution/privacy/named-destinations.ts'
 import { isStorageStatus, type StorageStatus } from '../status/storage-listing.ts'
 import type { AskAgent } from './agent-client.ts'
 

@@ -1,4 +1,4 @@
-import { printable } from '../base/printable.ts'
+import { printable } from '../base/data/printable.ts'
 import { isLostList, type LostPeer } from '../status/lost-listing.ts'
 import type { AskAgent } from './agent-client.ts'
 import { dayAndTime, timeOfDay } from './terminal/wording.ts'

@@ -1,4 +1,4 @@
-import { nullable } from '../base/shape.ts'
+import { nullable } from '../base/data/shape.ts'
 import { isNetworkList, type NetworkStatus, untrustedAdvice, untrustedNetworks } from '../status/networks.ts'
 import type { AskAgent } from './agent-client.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
-import { fields, text } from '../base/shape.ts'
+import { fields, text } from '../base/data/shape.ts'
 
 /** The directory in which this package is installed. */
 export const packageFolder: string = findPackage(import.meta.dirname)

@@ -1,6 +1,6 @@
 import meow from 'meow'
+import { nearest } from '../base/data/nearest.ts'
 import { messageOf } from '../base/errors.ts'
-import { nearest } from '../base/nearest.ts'
 import { EQUIVALENTS, equivalentOptions } from './cc/equivalents.ts'
 import { type Command, type CommandCall, type Flag, HELP_FLAG } from './command.ts'
 import { CommandError, EXIT } from './exit-codes.ts'

@@ -1,4 +1,4 @@
-import { printable } from '../base/printable.ts'
+import { printable } from '../base/data/printable.ts'
 import type { Delivery, KnownMember } from '../status/rotation.ts'
 import { CommandError, EXIT } from './exit-codes.ts'
 import { textTable } from './terminal/text-table.ts'

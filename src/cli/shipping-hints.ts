@@ -1,4 +1,4 @@
-import type { GapState } from '../scheduler/shipping/toolchain-gaps.ts'
+import type { GapState } from '../shipping/toolchain-gaps.ts'
 import { isGapList, type ToolchainGap } from '../status/toolchain-listing.ts'
 import type { AskAgent } from './agent-client.ts'
 import { counted, listed } from './terminal/wording.ts'

@@ -1,5 +1,5 @@
-import { lowerHalf, upperHalf } from '../base/inodes.ts'
-import type { FileStat, SyncFiles } from '../base/sync-files.ts'
+import { lowerHalf, upperHalf } from '../base/files/inodes.ts'
+import type { FileStat, SyncFiles } from '../base/files/sync-files.ts'
 import type { Entry, FileEntry, Folder } from './entries.ts'
 
 /** The `stat` of each path in a list, as a row of numbers. Both the list and the rows are cheap to pass between threads. */

@@ -1,5 +1,5 @@
-import type { Sha256Hex } from '../base/digest.ts'
-import type { FileStat } from '../base/sync-files.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
+import type { FileStat } from '../base/files/sync-files.ts'
 
 /** A file as input trees describe it. */
 export interface RealFile {

@@ -1,6 +1,6 @@
-import type { SyncFiles } from '../base/sync-files.ts'
-import { ROOT_OF_DRIVES } from '../base/system-sync-files.ts'
-import { fromDrives } from '../base/windows-path.ts'
+import type { SyncFiles } from '../base/files/sync-files.ts'
+import { ROOT_OF_DRIVES } from '../base/files/system-sync-files.ts'
+import { fromDrives } from '../base/paths/windows-path.ts'
 
 /**
  * Presents all drives under one root. Paths that Windows may treat as another file, and files without a unique ID, are

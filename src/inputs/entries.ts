@@ -1,5 +1,5 @@
-import type { Sha256Hex } from '../base/digest.ts'
-import type { FileStat } from '../base/sync-files.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
+import type { FileStat } from '../base/files/sync-files.ts'
 import type { NotedFile, RealFile } from './dependencies.ts'
 
 /** The digest and size of a file when it was read. */

@@ -1,10 +1,10 @@
-import { AgingMap } from '../base/aging-map.ts'
 import type { Clock } from '../base/clock.ts'
-import { folderOf } from '../base/file-name.ts'
-import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../base/limits.ts'
-import { memoize } from '../base/memoize.ts'
-import { isSettled } from '../base/settled.ts'
-import { type FileStat, isSameFile, type SyncFiles } from '../base/sync-files.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
+import { memoize } from '../base/collections/memoize.ts'
+import { isSettled } from '../base/files/settled.ts'
+import { type FileStat, isSameFile, type SyncFiles } from '../base/files/sync-files.ts'
+import { INCLUDE_FOLDER_MAX_BYTES, INCLUDE_FOLDERS_MAX } from '../base/limits/limits.ts'
+import { folderOf } from '../base/paths/file-name.ts'
 import type { Folder, Listing } from './entries.ts'
 
 /** A listing costs about 1 µs per name, as does a `stat` of an absent file, so it pays off after this many lookups. */

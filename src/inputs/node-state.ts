@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { CONFIRMED_ANSWERS, ENVIRONMENT_SLOTS, STATE_SLOTS } from '../base/record-constants.ts'
+import { CONFIRMED_ANSWERS, ENVIRONMENT_SLOTS, STATE_SLOTS } from '../base/launcher/record-constants.ts'
 import { type Dependencies, noting } from './dependencies.ts'
 
 /**

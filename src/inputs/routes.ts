@@ -1,4 +1,4 @@
-import { absolutePath, folderOf } from '../base/file-name.ts'
+import { absolutePath, folderOf } from '../base/paths/file-name.ts'
 import type { FileEntry, FileRoute, Folder, FolderRoute } from './entries.ts'
 import type { PathTable } from './path-table.ts'
 

@@ -39,7 +39,7 @@ static const char *variable(const char *name) {
 }
 
 /*
- * The default state directory. Mirrors src/base/state-folder.ts, except that a static program cannot read the user
+ * The default state directory. Mirrors src/base/state/state-folder.ts, except that a static program cannot read the user
  * database.
  */
 static const char *default_state_directory(void) {
@@ -55,7 +55,7 @@ static const char *default_state_directory(void) {
 }
 
 /*
- * Identifies our mount namespace and root directory, which decide what paths resolve to. Mirrors src/base/file-view.ts.
+ * Identifies our mount namespace and root directory, which decide what paths resolve to. Mirrors src/base/files/file-view.ts.
  */
 static char *file_view(void) {
 #ifdef __linux__
@@ -78,7 +78,7 @@ uid_t user_id(void) {
 #endif
 }
 
-/* The per-user socket directory for this state directory and file view. Mirrors src/base/private-folder.ts. */
+/* The per-user socket directory for this state directory and file view. Mirrors src/base/files/private-folder.ts. */
 static const char *private_folder(const char *state_folder) {
   const char *served = text("%s %s", state_folder == NULL ? "" : state_folder, file_view());
   uint32_t name = crc32_of(0, (const unsigned char *)served, strlen(served));

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import type { Readable } from 'node:stream'
 import type { Clock } from '../base/clock.ts'
-import { LAUNCHER_CHILDREN_MAX } from '../base/limits.ts'
+import { LAUNCHER_CHILDREN_MAX } from '../base/limits/limits.ts'
 import type { FromLauncher, StreamUse, ToLauncher } from '../protocols/launcher-messages.ts'
 
 export type Run = Extract<ToLauncher, { type: 'run' }>

@@ -1,4 +1,4 @@
-/* Recognizes compilers by name. Mirrored in src/base/compiler-name.ts. */
+/* Recognizes compilers by name. Mirrored in src/base/programs/compiler-name.ts. */
 #ifndef HG_COMPILER_NAME_H
 #define HG_COMPILER_NAME_H
 

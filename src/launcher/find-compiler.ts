@@ -1,7 +1,7 @@
 import { posix, win32 } from 'node:path'
-import { isAnyCompilerName } from '../base/compiler-name.ts'
-import { DEFAULT_PATH, GUARD_VARIABLE } from '../base/launcher-constants.ts'
-import { type PathContext, pathWithoutMirrors } from '../base/path-mirrors.ts'
+import { DEFAULT_PATH, GUARD_VARIABLE } from '../base/launcher/launcher-constants.ts'
+import { type PathContext, pathWithoutMirrors } from '../base/launcher/path-mirrors.ts'
+import { isAnyCompilerName } from '../base/programs/compiler-name.ts'
 
 /** The system access that the compiler search needs. */
 export interface CompilerFinder {

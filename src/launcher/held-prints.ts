@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs'
 import { errnoOf } from '../base/errors.ts'
-import { LAUNCHER_PRINT_MAX_BYTES } from '../base/limits.ts'
+import { LAUNCHER_PRINT_MAX_BYTES } from '../base/limits/limits.ts'
 import { malformed } from '../protocols/launcher-fields.ts'
 
 /**

@@ -3,11 +3,11 @@ import { createServer } from 'node:net'
 import { availableParallelism, freemem, tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
-import { sha256 } from '../base/digest.ts'
+import { sha256 } from '../base/data/digest.ts'
 import { errnoOf } from '../base/errors.ts'
-import { LOCAL_SLOTS_EXTRA } from '../base/launcher-constants.ts'
-import { LOCAL_MEMORY_MIN_BYTES, LOCAL_PATIENCE_MS } from '../base/limits.ts'
-import { makeFolder } from '../base/make-folder.ts'
+import { makeFolder } from '../base/files/make-folder.ts'
+import { LOCAL_SLOTS_EXTRA } from '../base/launcher/launcher-constants.ts'
+import { LOCAL_MEMORY_MIN_BYTES, LOCAL_PATIENCE_MS } from '../base/limits/limits.ts'
 
 /** The compile slots that all launchers on this machine share. */
 export interface LocalSlots {

@@ -5,7 +5,7 @@
 #include "platform.h"
 
 /*
- * Whether every path has the identity that the agent recorded. Mirrors src/base/path-states.ts, which defines the
+ * Whether every path has the identity that the agent recorded. Mirrors src/base/files/path-states.ts, which defines the
  * format.
  */
 bool sees_all(char *const *states);

@@ -8,7 +8,7 @@
 enum { MESSAGE_BYTES = 8192 };
 
 /*
- * Escapes the characters that a terminal would interpret, like `printable` in src/base/printable.ts. Allocates nothing:
+ * Escapes the characters that a terminal would interpret, like `printable` in src/base/data/printable.ts. Allocates nothing:
  * the result is truncated to MESSAGE_BYTES and overwritten by the next call.
  */
 const char *printable(const char *string);

@@ -1,5 +1,5 @@
 import { posix, win32 } from 'node:path'
-import { isOtherTool } from '../base/tool-names.ts'
+import { isOtherTool } from '../base/programs/tool-names.ts'
 import {
   type CompilerFinder,
   findCompiler,

@@ -1,7 +1,7 @@
 import { constants as access, accessSync } from 'node:fs'
 import { constants } from 'node:os'
 import { errnoOf } from '../base/errors.ts'
-import { seesAll } from '../base/path-states.ts'
+import { seesAll } from '../base/files/path-states.ts'
 import { malformed } from '../protocols/launcher-fields.ts'
 import { LauncherProtocolError } from '../protocols/launcher-frames.ts'
 import type { FromLauncher, ToLauncher } from '../protocols/launcher-messages.ts'

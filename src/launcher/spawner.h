@@ -1,4 +1,4 @@
-/* Runs programs for the node itself. Its other end is src/scheduler/agent/spawners.ts. */
+/* Runs programs for the node itself. Its other end is src/agent/spawners.ts. */
 #ifndef HG_SPAWNER_H
 #define HG_SPAWNER_H
 

@@ -12,7 +12,7 @@ char *text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* The last component of a path. */
 const char *base_name(const char *path);
 
-/* Whether a variable's value, which may be NULL, means off. Mirrors src/base/switches.ts. */
+/* Whether a variable's value, which may be NULL, means off. Mirrors src/base/data/switches.ts. */
 bool is_off(const char *value);
 
 /* `realloc` that exits when memory runs out. */

@@ -7,7 +7,7 @@
 /*
  * Returns a copy of `path` without wrapper directories, or NULL if it has none. Those also hold links to `as` and `ld`,
  * whose paths would otherwise appear in diagnostics. A mirror is replaced by its real directory unless that comes earlier
- * or directly after it. Mirrored in src/base/path-mirrors.ts.
+ * or directly after it. Mirrored in src/base/launcher/path-mirrors.ts.
  */
 char *without_wrappers(const char *path);
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
-import { ifThere } from '../base/if-there.ts'
+import { ifThere } from '../base/files/if-there.ts'
 
 /**
  * How many seconds local time is ahead of UTC for a compiler, which asks the C library. Node.js has time zone data of its

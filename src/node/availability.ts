@@ -1,6 +1,6 @@
+import { repeat } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
-import { repeat } from '../base/repeat.ts'
 import type { Unavailable } from '../protocols/announcement.ts'
 import type { Pause, PauseFile } from './settings/pause-file.ts'
 import type { Settings } from './settings/settings-table.ts'

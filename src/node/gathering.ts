@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts'
-import { GATHERING_MAX_MS, GATHERING_PAUSE_MAX_MS, GATHERING_PAUSE_MS } from '../base/idle-limits.ts'
+import { GATHERING_MAX_MS, GATHERING_PAUSE_MAX_MS, GATHERING_PAUSE_MS } from '../base/limits/idle-limits.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 
 export interface GatheringComponents {

@@ -1,8 +1,8 @@
 import { appendFileSync, renameSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { pino } from 'pino'
+import { makeFolder } from '../base/files/make-folder.ts'
 import type { Logger } from '../base/log.ts'
-import { makeFolder } from '../base/make-folder.ts'
 
 /** The log is rotated at this size, so that both files together stay below 20 MiB. */
 const LOG_FILE_MAX_BYTES = 10 * 1024 * 1024

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits.ts'
-import { pause } from '../base/repeat.ts'
+import { pause } from '../base/async/repeat.ts'
+import { TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits/limits.ts'
 import { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 import { ToolchainWatch } from '../toolchain/toolchain-watch.ts'
 import { kindOf, TOOLS } from '../tools/registry.ts'

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net'
-import { stateFile } from '../base/state-files.ts'
+import { stateFile } from '../base/state/state-files.ts'
 import { ROTATE_PROTOCOL } from '../protocols/key-rotation.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'

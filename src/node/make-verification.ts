@@ -1,14 +1,14 @@
 import { arch, platform } from 'node:os'
-import { fields, text } from '../base/shape.ts'
-import { stateFile } from '../base/state-files.ts'
-import type { PeerId } from '../protocols/mesh.ts'
-import type { PeerTable } from '../scheduler/peers/peer-table.ts'
-import { scratchCompiler } from '../scheduler/verification/scratch-compile.ts'
+import { fields, text } from '../base/data/shape.ts'
+import { stateFile } from '../base/state/state-files.ts'
+import { scratchCompiler } from '../execution/verification/scratch-compile.ts'
 import {
   createVerification,
   type Verification,
   type VerificationComponents,
-} from '../scheduler/verification/verification.ts'
+} from '../execution/verification/verification.ts'
+import type { PeerId } from '../protocols/mesh.ts'
+import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { distrustList } from '../status/distrust-listing.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX } from '../status/job-listing.ts'

@@ -1,5 +1,5 @@
+import { fields, text } from '../base/data/shape.ts'
 import { messageOf } from '../base/errors.ts'
-import { fields, text } from '../base/shape.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'
 import { distrustList } from '../status/distrust-listing.ts'

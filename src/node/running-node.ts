@@ -1,5 +1,5 @@
+import type { BuildStarter } from '../agent/build-launcher.ts'
 import type { Logger } from '../base/log.ts'
-import type { BuildStarter } from '../scheduler/agent/build-launcher.ts'
 import type { NetworkStatus } from '../status/networks.ts'
 import type { NodeStatus } from '../status/snapshot.ts'
 import type { Starter } from './networks/network-trust.ts'

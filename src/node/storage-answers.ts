@@ -1,10 +1,10 @@
-import { withDeadline } from '../base/deadline.ts'
+import { withDeadline } from '../base/async/deadline.ts'
+import { added, fields, flag, type Shaped, text, word } from '../base/data/shape.ts'
 import { messageOf } from '../base/errors.ts'
-import { added, fields, flag, type Shaped, text, word } from '../base/shape.ts'
 import { runArchiveTask } from '../cache/archive.ts'
 import { type Connection, isUploading } from '../cache/remote/storages.ts'
-import type { JobLog } from '../scheduler/calls/job-log.ts'
-import { isNamedDestinations } from '../scheduler/privacy/named-destinations.ts'
+import type { JobLog } from '../execution/calls/job-log.ts'
+import { isNamedDestinations } from '../execution/privacy/named-destinations.ts'
 import {
   type ArchiveProgress,
   isArchiveRequest,

@@ -1,4 +1,4 @@
-import { combinedBytes, receivedPercent } from '../scheduler/shipping/stored-sizes.ts'
+import { combinedBytes, receivedPercent } from '../shipping/stored-sizes.ts'
 import { namesToolchain, type ShippedStatus, storedStatus, type ToolchainListing } from '../status/toolchain-listing.ts'
 import { ToolchainStore } from '../toolchain/shipping/toolchain-store.ts'
 

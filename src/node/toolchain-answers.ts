@@ -1,9 +1,9 @@
-import { fields, text } from '../base/shape.ts'
-import type { OwnInventories } from '../scheduler/shipping/own-inventories.ts'
-import type { ShippedToolchain } from '../scheduler/shipping/shipped-toolchain.ts'
-import type { ShippedToolchains } from '../scheduler/shipping/shipped-toolchains.ts'
-import { combinedBytes } from '../scheduler/shipping/stored-sizes.ts'
-import type { Gap } from '../scheduler/shipping/toolchain-gaps.ts'
+import { fields, text } from '../base/data/shape.ts'
+import type { OwnInventories } from '../shipping/own-inventories.ts'
+import type { ShippedToolchain } from '../shipping/shipped-toolchain.ts'
+import type { ShippedToolchains } from '../shipping/shipped-toolchains.ts'
+import { combinedBytes } from '../shipping/stored-sizes.ts'
+import type { Gap } from '../shipping/toolchain-gaps.ts'
 import {
   installedStatus,
   namesToolchain,

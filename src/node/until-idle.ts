@@ -1,6 +1,6 @@
+import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
-import { ANNOUNCE_INTERVAL_MS } from '../base/limits.ts'
-import { pause } from '../base/repeat.ts'
+import { ANNOUNCE_INTERVAL_MS } from '../base/limits/limits.ts'
 
 export interface IdleComponents {
   readonly clock: Clock

@@ -1,8 +1,8 @@
 import { readFileSync, statSync, watch } from 'node:fs'
 import { basename } from 'node:path'
 import { type Clock, drainEvents, nextTurn } from '../base/clock.ts'
-import { ifThere } from '../base/if-there.ts'
-import type { WatchFolder } from '../scheduler/ahead/watches.ts'
+import { ifThere } from '../base/files/if-there.ts'
+import type { WatchFolder } from '../look-ahead/ahead/watches.ts'
 
 /**
  * Watches directories with inotify on Linux and FSEvents on macOS. Watching their files instead would miss editors that save

@@ -1,4 +1,4 @@
-import { parseSubject, type ToolName } from '../base/tool-names.ts'
+import { parseSubject, type ToolName } from '../base/programs/tool-names.ts'
 import type { JobStatus } from '../status/job-listing.ts'
 import { briefMiss, briefReason, countedCode, describeMiss, hasFailed, localReason } from '../status/reasons.ts'
 

@@ -1,4 +1,4 @@
-import { PEERS_MAX } from '../base/limits.ts'
+import { PEERS_MAX } from '../base/limits/limits.ts'
 import { type BuildStatus, buildProgress } from '../status/history/builds.ts'
 import { countsByPlace, dayAndTime, shortFolder, span } from './labels.ts'
 import type { MeshView } from './store.ts'

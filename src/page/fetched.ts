@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { Shape } from '../base/shape.ts'
+import type { Shape } from '../base/data/shape.ts'
 
 export type Fetched<T> =
   | { readonly is: 'loading' }

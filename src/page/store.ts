@@ -1,4 +1,4 @@
-import { ACTIVITY_SPAN_MS } from '../base/limits.ts'
+import { ACTIVITY_SPAN_MS } from '../base/limits/limits.ts'
 import type { NodeActivity } from '../status/activity.ts'
 import type { LiveNews } from '../status/live-feed.ts'
 import type { LostPeer } from '../status/lost-listing.ts'

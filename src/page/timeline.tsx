@@ -4,7 +4,7 @@ import { DataZoomInsideComponent, GridComponent, TooltipComponent } from 'echart
 import { type ECharts, init, use } from 'echarts/core'
 import { CanvasRenderer } from 'echarts/renderers'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import { ACTIVITY_SPAN_MS } from '../base/limits.ts'
+import { ACTIVITY_SPAN_MS } from '../base/limits/limits.ts'
 import type { BarOutcome } from './bars.ts'
 import { clockTime, OUTCOME_LABELS, span } from './labels.ts'
 import { joinNarrow, type PlacedBar, rowLayout, TimelineLanes } from './lanes.ts'

@@ -1,5 +1,5 @@
-import { asBuffer } from '../base/bytes.ts'
-import { type Shape, text } from '../base/shape.ts'
+import { asBuffer } from '../base/data/bytes.ts'
+import { type Shape, text } from '../base/data/shape.ts'
 import { clamped, converted, type Decoded, ifValid, taggedTuple, tuple } from './schema.ts'
 
 /** Spec: docs/protocols/README.md. One request at a time per session; sessions are reused. */

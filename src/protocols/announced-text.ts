@@ -1,5 +1,5 @@
-import { MACHINE_WORD_MAX_LENGTH, NAME_MAX_LENGTH, VERSION_TEXT_MAX_LENGTH } from '../base/limits.ts'
-import { type Shape, text } from '../base/shape.ts'
+import { type Shape, text } from '../base/data/shape.ts'
+import { MACHINE_WORD_MAX_LENGTH, NAME_MAX_LENGTH, VERSION_TEXT_MAX_LENGTH } from '../base/limits/limits.ts'
 
 // What a node may say about itself in words. It is shown in terminals as it is.
 

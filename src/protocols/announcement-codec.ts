@@ -1,6 +1,6 @@
 import { encode } from 'cborg'
 import { HybridgridError } from '../base/errors.ts'
-import { ANNOUNCEMENT_MAX_BYTES } from '../base/limits.ts'
+import { ANNOUNCEMENT_MAX_BYTES } from '../base/limits/limits.ts'
 import { ANNOUNCEMENT, type Announcement } from './announcement.ts'
 import { type CodecFailure, frameCodec } from './cbor.ts'
 import { fromAnalyzers, toAnalyzers } from './older-peers.ts'

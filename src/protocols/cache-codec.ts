@@ -1,5 +1,5 @@
-import { CACHE_FRAME_MAX_BYTES } from '../base/cache-limits.ts'
 import { HybridgridError } from '../base/errors.ts'
+import { CACHE_FRAME_MAX_BYTES } from '../base/limits/cache-limits.ts'
 import { CACHE_REPLY, CACHE_REQUEST, type CacheReply, type CacheRequest, OUTPUTS_HEADER } from './cache.ts'
 import { type CodecFailure, frameCodec } from './cbor.ts'
 

@@ -1,6 +1,6 @@
 import { decode, encode } from 'cborg'
+import type { Shape } from '../base/data/shape.ts'
 import { messageOf } from '../base/errors.ts'
-import type { Shape } from '../base/shape.ts'
 import { BadField, type Schema } from './schema.ts'
 
 /** The codes with which one protocol reports a malformed frame. */

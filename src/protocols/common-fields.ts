@@ -1,7 +1,7 @@
-import { asBuffer } from '../base/bytes.ts'
-import { isSha256, SHA256_BYTES } from '../base/digest.ts'
-import { ARGUMENTS_MAX, ENVIRONMENT_MAX, PATH_MAX_BYTES, PEER_ID_MAX_LENGTH } from '../base/limits.ts'
-import { bytesUpTo, cleanText, countUpTo, list, type Shape, text } from '../base/shape.ts'
+import { asBuffer } from '../base/data/bytes.ts'
+import { isSha256, SHA256_BYTES } from '../base/data/digest.ts'
+import { bytesUpTo, cleanText, countUpTo, list, type Shape, text } from '../base/data/shape.ts'
+import { ARGUMENTS_MAX, ENVIRONMENT_MAX, PATH_MAX_BYTES, PEER_ID_MAX_LENGTH } from '../base/limits/limits.ts'
 import type { PeerId } from './mesh.ts'
 import { converted } from './schema.ts'
 

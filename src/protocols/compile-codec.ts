@@ -1,5 +1,5 @@
 import { HybridgridError } from '../base/errors.ts'
-import { COMPILE_HEADER_MAX_BYTES } from '../base/limits.ts'
+import { COMPILE_HEADER_MAX_BYTES } from '../base/limits/limits.ts'
 import { type CodecFailure, frameCodec } from './cbor.ts'
 import {
   COMPILE_REPLY,

@@ -1,4 +1,5 @@
-import { isSha256 } from '../base/digest.ts'
+import { isSha256 } from '../base/data/digest.ts'
+import { amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape, word } from '../base/data/shape.ts'
 import {
   INPUT_MAX_BYTES,
   OUTPUT_MAX_BYTES,
@@ -7,9 +8,8 @@ import {
   PRINTED_MAX_BYTES,
   SOURCE_IN_REQUEST_MAX_BYTES,
   TREE_ENTRIES_MAX,
-} from '../base/limits.ts'
-import { amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape, word } from '../base/shape.ts'
-import { isOnDrive } from '../base/windows-path.ts'
+} from '../base/limits/limits.ts'
+import { isOnDrive } from '../base/paths/windows-path.ts'
 import { isToolchainId } from '../toolchain/shipping/inventory.ts'
 import { isAbsolutePath, isArguments, isEnvironment, isPath } from './common-fields.ts'
 import { packedMaxBytes } from './compression.ts'

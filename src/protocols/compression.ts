@@ -1,7 +1,7 @@
 import { promisify } from 'node:util'
 import { constants, zstdCompress, zstdCompressSync, zstdDecompress, zstdDecompressSync } from 'node:zlib'
 import { errnoOf, HybridgridError } from '../base/errors.ts'
-import { DECOMPRESSION_WINDOW_LOG_MAX } from '../base/limits.ts'
+import { DECOMPRESSION_WINDOW_LOG_MAX } from '../base/limits/limits.ts'
 
 export type CompressionFailure =
   | { readonly code: 'COMPRESSION_TOO_LARGE'; readonly maxBytes: number }

@@ -1,4 +1,4 @@
-import { fields, type Shaped, word } from '../base/shape.ts'
+import { fields, type Shaped, word } from '../base/data/shape.ts'
 import { isPort } from './common-fields.ts'
 
 /** Spec: docs/protocols/rotate.md. One request per session. Only nodes with a mesh key speak it. */

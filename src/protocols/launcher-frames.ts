@@ -1,5 +1,5 @@
 import { HybridgridError } from '../base/errors.ts'
-import { LAUNCHER_FRAME_MAX_BYTES } from '../base/limits.ts'
+import { LAUNCHER_FRAME_MAX_BYTES } from '../base/limits/limits.ts'
 
 export type LauncherProtocolFailure =
   | { readonly code: 'LAUNCHER_FRAME_LENGTH'; readonly bytes: number; readonly maxBytes: number }

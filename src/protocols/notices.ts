@@ -1,4 +1,14 @@
-import { added, bytesUpTo, count, countUpTo, fields, list, type Shape, type Shaped, textUpTo } from '../base/shape.ts'
+import {
+  added,
+  bytesUpTo,
+  count,
+  countUpTo,
+  fields,
+  list,
+  type Shape,
+  type Shaped,
+  textUpTo,
+} from '../base/data/shape.ts'
 import { isNodeId, isNodeName } from './producer.ts'
 
 /** Spec: docs/protocols/cache.md. One exchange per session. */

@@ -1,4 +1,4 @@
-import { isOtherTool, toolOf } from '../base/tool-names.ts'
+import { isOtherTool, toolOf } from '../base/programs/tool-names.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 import type { Announcement, ToolOffers } from './announcement.ts'
 import type { CompileRequest } from './compile.ts'

@@ -1,5 +1,5 @@
-import { NAME_MAX_LENGTH, PEER_ID_MAX_LENGTH } from '../base/limits.ts'
-import { textUpTo } from '../base/shape.ts'
+import { textUpTo } from '../base/data/shape.ts'
+import { NAME_MAX_LENGTH, PEER_ID_MAX_LENGTH } from '../base/limits/limits.ts'
 import { type Decoded, map } from './schema.ts'
 
 export const isNodeId = textUpTo(PEER_ID_MAX_LENGTH)

@@ -1,4 +1,4 @@
-import type { Shape } from '../base/shape.ts'
+import type { Shape } from '../base/data/shape.ts'
 
 /** Describes a part of a message once. Its type, its bounds, and how it is read and written follow from that. */
 export interface Schema<T> {

@@ -1,7 +1,7 @@
+import { DeadlineError, withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { DeadlineError, withDeadline } from '../base/deadline.ts'
 import { toError } from '../base/errors.ts'
-import { SESSION_OPEN_MS, SESSIONS_IDLE_MAX } from '../base/limits.ts'
+import { SESSION_OPEN_MS, SESSIONS_IDLE_MAX } from '../base/limits/limits.ts'
 import { type Mesh, MeshError, type MeshSession, type PeerId } from './mesh.ts'
 
 export interface SessionPoolComponents {

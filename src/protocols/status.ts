@@ -1,7 +1,7 @@
-import { asBuffer } from '../base/bytes.ts'
+import { asBuffer } from '../base/data/bytes.ts'
+import { type Shaped, word } from '../base/data/shape.ts'
 import { HybridgridError } from '../base/errors.ts'
-import { STATUS_REPLY_MAX_BYTES } from '../base/limits.ts'
-import { type Shaped, word } from '../base/shape.ts'
+import { STATUS_REPLY_MAX_BYTES } from '../base/limits/limits.ts'
 
 /** Spec: docs/protocols/README.md. One request at a time per session; sessions are reused. */
 export const STATUS_PROTOCOL = '/hybridgrid/status/1.0.0'

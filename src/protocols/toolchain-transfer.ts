@@ -1,8 +1,8 @@
-import { asBuffer } from '../base/bytes.ts'
-import { isSha256 } from '../base/digest.ts'
+import { asBuffer } from '../base/data/bytes.ts'
+import { isSha256 } from '../base/data/digest.ts'
+import { parseJson } from '../base/data/json.ts'
+import { count, fields, type Shape, type Shaped, word } from '../base/data/shape.ts'
 import { HybridgridError } from '../base/errors.ts'
-import { parseJson } from '../base/json.ts'
-import { count, fields, type Shape, type Shaped, word } from '../base/shape.ts'
 import {
   isInventory,
   isToolchainId,

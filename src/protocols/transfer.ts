@@ -1,6 +1,6 @@
-import { free } from '../base/bytes.ts'
+import { free } from '../base/data/bytes.ts'
 import { HybridgridError } from '../base/errors.ts'
-import { STREAM_WINDOW_BYTES, TRANSFER_CHUNK_BYTES } from '../base/limits.ts'
+import { STREAM_WINDOW_BYTES, TRANSFER_CHUNK_BYTES } from '../base/limits/limits.ts'
 import { decompress } from './compression.ts'
 import type { MeshSession } from './mesh.ts'
 

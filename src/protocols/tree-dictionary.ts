@@ -1,6 +1,6 @@
 import type { InputTree, TreeFile, TreeLink } from '../action/input-tree.ts'
 import { HybridgridError } from '../base/errors.ts'
-import { TREE_ENTRIES_HELD_MAX, TREE_ENTRIES_PER_SESSION_MAX } from '../base/limits.ts'
+import { TREE_ENTRIES_HELD_MAX, TREE_ENTRIES_PER_SESSION_MAX } from '../base/limits/limits.ts'
 import type { TreeInput } from './compile.ts'
 import type { TreeEntry } from './tree-entries.ts'
 

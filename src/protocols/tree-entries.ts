@@ -1,6 +1,6 @@
 import type { TreeFile, TreeLink } from '../action/input-tree.ts'
-import { INPUT_MAX_BYTES, TREE_ENTRIES_MAX } from '../base/limits.ts'
-import { bytesUpTo, countUpTo, type Shape } from '../base/shape.ts'
+import { bytesUpTo, countUpTo, type Shape } from '../base/data/shape.ts'
+import { INPUT_MAX_BYTES, TREE_ENTRIES_MAX } from '../base/limits/limits.ts'
 import { BINARY_DIGEST, isAbsolutePath, isPath } from './common-fields.ts'
 import { BadField, converted, type Schema, tuple } from './schema.ts'
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
-import { controlGroup, type ReadSystemFile, readSystemFile } from '../base/control-groups.ts'
-import { cpuQuota } from '../base/cpu-quota.ts'
-import { ifThere } from '../base/if-there.ts'
-import { PEER_COMPILE_WEIGHT } from '../base/limits.ts'
+import { ifThere } from '../base/files/if-there.ts'
+import { PEER_COMPILE_WEIGHT } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
-import { memoryLimits } from '../base/memory-limit.ts'
+import { controlGroup, type ReadSystemFile, readSystemFile } from '../base/system/control-groups.ts'
+import { cpuQuota } from '../base/system/cpu-quota.ts'
+import { memoryLimits } from '../base/system/memory-limit.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 
 /** systemd usually needs a few milliseconds. */

@@ -2,9 +2,9 @@ import { posix } from 'node:path'
 import { RunnerError, type RunRequest } from '../action/runner.ts'
 import { isGuarded, NOTHING_MORE, type ShownFolders } from '../action/shown-paths.ts'
 import { followLinks } from '../action/tree-links.ts'
-import { hasDotParts } from '../base/dot-parts.ts'
-import { PATH_MAX_BYTES } from '../base/limits.ts'
-import { belowOneRoot, isNameOnWindows, isOnDrive } from '../base/windows-path.ts'
+import { PATH_MAX_BYTES } from '../base/limits/limits.ts'
+import { hasDotParts } from '../base/paths/dot-parts.ts'
+import { belowOneRoot, isNameOnWindows, isOnDrive } from '../base/paths/windows-path.ts'
 
 /** A run's paths as the compile sees them: absolute, normalized, and with symlinks resolved. */
 export interface JobPaths {

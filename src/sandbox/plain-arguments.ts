@@ -1,5 +1,5 @@
 import type { RunRequest } from '../action/runner.ts'
-import { isOnDrive } from '../base/windows-path.ts'
+import { isOnDrive } from '../base/paths/windows-path.ts'
 import { isAbsolutePath, type JobPaths, pathRefused } from './job-paths.ts'
 
 /**

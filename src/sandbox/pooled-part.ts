@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type { RunFile, RunTree } from '../action/runner.ts'
 import { isShown, type ShownFolders } from '../action/shown-paths.ts'
-import { getOrInsert } from '../base/memoize.ts'
+import { getOrInsert } from '../base/collections/memoize.ts'
 import { checkedSource, filesByFolder, PathChecker } from './tree-list.ts'
 
 /** The directories of a tree that a sandbox mounts read-only from its client's pool, with all that they hold. */

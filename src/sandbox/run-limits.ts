@@ -12,7 +12,7 @@ import {
   POOL_IDLE_MS,
   POOL_MAX_BYTES,
   PRINTED_MAX_BYTES,
-} from '../base/limits.ts'
+} from '../base/limits/limits.ts'
 
 /** Resource limits for one run. Memory, file size, open files and CPU are per process; the rest are per run. */
 export interface RunLimits {

@@ -1,6 +1,6 @@
 import { delimiter, normalize } from 'node:path'
 import { type CompilerRunner, hidesFiles, RunnerError, type RunRequest } from '../action/runner.ts'
-import { type Sha256Hex, sha256 } from '../base/digest.ts'
+import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import { programFolders } from '../toolchain/program-folders.ts'
 import type { AnyToolchain } from '../toolchain/toolchain.ts'

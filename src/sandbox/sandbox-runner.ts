@@ -17,12 +17,12 @@ import {
   type ShownFolders,
   toolchainFolder,
 } from '../action/shown-paths.ts'
-import { asBuffer } from '../base/bytes.ts'
 import type { Clock } from '../base/clock.ts'
+import { asBuffer } from '../base/data/bytes.ts'
+import { makeFolder } from '../base/files/make-folder.ts'
 import type { Logger } from '../base/log.ts'
-import { makeFolder } from '../base/make-folder.ts'
 import type { Random } from '../base/random.ts'
-import { allHomes } from '../base/user-home.ts'
+import { allHomes } from '../base/system/user-home.ts'
 import { hashesSourcePath } from '../toolchain/formats/object-formats.ts'
 import { gccTarget } from '../toolchain/gcc-installation.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'

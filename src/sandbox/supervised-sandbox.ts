@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, rmSync, statSync } from 'nod
 import { constants as system } from 'node:os'
 import { join } from 'node:path'
 import { RunnerError } from '../action/runner.ts'
-import { HEAVY_LIMITS } from '../base/limits.ts'
+import { HEAVY_LIMITS } from '../base/limits/limits.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxCommand, SandboxEnd } from './sandboxes.ts'
 import type { SandboxReport, Supervisor } from './supervisor.ts'

@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/log.ts'
-import { lowerPriority } from '../base/lower-priority.ts'
+import { lowerPriority } from '../base/system/lower-priority.ts'
 import { moveToBackgroundScope } from './background-scope.ts'
 import type { RunLimits } from './run-limits.ts'
 import {

@@ -3,9 +3,9 @@ import { posix } from 'node:path'
 import type { RunFile, RunTree } from '../action/runner.ts'
 import { isGuarded, isShown, type ShownFolders } from '../action/shown-paths.ts'
 import { sharedPath } from '../action/tree-files.ts'
-import { ifThere } from '../base/if-there.ts'
-import { PATH_MAX_BYTES } from '../base/limits.ts'
-import { getOrInsert, oncePerObject } from '../base/memoize.ts'
+import { getOrInsert, oncePerObject } from '../base/collections/memoize.ts'
+import { ifThere } from '../base/files/if-there.ts'
+import { PATH_MAX_BYTES } from '../base/limits/limits.ts'
 import { pathRefused } from './job-paths.ts'
 
 /** The tree list's path in the sandbox; mirrors messages.h. */

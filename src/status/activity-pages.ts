@@ -1,6 +1,6 @@
 import type { FastifyPluginAsync } from 'fastify'
 import type { Clock } from '../base/clock.ts'
-import { ACTIVITY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../base/limits.ts'
+import { ACTIVITY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../base/limits/limits.ts'
 import type { NodeActivity } from './activity.ts'
 import type { JobStatus } from './job-listing.ts'
 import type { LiveFeed } from './live-feed.ts'

@@ -1,4 +1,4 @@
-import { added, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
+import { added, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/data/shape.ts'
 
 /** Whether and how a node compiles ahead of builds. */
 export const isAheadStatus = fields({

@@ -1,5 +1,5 @@
-import { added, counts, fields, nullable, number, type Shaped } from '../base/shape.ts'
-import type { RunningJob } from '../scheduler/calls/job-log.ts'
+import { added, counts, fields, nullable, number, type Shaped } from '../base/data/shape.ts'
+import type { RunningJob } from '../execution/calls/job-log.ts'
 import { type BuildStatus, buildProgress } from './history/builds.ts'
 
 /** The progress of a running build. */

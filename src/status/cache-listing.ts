@@ -1,7 +1,7 @@
-import { added, fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/shape.ts'
+import { added, fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/data/shape.ts'
 import type { CacheStats } from '../cache/cache.ts'
 import { MAINTENANCE_TASKS, type MaintenanceProgress } from '../cache/store/cache-maintenance.ts'
-import type { JobTotals } from '../scheduler/calls/job-log.ts'
+import type { JobTotals } from '../execution/calls/job-log.ts'
 
 /** The output of `hg cache stats`. Counters start when the node does, and are null if no node is running. */
 export const isCacheStatus = fields({

@@ -1,4 +1,4 @@
-import { fields, list, nullable, type Shaped, text, word } from '../base/shape.ts'
+import { fields, list, nullable, type Shaped, text, word } from '../base/data/shape.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'
 
 /** More than a node's record of peers and the notices that it keeps can hold together. */

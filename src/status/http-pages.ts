@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import { type FastifyInstance, type FastifyPluginAsync, fastify } from 'fastify'
-import { HTTP_BODY_MAX_BYTES } from '../base/limits.ts'
+import { HTTP_BODY_MAX_BYTES } from '../base/limits/limits.ts'
 import { STATUS_PATHS, type StatusPath } from '../protocols/status.ts'
 import type { MeshPage } from './forward.ts'
 import { HTTP_PATHS, openApi } from './openapi.ts'

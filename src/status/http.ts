@@ -8,9 +8,9 @@ import {
   HTTP_KEEP_ALIVE_MS,
   HTTP_REQUEST_MS,
   HTTP_STALLED_MS,
-} from '../base/limits.ts'
+} from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
-import { isPortTaken, wouldShadowListener } from '../base/ports.ts'
+import { isPortTaken, wouldShadowListener } from '../base/system/ports.ts'
 import type { StatusServerComponents } from './http-pages.ts'
 
 export type StatusStartFailure = { readonly code: 'STATUS_HOST_FOREIGN' } | { readonly code: 'STATUS_PORT_FORBIDDEN' }

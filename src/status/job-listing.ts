@@ -1,9 +1,9 @@
-import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 import { isSharingAdvice, type MissReason } from '../cache/miss-reason.ts'
 import { isReasonWithCause } from '../cache/uncached.ts'
-import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
-import type { JobRecord, JobTotals } from '../scheduler/calls/job-log.ts'
-import type { GuessTotals } from '../scheduler/speculation/guess.ts'
+import type { JobRecord, JobTotals } from '../execution/calls/job-log.ts'
+import type { AheadTotals } from '../look-ahead/ahead/made-results.ts'
+import type { GuessTotals } from '../look-ahead/speculation/guess.ts'
 
 /** The most jobs in one reply; `hg jobs --last` may ask for fewer. */
 export const JOBS_LISTED_MAX = 10_000

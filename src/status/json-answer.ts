@@ -1,5 +1,5 @@
+import type { Shape } from '../base/data/shape.ts'
 import { messageOf } from '../base/errors.ts'
-import type { Shape } from '../base/shape.ts'
 import type { MeshSession } from '../protocols/mesh.ts'
 import { decodeStatusReply, encodeStatusReply, REPLY_HEAD_BYTES, StatusProtocolError } from '../protocols/status.ts'
 import { receiveBytes, sendBytes } from '../protocols/transfer.ts'

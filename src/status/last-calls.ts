@@ -1,7 +1,7 @@
-import { AgingMap } from '../base/aging-map.ts'
-import { ACTIONS_KNOWN_MAX } from '../base/cache-limits.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
+import { ACTIONS_KNOWN_MAX } from '../base/limits/cache-limits.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
-import type { CalledWith, JobLog, JobRecord } from '../scheduler/calls/job-log.ts'
+import type { CalledWith, JobLog, JobRecord } from '../execution/calls/job-log.ts'
 import type { History } from './history/history.ts'
 import type { JobStatus, LastCall } from './job-listing.ts'
 

@@ -1,6 +1,6 @@
+import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
-import { ACTIVITY_INTERVAL_MS, ACTIVITY_SPAN_MS, WATCHERS_MAX } from '../base/limits.ts'
-import { pause } from '../base/repeat.ts'
+import { ACTIVITY_INTERVAL_MS, ACTIVITY_SPAN_MS, WATCHERS_MAX } from '../base/limits/limits.ts'
 import type { NodeActivity } from './activity.ts'
 import type { LostPeer } from './lost-listing.ts'
 import type { MeshActivity } from './mesh-activity.ts'

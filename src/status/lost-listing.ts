@@ -1,4 +1,4 @@
-import { added, fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+import { added, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 
 /** How many losses a node remembers. In a mesh of short-lived machines, more would bury the live ones. */
 export const LOSSES_MAX = 16

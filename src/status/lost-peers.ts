@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
+import type { JobLog } from '../execution/calls/job-log.ts'
 import type { PeerId } from '../protocols/mesh.ts'
-import type { JobLog } from '../scheduler/calls/job-log.ts'
 import { isSchedulable, type PeerTable } from '../scheduler/peers/peer-table.ts'
 import { LOSSES_MAX, type LostPeer } from './lost-listing.ts'
 

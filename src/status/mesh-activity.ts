@@ -1,8 +1,8 @@
-import { AgingMap } from '../base/aging-map.ts'
+import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { withDeadline } from '../base/deadline.ts'
-import { PEERS_MAX, STATUS_FORWARD_MS, STATUS_REQUEST_MAX_BYTES, STATUS_SERVE_MS } from '../base/limits.ts'
-import type { Shape } from '../base/shape.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
+import type { Shape } from '../base/data/shape.ts'
+import { PEERS_MAX, STATUS_FORWARD_MS, STATUS_REQUEST_MAX_BYTES, STATUS_SERVE_MS } from '../base/limits/limits.ts'
 import {
   ACTIVITY_PROTOCOL,
   type ActivityRequest,

@@ -1,7 +1,7 @@
 import prometheus, { type Registry } from 'prom-client'
-import type { AheadTotals } from '../scheduler/ahead/made-results.ts'
-import type { JobTotals } from '../scheduler/calls/job-log.ts'
-import type { SamplingTotals } from '../scheduler/verification/sampling-ledger.ts'
+import type { JobTotals } from '../execution/calls/job-log.ts'
+import type { SamplingTotals } from '../execution/verification/sampling-ledger.ts'
+import type { AheadTotals } from '../look-ahead/ahead/made-results.ts'
 import type { NodeStatus } from './snapshot.ts'
 
 export interface MetricsComponents {

@@ -1,4 +1,4 @@
-import { fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+import { fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 
 /** More than the interfaces of any machine, which has one for each of its containers, plus the trusted networks. */
 const LISTED_MAX = 4_096

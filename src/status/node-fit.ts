@@ -1,4 +1,4 @@
-import { fields, flag, type Shaped } from '../base/shape.ts'
+import { fields, flag, type Shaped } from '../base/data/shape.ts'
 
 /** Set in the environment of a node that was started automatically. */
 export const STARTED_BY_BUILD = 'HG_STARTED_BY_BUILD'

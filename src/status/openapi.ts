@@ -1,4 +1,4 @@
-import { ACTIVITY_JOBS_MAX } from '../base/limits.ts'
+import { ACTIVITY_JOBS_MAX } from '../base/limits/limits.ts'
 
 interface PathFacts {
   readonly summary: string

@@ -1,4 +1,4 @@
-import type { Shape } from '../base/shape.ts'
+import type { Shape } from '../base/data/shape.ts'
 import type { StatusPath } from '../protocols/status.ts'
 import { isMeshStatus, isWorkerList, type MeshStatus, type WorkerStatus } from './snapshot.ts'
 

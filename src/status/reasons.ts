@@ -1,5 +1,5 @@
 import { COUNTED_CAUSES, countedCause, type LocalReason, type ReasonText, withCause } from '../action/local-reason.ts'
-import { parseSubject, type ToolName } from '../base/tool-names.ts'
+import { parseSubject, type ToolName } from '../base/programs/tool-names.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, reasonText, TOOL_REASONS } from '../tools/reasons.ts'
 import type { JobStatus, LastCall } from './job-listing.ts'

@@ -1,4 +1,4 @@
-import { added, fields, flag, list, number, type Shaped, text, word } from '../base/shape.ts'
+import { added, fields, flag, list, number, type Shaped, text, word } from '../base/data/shape.ts'
 import { ROTATE_OUTCOMES } from '../protocols/key-rotation.ts'
 
 /** More than the node's lists of peers and names hold together. */

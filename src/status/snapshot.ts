@@ -1,6 +1,6 @@
 import type { CountedCause, LocalReason } from '../action/local-reason.ts'
-import { PEERS_MAX, TOOLCHAINS_MAX } from '../base/limits.ts'
-import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
+import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/data/shape.ts'
+import { PEERS_MAX, TOOLCHAINS_MAX } from '../base/limits/limits.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import { offeredLlvmMajor } from '../scheduler/peers/offered-version.ts'
 import { isLostList } from './lost-listing.ts'

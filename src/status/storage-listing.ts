@@ -1,5 +1,5 @@
-import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
-import { UNSENT_LISTS_MAX } from '../base/storage-limits.ts'
+import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/data/shape.ts'
+import { UNSENT_LISTS_MAX } from '../base/limits/storage-limits.ts'
 import { STORAGE_PROBLEMS } from '../cache/remote/watched-bucket.ts'
 
 const isProblem = fields({ code: word(...STORAGE_PROBLEMS), detail: text, isUpload: flag, agoMs: number })

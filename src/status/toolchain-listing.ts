@@ -1,5 +1,5 @@
-import { PEERS_MAX } from '../base/limits.ts'
-import { fields, flag, list, nullable, number, type Shaped, text } from '../base/shape.ts'
+import { fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
+import { PEERS_MAX } from '../base/limits/limits.ts'
 import { distinctFiles, totalBytes } from '../toolchain/shipping/inventory.ts'
 import type { StoredToolchain } from '../toolchain/shipping/toolchain-store.ts'
 import type { AnyToolchain } from '../toolchain/toolchain.ts'

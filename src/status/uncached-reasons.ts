@@ -1,5 +1,5 @@
 import { type ReasonText, withCause } from '../action/local-reason.ts'
-import type { ToolName } from '../base/tool-names.ts'
+import type { ToolName } from '../base/programs/tool-names.ts'
 import type { ReasonWithCause, UncachedReason } from '../cache/uncached.ts'
 import { TOOL_REASONS } from '../tools/reasons.ts'
 

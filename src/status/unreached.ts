@@ -1,5 +1,5 @@
-import { PEERS_MAX } from '../base/limits.ts'
-import { fields, list, nullable, type Shaped, text } from '../base/shape.ts'
+import { fields, list, nullable, type Shaped, text } from '../base/data/shape.ts'
+import { PEERS_MAX } from '../base/limits/limits.ts'
 
 /** Why a discovered or static peer is not connected. */
 export type UnreachedReason =

@@ -1,6 +1,6 @@
-import { PEERS_MAX } from '../base/limits.ts'
-import { fields, list, nullable, number, type Shaped, text, word } from '../base/shape.ts'
-import { DIFFERENCES_LISTED_MAX } from '../scheduler/verification/verified-builds.ts'
+import { fields, list, nullable, number, type Shaped, text, word } from '../base/data/shape.ts'
+import { PEERS_MAX } from '../base/limits/limits.ts'
+import { DIFFERENCES_LISTED_MAX } from '../execution/verification/verified-builds.ts'
 import type { DistrustStatus } from './distrust-listing.ts'
 import { JOBS_LISTED_MAX } from './job-listing.ts'
 

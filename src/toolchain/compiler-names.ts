@@ -1,4 +1,4 @@
-import { parseCompilerName } from '../base/compiler-name.ts'
+import { parseCompilerName } from '../base/programs/compiler-name.ts'
 import type { CompilerFamily } from './toolchain.ts'
 
 /** `cc` and `c++` are missing because they can link to either family; resolve them first. */

@@ -1,5 +1,5 @@
 import { delimiter, dirname, resolve, win32 } from 'node:path'
-import { isNormalPath } from '../base/normal-path.ts'
+import { isNormalPath } from '../base/paths/normal-path.ts'
 import type { Toolchain } from './toolchain.ts'
 
 /** What determines where a driver finds its programs. */

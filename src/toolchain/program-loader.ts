@@ -1,4 +1,4 @@
-import { unlessMalformed } from '../base/bytes.ts'
+import { unlessMalformed } from '../base/data/bytes.ts'
 import { ElfReader, isElf } from './formats/elf.ts'
 
 /**

@@ -1,6 +1,6 @@
 import type { Clock } from '../base/clock.ts'
+import type { StatTrust } from '../base/files/stat-trust.ts'
 import type { Logger } from '../base/log.ts'
-import type { StatTrust } from '../base/stat-trust.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import type { KindOf } from './toolchain-kind.ts'
 import type { ToolchainProcesses } from './toolchain-process.ts'

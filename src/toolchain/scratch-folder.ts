@@ -1,6 +1,6 @@
 import { mkdtemp, readdir, realpath, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { temporaryFolder } from '../base/temporary-folder.ts'
+import { temporaryFolder } from '../base/files/temporary-folder.ts'
 
 /**
  * The directory in which a node probes its compilers: its state directory, if writable. A killed node cannot clean up,

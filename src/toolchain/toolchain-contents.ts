@@ -1,4 +1,4 @@
-import type { StatTrust } from '../base/stat-trust.ts'
+import type { StatTrust } from '../base/files/stat-trust.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import { digestOfFile, type FileStamp } from './toolchain-files.ts'
 

@@ -1,7 +1,7 @@
 import { basename, join, posix, win32 } from 'node:path'
-import { parseCompilerName } from '../base/compiler-name.ts'
-import { TOOLCHAIN_CANDIDATES_MAX } from '../base/limits.ts'
-import { isOtherTool } from '../base/tool-names.ts'
+import { TOOLCHAIN_CANDIDATES_MAX } from '../base/limits/limits.ts'
+import { parseCompilerName } from '../base/programs/compiler-name.ts'
+import { isOtherTool } from '../base/programs/tool-names.ts'
 import { disk } from '../inputs/reads.ts'
 import { findBehindWrappers } from './toolchain-driver.ts'
 

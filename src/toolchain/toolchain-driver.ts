@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path'
-import { isNormalPath } from '../base/normal-path.ts'
-import { isOurWrapper } from '../base/wrapper-record.ts'
+import { isOurWrapper } from '../base/launcher/wrapper-record.ts'
+import { isNormalPath } from '../base/paths/normal-path.ts'
 import { disk } from '../inputs/reads.ts'
 import { COMPILER_WRAPPERS } from './compiler-wrappers.ts'
 

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path'
-import { type PathState, seenFile, seenLocally, seenNothing } from '../base/path-states.ts'
+import { type PathState, seenFile, seenLocally, seenNothing } from '../base/files/path-states.ts'
 import type { ToolchainDependencies } from './toolchain-kind.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import type { Sha256Hex } from '../base/digest.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
 import { inScratchFolder } from './scratch-folder.ts'
 import type { ToolchainProcesses } from './toolchain-process.ts'
 import { askToIdentify, broken } from './toolchain-query.ts'

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import { runToEnd } from '../base/child-processes.ts'
-import { TOOLCHAIN_ANSWER_MAX_BYTES, TOOLCHAIN_QUERY_MS } from '../base/limits.ts'
+import { TOOLCHAIN_ANSWER_MAX_BYTES, TOOLCHAIN_QUERY_MS } from '../base/limits/limits.ts'
+import { runToEnd } from '../base/system/child-processes.ts'
 
 export interface Answer {
   readonly exitCode: number

@@ -1,5 +1,5 @@
 import { HybridgridError } from '../base/errors.ts'
-import { TOOLCHAIN_SLOW_QUERY_MS } from '../base/limits.ts'
+import { TOOLCHAIN_SLOW_QUERY_MS } from '../base/limits/limits.ts'
 import type { Answer, QueryInit, ToolchainProcesses } from './toolchain-process.ts'
 
 export type ToolchainFailure =

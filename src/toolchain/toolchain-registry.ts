@@ -1,20 +1,20 @@
 import { delimiter, dirname } from 'node:path'
 import { STORES } from '../action/shown-paths.ts'
+import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { withDeadline } from '../base/deadline.ts'
 import { messageOf } from '../base/errors.ts'
+import type { PathState } from '../base/files/path-states.ts'
+import { StatTrust } from '../base/files/stat-trust.ts'
+import { systemSyncFiles } from '../base/files/system-sync-files.ts'
 import {
   TOOLCHAIN_PATHS_MAX,
   TOOLCHAIN_PATIENCE_MS,
   TOOLCHAIN_RETRY_MAX_MS,
   TOOLCHAIN_RETRY_MIN_MS,
   TOOLCHAINS_MAX,
-} from '../base/limits.ts'
+} from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
-import type { PathState } from '../base/path-states.ts'
-import { StatTrust } from '../base/stat-trust.ts'
-import { systemSyncFiles } from '../base/system-sync-files.ts'
-import { isOtherTool } from '../base/tool-names.ts'
+import { isOtherTool } from '../base/programs/tool-names.ts'
 import { noting } from '../inputs/dependencies.ts'
 import { PathTable } from '../inputs/path-table.ts'
 import { selectsOtherLibraries } from './compiler-libraries.ts'

@@ -1,8 +1,8 @@
+import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
-import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../base/limits.ts'
+import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
-import { pause } from '../base/repeat.ts'
 import type { AnyToolchain, ToolchainId } from './toolchain.ts'
 import type { ToolchainRegistry } from './toolchain-registry.ts'
 

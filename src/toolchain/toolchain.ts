@@ -1,4 +1,4 @@
-import type { Sha256Hex } from '../base/digest.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
 
 /** A compiler identified by its behaviour and content, not its name. */
 export type ToolchainId = Sha256Hex & { readonly __toolchain: true }

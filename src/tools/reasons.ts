@@ -5,7 +5,7 @@ import {
   type LocalReason,
   type ReasonText,
 } from '../action/local-reason.ts'
-import type { ToolName } from '../base/tool-names.ts'
+import type { ToolName } from '../base/programs/tool-names.ts'
 import { CC_REASONS } from './cc/reasons.ts'
 import { TIDY_REASONS } from './clang-tidy/reasons.ts'
 import type { ToolReasons } from './definition.ts'

@@ -1,6 +1,6 @@
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fields } from '../../src/base/shape.ts'
+import { fields } from '../../src/base/data/shape.ts'
 import { isJobList, JOBS_LISTED_MAX, type JobStatus } from '../../src/status/job-listing.ts'
 import { type CommandResult, describeResult } from '../lab/command.ts'
 import type { Host } from '../lab/host.ts'

@@ -1,5 +1,5 @@
 import { systemClock } from '../../src/base/clock.ts'
-import { sha256 } from '../../src/base/digest.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../src/status/job-listing.ts'
 

@@ -1,5 +1,5 @@
-import { inFolder } from '../../src/base/file-name.ts'
-import { fields, list, nullable, text } from '../../src/base/shape.ts'
+import { fields, list, nullable, text } from '../../src/base/data/shape.ts'
+import { inFolder } from '../../src/base/paths/file-name.ts'
 import type { AskAgent } from '../../src/cli/agent-client.ts'
 import { whyText } from '../../src/cli/commands/why.ts'
 import { isJobList, isLastCall, type JobStatus } from '../../src/status/job-listing.ts'

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { sha256 } from '../../src/base/digest.ts'
-import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
+import { MARKER_NAME } from '../../src/execution/privacy/marker.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { mustRun, runCommand } from '../lab/command.ts'
 

@@ -1,4 +1,4 @@
-import { sha256 } from '../../src/base/digest.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
 import { SimRandom } from '../sim/random.ts'
 import { smallPackages } from './archive.ts'
 import { SUITES, type Suite } from './base-systems.ts'

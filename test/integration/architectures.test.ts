@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
-import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
+import { MARKER_NAME } from '../../src/execution/privacy/marker.ts'
 import { type CommandOptions, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nextFileTime } from '../lab/file-time.ts'

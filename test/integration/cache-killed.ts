@@ -1,5 +1,5 @@
 import { systemClock } from '../../src/base/clock.ts'
-import { sha256 } from '../../src/base/digest.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { createCache } from '../../src/cache/cache.ts'

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { sha256 } from '../../src/base/digest.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
 import { runCommand } from '../lab/command.ts'
 import { nextFileTime } from '../lab/file-time.ts'
 import { flushNodes } from '../lab/nodes.ts'

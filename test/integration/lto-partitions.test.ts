@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { MARKER_NAME } from '../../src/scheduler/privacy/marker.ts'
+import { MARKER_NAME } from '../../src/execution/privacy/marker.ts'
 import { type CommandOptions, runCommand } from '../lab/command.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { sha256 } from '../../src/base/digest.ts'
+import { sha256 } from '../../src/base/data/digest.ts'
 import { hashesSourcePath, objectDigest, objectState } from '../../src/toolchain/formats/object-formats.ts'
 import { SimRandom } from '../sim/random.ts'
 

@@ -4,7 +4,7 @@ import { chownSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { makePrivateFolder, privateFolder } from '../../src/base/private-folder.ts'
+import { makePrivateFolder, privateFolder } from '../../src/base/files/private-folder.ts'
 import { describeResult, runCommand } from '../lab/command.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'

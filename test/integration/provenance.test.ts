@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFile
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { ifThere } from '../../src/base/if-there.ts'
+import { ifThere } from '../../src/base/files/if-there.ts'
 import { belongings } from '../../src/cli/belongings.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'

@@ -4,9 +4,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { Spawners } from '../../src/agent/spawners.ts'
 import { systemClock } from '../../src/base/clock.ts'
-import { Spawners } from '../../src/scheduler/agent/spawners.ts'
-import { queriesThrough } from '../../src/scheduler/planning/run-in-node.ts'
+import { queriesThrough } from '../../src/execution/planning/run-in-node.ts'
 import { eventually } from '../lab/eventually.ts'
 
 const spawners = new Spawners({ launcherPath: join(import.meta.dirname, '../../dist/launcher') })

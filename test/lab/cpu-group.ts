@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { mountOf } from '../../src/base/control-groups.ts'
+import { mountOf } from '../../src/base/system/control-groups.ts'
 
 /** A control group that counts the CPU time of a host, and bounds it where the system can. */
 export interface CpuGroup {

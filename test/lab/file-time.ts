@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
+import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../src/base/files/settled.ts'
 
 /**
  * Waits until a file written to the temporary folder is newer than all that is there. Files written within one tick of the

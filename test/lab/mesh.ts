@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../src/base/clock.ts'
-import type { Shape } from '../../src/base/shape.ts'
+import type { Shape } from '../../src/base/data/shape.ts'
 import { AgentError, agentOf } from '../../src/cli/agent-client.ts'
 import { isStats, type Stats } from '../../src/status/job-listing.ts'
 import { isNodeStatus, isWorkerList, type WorkerStatus } from '../../src/status/snapshot.ts'

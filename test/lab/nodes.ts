@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { systemClock } from '../../src/base/clock.ts'
-import { fields, flag, type Shape } from '../../src/base/shape.ts'
+import { fields, flag, type Shape } from '../../src/base/data/shape.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { isJobList, JOBS_LISTED_MAX, type JobStatus } from '../../src/status/job-listing.ts'
 import { isNodeStatus, isWorkerList, type NodeStatus, type WorkerStatus } from '../../src/status/snapshot.ts'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ifThere } from '../../src/base/if-there.ts'
+import { ifThere } from '../../src/base/files/if-there.ts'
 import { type CpuGroup, cpuGroups, setQuota } from './cpu-group.ts'
 
 /** A host whose share of the CPU is divided into several slow cores. */

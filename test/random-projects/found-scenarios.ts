@@ -1,4 +1,4 @@
-import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../src/base/settled.ts'
+import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../../src/base/files/settled.ts'
 import type { Scenario } from './scenario.ts'
 import { slips } from './slips.ts'
 

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
-import { ifThere } from '../../src/base/if-there.ts'
+import { ifThere } from '../../src/base/files/if-there.ts'
 
 /**
  * Notes the files below `folders`, and returns a function that lists those whose ctime alone has changed since. A hard

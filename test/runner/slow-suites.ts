@@ -79,7 +79,7 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
   {
     name: 'compiling ahead',
     tests: integration('ahead/', 'replay'),
-    code: /^src\/scheduler\/(ahead|speculation)\/|^bench\/replay\//,
+    code: /^src\/look-ahead\/|^bench\/replay\//,
   },
   {
     name: 'CMake and teams',
@@ -89,7 +89,7 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
   {
     name: 'disturbances',
     tests: integration('disturbances/', 'peer-failures', 'small-worker', 'stopped-compiler'),
-    code: /^src\/scheduler\/(agent|execution|remote|worker)\//,
+    code: /^src\/(agent|execution|worker)\//,
   },
   {
     name: 'wrappers and shells',

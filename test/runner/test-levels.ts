@@ -41,11 +41,12 @@ export const QUICK_LEVELS: readonly string[] = ['check', 'unit', 'smoke']
 export const LEVELS: readonly Level[] = [
   {
     name: 'check',
-    what: 'types, style and C warnings',
+    what: 'types, style, imports and C warnings',
     commands: [
       program('tsc', '-p', '.'),
       program('tsc', '-p', 'src/page'),
       program('env', `XDG_CACHE_HOME=${resolve('node_modules/.cache')}`, 'biome', 'check', '.'),
+      program('depcruise', 'src'),
       program('node', 'scripts/check-native.ts'),
     ],
     obstacle: posixMissing,

@@ -5,7 +5,7 @@ import {
   CACHE_REPLICAS_ASKED,
   CACHE_TRANSFER_MAX_MS,
   CACHE_WAIT_MS,
-} from '../../src/base/cache-limits.ts'
+} from '../../src/base/limits/cache-limits.ts'
 import type { ActionKey } from '../../src/cache/digest.ts'
 import { keyOf } from '../unit/cache/actions.ts'
 import type { MemoryStore } from '../unit/cache/memory-store.ts'

@@ -1,5 +1,5 @@
-import { bytesOf } from '../../src/base/content.ts'
-import { DEFERRED_STORES_MAX_BYTES } from '../../src/base/limits.ts'
+import { bytesOf } from '../../src/base/data/content.ts'
+import { DEFERRED_STORES_MAX_BYTES } from '../../src/base/limits/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { CompileCache } from '../../src/cache/compile-cache.ts'
 import type { ActionKey } from '../../src/cache/digest.ts'

@@ -1,6 +1,6 @@
+import type { Slots } from '../../src/base/async/slots.ts'
 import type { Clock } from '../../src/base/clock.ts'
-import { QUEUED_MAX } from '../../src/base/limits.ts'
-import type { Slots } from '../../src/base/slots.ts'
+import { QUEUED_MAX } from '../../src/base/limits/limits.ts'
 import type { Mesh, MeshSession, PeerId } from '../../src/protocols/mesh.ts'
 import type { RecentClients } from '../../src/scheduler/peers/recent-clients.ts'
 import type { SimRandom } from './random.ts'

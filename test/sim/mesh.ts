@@ -1,5 +1,5 @@
 import type { Clock } from '../../src/base/clock.ts'
-import { DIAL_ADDRESS_MS, SESSIONS_PER_PEER_MAX } from '../../src/base/limits.ts'
+import { DIAL_ADDRESS_MS, SESSIONS_PER_PEER_MAX } from '../../src/base/limits/limits.ts'
 import { type Mesh, MeshError, type MeshListener, type MeshSession, type PeerId } from '../../src/protocols/mesh.ts'
 import type { SimNetwork } from './network.ts'
 import { type SessionWord, SimSession } from './session.ts'

@@ -1,4 +1,4 @@
-import { PEERS_KEPT_MAX, PEERS_WANTED } from '../../src/base/discovery-limits.ts'
+import { PEERS_KEPT_MAX, PEERS_WANTED } from '../../src/base/limits/discovery-limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { Dialer } from '../../src/node/libp2p/discovery-dialer.ts'
 import { PeerExchange, type PeerExchangeComponents } from '../../src/node/libp2p/peer-exchange.ts'

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { ActionKey } from '../../src/cache/digest.ts'
 import { WITH_REPLICAS } from '../../src/cache/sharing.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
-import { CheckedClient, objectOf, type Run } from '../unit/scheduler/verification/checked-client.ts'
+import { CheckedClient, objectOf, type Run } from '../unit/execution/verification/checked-client.ts'
 import { CachingNode } from './caching-node.ts'
 import { SETTLE_MS, World } from './world.ts'
 

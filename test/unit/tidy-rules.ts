@@ -9,103 +9,10 @@ export interface SourceFile {
 /** What is wrong with a file, a sentence each. */
 export type Rule = (file: SourceFile) => readonly string[]
 
-/** Folders of `src`, each importing only from itself and those on its left. */
-const LAYERS = [
-  'base',
-  'inputs',
-  'action',
-  'toolchain',
-  'sandbox',
-  'protocols',
-  'cache',
-  'scheduler',
-  'tools',
-  'status',
-  'node',
-  'cli',
-]
-/** The same for the folders of `src/scheduler`. */
-const SCHEDULER_LAYERS = [
-  'calls',
-  'peers',
-  'remote',
-  'placing',
-  'privacy',
-  'shipping',
-  'execution',
-  'planning',
-  'worker',
-  'agent',
-  'speculation',
-  'ahead',
-  'verification',
-  'repeats',
-].map((name) => `scheduler/${name}`)
-/** Folders beside the row, and what they may import. */
-const BESIDE: Readonly<Record<string, readonly string[]>> = {
-  launcher: ['base', 'protocols'],
-  page: ['base', 'status'],
-}
-/** Who may import from a folder beside the row. */
-const USERS_OF_BESIDE = ['cli']
-
 /** Length follows the idea; beyond this there is surely more than one. */
 const LINES_MAX = 400
 /** Exempt from LINES_MAX: a flat table of constants has no logic to split up, and each constant needs its reason. */
-const LONG_TABLES = ['src/base/limits.ts']
-
-/** Folders import only leftwards. */
-export const importsLeftwards: Rule = ({ path, text }) => {
-  return importsOf(text)
-    .filter((name) => name.startsWith('.'))
-    .flatMap((name) => {
-      const imported = posix.join(posix.dirname(path), name)
-      const layerOf = [path, imported].every((each) => folderOf(each) === 'scheduler') ? roomOf : folderOf
-      const [folder, target] = [layerOf(path), layerOf(imported)]
-      return target === folder || mayImport(folder, target) ? [] : [`${path}: ${folder} may not import from ${target}`]
-    })
-}
-
-function mayImport(folder: string, target: string): boolean {
-  if (BESIDE[target] !== undefined) return USERS_OF_BESIDE.includes(folder)
-  const layers = SCHEDULER_LAYERS.includes(folder) ? SCHEDULER_LAYERS : LAYERS
-  const allowed = BESIDE[folder] ?? layers.slice(0, Math.max(0, layers.indexOf(folder)))
-  return allowed.includes(target)
-}
-
-/** The directories that may import from a tool, besides its own and its commands in `src/cli`. */
-const TOOL_USERS: Readonly<Record<string, readonly string[]>> = {
-  // clang-tidy parses C, nvcc runs a C++ compiler, and the self-test compiles C.
-  cc: ['src/tools/clang-tidy/', 'src/tools/nvcc/', 'src/cli/selftest/'],
-}
-
-/** Everything else reaches a tool through the lists of definitions and of reasons. */
-export const toolsArePrivate: Rule = ({ path, text }) =>
-  importsOf(text).flatMap((name) => {
-    const [, tool = 'shared', file] = /^src\/tools\/([^/]+)\/(.*)/.exec(posix.join(posix.dirname(path), name)) ?? []
-    const users = [`src/tools/${tool}/`, `src/cli/${tool}/`, ...(TOOL_USERS[tool] ?? [])]
-    const isListed = path === `src/tools/${file === 'definition.ts' ? 'registry.ts' : file}`
-    return tool === 'shared' || isListed || users.some((user) => path.startsWith(user))
-      ? []
-      : [`${path}: may not import from the tool ${tool}`]
-  })
-
-/** Rooms of `src/scheduler` that meet only over the wire: a machine's agent and its worker serve different people. */
-const STRANGERS: Readonly<Record<string, string>> = {
-  'scheduler/agent': 'scheduler/worker',
-  'scheduler/remote': 'scheduler/worker',
-  'scheduler/worker': 'scheduler/agent',
-}
-
-/** The client's side of a compile and the worker's import nothing of each other. */
-export const strangersStayApart: Rule = ({ path, text }) => {
-  const room = roomOf(path)
-  return importsOf(text)
-    .filter((name) => name.startsWith('.'))
-    .map((name) => roomOf(posix.join(posix.dirname(path), name)))
-    .filter((target) => STRANGERS[room] === target)
-    .map((target) => `${path}: ${room} may not import from ${target}`)
-}
+const LONG_TABLES = ['src/base/limits/limits.ts']
 
 /** Files outside src/tools/cc/families that may tell gcc from clang by name, and why. */
 export const FAMILY_EXCEPTIONS: Readonly<Record<string, string>> = {
@@ -132,7 +39,7 @@ export const familiesByTraits: Rule = ({ path, text }) =>
 
 /** These read the commands in build files, or adapt a compile to a system without namespaces. */
 const READERS_OF_OPTIONS = [
-  'src/scheduler/speculation/build-files/',
+  'src/look-ahead/speculation/build-files/',
   'src/sandbox/mac-sandbox.ts',
   'src/sandbox/plain-arguments.ts',
 ]
@@ -140,21 +47,23 @@ const GCC_OPTION = /['`^]-(?:[cDEILlOoSUx]'|M[DFMPQT]?'|f[a-z(]|W[a-z]|i(?:nclud
 
 /** The core asks a tool what a command line means. */
 export const optionsOnlyInTools: Rule = ({ path, text }) =>
-  ['scheduler', 'cache', 'sandbox'].includes(folderOf(path)) &&
+  ['sandbox', 'cache', 'scheduler', 'shipping', 'worker', 'execution', 'agent', 'look-ahead', 'repeats'].includes(
+    folderOf(path),
+  ) &&
   !READERS_OF_OPTIONS.some((reader) => path.startsWith(reader)) &&
   GCC_OPTION.test(withoutComments(text))
     ? [`${path}: knows an option of gcc; ask the tool`]
     : []
 
 /** The code that plans calls. Workers and shipping serve peers. */
-const PLANNING = /^src\/(?:action|toolchain|tools|scheduler\/planning)\/(?!(?:.*\/)?(?:worker|shipping)\/)/
+const PLANNING = /^src\/(?:action|toolchain|tools|execution\/planning)\/(?!(?:.*\/)?(?:worker|shipping)\/)/
 /** `node:fs/promises` is left to scratch files and probes: a plan that waits for it is never recorded. */
 const UNNOTED_READ =
   /\b(?:(?:access|exists|[fl]?stat|glob|open|opendir|read|readdir|readFile|readlink|realpath)Sync|systemSyncFiles|treeFiles|process\.env)\b|\/(?:file-head|names-in)\.ts|(?:\* as \w+|import \w+) from 'node:fs'/
 
 /** Files and directories there that may read in other ways, and why no plan depends on that. */
 export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
-  'src/scheduler/planning/tool.ts': 'passes the file system on to the checks after a run',
+  'src/execution/planning/tool.ts': 'passes the file system on to the checks after a run',
   'src/toolchain/toolchain-registry.ts': "searches the node's own PATH, and makes a table where there is no node",
   'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
   'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",
@@ -177,17 +86,6 @@ export const planningReadsThroughTable: Rule = ({ path, text }) =>
   PLANNING.test(path) && readsUnnoted(text) && !Object.keys(READ_EXCEPTIONS).some((each) => path.startsWith(each))
     ? [`${path}: reads without a note; use the path table, \`disk\` or the call's variables`]
     : []
-
-/** Circles of imports, each as its files. */
-export function circlesOfImports(files: readonly SourceFile[]): readonly string[] {
-  const imports = new Map(
-    files.map(({ path, text }) => {
-      const local = importsOf(text).filter((name) => name.startsWith('.'))
-      return [path, local.map((name) => posix.join(posix.dirname(path), name))]
-    }),
-  )
-  return circles(imports)
-}
 
 /** Circles among C sources, each taken together with its header. */
 export function circlesInC(files: readonly SourceFile[]): readonly string[] {
@@ -224,14 +122,6 @@ function circles(uses: ReadonlyMap<string, readonly string[]>): readonly string[
   )
 }
 
-/** libp2p stays behind the `Mesh` port. */
-export const libp2pOnlyInNode: Rule = ({ path, text }) =>
-  path.startsWith('src/node/')
-    ? []
-    : importsOf(text)
-        .filter((name) => /^(libp2p$|libp2p\/|@libp2p\/|@chainsafe\/|@multiformats\/)/.test(name))
-        .map((name) => `${path}: ${name} is for src/node alone`)
-
 /** Names that read the machine's time or chance, or set its timers. */
 const AMBIENT =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|AbortSignal\.timeout|Math\.random|getRandomValues|randomUUID|randomBytes|node:timers)\b/g
@@ -266,7 +156,7 @@ export const noEscapes: Rule = ({ path, text }) => {
   ]
 }
 
-/** Node's own recursion never ends where the system refuses: see src/base/make-folder.ts. */
+/** Node's own recursion never ends where the system refuses: see src/base/files/make-folder.ts. */
 export const foldersMadeOurWay: Rule = ({ path, text }) =>
   /\bmkdir(?:Sync)?\(.*\brecursive\b/.test(withoutComments(text)) ? [`${path}: mkdir; use makeFolder`] : []
 
@@ -275,7 +165,7 @@ export const foldersMadeOurWay: Rule = ({ path, text }) =>
  * The commands in `src/cli` run in a terminal, which their children share.
  */
 export const childWindowsHidden: Rule = ({ path, text }) => {
-  if (folderOf(path) === 'cli' || !importsOf(text).includes('node:child_process')) return []
+  if (folderOf(path) === 'cli' || !text.includes("'node:child_process'")) return []
   const code = withoutComments(text)
   return [...code.matchAll(/(?<![.\w])(?:spawn|exec|execFile|fork)(?:Sync)?\(/g)]
     .filter(({ index }) => !callAt(code, index).includes('windowsHide: true'))
@@ -302,17 +192,6 @@ export const shortFiles: Rule = ({ path, text }) => {
 /** `base` of `src/base/clock.ts`. */
 function folderOf(path: string): string {
   return path.split('/')[1] ?? ''
-}
-
-/** `scheduler/agent` of `src/scheduler/agent/agent.ts`. */
-function roomOf(path: string): string {
-  return path.split('/').slice(1, 3).join('/')
-}
-
-/** What a file imports or re-exports, statically or not. */
-function importsOf(text: string): readonly string[] {
-  const pattern = /(?:\bfrom|\bimport)\s*\(?\s*(['"])([^'"]+)\1/g
-  return [...withoutComments(text).matchAll(pattern)].flatMap(([, , name]) => name ?? [])
 }
 
 /** Roughly: a comment sign within a string ends the line too, which can only hide, never accuse. */

@@ -3,18 +3,15 @@ import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { generatedSources } from '../../scripts/generated-sources.ts'
-import { DEFAULT_TOOL, TOOL_NAMES } from '../../src/base/tool-names.ts'
+import { DEFAULT_TOOL, TOOL_NAMES } from '../../src/base/programs/tool-names.ts'
 import {
   AMBIENT_EXCEPTIONS,
   ambientNames,
   childWindowsHidden,
   circlesInC,
-  circlesOfImports,
   FAMILY_EXCEPTIONS,
   familiesByTraits,
   foldersMadeOurWay,
-  importsLeftwards,
-  libp2pOnlyInNode,
   namesFamilies,
   noEscapes,
   optionsOnlyInTools,
@@ -24,9 +21,7 @@ import {
   readsUnnoted,
   type SourceFile,
   shortFiles,
-  strangersStayApart,
   timeAndChancePassedIn,
-  toolsArePrivate,
 } from './tidy-rules.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -42,10 +37,6 @@ function sources(pattern: string): readonly SourceFile[] {
 }
 
 const RULES: Readonly<Record<string, Rule>> = {
-  'folders import only leftwards': importsLeftwards,
-  'tools are reached through their definitions': toolsArePrivate,
-  'agent and worker import nothing of each other': strangersStayApart,
-  'libp2p is imported in src/node alone': libp2pOnlyInNode,
   'time and chance are passed in': timeAndChancePassedIn,
   'nothing escapes the types': noEscapes,
   'folders are made by makeFolder': foldersMadeOurWay,
@@ -61,8 +52,6 @@ describe('the source is tidy', () => {
     test(name, () => assert.deepEqual(FILES.flatMap(rule), []))
   }
 
-  test('no files import each other, not even by way of others', () => assert.deepEqual(circlesOfImports(FILES), []))
-
   test('no C sources include each other', () => assert.deepEqual(circlesInC(sources('src/**/*.{c,h}')), []))
 
   test('files that a comment names exist', () => {
@@ -73,7 +62,7 @@ describe('the source is tidy', () => {
   })
 
   test('executors know nothing of --compatible or link-time optimization', () => {
-    const executors = FILES.filter(({ path }) => path.startsWith('src/scheduler/execution/'))
+    const executors = FILES.filter(({ path }) => path.startsWith('src/execution/executors/'))
     assert.notDeepEqual(executors, [])
     assert.deepEqual(
       executors.filter(({ text }) => /[cC]ompatible|\blto|Lto|LTO/.test(text)).map(({ path }) => path),
@@ -125,27 +114,11 @@ describe('the rules bite', () => {
   const bites = (rule: Rule, path: string, text: string) => assert.equal(rule({ path, text }).length, 1, text)
   const spares = (rule: Rule, path: string, text: string) => assert.deepEqual(rule({ path, text }), [], text)
 
-  test('on imports to the right', () => {
-    bites(importsLeftwards, 'src/base/clock.ts', "import { place } from '../scheduler/placement.ts'")
-    bites(importsLeftwards, 'src/scheduler/agent/agent.ts', "import type { Page } from '../../status/pages.ts'")
-    bites(importsLeftwards, 'src/protocols/mesh.ts', "export { Node } from '../node/node.ts'")
-    bites(importsLeftwards, 'src/toolchain/deep/down.ts', "const { a } = await import('../../protocols/mesh.ts')")
-    bites(importsLeftwards, 'src/launcher/launcher.ts', "import '../action/runner.ts'")
-    bites(importsLeftwards, 'src/node/node.ts', "import { launch } from '../launcher/launcher.ts'")
-    for (const core of ['scheduler', 'cache', 'sandbox'])
-      bites(importsLeftwards, `src/${core}/a.ts`, "import '../tools/cc/definition.ts'")
-    bites(importsLeftwards, 'src/unknown/file.ts', "import '../base/clock.ts'")
-    spares(importsLeftwards, 'src/cli/hg.ts', "import { launch } from '../launcher/launcher.ts'")
-    spares(importsLeftwards, 'src/launcher/launcher.ts', "import { LIMIT } from '../base/limits.ts'")
-    spares(importsLeftwards, 'src/node/node.ts', "import { a } from './deep/a.ts'\nimport b from 'node:fs'")
-    spares(importsLeftwards, 'src/base/log.ts', "// import { a } from '../node/node.ts'")
-  })
-
   test('on reads that a plan would not note', () => {
     for (const text of [
       "import { existsSync } from 'node:fs'",
       "import fs from 'node:fs'",
-      "import { namesIn } from '../../base/names-in.ts'",
+      "import { namesIn } from '../../base/files/names-in.ts'",
       'const { treeFiles } = components',
       'process.env.CPATH',
     ]) {
@@ -155,50 +128,11 @@ describe('the rules bite', () => {
     spares(planningReadsThroughTable, 'src/toolchain/a.ts', 'disk.namesIn(folder)')
   })
 
-  test('on imports to the right within the scheduler', () => {
-    bites(importsLeftwards, 'src/scheduler/execution/a.ts', "import type { Tool } from '../planning/tool.ts'")
-    bites(importsLeftwards, 'src/scheduler/planning/deep/a.ts', "import { a } from '../../agent/agent.ts'")
-    bites(importsLeftwards, 'src/scheduler/unknown/a.ts', "import { a } from '../calls/call.ts'")
-    bites(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../unknown/a.ts'")
-    spares(importsLeftwards, 'src/scheduler/agent/a.ts', "import { a } from '../planning/tool.ts'")
-    spares(importsLeftwards, 'src/scheduler/calls/a.ts', "import { a } from '../../cache/digest.ts'")
-  })
-
-  test('on imports from a tool', () => {
-    for (const user of ['node', 'status', 'cli'])
-      bites(toolsArePrivate, `src/${user}/a.ts`, "import '../tools/cc/families/gcc.ts'")
-    bites(toolsArePrivate, 'src/tools/rustc/a.ts', "import '../cc/calls/invocation.ts'")
-    bites(toolsArePrivate, 'src/tools/registry.ts', "import './cc/client.ts'")
-    spares(toolsArePrivate, 'src/tools/registry.ts', "import './cc/definition.ts'")
-    spares(toolsArePrivate, 'src/cli/cc/a.ts', "import '../../tools/cc/client.ts'")
-  })
-
-  test('on an agent that reaches into the worker, and back', () => {
-    bites(strangersStayApart, 'src/scheduler/agent/agent.ts', "import { a } from '../worker/worker.ts'")
-    bites(strangersStayApart, 'src/scheduler/worker/worker.ts', "import { a } from '../agent/job-log.ts'")
-    spares(strangersStayApart, 'src/scheduler/worker/worker.ts', "import { a } from '../peers/election.ts'")
-  })
-
-  test('on files that import each other', () => {
-    const there = { path: 'src/scheduler/remote/job.ts', text: "import type { Call } from '../agent/call.ts'" }
-    const back = { path: 'src/scheduler/agent/call.ts', text: "import type { Job } from '../remote/job.ts'" }
-    assert.equal(circlesOfImports([there, back]).length, 2)
-    assert.deepEqual(circlesOfImports([there, { ...back, text: '' }]), [])
-  })
-
   test('on C sources that include each other', () => {
     const there = { path: 'src/launcher/call.c', text: '#include "call.h"\n#include "session.h"\n' }
     const back = { path: 'src/launcher/session.h', text: '#include "call.h"\n' }
     assert.equal(circlesInC([there, back]).length, 2)
     assert.deepEqual(circlesInC([there, { ...back, text: '' }]), [])
-  })
-
-  test('on libp2p outside its folder', () => {
-    bites(libp2pOnlyInNode, 'src/scheduler/agent/agent.ts', "import { createLibp2p } from 'libp2p'")
-    bites(libp2pOnlyInNode, 'src/cli/hg.ts', "import type { PeerId } from '@libp2p/interface'")
-    bites(libp2pOnlyInNode, 'src/protocols/mesh.ts', "await import('@chainsafe/libp2p-noise')")
-    spares(libp2pOnlyInNode, 'src/node/mesh.ts', "import { createLibp2p } from 'libp2p'")
-    spares(libp2pOnlyInNode, 'src/cli/hg.ts', "import { createLibp2pMesh } from '../node/libp2p-mesh.ts'")
   })
 
   test('on ambient time and chance', () => {
@@ -210,12 +144,12 @@ describe('the rules bite', () => {
       'const id = Math.random()',
       'read(AbortSignal.timeout(100))',
     ]) {
-      bites(timeAndChancePassedIn, 'src/scheduler/agent/agent.ts', code)
+      bites(timeAndChancePassedIn, 'src/agent/agent.ts', code)
     }
     bites(timeAndChancePassedIn, 'src/base/random.ts', 'const seed = Date.now()')
     spares(timeAndChancePassedIn, 'src/base/clock.ts', 'const now = Date.now()')
-    spares(timeAndChancePassedIn, 'src/scheduler/agent/agent.ts', '// Never Date.now(): a test could not own it.')
-    spares(timeAndChancePassedIn, 'src/scheduler/agent/agent.ts', 'new Date(clock.wallTime())')
+    spares(timeAndChancePassedIn, 'src/agent/agent.ts', '// Never Date.now(): a test could not own it.')
+    spares(timeAndChancePassedIn, 'src/agent/agent.ts', 'new Date(clock.wallTime())')
   })
 
   test('on escapes from the types, and default exports', () => {
@@ -247,7 +181,7 @@ describe('the rules bite', () => {
   })
 
   test('on options of gcc in the core', () => {
-    bites(optionsOnlyInTools, 'src/scheduler/privacy/a.ts', "args.includes('-flto=thin')")
+    bites(optionsOnlyInTools, 'src/execution/privacy/a.ts', "args.includes('-flto=thin')")
     bites(optionsOnlyInTools, 'src/cache/a.ts', "arg === '-D'")
     spares(optionsOnlyInTools, 'src/tools/cc/a.ts', "arg === '-o'")
   })

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import type { Inode } from '../../base/inodes.ts'
+import type { Inode } from '../../base/files/inodes.ts'
 import type { Reached } from './path-walk.ts'
 
 export interface FolderEventsComponents {

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
-import { TIMESTAMP_GRANULE_MS } from '../../base/settled.ts'
-import { type ChangeTimes, type FileStat, isSameStat, type SyncFiles } from '../../base/sync-files.ts'
+import { TIMESTAMP_GRANULE_MS } from '../../base/files/settled.ts'
+import { type ChangeTimes, type FileStat, isSameStat, type SyncFiles } from '../../base/files/sync-files.ts'
 import { type Moment, momentOf } from '../cacheable.ts'
 import type { FolderEvents } from './folder-events.ts'
 import { type InputPath, type InputPaths, isKnownAbsent, withoutAbsentFolders } from './input-paths.ts'

@@ -1,6 +1,6 @@
-import { absolutePath, folderOf } from '../../base/file-name.ts'
-import type { FileStat } from '../../base/sync-files.ts'
-import { amongDrives, isOnDrive } from '../../base/windows-path.ts'
+import type { FileStat } from '../../base/files/sync-files.ts'
+import { absolutePath, folderOf } from '../../base/paths/file-name.ts'
+import { amongDrives, isOnDrive } from '../../base/paths/windows-path.ts'
 
 /** The paths that a result depends on, spelled as the program uses them. */
 export interface InputPaths {

@@ -1,4 +1,4 @@
-import type { FileStat, SyncFiles } from '../../base/sync-files.ts'
+import type { FileStat, SyncFiles } from '../../base/files/sync-files.ts'
 
 /** A directory entry, at a path whose directories are no symlinks. The root's path is empty. */
 export interface Reached {

@@ -1,5 +1,5 @@
-import { CACHE_CLAIM_MS, CACHE_CLAIMS_PER_PEER_MAX } from '../../base/cache-limits.ts'
 import type { Clock } from '../../base/clock.ts'
+import { CACHE_CLAIM_MS, CACHE_CLAIMS_PER_PEER_MAX } from '../../base/limits/cache-limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ActionKey } from '../digest.ts'
 

@@ -1,3 +1,9 @@
+import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
+import { pause } from '../../base/async/repeat.ts'
+import { ResettableTimeout } from '../../base/async/resettable-timeout.ts'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
+import type { Clock } from '../../base/clock.ts'
+import { messageOf } from '../../base/errors.ts'
 import {
   CACHE_GREET_AFTER_MS,
   CACHE_GREET_OTHERS_MAX,
@@ -6,14 +12,8 @@ import {
   CACHE_REPLICAS_ASKED,
   CACHE_STORE_MS,
   CACHE_WAIT_MS,
-} from '../../base/cache-limits.ts'
-import type { Clock } from '../../base/clock.ts'
-import { DeadlineError, withDeadline } from '../../base/deadline.ts'
-import { messageOf } from '../../base/errors.ts'
+} from '../../base/limits/cache-limits.ts'
 import type { Logger } from '../../base/log.ts'
-import { pause } from '../../base/repeat.ts'
-import { ResettableTimeout } from '../../base/resettable-timeout.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
 import { CACHE_PROTOCOL } from '../../protocols/cache.ts'
 import type { MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { SessionPool } from '../../protocols/session-pool.ts'

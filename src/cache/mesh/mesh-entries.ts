@@ -1,5 +1,5 @@
-import { ENTRY_ASKS_AT_ONCE_MAX } from '../../base/limits.ts'
-import { Slots } from '../../base/slots.ts'
+import { Slots } from '../../base/async/slots.ts'
+import { ENTRY_ASKS_AT_ONCE_MAX } from '../../base/limits/limits.ts'
 import type { ActionKey } from '../digest.ts'
 import { type EntryContent, type EntryName, entryKey, isOf } from '../entry.ts'
 import type { FoundEntry, GatewayStore } from '../gateway-store.ts'

@@ -1,6 +1,6 @@
 import { encode } from 'cborg'
-import { SavedState, type SavedStateComponents } from '../../base/saved-state.ts'
-import { list } from '../../base/shape.ts'
+import { list } from '../../base/data/shape.ts'
+import { SavedState, type SavedStateComponents } from '../../base/state/saved-state.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
 import {
   type Accused,

@@ -1,4 +1,4 @@
-import type { Sha256Hex } from '../../base/digest.ts'
+import type { Sha256Hex } from '../../base/data/digest.ts'
 
 /** A node that can be a replica. */
 export interface Member<Id extends string = string> {

@@ -1,12 +1,12 @@
+import type { ResettableTimeout } from '../../base/async/resettable-timeout.ts'
+import { HybridgridError } from '../../base/errors.ts'
 import {
   CACHE_ENTRY_MAX_BYTES,
   CACHE_FRAME_MAX_BYTES,
   CACHE_TRANSFER_MAX_MS,
   CACHE_TRANSFER_MS,
   CACHE_WAIT_MS,
-} from '../../base/cache-limits.ts'
-import { HybridgridError } from '../../base/errors.ts'
-import type { ResettableTimeout } from '../../base/resettable-timeout.ts'
+} from '../../base/limits/cache-limits.ts'
 import type { CacheReply, CacheRequest } from '../../protocols/cache.ts'
 import { decodeCacheReply, encodeCacheRequest, encodeOutputsHeader } from '../../protocols/cache-codec.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'

@@ -1,3 +1,5 @@
+import { DeadlineError } from '../../base/async/deadline.ts'
+import type { Clock } from '../../base/clock.ts'
 import {
   CACHE_FIND_MS,
   CACHE_FIND_QUEUED_MS,
@@ -5,10 +7,8 @@ import {
   CACHE_LIAR_REST_MS,
   CACHE_REPLICA_REST_MS,
   CACHE_WAIT_MS,
-} from '../../base/cache-limits.ts'
-import type { Clock } from '../../base/clock.ts'
-import { DeadlineError } from '../../base/deadline.ts'
-import { PEERS_MAX } from '../../base/limits.ts'
+} from '../../base/limits/cache-limits.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
 import { CacheCodecError } from '../../protocols/cache-codec.ts'
 import { CompressionError } from '../../protocols/compression.ts'
 import { MeshError, type PeerId } from '../../protocols/mesh.ts'

@@ -1,3 +1,5 @@
+import { withDeadline } from '../../base/async/deadline.ts'
+import type { Clock } from '../../base/clock.ts'
 import {
   CACHE_FRAME_MAX_BYTES,
   CACHE_REPLICAS_TOLERATED,
@@ -6,9 +8,7 @@ import {
   CACHE_STORES_WINDOW_MS,
   CACHE_TRANSFER_MAX_MS,
   CACHE_WAIT_MS,
-} from '../../base/cache-limits.ts'
-import type { Clock } from '../../base/clock.ts'
-import { withDeadline } from '../../base/deadline.ts'
+} from '../../base/limits/cache-limits.ts'
 import { CACHE_PROTOCOL, type CacheReply, type CacheRequest } from '../../protocols/cache.ts'
 import { decodeCacheRequest, decodeOutputsHeader, encodeCacheReply } from '../../protocols/cache-codec.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'

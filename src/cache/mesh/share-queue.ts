@@ -1,4 +1,4 @@
-import { CACHE_SHARES_AT_ONCE_MAX, CACHE_SHARES_QUEUED_MAX } from '../../base/cache-limits.ts'
+import { CACHE_SHARES_AT_ONCE_MAX, CACHE_SHARES_QUEUED_MAX } from '../../base/limits/cache-limits.ts'
 import type { ActionKey } from '../digest.ts'
 
 /** A background queue that runs `share` for each key, with limited concurrency. */

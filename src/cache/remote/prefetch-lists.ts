@@ -1,4 +1,4 @@
-import { PREFETCH_LIST_EVERY, PREFETCH_LIST_KEYS } from '../../base/storage-limits.ts'
+import { PREFETCH_LIST_EVERY, PREFETCH_LIST_KEYS } from '../../base/limits/storage-limits.ts'
 import type { ActionKey } from '../digest.ts'
 
 // A prefetch list names the results that a build used after a certain one. The next build that finds that result

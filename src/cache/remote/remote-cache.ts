@@ -1,14 +1,14 @@
-import { AgingMap } from '../../base/aging-map.ts'
-import { LOOKUP_WAIT_MAX_MS } from '../../base/cache-limits.ts'
+import { withDeadline } from '../../base/async/deadline.ts'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { withDeadline } from '../../base/deadline.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { LOOKUP_WAIT_MAX_MS } from '../../base/limits/cache-limits.ts'
 import {
   PREFETCH_LIST_KEYS,
   STORAGE_DOWNLOADS_MAX,
   STORAGE_KEYS_MAX,
   STORAGE_PREFETCHES_MAX,
-} from '../../base/storage-limits.ts'
+} from '../../base/limits/storage-limits.ts'
 import type { ActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 import { type LocalStore, mayReplicate, openEntry, storeEntry } from '../mesh/cache-entry.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { untilAborted } from '../../base/until-aborted.ts'
+import { untilAborted } from '../../base/async/until-aborted.ts'
 import { type Bucket, type ResolvedAccess, StorageError } from './bucket.ts'
 import type { S3BucketInit } from './s3/s3-client.ts'
 import type { Operation, Request, ThreadAnswer } from './s3/s3-thread.ts'

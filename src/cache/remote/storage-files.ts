@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import type { StorageSettings } from './storage-choice.ts'
 
 /** The contents of the files that name a server or hold credentials, by path. A missing file is empty. */

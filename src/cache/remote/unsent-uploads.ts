@@ -1,8 +1,8 @@
 import { decode, encode } from 'cborg'
-import { isSha256 } from '../../base/digest.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { added, fields, list, number, text } from '../../base/shape.ts'
-import { STORAGE_KEYS_MAX, UNSENT_LISTS_MAX, UNSENT_MAX_MS } from '../../base/storage-limits.ts'
+import { isSha256 } from '../../base/data/digest.ts'
+import { added, fields, list, number, text } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { STORAGE_KEYS_MAX, UNSENT_LISTS_MAX, UNSENT_MAX_MS } from '../../base/limits/storage-limits.ts'
 import type { ActionKey } from '../digest.ts'
 
 /** Results that were meant for a bucket, and have not reached it. */

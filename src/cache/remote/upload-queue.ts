@@ -1,12 +1,12 @@
+import { pause } from '../../base/async/repeat.ts'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { pause } from '../../base/repeat.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
 import {
   STORAGE_KEYS_MAX,
   STORAGE_PAUSE_MS,
   STORAGE_UPLOAD_ATTEMPTS_MAX,
   STORAGE_UPLOADS_MAX,
-} from '../../base/storage-limits.ts'
+} from '../../base/limits/storage-limits.ts'
 import type { WatchedBucket } from './watched-bucket.ts'
 
 /** Produces an object's content when its turn comes, or undefined if there is no longer anything to upload. */

@@ -1,6 +1,6 @@
+import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
+import { untilAborted } from '../../base/async/until-aborted.ts'
 import type { Clock } from '../../base/clock.ts'
-import { DeadlineError, withDeadline } from '../../base/deadline.ts'
-import type { Logger } from '../../base/log.ts'
 import {
   STORAGE_FAILURES_MAX,
   STORAGE_FIRST_ANSWER_MS,
@@ -9,8 +9,8 @@ import {
   STORAGE_READABLE_MS,
   STORAGE_REQUEST_MS,
   STORAGE_UPLOAD_MIN_BYTES_PER_MS,
-} from '../../base/storage-limits.ts'
-import { untilAborted } from '../../base/until-aborted.ts'
+} from '../../base/limits/storage-limits.ts'
+import type { Logger } from '../../base/log.ts'
 import { type Bucket, isExpiry, type ResolvedAccess, STORAGE_FAILURES, StorageError } from './bucket.ts'
 
 export const STORAGE_PROBLEMS = [...STORAGE_FAILURES, 'silent', 'slow', 'damaged', 'other-key'] as const

@@ -1,12 +1,12 @@
 import { crc32 } from 'node:zlib'
+import { checksums } from '../../base/data/checksums.ts'
+import type { StoredContent } from '../../base/data/content.ts'
 import {
   BLOB_READ_NOW_MAX_BYTES,
   BLOB_RECENT_MAX_BYTES,
   BLOBS_RECENT_MAX,
   BLOBS_RECENT_MAX_BYTES,
-} from '../../base/cache-limits.ts'
-import { checksums } from '../../base/checksums.ts'
-import type { StoredContent } from '../../base/content.ts'
+} from '../../base/limits/cache-limits.ts'
 import { type BlobDigest, blobDigest } from '../digest.ts'
 import { type CacheFile, pathOf } from './cache-file.ts'
 import type { CacheFiles, CacheFilesInit } from './cache-files.ts'

@@ -1,5 +1,5 @@
-import type { Sha256Hex } from '../../base/digest.ts'
-import type { Inode } from '../../base/inodes.ts'
+import type { Sha256Hex } from '../../base/data/digest.ts'
+import type { Inode } from '../../base/files/inodes.ts'
 import type { DiskStat } from './disk.ts'
 import type { Used } from './use-order.ts'
 

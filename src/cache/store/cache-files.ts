@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts'
-import { isSha256, type Sha256Hex } from '../../base/digest.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
+import { isSha256, type Sha256Hex } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
-import { getOrInsert } from '../../base/memoize.ts'
 import type { Random } from '../../base/random.ts'
 import {
   bytesOnDisk,

@@ -1,4 +1,4 @@
-import type { Sha256Hex } from '../../base/digest.ts'
+import type { Sha256Hex } from '../../base/data/digest.ts'
 import { bytesOnDisk, type CacheFile, type StoreArea } from './cache-file.ts'
 import { UseOrder } from './use-order.ts'
 

@@ -1,4 +1,4 @@
-import { CACHE_REMOVALS_AT_ONCE_MAX } from '../../base/cache-limits.ts'
+import { CACHE_REMOVALS_AT_ONCE_MAX } from '../../base/limits/cache-limits.ts'
 import type { CacheFile } from './cache-file.ts'
 import type { CacheFiles } from './cache-files.ts'
 

@@ -1,5 +1,5 @@
 import { HybridgridError } from '../../base/errors.ts'
-import type { Inode } from '../../base/inodes.ts'
+import type { Inode } from '../../base/files/inodes.ts'
 
 /** The `stat` fields of a regular file that the cache uses. */
 export interface DiskStat {

@@ -1,4 +1,4 @@
-import { CACHE_HELD_BYTES, CACHE_HELD_PER_PEER_BYTES } from '../../base/cache-limits.ts'
+import { CACHE_HELD_BYTES, CACHE_HELD_PER_PEER_BYTES } from '../../base/limits/cache-limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
 /** Limits the memory used by results in transit, per peer and in total. */

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { sha256 } from '../../base/digest.ts'
+import { sha256 } from '../../base/data/digest.ts'
 import type { Disk } from './disk.ts'
 
 export interface ImportMarksComponents {

@@ -1,6 +1,10 @@
-import { CACHE_USE_COARSENESS_MS, CACHE_USES_SAVE_MS, CACHE_USES_SAVED_AT_ONCE_MAX } from '../../base/cache-limits.ts'
+import { repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { repeat } from '../../base/repeat.ts'
+import {
+  CACHE_USE_COARSENESS_MS,
+  CACHE_USES_SAVE_MS,
+  CACHE_USES_SAVED_AT_ONCE_MAX,
+} from '../../base/limits/cache-limits.ts'
 import type { CacheFile } from './cache-file.ts'
 
 export interface SavedUsesComponents {

@@ -20,11 +20,15 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { CACHE_RESERVE_SHARE_MAX, CACHE_WRITE_NOW_MAX_BYTES, DISK_RESERVE_BYTES } from '../../base/cache-limits.ts'
 import { errnoOf } from '../../base/errors.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { statWithExactInode } from '../../base/inodes.ts'
-import { makeFolder } from '../../base/make-folder.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { statWithExactInode } from '../../base/files/inodes.ts'
+import { makeFolder } from '../../base/files/make-folder.ts'
+import {
+  CACHE_RESERVE_SHARE_MAX,
+  CACHE_WRITE_NOW_MAX_BYTES,
+  DISK_RESERVE_BYTES,
+} from '../../base/limits/cache-limits.ts'
 import { type Disk, DiskError } from './disk.ts'
 
 // Promisified callbacks, because the file handles of `fs/promises` cost twice as much per file.

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path'
-import { allowsRemote } from '../../base/switches.ts'
-import { foldersIn } from '../../scheduler/calls/named-paths.ts'
-import { type NamedDestinations, namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
+import { allowsRemote } from '../../base/data/switches.ts'
+import { foldersIn } from '../../execution/calls/named-paths.ts'
+import { type NamedDestinations, namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { gccStylePaths } from '../../tools/shared/named-paths.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 

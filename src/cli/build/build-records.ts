@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
+import { fields, list, text } from '../../base/data/shape.ts'
 import { messageOf } from '../../base/errors.ts'
-import { fields, list, text } from '../../base/shape.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../status/job-listing.ts'
 import type { AskAgent } from '../agent-client.ts'
 

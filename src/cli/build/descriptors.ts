@@ -1,5 +1,5 @@
 import { closeSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 
 /** A file descriptor beyond stdio that is open in this process. */
 export interface Descriptor {

@@ -1,5 +1,5 @@
-import { nearest } from '../../base/nearest.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
+import { nearest } from '../../base/data/nearest.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { readTarget, TARGET_NAMES, type Target } from '../../toolchain/targets.ts'
 import { EQUIVALENTS } from '../cc/equivalents.ts'
 import { HELP_FLAG } from '../command.ts'

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, relative, resolve } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import type { RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildFolders } from '../wrappers/cmake-launcher.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'

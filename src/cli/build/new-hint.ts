@@ -1,4 +1,4 @@
-import { fields, flag } from '../../base/shape.ts'
+import { fields, flag } from '../../base/data/shape.ts'
 import type { AskAgent } from '../agent-client.ts'
 
 const isShowAnswer = fields({ isNew: flag })

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
-import { programName } from '../../base/program-name.ts'
-import { allowsRemote, isOff } from '../../base/switches.ts'
+import { allowsRemote, isOff } from '../../base/data/switches.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { programName } from '../../base/programs/program-name.ts'
 import type { BuildCommand } from './build-beginning.ts'
 
 /** More slots than any mesh has. */

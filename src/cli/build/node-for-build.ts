@@ -1,5 +1,5 @@
-import { nullable } from '../../base/shape.ts'
-import { type NamedDestinations, namedDestinations, namedKey } from '../../scheduler/privacy/named-destinations.ts'
+import { nullable } from '../../base/data/shape.ts'
+import { type NamedDestinations, namedDestinations, namedKey } from '../../execution/privacy/named-destinations.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isStorageStatus } from '../../status/storage-listing.ts'

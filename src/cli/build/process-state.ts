@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
 import { resolve } from 'node:path'
-import { RESTORE_OPTION, STATE_VARIABLE } from '../../base/launcher-constants.ts'
+import { RESTORE_OPTION, STATE_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import { findProgram, isProgram } from '../wrappers/programs-in-path.ts'
 import type { CommandRun } from './run-command.ts'
 

@@ -1,5 +1,5 @@
-import { programName } from '../../base/program-name.ts'
-import { isOff } from '../../base/switches.ts'
+import { isOff } from '../../base/data/switches.ts'
+import { programName } from '../../base/programs/program-name.ts'
 import { cut } from '../terminal/wording.ts'
 
 /** The terminal on which the progress line is drawn. */

@@ -1,5 +1,5 @@
+import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { pause } from '../../base/repeat.ts'
 import { type BuildProgress, isBuildProgress } from '../../status/build-progress.ts'
 import type { ToolchainGap } from '../../status/toolchain-listing.ts'
 import type { AskAgent } from '../agent-client.ts'

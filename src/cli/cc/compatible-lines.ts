@@ -1,4 +1,4 @@
-import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
+import { DEFAULT_TOOL, parseSubject } from '../../base/programs/tool-names.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../status/job-listing.ts'
 import { type BuildSummary, isWorkerList } from '../../status/snapshot.ts'
 import { OPT_IN } from '../../tools/cc/compatible/opt-in.ts'

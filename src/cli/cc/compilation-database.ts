@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { baseName, withSuffix } from '../../base/file-name.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { fields, text } from '../../base/shape.ts'
+import { fields, text } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { baseName, withSuffix } from '../../base/paths/file-name.ts'
 import { parseCommandLine } from '../../tools/cc/calls/command-line.ts'
 
 interface Compile {

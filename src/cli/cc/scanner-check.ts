@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import { isMismatchList } from '../../tools/cc/plans/scanner-checks.ts'
 import type { CheckContext, Diagnosis } from '../doctor/diagnosis.ts'
 import { counted } from '../terminal/wording.ts'

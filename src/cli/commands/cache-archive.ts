@@ -1,16 +1,16 @@
 import { dirname } from 'node:path'
+import { flag } from '../../base/data/shape.ts'
+import { seenLocally } from '../../base/files/path-states.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { silentLog } from '../../base/log.ts'
-import { seenLocally } from '../../base/path-states.ts'
-import { flag } from '../../base/shape.ts'
-import { type StateFileName, stateFile } from '../../base/state-files.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
+import { type StateFileName, stateFile } from '../../base/state/state-files.ts'
 import { type ArchiveCounts, ArchiveError, type ArchiveTask, runArchiveTask } from '../../cache/archive.ts'
 import { NoticeBoard } from '../../cache/mesh/notice-board.ts'
+import { systemMarkerFiles } from '../../execution/privacy/marker.ts'
+import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import { DistrustedPeers } from '../../scheduler/peers/distrusted-peers.ts'
 import { restrictProducers } from '../../scheduler/peers/provenance.ts'
-import { systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
-import { namedDestinations } from '../../scheduler/privacy/named-destinations.ts'
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
@@ -120,7 +120,7 @@ async function requireSharedPath(path: string, { ask }: Context): Promise<void> 
 async function runWithoutNode(task: ArchiveTask, context: Context): Promise<ArchiveCounts> {
   const { clock, stateDirectory, interrupted } = context
   const { signatureChecks } = await import('../../node/libp2p/peer-signatures.ts') // Lazy: libp2p is large.
-  const { ResultFolders } = await import('../../scheduler/privacy/result-folders.ts') // So is SQLite.
+  const { ResultFolders } = await import('../../execution/privacy/result-folders.ts') // So is SQLite.
   const markedKeys = () => {
     const folders = new ResultFolders({ clock, log: silentLog, files: systemMarkerFiles }, { stateDirectory })
     const keys = folders.markedKeys()

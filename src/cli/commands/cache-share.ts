@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
-import { ifThere } from '../../base/if-there.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import type { SharingSetup } from '../../tools/definition.ts'
 import type { Command } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'

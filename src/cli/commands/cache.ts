@@ -1,4 +1,4 @@
-import { pause } from '../../base/repeat.ts'
+import { pause } from '../../base/async/repeat.ts'
 import type { MaintenanceProgress, MaintenanceTask } from '../../cache/store/cache-maintenance.ts'
 import type { CacheStatus } from '../../status/cache-listing.ts'
 import { type CacheAccess, withCache } from '../cache-access.ts'

@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { isJobList, JOBS_LISTED_MAX, type JobStatus, placeOf } from '../../status/job-listing.ts'
 import { briefMiss, briefReason, countedCode, showsAsFailed } from '../../status/reasons.ts'

@@ -1,9 +1,9 @@
 import { existsSync, lstatSync, rmdirSync, statSync, unlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { printable } from '../../base/data/printable.ts'
 import { messageOf } from '../../base/errors.ts'
-import { printable } from '../../base/printable.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
-import { systemMarkerFiles as files, MARKER_NAME, markersOver, projectRoot } from '../../scheduler/privacy/marker.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
+import { systemMarkerFiles as files, MARKER_NAME, markersOver, projectRoot } from '../../execution/privacy/marker.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 

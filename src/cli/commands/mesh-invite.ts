@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os'
-import { fields, number, text } from '../../base/shape.ts'
+import { fields, number, text } from '../../base/data/shape.ts'
 import type { Command } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
 import { closableNode } from '../nodes/close-mesh.ts'

@@ -1,5 +1,5 @@
+import { nullable, type Shape } from '../../base/data/shape.ts'
 import { silentLog } from '../../base/log.ts'
-import { nullable, type Shape } from '../../base/shape.ts'
 import type { NetworkTrust } from '../../node/networks/network-trust.ts'
 import {
   isNetworkChange,

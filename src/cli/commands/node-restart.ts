@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
 import type { Command } from '../command.ts'

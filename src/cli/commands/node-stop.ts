@@ -1,4 +1,4 @@
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { AgentError, isAnything } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'

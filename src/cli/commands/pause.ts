@@ -1,5 +1,5 @@
+import { fields, nullable, text } from '../../base/data/shape.ts'
 import { messageOf } from '../../base/errors.ts'
-import { fields, nullable, text } from '../../base/shape.ts'
 import { type Pause, pauseFile } from '../../node/settings/pause-file.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'

@@ -1,5 +1,5 @@
-import { printable } from '../../base/printable.ts'
-import { fields, text } from '../../base/shape.ts'
+import { printable } from '../../base/data/printable.ts'
+import { fields, text } from '../../base/data/shape.ts'
 import { isPeerMatches } from '../../status/distrust-listing.ts'
 import type { Command, CommandCall, Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'

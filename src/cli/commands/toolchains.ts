@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
 import { listStored, removeStored } from '../../node/stored-toolchains.ts'
 import {

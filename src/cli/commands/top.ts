@@ -1,5 +1,5 @@
-import { ACTIVITY_SPAN_MS } from '../../base/limits.ts'
-import { pause } from '../../base/repeat.ts'
+import { pause } from '../../base/async/repeat.ts'
+import { ACTIVITY_SPAN_MS } from '../../base/limits/limits.ts'
 import { isMeshActivity } from '../../status/activity.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import type { Command } from '../command.ts'

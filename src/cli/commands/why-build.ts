@@ -1,5 +1,5 @@
-import { printable } from '../../base/printable.ts'
-import { nullable } from '../../base/shape.ts'
+import { printable } from '../../base/data/printable.ts'
+import { nullable } from '../../base/data/shape.ts'
 import {
   type ExplainedBuild,
   isExplainedBuild,

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
-import { ifThere } from '../../base/if-there.ts'
-import { seenLocally } from '../../base/path-states.ts'
-import { fields, flag, nullable, text } from '../../base/shape.ts'
+import { fields, flag, nullable, text } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { seenLocally } from '../../base/files/path-states.ts'
 import { AgentError } from '../agent-client.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 

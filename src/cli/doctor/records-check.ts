@@ -1,13 +1,13 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
-import { damagedCopyOf, ifNewer } from '../../base/format-versions.ts'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { damagedCopyOf, ifNewer } from '../../base/state/format-versions.ts'
 import {
   isRecordFailureList,
   RECORD_NAMES,
   type RecordFailure,
   type RecordName,
-} from '../../scheduler/privacy/record-failure.ts'
+} from '../../execution/privacy/record-failure.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 
 /** What happens while a record is unavailable, and what to do if it has lost rows. */

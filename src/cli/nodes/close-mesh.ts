@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { HybridgridError } from '../../base/errors.ts'
-import { userId } from '../../base/user-id.ts'
+import { userId } from '../../base/system/user-id.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { AgentError, type AskAgent, agentOf } from '../agent-client.ts'
 import type { Context } from '../command.ts'

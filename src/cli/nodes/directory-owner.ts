@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
-import { userId } from '../../base/user-id.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { userId } from '../../base/system/user-id.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 
 interface Owner {

@@ -1,4 +1,4 @@
-import { DeadlineError, withDeadline } from '../../base/deadline.ts'
+import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
 import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'

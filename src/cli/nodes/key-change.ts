@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
+import { added, fields, flag, nullable, type Shaped, text } from '../../base/data/shape.ts'
 import { HybridgridError } from '../../base/errors.ts'
 import type { Random } from '../../base/random.ts'
-import { added, fields, flag, nullable, type Shaped, text } from '../../base/shape.ts'
 import { isHexKey, newMeshKey, readMeshKey, replaceMeshKey, storeMeshKey } from '../../node/settings/mesh-key.ts'
 import { isPresent } from '../../node/settings/misnamed-file.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'

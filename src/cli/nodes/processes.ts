@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import type { Clock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 
 /** Whether a process with this ID is running, whoever owns it. */
 export function processAlive(pid: number): boolean {

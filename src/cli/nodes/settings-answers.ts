@@ -1,4 +1,4 @@
-import { fields, list, nullable, type Shaped, text } from '../../base/shape.ts'
+import { fields, list, nullable, type Shaped, text } from '../../base/data/shape.ts'
 import { resolveSettings, sourceOf } from '../../node/settings/settings.ts'
 import { NAMED_SETTINGS, type Settings } from '../../node/settings/settings-table.ts'
 import { isAnything } from '../agent-client.ts'

@@ -1,10 +1,10 @@
 import { link, open, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
-import { makeFolder } from '../../base/make-folder.ts'
+import { makeFolder } from '../../base/files/make-folder.ts'
 import type { Random } from '../../base/random.ts'
-import { pause } from '../../base/repeat.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { commandOf, processAlive } from './processes.ts'
 

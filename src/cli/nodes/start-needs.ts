@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { errnoOf, messageOf } from '../../base/errors.ts'
-import { isPortTaken } from '../../base/ports.ts'
+import { isPortTaken } from '../../base/system/ports.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 
 /** Tries what a node needs from the machine to start, while another may be running. Rejects with what is lacking. */

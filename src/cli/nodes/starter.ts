@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import type { Starter } from '../../node/networks/network-trust.ts'
 import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { closeInherited } from '../build/descriptors.ts'

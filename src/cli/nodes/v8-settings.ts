@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
-import { LARGE_MEMORY_MIN_BYTES } from '../../base/limits.ts'
+import { LARGE_MEMORY_MIN_BYTES } from '../../base/limits/limits.ts'
 import { memoryBytes } from '../../node/machine/machine-memory.ts'
 
 /** The V8 of Node 24. Other versions warn about unknown flags on stderr or, like Node 22, ignore them. */

@@ -1,4 +1,4 @@
-import { DEFAULT_TOOL } from '../../base/tool-names.ts'
+import { DEFAULT_TOOL } from '../../base/programs/tool-names.ts'
 import { offeredSlots } from '../../node/machine/load.ts'
 import type { JobStatus } from '../../status/job-listing.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'

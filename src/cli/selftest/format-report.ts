@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import { briefReason } from '../../status/reasons.ts'
 import type { Paint } from '../terminal/paint.ts'
 import { type PaintedCell, textTable } from '../terminal/text-table.ts'

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { messageOf } from '../../base/errors.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import type { Context } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'

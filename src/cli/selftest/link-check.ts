@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { systemSyncFiles } from '../../base/system-sync-files.ts'
+import { systemSyncFiles } from '../../base/files/system-sync-files.ts'
 import { PathTable } from '../../inputs/path-table.ts'
 import { toolchainProcessesUntil } from '../../toolchain/toolchain-process.ts'
 import { LinkInputs } from '../../tools/cc/links/link-inputs.ts'

@@ -1,9 +1,9 @@
 import { get } from 'node:http'
 import { isIPv6 } from 'node:net'
 import { json } from 'node:stream/consumers'
+import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
-import { withDeadline } from '../../base/deadline.ts'
-import type { Shape } from '../../base/shape.ts'
+import type { Shape } from '../../base/data/shape.ts'
 import { isJobList, type JobStatus } from '../../status/job-listing.ts'
 import {
   type BuildSummary,

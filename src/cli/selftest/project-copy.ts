@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, readlinkSync, realpathSync, statSync, symlinkSync } from 'node:fs'
 import { cp } from 'node:fs/promises'
 import { isAbsolute, join, relative, resolve, sep } from 'node:path'
-import { isBelow } from '../../base/is-below.ts'
-import { markersOver, systemMarkerFiles } from '../../scheduler/privacy/marker.ts'
+import { isBelow } from '../../base/paths/is-below.ts'
+import { markersOver, systemMarkerFiles } from '../../execution/privacy/marker.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 
 /** Results of earlier compiles: without them, any build tool compiles everything again. */

@@ -1,8 +1,8 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { killGroup } from '../../base/child-processes.ts'
+import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
-import { pause } from '../../base/repeat.ts'
+import { killGroup } from '../../base/system/child-processes.ts'
 
 export type ProgramEnvironment = Readonly<Record<string, string | undefined>>
 

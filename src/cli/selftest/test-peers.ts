@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import { DeadlineError, withDeadline } from '../../base/deadline.ts'
-import { Slots } from '../../base/slots.ts'
+import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
+import { Slots } from '../../base/async/slots.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import type { UnreachedPeer } from '../../status/unreached.ts'
 import {

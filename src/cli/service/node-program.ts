@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path'
-import { resolveUserPath } from '../../base/user-path.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { SETTINGS } from '../../node/settings/settings-table.ts'
 import type { Context } from '../command.ts'
 import { packageFolder, programCommand } from '../package-folder.ts'

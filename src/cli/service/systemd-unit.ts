@@ -1,4 +1,4 @@
-import { PEER_COMPILE_WEIGHT } from '../../base/limits.ts'
+import { PEER_COMPILE_WEIGHT } from '../../base/limits/limits.ts'
 import { SERVICE_ABOUT, type ServiceProgram } from './service-program.ts'
 
 /**

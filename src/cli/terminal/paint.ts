@@ -1,4 +1,4 @@
-import { printableLines } from '../../base/printable.ts'
+import { printableLines } from '../../base/data/printable.ts'
 
 /** Terminal text styles, named by meaning. Control characters in the text are escaped, so styles do not nest. */
 export interface Paint {

@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import type { Paint } from './paint.ts'
 
 /** A cell with a style, which does not count towards the column's width. */

@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import type { NodeActivity } from '../../status/activity.ts'
 import { type BuildStatus, buildProgress } from '../../status/history/builds.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../../status/machine-jobs.ts'

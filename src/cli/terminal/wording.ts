@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/data/printable.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
 
 /** Formats a duration: `3 h 12 min`, `45 s`. */

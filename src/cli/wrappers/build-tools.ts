@@ -1,9 +1,9 @@
 import { realpathSync } from 'node:fs'
 import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
-import { headOf } from '../../base/file-head.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { namesIn } from '../../base/names-in.ts'
-import { TOOL_PROGRAMS } from '../../base/tool-programs.ts'
+import { headOf } from '../../base/files/file-head.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { namesIn } from '../../base/files/names-in.ts'
+import { TOOL_PROGRAMS } from '../../base/programs/tool-programs.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
 import { findProgram } from './programs-in-path.ts'
 

@@ -1,6 +1,6 @@
-import { parseCompilerName } from '../../base/compiler-name.ts'
-import { programName } from '../../base/program-name.ts'
-import { isOtherTool } from '../../base/tool-names.ts'
+import { parseCompilerName } from '../../base/programs/compiler-name.ts'
+import { programName } from '../../base/programs/program-name.ts'
+import { isOtherTool } from '../../base/programs/tool-names.ts'
 import { COMPILER_WRAPPERS } from '../../toolchain/compiler-wrappers.ts'
 
 /** Whether a program name or path looks like a compiler. */

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
-import { realName, wrappedCompiler } from '../../base/wrapper-record.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { realName, wrappedCompiler } from '../../base/launcher/wrapper-record.ts'
 import { isOtherProgram } from '../cc/compiler-programs.ts'
 import { compilersInPath, isProgram } from './programs-in-path.ts'
 

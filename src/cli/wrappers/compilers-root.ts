@@ -1,10 +1,10 @@
 import { accessSync, constants, lstatSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { sha256 } from '../../base/digest.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { makeFolder } from '../../base/make-folder.ts'
-import { makePrivateFolder, privateFolder } from '../../base/private-folder.ts'
-import { userId } from '../../base/user-id.ts'
+import { sha256 } from '../../base/data/digest.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { makeFolder } from '../../base/files/make-folder.ts'
+import { makePrivateFolder, privateFolder } from '../../base/files/private-folder.ts'
+import { userId } from '../../base/system/user-id.ts'
 
 /**
  * The directory of the compiler wrappers. It is outside the state directory if possible: build trees keep paths into it for years, and people

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '../../base/temporary-folder.ts'
+import { temporaryFolder } from '../../base/files/temporary-folder.ts'
 import { isCxxDriver } from '../../toolchain/compiler-names.ts'
 
 /** Needs the C library's headers and must link, so it fails on a cross compiler without its target's library. */

@@ -24,7 +24,7 @@
 #include "recorded-variables.h"
 #include "sha256.h"
 
-/* One version of a call's record. Spec: src/scheduler/repeats/record-format.ts. */
+/* One version of a call's record. Spec: src/repeats/record-format.ts. */
 struct record {
   char name[2 * DIGEST_BYTES + 1];
   uint32_t crc;
@@ -104,7 +104,7 @@ static bool report(int fd, const char *line) {
   return write(fd, whole, strlen(whole)) == (ssize_t)strlen(whole);
 }
 
-/* The node hears of the outputs before they appear, and again when they are in place. Spec: src/scheduler/repeats/reports.ts. */
+/* The node hears of the outputs before they appear, and again when they are in place. Spec: src/repeats/reports.ts. */
 static void repeat(const struct record *record, double began_ms) {
   const char *build = getenv("HG_BUILD");
   if (build != NULL && strpbrk(build, "\t\n") != NULL) return;

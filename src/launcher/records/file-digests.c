@@ -37,7 +37,7 @@ struct stamp stamp_of(const struct stat *file) {
 }
 
 /*
- * Whether every change after `now_ms` will give the file another stamp. Mirrors src/base/settled.ts, and `isTimeOfKernel`
+ * Whether every change after `now_ms` will give the file another stamp. Mirrors src/base/files/settled.ts, and `isTimeOfKernel`
  * in file-systems.ts: a round time may come from an image.
  */
 static bool has_settled(const struct stat *file, double now_ms) {

@@ -1,4 +1,4 @@
-/* Reads what a running node publishes for launchers. Spec: src/scheduler/repeats/published-state.ts. */
+/* Reads what a running node publishes for launchers. Spec: src/repeats/published-state.ts. */
 #ifndef HG_NODE_STATE_H
 #define HG_NODE_STATE_H
 

@@ -1,4 +1,4 @@
-/* Compares the paths of a call record with the file system. Spec: src/scheduler/repeats/recorded-paths.ts. */
+/* Compares the paths of a call record with the file system. Spec: src/repeats/recorded-paths.ts. */
 #ifndef HG_RECORDED_PATHS_H
 #define HG_RECORDED_PATHS_H
 

@@ -1,4 +1,4 @@
-/* Compares the variables of a call record with the environment. Spec: src/scheduler/repeats/recorded-variables.ts. */
+/* Compares the variables of a call record with the environment. Spec: src/repeats/recorded-variables.ts. */
 #ifndef HG_RECORDED_VARIABLES_H
 #define HG_RECORDED_VARIABLES_H
 

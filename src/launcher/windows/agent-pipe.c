@@ -13,7 +13,7 @@
 #include "wide.h"
 
 /*
- * How many hex digits of the state directory's SHA-256 the pipe name contains. Mirrored in src/base/agent-address.ts.
+ * How many hex digits of the state directory's SHA-256 the pipe name contains. Mirrored in src/base/launcher/agent-address.ts.
  */
 enum { NAME_DIGITS = 16 };
 
@@ -21,7 +21,7 @@ static HANDLE agent = INVALID_HANDLE_VALUE;
 static OVERLAPPED reading, writing;
 static bool is_reading, is_lost;
 
-/* Mirrors src/base/state-folder.ts. */
+/* Mirrors src/base/state/state-folder.ts. */
 static char *state_folder(void) {
   char *named = variable("HG_SOCKET_DIR");
   if (named == NULL) named = variable("HG_HOME");

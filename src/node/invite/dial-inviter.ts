@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
+import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
-import { withDeadline } from '../../base/deadline.ts'
 import { errnoOf, messageOf } from '../../base/errors.ts'
 import { EXCHANGE_MAX_MS, type Redemption, readBytes, redeem } from './exchange.ts'
 

@@ -2,7 +2,7 @@ import { BlockList, isIP } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { HybridgridError } from '../../base/errors.ts'
-import { ADDRESSES_PER_PEER_MAX } from '../../base/limits.ts'
+import { ADDRESSES_PER_PEER_MAX } from '../../base/limits/limits.ts'
 
 export class AddressError extends HybridgridError<{ readonly code: 'PEER_ADDRESS_MALFORMED'; readonly text: string }> {}
 

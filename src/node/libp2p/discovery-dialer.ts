@@ -1,14 +1,14 @@
+import { RunningTasks } from '../../base/async/running-tasks.ts'
+import { Slots } from '../../base/async/slots.ts'
+import { messageOf } from '../../base/errors.ts'
 import {
   PEERS_WANTED,
   REDIALED_AT_FULL_RATE,
   SUGGESTED_AGAIN_MS,
   SUGGESTED_DIAL_INTERVAL_MS,
   SUGGESTED_DIALS_BURST,
-} from '../../base/discovery-limits.ts'
-import { messageOf } from '../../base/errors.ts'
-import { ADDRESSES_PER_PEER_MAX, DIALS_AT_ONCE, PEERS_MAX, REDIAL_FOR_MS } from '../../base/limits.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
-import { Slots } from '../../base/slots.ts'
+} from '../../base/limits/discovery-limits.ts'
+import { ADDRESSES_PER_PEER_MAX, DIALS_AT_ONCE, PEERS_MAX, REDIAL_FOR_MS } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { FoundBy } from '../../status/snapshot.ts'
 import { InterruptibleSleep, redialDelayMs, YIELD_MS } from './redial-timing.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { StreamState, YamuxStream } from '@chainsafe/libp2p-yamux/stream'
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
-import { SESSION_BUFFER_BYTES, STREAM_WINDOW_BYTES } from '../../base/limits.ts'
+import { SESSION_BUFFER_BYTES, STREAM_WINDOW_BYTES } from '../../base/limits/limits.ts'
 import { MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
 import { encodeFrame, FrameBuffer } from './frames.ts'
 

@@ -22,7 +22,7 @@ import {
   STREAM_NEGOTIATION_MS,
   STREAM_WINDOW_BYTES,
   STREAMS_PER_CONNECTION_MAX,
-} from '../../base/limits.ts'
+} from '../../base/limits/limits.ts'
 import type { ServeJoiner } from '../invite/exchange.ts'
 import { announcedAddresses } from './discovery-addresses.ts'
 import { inviteEncrypter } from './invite-encrypter.ts'

@@ -1,5 +1,5 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { IPV6_INTERFACES_MAX } from '../../base/limits.ts'
+import { IPV6_INTERFACES_MAX } from '../../base/limits/limits.ts'
 
 /** The network interfaces that mDNS uses, loopback aside. */
 export interface MdnsInterfaces {

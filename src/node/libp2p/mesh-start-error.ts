@@ -1,5 +1,5 @@
 import { HybridgridError, messageOf } from '../../base/errors.ts'
-import { isPortTaken } from '../../base/ports.ts'
+import { isPortTaken } from '../../base/system/ports.ts'
 
 export type MeshStartFailure =
   | { readonly code: 'MESH_PORT_TAKEN' }

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createSecretKey } from 'node:crypto'
 import type { ICryptoInterface } from '@chainsafe/libp2p-noise'
 import { defaultCrypto } from '@chainsafe/libp2p-noise/crypto'
-import { oncePerObject } from '../../base/memoize.ts'
+import { oncePerObject } from '../../base/collections/memoize.ts'
 
 const ALGORITHM = 'chacha20-poly1305'
 const TAG_BYTES = 16

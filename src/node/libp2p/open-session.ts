@@ -1,6 +1,6 @@
 import type { Connection } from '@libp2p/interface'
 import { toError } from '../../base/errors.ts'
-import { SESSIONS_PER_PEER_MAX } from '../../base/limits.ts'
+import { SESSIONS_PER_PEER_MAX } from '../../base/limits/limits.ts'
 import { MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
 import { libp2pSession } from './libp2p-session.ts'
 

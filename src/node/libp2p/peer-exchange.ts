@@ -1,18 +1,18 @@
+import { withDeadline } from '../../base/async/deadline.ts'
+import { pause } from '../../base/async/repeat.ts'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { withDeadline } from '../../base/deadline.ts'
+import { messageOf, toError } from '../../base/errors.ts'
 import {
   EXCHANGE_ADDRESSES_MAX,
   EXCHANGE_ANSWER_MS,
   EXCHANGE_GAP_MS,
   EXCHANGE_MAX_BYTES,
   EXCHANGE_REST_MAX_MS,
-} from '../../base/discovery-limits.ts'
-import { messageOf, toError } from '../../base/errors.ts'
-import { CONNECTIONS_MAX } from '../../base/limits.ts'
+} from '../../base/limits/discovery-limits.ts'
+import { CONNECTIONS_MAX } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { type Random, sample } from '../../base/random.ts'
-import { pause } from '../../base/repeat.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import {
   decodePeersReply,

@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { toString as bytesToString } from 'uint8arrays/to-string'
-import { PEERS_MAX } from '../../base/limits.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { Signatures } from '../../cache/mesh/signatures.ts'
 
 const signInThread = promisify(sign)

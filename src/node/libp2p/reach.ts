@@ -1,8 +1,8 @@
 import type { Connection } from '@libp2p/interface'
+import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
-import { withDeadline } from '../../base/deadline.ts'
-import { DIAL_ADDRESS_MS, REACH_ANSWER_MS } from '../../base/limits.ts'
-import { acceptsConnections } from '../../base/ports.ts'
+import { DIAL_ADDRESS_MS, REACH_ANSWER_MS } from '../../base/limits/limits.ts'
+import { acceptsConnections } from '../../base/system/ports.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import { hostOf } from './discovery-addresses.ts'
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { REDIAL_MAX_MS, REDIAL_MIN_MS } from '../../base/limits.ts'
+import { REDIAL_MAX_MS, REDIAL_MIN_MS } from '../../base/limits/limits.ts'
 import type { Random } from '../../base/random.ts'
 
 /** Exponential backoff with a cap, and 25% jitter so that a whole mesh does not redial at once. */

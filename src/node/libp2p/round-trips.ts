@@ -1,6 +1,6 @@
 import type { Connection } from '@libp2p/interface'
 import type { Clock } from '../../base/clock.ts'
-import { ROUND_TRIP_FRESH_MS } from '../../base/limits.ts'
+import { ROUND_TRIP_FRESH_MS } from '../../base/limits/limits.ts'
 
 /** The ping of yamux: one small frame each way, whereas libp2p's ping opens a stream. */
 interface Muxer {

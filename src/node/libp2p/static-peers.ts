@@ -1,18 +1,18 @@
 import { lookup } from 'node:dns/promises'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
+import { Slots } from '../../base/async/slots.ts'
+import { untilAborted } from '../../base/async/until-aborted.ts'
 import type { Clock } from '../../base/clock.ts'
+import { errnoOf, messageOf } from '../../base/errors.ts'
 import {
   NAME_DIALS_AT_ONCE,
   PEERS_WANTED,
   RESOLVE_INTERVAL_MS,
   STATIC_WAIT_MAX_MS,
-} from '../../base/discovery-limits.ts'
-import { errnoOf, messageOf } from '../../base/errors.ts'
-import { REDIAL_MAX_MS } from '../../base/limits.ts'
+} from '../../base/limits/discovery-limits.ts'
+import { REDIAL_MAX_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { type Random, sample } from '../../base/random.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
-import { Slots } from '../../base/slots.ts'
-import { untilAborted } from '../../base/until-aborted.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { nameIn, type PeerName, tcpAddress } from './discovery-addresses.ts'
 import { InterruptibleSleep, redialDelayMs, YIELD_MS } from './redial-timing.ts'

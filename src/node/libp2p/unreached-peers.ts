@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../base/limits.ts'
+import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { UnreachedPeer, UnreachedReason } from '../../status/unreached.ts'
 import { type DialCandidate, explainUnreached, type LocalNodeInfo } from './unreached-explanations.ts'

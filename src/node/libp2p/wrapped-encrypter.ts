@@ -1,7 +1,7 @@
 import { Socket } from 'node:net'
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
 import { LengthPrefixedDecoder } from '@libp2p/utils'
-import { coalesceWrites } from '../../base/write-coalescing.ts'
+import { coalesceWrites } from '../../base/async/write-coalescing.ts'
 
 /** Hooks applied to both inbound and outbound connections. */
 export interface ConnectionChanges {

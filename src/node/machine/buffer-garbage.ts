@@ -1,4 +1,4 @@
-import { BUFFER_GROWTH_MAX_BYTES } from '../../base/cache-limits.ts'
+import { BUFFER_GROWTH_MAX_BYTES } from '../../base/limits/cache-limits.ts'
 
 export interface Buffers {
   /** The memory outside the heap, including that of unreachable buffers. */

@@ -1,6 +1,6 @@
 import { freemem } from 'node:os'
-import { outputOf } from '../../base/child-processes.ts'
 import type { Clock } from '../../base/clock.ts'
+import { outputOf } from '../../base/system/child-processes.ts'
 import { backgroundReading } from './background-reading.ts'
 
 /** The minimum interval between two runs of `vm_stat`; each costs a process. */

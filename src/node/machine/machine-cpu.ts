@@ -1,8 +1,8 @@
 import { availableParallelism, cpus } from 'node:os'
 import type { Clock } from '../../base/clock.ts'
-import { readSystemFile } from '../../base/control-groups.ts'
-import { type CpuQuota, cpuQuota } from '../../base/cpu-quota.ts'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { readSystemFile } from '../../base/system/control-groups.ts'
+import { type CpuQuota, cpuQuota } from '../../base/system/cpu-quota.ts'
 import type { CpuTimes } from './load.ts'
 
 /** The CPU capacity available to this process. */

@@ -1,6 +1,6 @@
+import { repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { ANNOUNCE_INTERVAL_MS } from '../../base/limits.ts'
-import { repeat } from '../../base/repeat.ts'
+import { ANNOUNCE_INTERVAL_MS } from '../../base/limits/limits.ts'
 import { busyWithOthers, type CpuTimes, isRunningOut, type Memory, offeredSlots, smoothedLoad } from './load.ts'
 import type { MachineCpu } from './machine-cpu.ts'
 

@@ -1,6 +1,6 @@
 import { freemem, totalmem } from 'node:os'
 import type { Clock } from '../../base/clock.ts'
-import { type MemoryLimit, memoryLimits } from '../../base/memory-limit.ts'
+import { type MemoryLimit, memoryLimits } from '../../base/system/memory-limit.ts'
 import type { Memory } from './load.ts'
 import { macFreeBytes } from './mac-memory.ts'
 

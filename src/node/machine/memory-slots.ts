@@ -1,5 +1,5 @@
+import type { Slots } from '../../base/async/slots.ts'
 import type { Clock } from '../../base/clock.ts'
-import type { Slots } from '../../base/slots.ts'
 import { MEMORY_PER_COMPILE_BYTES, type Memory, usableBytes } from './load.ts'
 
 /** After this long without work, the next compiles probably belong to another build. */

@@ -1,5 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import {
   HEAP_LEAST_MAX_BYTES,
@@ -8,8 +9,7 @@ import {
   SPARE_MEMORY_LOOK_MS,
   SPARE_MEMORY_MIN_BYTES,
   SPARE_MEMORY_REST_MS,
-} from '../../base/idle-limits.ts'
-import { repeat } from '../../base/repeat.ts'
+} from '../../base/limits/idle-limits.ts'
 import type { Buffers } from './buffer-garbage.ts'
 
 export interface Heap {

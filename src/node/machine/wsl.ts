@@ -1,5 +1,5 @@
 import { release } from 'node:os'
-import { outputOf } from '../../base/child-processes.ts'
+import { outputOf } from '../../base/system/child-processes.ts'
 
 /** Whether this Linux runs under WSL 2, by the name of its kernel: `6.6.87.2-microsoft-standard-WSL2`. */
 export function isWsl2(kernelRelease: string = release()): boolean {

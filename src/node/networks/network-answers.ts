@@ -1,4 +1,4 @@
-import { fields, text } from '../../base/shape.ts'
+import { fields, text } from '../../base/data/shape.ts'
 import type { NetworkTrust } from './network-trust.ts'
 
 /** Handlers for the requests about networks on the local socket. A node with a mesh key answers null. */

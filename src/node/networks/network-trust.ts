@@ -1,6 +1,6 @@
+import { pause, repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/log.ts'
-import { pause, repeat } from '../../base/repeat.ts'
 import { type NetworkChange, type NetworkStatus, untrustedNetworks } from '../../status/networks.ts'
 import type { Attachment } from './attachments.ts'
 import { canonicalAddress } from './route-tables.ts'

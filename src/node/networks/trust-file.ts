@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
 import { errnoOf, messageOf } from '../../base/errors.ts'
-import { FORMAT_VERSIONS, formatOf } from '../../base/format-versions.ts'
+import { replaceFile } from '../../base/files/replace-file.ts'
 import type { Logger } from '../../base/log.ts'
-import { replaceFile } from '../../base/replace-file.ts'
-import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { FORMAT_VERSIONS, formatOf } from '../../base/state/format-versions.ts'
 
 /** More than a person visits; a container adds one at each start. The oldest are dropped. */
 export const TRUSTED_NETWORKS_MAX = 64

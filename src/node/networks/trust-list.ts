@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
-import { expirePeers, type SeenPeer } from '../../base/seen-peers.ts'
+import { expirePeers, type SeenPeer } from '../../base/state/seen-peers.ts'
 import type { Attachment } from './attachments.ts'
 import {
   KNOWN_PEERS_MAX,

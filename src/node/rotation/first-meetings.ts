@@ -1,6 +1,6 @@
 import { encode } from 'cborg'
-import { SavedState, type SavedStateComponents } from '../../base/saved-state.ts'
-import { added, amount, fields, flag, list, type Shaped } from '../../base/shape.ts'
+import { added, amount, fields, flag, list, type Shaped } from '../../base/data/shape.ts'
+import { SavedState, type SavedStateComponents } from '../../base/state/saved-state.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
 import { isNodeId, isNodeName, type Producer } from '../../protocols/producer.ts'
 

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
-import { systemStateFile } from '../../base/saved-state.ts'
-import { fields, nullable, number, type Shaped } from '../../base/shape.ts'
+import { fields, nullable, number, type Shaped } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { systemStateFile } from '../../base/state/saved-state.ts'
 
 /** The user's wish to take no work from others. `until` is in milliseconds since 1970, or null until `hg resume`. */
 export const isPause = fields({ until: nullable(number) })

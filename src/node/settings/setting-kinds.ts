@@ -1,6 +1,6 @@
-import { NAME_MAX_LENGTH } from '../../base/limits.ts'
-import { parseSwitch } from '../../base/switches.ts'
-import { resolveUserPath } from '../../base/user-path.ts'
+import { parseSwitch } from '../../base/data/switches.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
+import { NAME_MAX_LENGTH } from '../../base/limits/limits.ts'
 import { parseBucketUrl } from '../../cache/remote/bucket.ts'
 
 /** The type of a setting's value, with its parser. */

@@ -1,5 +1,5 @@
-import { CACHE_TRANSFER_MAX_MS } from '../../base/cache-limits.ts'
-import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits.ts'
+import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
+import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
 import {
   bucketUrl,
   file,

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ifThere } from '../../base/if-there.ts'
-import { isWritable } from '../../base/temporary-folder.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { isWritable } from '../../base/files/temporary-folder.ts'
 
 /** The machine that owns a state directory: the first to run a node in it. Undefined if an older version created it. */
 export function ownerOf(folder: string): string | undefined {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HybridgridError } from '../../base/errors.ts'
-import { ifNewer, type StoredName } from '../../base/format-versions.ts'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { ifNewer, type StoredName } from '../../base/state/format-versions.ts'
 
 /** Returns a message if `text` is marked with a newer format than this version can read. */
 export function newerFormat(what: StoredName, path: string, text: string | undefined): string | undefined {

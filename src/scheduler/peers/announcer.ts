@@ -1,6 +1,8 @@
-import { withDeadline } from '../../base/deadline.ts'
+import { withDeadline } from '../../base/async/deadline.ts'
+import { pause } from '../../base/async/repeat.ts'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
 import { messageOf } from '../../base/errors.ts'
-import { ANNOUNCE_NEWS_PER_PEER_MS } from '../../base/idle-limits.ts'
+import { ANNOUNCE_NEWS_PER_PEER_MS } from '../../base/limits/idle-limits.ts'
 import {
   ANNOUNCE_COALESCE_MS,
   ANNOUNCE_INTERVAL_MS,
@@ -8,9 +10,7 @@ import {
   ANNOUNCEMENT_MAX_BYTES,
   PEER_GONE_MS,
   PEERS_MAX,
-} from '../../base/limits.ts'
-import { pause } from '../../base/repeat.ts'
-import { RunningTasks } from '../../base/running-tasks.ts'
+} from '../../base/limits/limits.ts'
 import { ANNOUNCE_PROTOCOL, type Announcement } from '../../protocols/announcement.ts'
 import { decodeAnnouncement } from '../../protocols/announcement-codec.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'

@@ -1,4 +1,4 @@
-import { CACHE_WEIGHT_MAX_BYTES } from '../../base/cache-limits.ts'
+import { CACHE_WEIGHT_MAX_BYTES } from '../../base/limits/cache-limits.ts'
 import type { Member } from '../../cache/mesh/rendezvous.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { PeerTable } from './peer-table.ts'

@@ -1,4 +1,4 @@
-import { PEER_QUIET_MS } from '../../base/limits.ts'
+import { PEER_QUIET_MS } from '../../base/limits/limits.ts'
 import type { Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { KnownPeer, PeerTable } from './peer-table.ts'

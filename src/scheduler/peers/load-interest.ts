@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { LOAD_ANNOUNCED_MS, LOAD_INTEREST_MS } from '../../base/idle-limits.ts'
+import { LOAD_ANNOUNCED_MS, LOAD_INTEREST_MS } from '../../base/limits/idle-limits.ts'
 
 /**
  * Tracks whether this node needs current load figures from its peers: for a build, or for somebody who watches the

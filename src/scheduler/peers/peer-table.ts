@@ -1,7 +1,13 @@
+import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { ANNOUNCE_RESTING_MAX_MS } from '../../base/idle-limits.ts'
-import { ANNOUNCE_INTERVAL_MS, PEER_GONE_MS, PEER_QUIET_MS, PEER_RECONNECT_MS, PEERS_MAX } from '../../base/limits.ts'
-import { pause } from '../../base/repeat.ts'
+import { ANNOUNCE_RESTING_MAX_MS } from '../../base/limits/idle-limits.ts'
+import {
+  ANNOUNCE_INTERVAL_MS,
+  PEER_GONE_MS,
+  PEER_QUIET_MS,
+  PEER_RECONNECT_MS,
+  PEERS_MAX,
+} from '../../base/limits/limits.ts'
 import type { Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { Reputation } from './reputation.ts'

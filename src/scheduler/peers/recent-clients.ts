@@ -1,6 +1,6 @@
-import { AgingMap } from '../../base/aging-map.ts'
 import type { Clock } from '../../base/clock.ts'
-import { NEWS_OF_LOAD_MS, PEERS_MAX } from '../../base/limits.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { NEWS_OF_LOAD_MS, PEERS_MAX } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { PEERS_MAX } from '../../base/limits.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
 /** A failure counts half after this long. One failure is soon forgotten, while a broken machine stays avoided. */

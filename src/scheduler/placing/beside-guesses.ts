@@ -1,4 +1,4 @@
-import type { Slots } from '../../base/slots.ts'
+import type { Slots } from '../../base/async/slots.ts'
 import type { Demand } from './demand.ts'
 import type { DispatchJob } from './dispatcher.ts'
 

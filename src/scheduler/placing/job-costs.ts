@@ -1,7 +1,7 @@
 import type { InputTree } from '../../action/input-tree.ts'
-import { AgingMap } from '../../base/aging-map.ts'
-import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES, HEAVY_LIMITS } from '../../base/limits.ts'
-import { oncePerObject } from '../../base/memoize.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { oncePerObject } from '../../base/collections/memoize.ts'
+import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES, HEAVY_LIMITS } from '../../base/limits/limits.ts'
 
 /** Sources whose cost and memory are remembered; a large project has some ten thousand. */
 const SOURCES_MAX = 16_384

@@ -1,5 +1,5 @@
 import { LOCAL_CAUSES } from '../../action/local-reason.ts'
-import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits.ts'
+import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits/limits.ts'
 import { type Random, sample } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'

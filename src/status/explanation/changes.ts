@@ -1,5 +1,5 @@
-import { programName } from '../../base/program-name.ts'
-import { DEFAULT_TOOL, parseSubject } from '../../base/tool-names.ts'
+import { programName } from '../../base/programs/program-name.ts'
+import { DEFAULT_TOOL, parseSubject } from '../../base/programs/tool-names.ts'
 import type { Change } from './explanation.ts'
 import { hasLeftGuesses, isMostlyEarly } from './look-ahead.ts'
 import { BUSY_SHARE, type Machine, OBSTACLES } from './machines.ts'

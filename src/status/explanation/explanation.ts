@@ -1,5 +1,5 @@
-import { PEERS_MAX } from '../../base/limits.ts'
-import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
 import { isBuildStatus } from '../history/builds.ts'
 
 /** More than there are reason codes. */

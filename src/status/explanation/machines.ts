@@ -1,4 +1,4 @@
-import { PEERS_MAX } from '../../base/limits.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { MachineUse } from './explanation.ts'
 import { hasLeftGuesses } from './look-ahead.ts'
 import type { TimedGroup } from './reason-groups.ts'

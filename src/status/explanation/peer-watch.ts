@@ -1,6 +1,6 @@
-import { PEERS_MAX, TOOLCHAINS_MAX } from '../../base/limits.ts'
+import { PEERS_MAX, TOOLCHAINS_MAX } from '../../base/limits/limits.ts'
+import type { CalledWith, JobRecord } from '../../execution/calls/job-log.ts'
 import type { NodeDescription } from '../../protocols/announcement.ts'
-import type { CalledWith, JobRecord } from '../../scheduler/calls/job-log.ts'
 import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
 import { OBSTACLES } from './machines.ts'
 import type { RecordedBuild, WatchedPeer } from './recorded-build.ts'

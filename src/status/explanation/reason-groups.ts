@@ -1,4 +1,4 @@
-import { parseSubject } from '../../base/tool-names.ts'
+import { parseSubject } from '../../base/programs/tool-names.ts'
 import { describeMiss, hasFailed, localReason } from '../reasons.ts'
 import { describeUncached } from '../uncached-reasons.ts'
 import { CAUSES_MAX, type ReasonGroup } from './explanation.ts'

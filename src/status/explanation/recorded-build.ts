@@ -1,5 +1,5 @@
-import { PEERS_MAX } from '../../base/limits.ts'
-import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { LastCall } from '../job-listing.ts'
 
 /** A machine during one build. The numbers are averages, except for `slots`. */

@@ -1,8 +1,8 @@
-import { AgingMap } from '../../base/aging-map.ts'
-import { PEERS_MAX } from '../../base/limits.ts'
-import { getOrInsert } from '../../base/memoize.ts'
-import type { Tables } from '../../base/tables.ts'
-import type { JobRecord } from '../../scheduler/calls/job-log.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
+import { PEERS_MAX } from '../../base/limits/limits.ts'
+import type { Tables } from '../../base/state/tables.ts'
+import type { JobRecord } from '../../execution/calls/job-log.ts'
 
 /** The totals of one build's calls. */
 export interface BuildSums {

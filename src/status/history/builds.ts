@@ -1,4 +1,4 @@
-import { added, counts, fields, nullable, number, type Shaped, text } from '../../base/shape.ts'
+import { added, counts, fields, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
 
 /** One run of `hgbuild`. */
 export const isBuildStatus = fields({

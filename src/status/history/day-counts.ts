@@ -1,5 +1,5 @@
 import { countedCause } from '../../action/local-reason.ts'
-import type { JobRecord } from '../../scheduler/calls/job-log.ts'
+import type { JobRecord } from '../../execution/calls/job-log.ts'
 import type { Stats } from '../job-listing.ts'
 
 /** A daily counter, such as the number of calls with one local reason. */

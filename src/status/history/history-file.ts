@@ -1,5 +1,5 @@
-import { FORMAT_VERSIONS } from '../../base/format-versions.ts'
-import type { TablesKind } from '../../base/tables-file.ts'
+import { FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
+import type { TablesKind } from '../../base/state/tables-file.ts'
 
 export const HISTORY_TABLES: TablesKind = {
   name: 'history of builds',

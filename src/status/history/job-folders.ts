@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
-import { AgingMap } from '../../base/aging-map.ts'
-import type { Row, Tables } from '../../base/tables.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import type { Row, Tables } from '../../base/state/tables.ts'
 
 const SELECT = `SELECT jobs.id, source, output, commands.cwd, builds.cwd AS build_cwd
   FROM jobs LEFT JOIN commands ON job = jobs.id LEFT JOIN builds ON builds.id = build WHERE private = 0`

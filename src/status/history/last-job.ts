@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path'
-import { inFolder } from '../../base/file-name.ts'
-import { nulSeparated, type Tables } from '../../base/tables.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
+import { nulSeparated, type Tables } from '../../base/state/tables.ts'
 import { sourcesIn } from '../../tools/registry.ts'
 
 /**

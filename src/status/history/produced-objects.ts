@@ -1,4 +1,4 @@
-import type { Tables } from '../../base/tables.ts'
+import type { Tables } from '../../base/state/tables.ts'
 import type { ProducedObject } from '../verification.ts'
 
 /** The latest `max` objects that builds got from the machines with these ids or names, oldest first. */

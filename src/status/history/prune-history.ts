@@ -1,5 +1,5 @@
-import { HISTORY_COMMANDS_MAX, HISTORY_JOBS_MAX, HISTORY_JOBS_MAX_MS, PEERS_MAX } from '../../base/limits.ts'
-import type { Tables } from '../../base/tables.ts'
+import { HISTORY_COMMANDS_MAX, HISTORY_JOBS_MAX, HISTORY_JOBS_MAX_MS, PEERS_MAX } from '../../base/limits/limits.ts'
+import type { Tables } from '../../base/state/tables.ts'
 import { firstDayOf } from './day-counts.ts'
 
 /** Counts older than this are added up under the day ''. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Sha256Hex } from '../../base/digest.ts'
+import type { Sha256Hex } from '../../base/data/digest.ts'
 
 /** A static library in the GNU or BSD format, ar(5). */
 export interface Archive {

@@ -1,4 +1,4 @@
-import { unlessMalformed } from '../../base/bytes.ts'
+import { unlessMalformed } from '../../base/data/bytes.ts'
 import { BitReader, type Block, ENTER_BLOCK, enterBlock, RECORD_WIDTH, topLevelBlocks } from './bitstream.ts'
 
 /** A record of an LLVM bitstream. */

@@ -1,6 +1,6 @@
 // LLVM's bitstream container: https://llvm.org/docs/BitCodeFormat.html
 
-import { asBuffer, rangeOf } from '../../base/bytes.ts'
+import { asBuffer, rangeOf } from '../../base/data/bytes.ts'
 
 /** Reads fields of a bitstream. Throws a `RangeError` at its end. */
 export class BitReader {

@@ -1,8 +1,8 @@
 // The ELF format: System V ABI, chapters 4 and 5.
 
 import { inflateSync, zstdDecompressSync } from 'node:zlib'
-import { asBuffer, rangeOf, unlessMalformed } from '../../base/bytes.ts'
-import { OUTPUT_MAX_BYTES } from '../../base/limits.ts'
+import { asBuffer, rangeOf, unlessMalformed } from '../../base/data/bytes.ts'
+import { OUTPUT_MAX_BYTES } from '../../base/limits/limits.ts'
 
 export function isElf(bytes: Buffer): boolean {
   return bytes.toString('latin1', 0, 4) === '\x7fELF'

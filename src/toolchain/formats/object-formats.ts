@@ -1,6 +1,6 @@
-import { asBuffer, rangeOf, unlessMalformed } from '../../base/bytes.ts'
-import { bytesOf, type Content, isInStore } from '../../base/content.ts'
-import { type Sha256Hex, sha256 } from '../../base/digest.ts'
+import { asBuffer, rangeOf, unlessMalformed } from '../../base/data/bytes.ts'
+import { bytesOf, type Content, isInStore } from '../../base/data/content.ts'
+import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import { STRINGS_BLOCK, topLevelBlocks } from './bitstream.ts'
 import { ElfReader } from './elf.ts'
 

@@ -1,9 +1,9 @@
 import { posix } from 'node:path'
 import { isAtOrBelow, isOfMachine } from '../../action/shown-paths.ts'
 import { followLinks } from '../../action/tree-links.ts'
-import { isSha256 } from '../../base/digest.ts'
-import { PATH_MAX_BYTES } from '../../base/limits.ts'
-import { added, cleanText, countUpTo, fields, list, type Shape, type Shaped, word } from '../../base/shape.ts'
+import { isSha256 } from '../../base/data/digest.ts'
+import { added, cleanText, countUpTo, fields, list, type Shape, type Shaped, word } from '../../base/data/shape.ts'
+import { PATH_MAX_BYTES } from '../../base/limits/limits.ts'
 import { type AnyToolchain, FAMILY_NAMES, type ToolchainId } from '../toolchain.ts'
 
 /** Files, links and directories of one toolchain, each. Real ones have 15 to 60. Each file is a mount in every sandbox. */

@@ -1,6 +1,6 @@
+import type { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
+import type { ToolComponents } from '../../execution/planning/tool.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { LookupThrottle } from '../../scheduler/execution/lookup-throttle.ts'
-import type { ToolComponents } from '../../scheduler/planning/tool.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { FileReader } from './calls/local-files.ts'
 import type { DriverQueries } from './compatible/driver-queries.ts'

@@ -1,4 +1,4 @@
-import { allHomes } from '../../base/user-home.ts'
+import { allHomes } from '../../base/system/user-home.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { namedSources } from './calls/named-sources.ts'

@@ -1,6 +1,6 @@
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
-import { added, fields, list, text } from '../../base/shape.ts'
-import type { FileStat } from '../../base/sync-files.ts'
+import { added, fields, list, text } from '../../base/data/shape.ts'
+import type { FileStat } from '../../base/files/sync-files.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 
 /** https://clang.llvm.org/docs/JSONCompilationDatabase.html */

@@ -1,6 +1,6 @@
 import { isAbsolute, resolve } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
-import { baseName, inFolder } from '../../base/file-name.ts'
+import { baseName, inFolder } from '../../base/paths/file-name.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../cc/calls/command-line.ts'
 import type { CompileInvocation } from '../cc/calls/invocation.ts'

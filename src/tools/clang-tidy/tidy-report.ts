@@ -1,4 +1,4 @@
-import { count, fields, text } from '../../base/shape.ts'
+import { count, fields, text } from '../../base/data/shape.ts'
 
 /**
  * How one run of clang-tidy ended. It is the only output of an action, so findings are cached whatever the exit code.

@@ -1,6 +1,6 @@
-import type { Call } from '../../scheduler/calls/call.ts'
-import type { DiagnosticsReader } from '../../scheduler/execution/action.ts'
-import { VERBATIM_READER } from '../../scheduler/planning/delivery.ts'
+import type { Call } from '../../execution/calls/call.ts'
+import type { DiagnosticsReader } from '../../execution/executors/action.ts'
+import { VERBATIM_READER } from '../../execution/planning/delivery.ts'
 import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
 
 /** At a terminal, nvcc's programs colour their messages, and no option makes them do that in a pipe. */

@@ -1,5 +1,5 @@
-import { oncePerObject } from '../../base/memoize.ts'
-import type { NamedPaths } from '../../scheduler/calls/named-paths.ts'
+import { oncePerObject } from '../../base/collections/memoize.ts'
+import type { NamedPaths } from '../../execution/calls/named-paths.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { type Argument, readArguments } from './options.ts'
 

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { asBuffer } from '../../base/bytes.ts'
+import { asBuffer } from '../../base/data/bytes.ts'
 import { disk } from '../../inputs/reads.ts'
 
 // For `-arch=native`, nvcc runs a program that asks the driver for the visible GPUs. It does so even in a dry run.

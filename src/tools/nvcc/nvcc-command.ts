@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../action/local-reason.ts'
-import { baseName, withSuffix } from '../../base/file-name.ts'
+import { baseName, withSuffix } from '../../base/paths/file-name.ts'
 import { type Argument, FILE_NAME, type Role, readArguments } from './options.ts'
 import { shellWords } from './shell-words.ts'
 

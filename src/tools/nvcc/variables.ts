@@ -1,4 +1,4 @@
-import { inFolder } from '../../base/file-name.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
 
 /** These add arguments to nvcc's programs, past the allowlist, or make those read other files. */
 const REFUSED =

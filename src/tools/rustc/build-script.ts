@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { inFolder } from '../../base/file-name.ts'
-import { ifThere } from '../../base/if-there.ts'
-import { PRINTED_MAX_BYTES } from '../../base/limits.ts'
-import { namesIn } from '../../base/names-in.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { namesIn } from '../../base/files/names-in.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
 import type { Reads } from '../../inputs/reads.ts'
 
 type Files = Pick<Reads, 'read'>

@@ -1,5 +1,5 @@
-import { bytesOf } from '../../base/content.ts'
-import type { Comparison } from '../../scheduler/execution/action.ts'
+import { bytesOf } from '../../base/data/content.ts'
+import type { Comparison } from '../../execution/executors/action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { withFolders } from './crate-folders.ts'

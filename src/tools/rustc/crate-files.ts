@@ -1,5 +1,5 @@
 import type { TreeFile } from '../../action/input-tree.ts'
-import { ifThere } from '../../base/if-there.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import type { Fact, PathTable } from '../../inputs/path-table.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { readMacroLibrary } from './macro-library.ts'

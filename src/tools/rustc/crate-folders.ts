@@ -1,5 +1,5 @@
-import { isBelow } from '../../base/is-below.ts'
-import { isNormalPath } from '../../base/normal-path.ts'
+import { isBelow } from '../../base/paths/is-below.ts'
+import { isNormalPath } from '../../base/paths/normal-path.ts'
 import type { PathMap } from '../shared/path-map.ts'
 import { movedText, reversed } from '../shared/path-map.ts'
 import type { RustcCommand } from './rustc-command.ts'

@@ -1,4 +1,4 @@
-import { subjectOf } from '../../base/tool-names.ts'
+import { subjectOf } from '../../base/programs/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { rustcComponents } from './components.ts'

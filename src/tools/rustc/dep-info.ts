@@ -1,4 +1,4 @@
-import { asBuffer } from '../../base/bytes.ts'
+import { asBuffer } from '../../base/data/bytes.ts'
 
 /** What rustc's dependency file lists. It leaves out other crates, native libraries and all that macros read. */
 export interface DepInfo {

@@ -1,6 +1,6 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { withAncestors } from '../../execution/privacy/marker.ts'
 import type { Reads } from '../../inputs/reads.ts'
-import { withAncestors } from '../../scheduler/privacy/marker.ts'
 import { textOf } from './build-script.ts'
 
 /** What cargo tells every build script about the profile and the target, and what answers a question. */

@@ -1,5 +1,5 @@
 import { basename, posix } from 'node:path'
-import { TRAPS_VARIABLE } from '../../base/launcher-constants.ts'
+import { TRAPS_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import type { Access, ObserverLog, Report } from '../shared/observer-log.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'

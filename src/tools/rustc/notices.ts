@@ -1,5 +1,5 @@
-import { asBuffer } from '../../base/bytes.ts'
-import type { LauncherHello } from '../../scheduler/calls/launcher-connection.ts'
+import { asBuffer } from '../../base/data/bytes.ts'
+import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 
 // rustc announces each output on stderr. cargo needs that only to start other crates before this one has ended, and it
 // panics if it hears of one twice. The option that asks for notices cannot be left out, because it changes the outputs.

@@ -1,6 +1,6 @@
-import { isNormalPath } from '../../base/normal-path.ts'
+import { isNormalPath } from '../../base/paths/normal-path.ts'
 import { disk } from '../../inputs/reads.ts'
-import type { RunnableToolchain } from '../../scheduler/worker/worker-rules.ts'
+import type { RunnableToolchain } from '../../worker/worker-rules.ts'
 import { sourceMarker, sysrootOf } from './rustc-identity.ts'
 
 /**

@@ -1,8 +1,8 @@
 import { basename } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
-import { parseCompilerName } from '../../base/compiler-name.ts'
-import { LAUNCHER_FILES_MAX } from '../../base/limits.ts'
-import { isNormalPath } from '../../base/normal-path.ts'
+import { LAUNCHER_FILES_MAX } from '../../base/limits/limits.ts'
+import { isNormalPath } from '../../base/paths/normal-path.ts'
+import { parseCompilerName } from '../../base/programs/compiler-name.ts'
 
 /** A call in which cargo has one crate compiled. */
 export interface RustcCommand {

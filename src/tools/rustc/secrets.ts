@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { inFolder } from '../../base/file-name.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
 import { instructions } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'

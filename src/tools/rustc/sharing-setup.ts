@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { parse } from 'smol-toml'
-import { ifThere } from '../../base/if-there.ts'
-import { fields, text } from '../../base/shape.ts'
-import { withAncestors } from '../../scheduler/privacy/marker.ts'
+import { fields, text } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { withAncestors } from '../../execution/privacy/marker.ts'
 import type { SharingRequest, SharingSetup } from '../definition.ts'
 
 const HOME_NAME = '/mapped/home'

@@ -1,4 +1,4 @@
-import { isBelow } from '../../base/is-below.ts'
+import { isBelow } from '../../base/paths/is-below.ts'
 import type { Reads } from '../../inputs/reads.ts'
 import { targetFolderOf } from './crate-folders.ts'
 import type { RustcCommand } from './rustc-command.ts'

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
-import { baseName, withSuffix } from '../../base/file-name.ts'
-import { oncePerObject } from '../../base/memoize.ts'
-import type { NamedPaths } from '../../scheduler/calls/named-paths.ts'
+import { oncePerObject } from '../../base/collections/memoize.ts'
+import { baseName, withSuffix } from '../../base/paths/file-name.ts'
+import type { NamedPaths } from '../../execution/calls/named-paths.ts'
 
 /**
  * Reads a command line in the style of gcc, which most other programs follow. It needs no parser, so it also works for

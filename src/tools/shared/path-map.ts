@@ -1,4 +1,4 @@
-import { asBuffer } from '../../base/bytes.ts'
+import { asBuffer } from '../../base/data/bytes.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 
 /** Pairs of an old path and its new one. Either may be a placeholder, as in keys and stored results. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { SESSION_BUFFER_BYTES } from '../../../src/base/limits.ts'
+import { SESSION_BUFFER_BYTES } from '../../../src/base/limits/limits.ts'
 import { type Mesh, MeshError, type MeshFailure, type MeshSession, type PeerId } from '../../../src/protocols/mesh.ts'
 
 /** Two nodes that are connected to each other. */

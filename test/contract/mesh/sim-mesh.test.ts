@@ -1,4 +1,4 @@
-import { STREAM_WINDOW_BYTES } from '../../../src/base/limits.ts'
+import { STREAM_WINDOW_BYTES } from '../../../src/base/limits/limits.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { type Neighbours, SimMesh } from '../../sim/mesh.ts'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { SimRandom } from '../../sim/random.ts'
-import { allOfMake, POSIX, projectFiles } from '../../unit/scheduler/speculation/project-files.ts'
+import { allOfMake, POSIX, projectFiles } from '../../unit/look-ahead/speculation/project-files.ts'
 import { randomProject } from './random-makefiles.ts'
 
 const SEEDS = 100

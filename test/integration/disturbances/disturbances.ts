@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
-import { ifThere } from '../../../src/base/if-there.ts'
-import { LAUNCHER_SILENCE_MS } from '../../../src/base/limits.ts'
+import { ifThere } from '../../../src/base/files/if-there.ts'
+import { LAUNCHER_SILENCE_MS } from '../../../src/base/limits/limits.ts'
 import type { DisturbedNode } from './disturbed-node.ts'
 
 export interface Scene {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { sha256 } from '../../../src/base/digest.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import { startCommand } from '../../lab/command.ts'
 import type { Project } from './projects.ts'
 

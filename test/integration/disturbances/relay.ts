@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
-import { agentAddress } from '../../../src/base/agent-address.ts'
+import { agentAddress } from '../../../src/base/launcher/agent-address.ts'
 import { decodeFromLauncher, decodeToLauncher } from '../../../src/protocols/launcher-codec.ts'
 import { FRAME_HEAD_BYTES, FrameSplitter } from '../../../src/protocols/launcher-frames.ts'
 

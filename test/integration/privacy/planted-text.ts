@@ -1,5 +1,5 @@
 import { zstdDecompressSync } from 'node:zlib'
-import { ifThere } from '../../../src/base/if-there.ts'
+import { ifThere } from '../../../src/base/files/if-there.ts'
 
 const ZSTD_MAGIC = Buffer.from('28b52ffd', 'hex')
 

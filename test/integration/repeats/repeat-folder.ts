@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { RECORDS_FOLDER } from '../../../src/base/record-constants.ts'
+import { RECORDS_FOLDER } from '../../../src/base/launcher/record-constants.ts'
 import { isStats, type Stats } from '../../../src/status/job-listing.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { type CommandResult, runCommand } from '../../lab/command.ts'

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { getOrInsert } from '../../../src/base/memoize.ts'
+import { getOrInsert } from '../../../src/base/collections/memoize.ts'
 import type { Entry } from './change.ts'
 
 /** As a program it prints something, and most other readers complain of it. */

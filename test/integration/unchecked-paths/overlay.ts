@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { lchownSync, lstatSync, mkdtempSync, readdirSync, realpathSync, rmdirSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isTimeOfKernel } from '../../../src/base/file-systems.ts'
+import { isTimeOfKernel } from '../../../src/base/files/file-systems.ts'
 
 export interface OverlayInit {
   /** What the command needs, in case it is not on the root file system. */

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
-import { sha256 } from '../../../src/base/digest.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
 import { type TracedFile, tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
 import { FILES, type Subject } from './subjects.ts'

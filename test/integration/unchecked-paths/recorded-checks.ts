@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { SHA256_BYTES, type Sha256Hex } from '../../../src/base/digest.ts'
-import { PATH_CHECKS, PATH_TYPES, RECORDS_FOLDER } from '../../../src/base/record-constants.ts'
-import { pathsOf, versionsIn } from '../../../src/scheduler/repeats/record-format.ts'
+import { SHA256_BYTES, type Sha256Hex } from '../../../src/base/data/digest.ts'
+import { PATH_CHECKS, PATH_TYPES, RECORDS_FOLDER } from '../../../src/base/launcher/record-constants.ts'
+import { pathsOf, versionsIn } from '../../../src/repeats/record-format.ts'
 import { withoutLinks } from '../oracle/traced-files.ts'
 import { isDirectory } from './change.ts'
 import { entryOf } from './project.ts'
@@ -29,7 +29,7 @@ export function recordedChecks(home: string, cwd: string): (path: string) => Che
   return checkOf
 }
 
-/** See src/scheduler/repeats/recorded-paths.ts. A directory's stamp covers nothing: it only sends the call to the node. */
+/** See src/repeats/recorded-paths.ts. A directory's stamp covers nothing: it only sends the call to the node. */
 function parseChecks(block: Buffer): ReadonlyMap<string, Check> {
   let at = 0
   const take = (count: number) => {

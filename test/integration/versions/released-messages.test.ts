@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sha256 } from '../../../src/base/digest.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { announcementOf } from '../../unit/scheduler/peers/announcements.ts'
 import { LAST_RELEASE, releasedMissing } from './released-program.ts'

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { sha256 } from '../../../src/base/digest.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import { copyTree, debianSource } from './debian-source.ts'
 
 /** What compilers of an arm64 machine make of lua there. */

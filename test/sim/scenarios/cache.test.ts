@@ -5,7 +5,7 @@ import {
   CACHE_REPLICAS_ASKED,
   CACHE_WAIT_MS,
   WAIT_BUDGET_INITIAL_MS,
-} from '../../../src/base/cache-limits.ts'
+} from '../../../src/base/limits/cache-limits.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
 import { CACHE_PROTOCOL } from '../../../src/protocols/cache.ts'
 import { encodeCacheReply } from '../../../src/protocols/cache-codec.ts'

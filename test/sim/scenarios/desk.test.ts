@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { POSIX } from '../../unit/scheduler/speculation/project-files.ts'
+import { POSIX } from '../../unit/look-ahead/speculation/project-files.ts'
 import { textOf } from '../builds/fake-preprocessor.ts'
 import { recordedBuild } from '../builds/recorded-build.ts'
 import { PC, PI, replay } from '../builds/replay.ts'

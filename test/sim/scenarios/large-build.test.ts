@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { POSIX } from '../../unit/scheduler/speculation/project-files.ts'
+import { POSIX } from '../../unit/look-ahead/speculation/project-files.ts'
 import { largeBuild } from '../builds/recorded-build.ts'
 import { replay } from '../builds/replay.ts'
 

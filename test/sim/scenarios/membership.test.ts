@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PEER_GONE_MS, PEER_RECONNECT_MS } from '../../../src/base/limits.ts'
+import { PEER_GONE_MS, PEER_RECONNECT_MS } from '../../../src/base/limits/limits.ts'
 import { mesh } from '../world.ts'
 
 const SEED = 8412

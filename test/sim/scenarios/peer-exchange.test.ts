@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { EXCHANGE_REST_MAX_MS } from '../../../src/base/discovery-limits.ts'
-import { REDIAL_FOR_MS } from '../../../src/base/limits.ts'
+import { EXCHANGE_REST_MAX_MS } from '../../../src/base/limits/discovery-limits.ts'
+import { REDIAL_FOR_MS } from '../../../src/base/limits/limits.ts'
 import { churn, faultsOf } from '../churn.ts'
 import { RoutedMesh, type RoutedNode } from '../routed-mesh.ts'
 

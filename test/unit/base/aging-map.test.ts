@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { AgingMap } from '../../../src/base/aging-map.ts'
+import { AgingMap } from '../../../src/base/collections/aging-map.ts'
 
 test('entries with weights age by their total weight', () => {
   const map = new AgingMap<string, number>(10, (weight) => weight)

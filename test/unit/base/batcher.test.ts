@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BATCH_MS, BATCH_SIZE, Batcher, BUSY_COUNT } from '../../../src/base/batcher.ts'
+import { BATCH_MS, BATCH_SIZE, Batcher, BUSY_COUNT } from '../../../src/base/async/batcher.ts'
 import { SimClock } from '../../sim/clock.ts'
 
 function busyBatcher() {

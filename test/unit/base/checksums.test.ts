@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { crc32 } from 'node:zlib'
-import { checksums, HASH_NOW_MAX_BYTES } from '../../../src/base/checksums.ts'
-import { sha256 } from '../../../src/base/digest.ts'
+import { checksums, HASH_NOW_MAX_BYTES } from '../../../src/base/data/checksums.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 
 test('large data is hashed only once', async () => {
   const bytes = new Uint8Array(HASH_NOW_MAX_BYTES + 1)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { inodeOf, lowerHalf, upperHalf } from '../../../src/base/inodes.ts'
+import { inodeOf, lowerHalf, upperHalf } from '../../../src/base/files/inodes.ts'
 
 /** Near each power of two, where a representation may change. */
 const numbers = fc

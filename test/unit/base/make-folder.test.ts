@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { makeFolder } from '../../../src/base/make-folder.ts'
+import { makeFolder } from '../../../src/base/files/make-folder.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'hg-make-folder-'))
 after(() => rmSync(scratch, { recursive: true }))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { memoizeFor } from '../../../src/base/memoize.ts'
+import { memoizeFor } from '../../../src/base/collections/memoize.ts'
 import { SimClock } from '../../sim/clock.ts'
 
 test('what was made is given until its time is over, and then made anew', async () => {

@@ -1,4 +1,4 @@
-import type { FileStat, SyncFiles } from '../../../src/base/sync-files.ts'
+import type { FileStat, SyncFiles } from '../../../src/base/files/sync-files.ts'
 
 type Inode =
   | { readonly kind: 'file'; readonly ino: number; bytes: Uint8Array; mtimeMs: number; ctimeMs: number }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { posix } from 'node:path'
 import { test } from 'node:test'
-import { isNormalPath } from '../../../src/base/normal-path.ts'
+import { isNormalPath } from '../../../src/base/paths/normal-path.ts'
 
 const spellings = (length: number): readonly string[] =>
   length === 0 ? [''] : ['', ...spellings(length - 1).flatMap((rest) => [...'/.a\n'].map((first) => first + rest))]

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pathWithoutMirrors } from '../../../src/base/path-mirrors.ts'
+import { pathWithoutMirrors } from '../../../src/base/launcher/path-mirrors.ts'
 
 test('on Windows, a mirror is replaced by its directory on a drive or a network share', () => {
   const tree = 'C:\\hybridgrid-compilers\\path-0123abcd'

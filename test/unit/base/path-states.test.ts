@@ -11,7 +11,7 @@ import {
   seenSomeFolder,
   seesAll,
   unclear,
-} from '../../../src/base/path-states.ts'
+} from '../../../src/base/files/path-states.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'hg-seen-'))
 after(() => rmSync(scratch, { recursive: true }))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { test } from 'node:test'
-import { isPortTaken, wouldShadowListener } from '../../../src/base/ports.ts'
+import { isPortTaken, wouldShadowListener } from '../../../src/base/system/ports.ts'
 
 test('a port is taken if it is in use or reserved, but not if it is privileged', () => {
   assert.equal(isPortTaken('EADDRINUSE', 80), true)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { DeadlineError } from '../../../src/base/async/deadline.ts'
+import { ResettableTimeout } from '../../../src/base/async/resettable-timeout.ts'
 import { systemClock } from '../../../src/base/clock.ts'
-import { DeadlineError } from '../../../src/base/deadline.ts'
-import { ResettableTimeout } from '../../../src/base/resettable-timeout.ts'
 import { SimClock } from '../../sim/clock.ts'
 
 const NEVER = new AbortController().signal

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PEER_REMEMBERED_MS } from '../../../src/base/discovery-limits.ts'
+import { PEER_REMEMBERED_MS } from '../../../src/base/limits/discovery-limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
-import { expirePeers, type SeenPeer } from '../../../src/base/seen-peers.ts'
+import { expirePeers, type SeenPeer } from '../../../src/base/state/seen-peers.ts'
 import { NOTHING_TRUSTED, type StoredTrust } from '../../../src/node/networks/trust-file.ts'
 import { TrustList } from '../../../src/node/networks/trust-list.ts'
 

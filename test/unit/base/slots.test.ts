@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Slots } from '../../../src/base/slots.ts'
+import { Slots } from '../../../src/base/async/slots.ts'
 
 const { signal } = new AbortController()
 

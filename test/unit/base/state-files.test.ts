@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { decode, encode } from 'cborg'
 import { silentLog } from '../../../src/base/log.ts'
-import { newerStateFiles, stateFile } from '../../../src/base/state-files.ts'
+import { newerStateFiles, stateFile } from '../../../src/base/state/state-files.ts'
 
 const NAME = 'peer-names.cbor'
 const NAMES = [{ id: 'a', name: 'pi' }]

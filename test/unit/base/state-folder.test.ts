@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { stateFolder } from '../../../src/base/state-folder.ts'
+import { stateFolder } from '../../../src/base/state/state-folder.ts'
 
 const rows: readonly [string, NodeJS.Platform, Record<string, string>, string][] = [
   ['HG_HOME names it', 'linux', { HG_HOME: '/a/b', HOME: '/home/me' }, '/a/b'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { allowsRemote, parseSwitch, unclearRemote } from '../../../src/base/switches.ts'
+import { allowsRemote, parseSwitch, unclearRemote } from '../../../src/base/data/switches.ts'
 
 test('a switch has several spellings, in any case', () => {
   for (const word of ['off', 'OFF', '0', 'false', 'No', 'off ']) assert.equal(parseSwitch(word), false, word)

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../../src/base/temporary-folder.ts'
+import { temporaryFolder } from '../../../src/base/files/temporary-folder.ts'
 
 test('temporary files go in TMPDIR, unless it is not writable', (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'temporary-'))

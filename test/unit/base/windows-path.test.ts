@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { programName } from '../../../src/base/program-name.ts'
-import { belowOneRoot, isNameOnWindows, isOnDrive } from '../../../src/base/windows-path.ts'
+import { belowOneRoot, isNameOnWindows, isOnDrive } from '../../../src/base/paths/windows-path.ts'
+import { programName } from '../../../src/base/programs/program-name.ts'
 
 test('a path of Windows has its place in a tree with one root', () => {
   const PLACES: readonly (readonly [string, string])[] = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { coalesceWrites } from '../../../src/base/write-coalescing.ts'
+import { coalesceWrites } from '../../../src/base/async/write-coalescing.ts'
 
 /** A socket that writes down when it is held and let go, between the writes. */
 function heldSocket() {

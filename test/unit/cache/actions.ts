@@ -1,5 +1,5 @@
 import type { TreeFile } from '../../../src/action/input-tree.ts'
-import { sha256 } from '../../../src/base/digest.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
 import type { ActionKey, BlobDigest } from '../../../src/cache/digest.ts'
 import type { ToolchainId } from '../../../src/toolchain/toolchain.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/cache-limits.ts'
+import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/limits/cache-limits.ts'
 import { type EndedRun, localDate, whyNotLookedUp, whyNotStored } from '../../../src/cache/cacheable.ts'
 import { clockUse } from '../../../src/tools/cc/calls/time-macros.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DEFERRED_STORES_MAX } from '../../../src/base/limits.ts'
+import { DEFERRED_STORES_MAX } from '../../../src/base/limits/limits.ts'
 import type { CompileResult } from '../../../src/cache/compile-result.ts'
 import { DeferredStores } from '../../../src/cache/deferred-stores.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bytesOf, isInStore } from '../../../src/base/content.ts'
+import { bytesOf, isInStore } from '../../../src/base/data/content.ts'
 import { movedToStore, withLargeStored } from '../../../src/cache/large-outputs.ts'
 import { blobOf, CacheBench, KIB, wordOf } from './cache-rig.ts'
 

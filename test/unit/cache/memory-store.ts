@@ -1,5 +1,5 @@
-import { sha256 } from '../../../src/base/digest.ts'
-import type { StateFile } from '../../../src/base/saved-state.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
+import type { StateFile } from '../../../src/base/state/saved-state.ts'
 import type { ActionResult, ActionResults } from '../../../src/cache/action-result.ts'
 import { type ActionKey, type BlobDigest, blobDigest } from '../../../src/cache/digest.ts'
 import { supersedes } from '../../../src/cache/entry.ts'

@@ -8,7 +8,7 @@ import {
   CACHE_TRANSFER_MAX_MS,
   CACHE_TRANSFER_MS,
   CACHE_WAIT_MS,
-} from '../../../src/base/cache-limits.ts'
+} from '../../../src/base/limits/cache-limits.ts'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
 import { encodeActionResult } from '../../../src/cache/action-result-codec.ts'
 import { blobDigest } from '../../../src/cache/digest.ts'

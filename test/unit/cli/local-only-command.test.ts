@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import type { Command, Context } from '../../../src/cli/command.ts'
 import { localOnlyOff, localOnlyOn, localOnlyStatus } from '../../../src/cli/commands/local-only.ts'
-import { MARKER_NAME, projectRoot, systemMarkerFiles } from '../../../src/scheduler/privacy/marker.ts'
+import { MARKER_NAME, projectRoot, systemMarkerFiles } from '../../../src/execution/privacy/marker.ts'
 
 /** Runs commands in a subdirectory of a repository. */
 function repository(t: TestContext) {

@@ -7,10 +7,10 @@ import { checkShipping } from '../../../src/cli/doctor/shipping-check.ts'
 import { shippingLines, toolchainGapsOf } from '../../../src/cli/shipping-hints.ts'
 import { toolchainAnswers } from '../../../src/node/toolchain-answers.ts'
 import type { Announcement } from '../../../src/protocols/announcement.ts'
-import { type OwnCompilers, toolchainGaps } from '../../../src/scheduler/shipping/toolchain-gaps.ts'
+import { type OwnCompilers, toolchainGaps } from '../../../src/shipping/toolchain-gaps.ts'
 import { workerList } from '../../../src/status/snapshot.ts'
 import { announcementOf } from '../scheduler/peers/announcements.ts'
-import { inventoryOf } from '../scheduler/shipping/inventories.ts'
+import { inventoryOf } from '../shipping/inventories.ts'
 
 const [GCC, CLANG] = [inventoryOf('gcc', ['']), inventoryOf('clang', [''])]
 const MISSING = { 'no-toolchain': 3 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LOCAL_CAUSES } from '../../../src/action/local-reason.ts'
 import { statsTable } from '../../../src/cli/commands/stats.ts'
-import { JobLog } from '../../../src/scheduler/calls/job-log.ts'
+import { JobLog } from '../../../src/execution/calls/job-log.ts'
 import { countsOf, statsOf } from '../../../src/status/history/day-counts.ts'
 import { stats } from '../../../src/status/job-listing.ts'
 

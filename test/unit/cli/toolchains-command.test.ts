@@ -8,10 +8,10 @@ import { belongings } from '../../../src/cli/belongings.ts'
 import type { Context } from '../../../src/cli/command.ts'
 import { runHg } from '../../../src/cli/run-hg.ts'
 import { toolchainAnswers } from '../../../src/node/toolchain-answers.ts'
-import type { ShippedToolchains } from '../../../src/scheduler/shipping/shipped-toolchains.ts'
+import type { ShippedToolchains } from '../../../src/shipping/shipped-toolchains.ts'
 import { isToolchainListing } from '../../../src/status/toolchain-listing.ts'
-import { inventoryOf } from '../scheduler/shipping/inventories.ts'
-import { ShippingRig } from '../scheduler/shipping/shipping-rig.ts'
+import { inventoryOf } from '../shipping/inventories.ts'
+import { ShippingRig } from '../shipping/shipping-rig.ts'
 
 const OWN = inventoryOf('own', [''])
 

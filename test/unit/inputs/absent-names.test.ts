@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import { AbsentNames, isUnlisted } from '../../../src/inputs/absent-names.ts'
 import { Dependencies } from '../../../src/inputs/dependencies.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
-import { RecordWriter } from '../../../src/scheduler/repeats/record-writer.ts'
-import { writePaths } from '../../../src/scheduler/repeats/recorded-paths.ts'
+import { RecordWriter } from '../../../src/repeats/record-writer.ts'
+import { writePaths } from '../../../src/repeats/recorded-paths.ts'
 import { MemoryFiles } from '../base/memory-files.ts'
 
 /** Enough failed lookups in `folder` to have it listed. Only `/inc` exists. */

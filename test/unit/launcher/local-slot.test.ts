@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { LOCAL_MEMORY_MIN_BYTES, LOCAL_PATIENCE_MS } from '../../../src/base/limits.ts'
+import { LOCAL_MEMORY_MIN_BYTES, LOCAL_PATIENCE_MS } from '../../../src/base/limits/limits.ts'
 import { type LocalSlots, takeLocalSlot } from '../../../src/launcher/local-slot.ts'
 import { SimClock } from '../../sim/clock.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { JobLog } from '../../../src/execution/calls/job-log.ts'
 import { type AnswersComponents, answers } from '../../../src/node/answers.ts'
-import { JobLog } from '../../../src/scheduler/calls/job-log.ts'
 import { SimClock } from '../../sim/clock.ts'
 
 /** A node with one call of the build `b` that is not counted yet. */

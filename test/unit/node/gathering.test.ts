@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { GATHERING_MAX_MS, GATHERING_PAUSE_MAX_MS, GATHERING_PAUSE_MS } from '../../../src/base/idle-limits.ts'
+import { GATHERING_MAX_MS, GATHERING_PAUSE_MAX_MS, GATHERING_PAUSE_MS } from '../../../src/base/limits/idle-limits.ts'
 import { gatheringOf } from '../../../src/node/gathering.ts'
 import type { MeshListener, PeerId } from '../../../src/protocols/mesh.ts'
 

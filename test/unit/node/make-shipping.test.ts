@@ -5,7 +5,7 @@ import { silentLog } from '../../../src/base/log.ts'
 import { makeShipping, type ShippingParts } from '../../../src/node/make-shipping.ts'
 import type { NodeBasics } from '../../../src/node/node-basics.ts'
 import { SimClock } from '../../sim/clock.ts'
-import { inventoryOf } from '../scheduler/shipping/inventories.ts'
+import { inventoryOf } from '../shipping/inventories.ts'
 
 /** What a node with these settings and this sandbox does after a build. */
 function roles(changes: Partial<NodeBasics['settings']>, sandbox = 'namespaces') {

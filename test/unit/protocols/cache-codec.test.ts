@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { encode } from 'cborg'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import {
   ACTION_RESULT_MAX_BYTES,
   CACHE_ENTRY_MAX_BYTES,
   CACHE_FRAME_MAX_BYTES,
-} from '../../../src/base/cache-limits.ts'
-import { sha256 } from '../../../src/base/digest.ts'
+} from '../../../src/base/limits/cache-limits.ts'
 import type { CacheReply, CacheRequest } from '../../../src/protocols/cache.ts'
 import {
   CacheCodecError,

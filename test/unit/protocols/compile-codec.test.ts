@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { decode, encode } from 'cborg'
-import { sha256 } from '../../../src/base/digest.ts'
-import { COMPILE_HEADER_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES, TREE_ENTRIES_MAX } from '../../../src/base/limits.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
+import {
+  COMPILE_HEADER_MAX_BYTES,
+  SOURCE_IN_REQUEST_MAX_BYTES,
+  TREE_ENTRIES_MAX,
+} from '../../../src/base/limits/limits.ts'
 import type { CompileReply, CompileRequest, TreeInput } from '../../../src/protocols/compile.ts'
 import {
   CompileCodecError,

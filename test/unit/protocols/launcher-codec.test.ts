@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
-import { LAUNCHER_FRAME_MAX_BYTES } from '../../../src/base/limits.ts'
+import { LAUNCHER_FRAME_MAX_BYTES } from '../../../src/base/limits/limits.ts'
 import {
   AgentFrames,
   decodeFromLauncher,

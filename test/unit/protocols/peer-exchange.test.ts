@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { encode } from 'cborg'
-import { EXCHANGE_ADDRESSES_MAX, PEERS_WANTED } from '../../../src/base/discovery-limits.ts'
-import { CONNECTIONS_MAX, PEER_ID_MAX_LENGTH } from '../../../src/base/limits.ts'
+import { EXCHANGE_ADDRESSES_MAX, PEERS_WANTED } from '../../../src/base/limits/discovery-limits.ts'
+import { CONNECTIONS_MAX, PEER_ID_MAX_LENGTH } from '../../../src/base/limits/limits.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import {
   decodePeersReply,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { encode } from 'cborg'
-import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../src/base/limits.ts'
+import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../src/base/limits/limits.ts'
 import {
   decodeProgramRequest,
   encodeProgramRequest,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { SESSION_OPEN_MS, SESSIONS_IDLE_MAX } from '../../../src/base/limits.ts'
+import { SESSION_OPEN_MS, SESSIONS_IDLE_MAX } from '../../../src/base/limits/limits.ts'
 import { MeshError, type MeshListener, type MeshSession, type PeerId } from '../../../src/protocols/mesh.ts'
 import { SessionPool } from '../../../src/protocols/session-pool.ts'
 import { SimClock, settle } from '../../sim/clock.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { TRANSFER_CHUNK_BYTES } from '../../../src/base/limits.ts'
+import { TRANSFER_CHUNK_BYTES } from '../../../src/base/limits/limits.ts'
 import { MeshError, type PeerId } from '../../../src/protocols/mesh.ts'
 import { receiveBytes, sendBytes, TransferError } from '../../../src/protocols/transfer.ts'
 import { seededBuffer } from '../launcher/seeded-bytes.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { InputTree, TreeFile } from '../../../src/action/input-tree.ts'
-import { sha256 } from '../../../src/base/digest.ts'
-import { TREE_ENTRIES_HELD_MAX, TREE_ENTRIES_PER_SESSION_MAX } from '../../../src/base/limits.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
+import { TREE_ENTRIES_HELD_MAX, TREE_ENTRIES_PER_SESSION_MAX } from '../../../src/base/limits/limits.ts'
 import {
   TreeDecoder,
   TreeDictionaryError,

@@ -1,6 +1,6 @@
 import { NO_PATHS } from '../../../src/cache/inputs/input-paths.ts'
 import type { PackedTree } from '../../../src/tools/cc/plans/tree-packer.ts'
-import { REQUEST, shipmentOf } from './worker/worker-rig.ts'
+import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 
 /** The input tree of a `main.c` without headers. */
 export const TREE: PackedTree = {

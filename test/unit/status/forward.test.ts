@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { STATUS_FORWARD_MS } from '../../../src/base/limits.ts'
+import { STATUS_FORWARD_MS } from '../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { MeshSession, PeerId } from '../../../src/protocols/mesh.ts'
 import { SessionPool } from '../../../src/protocols/session-pool.ts'

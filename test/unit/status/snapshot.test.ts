@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
+import type { JobRecord } from '../../../src/execution/calls/job-log.ts'
+import { JobLog } from '../../../src/execution/calls/job-log.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
-import type { JobRecord } from '../../../src/scheduler/calls/job-log.ts'
-import { JobLog } from '../../../src/scheduler/calls/job-log.ts'
 import { cacheStatus } from '../../../src/status/cache-listing.ts'
 import { isJobList, isStats, jobStatus, stats } from '../../../src/status/job-listing.ts'
 import {

@@ -16,18 +16,18 @@ import {
 import { dirname } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
-import { sha256 } from '../../../src/base/digest.ts'
-import { hasText } from '../../../src/base/large-files.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
+import { hasText } from '../../../src/base/files/large-files.ts'
+import { TIMESTAMP_GRANULE_MS } from '../../../src/base/files/settled.ts'
+import { StatTrust } from '../../../src/base/files/stat-trust.ts'
+import { systemSyncFiles } from '../../../src/base/files/system-sync-files.ts'
 import {
   TOOLCHAIN_HASH_ATTEMPTS,
   TOOLCHAIN_PATIENCE_MS,
   TOOLCHAIN_RETRY_MAX_MS,
   TOOLCHAIN_RETRY_MIN_MS,
-} from '../../../src/base/limits.ts'
+} from '../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
-import { TIMESTAMP_GRANULE_MS } from '../../../src/base/settled.ts'
-import { StatTrust } from '../../../src/base/stat-trust.ts'
-import { systemSyncFiles } from '../../../src/base/system-sync-files.ts'
 import type { FileEntry } from '../../../src/inputs/entries.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { readToolchainCache } from '../../../src/toolchain/toolchain-cache.ts'

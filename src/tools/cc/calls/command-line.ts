@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { baseName, isPrecompiledName, withSuffix } from '../../../base/file-name.ts'
+import { baseName, isPrecompiledName, withSuffix } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-allowlist/assembler.ts'

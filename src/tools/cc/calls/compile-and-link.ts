@@ -1,5 +1,5 @@
-import { sha256 } from '../../../base/digest.ts'
-import { baseName, inFolder, isDevice, isFileName, withSuffix } from '../../../base/file-name.ts'
+import { sha256 } from '../../../base/data/digest.ts'
+import { baseName, inFolder, isDevice, isFileName, withSuffix } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { CommandLine } from './command-line.ts'

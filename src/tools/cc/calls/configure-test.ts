@@ -1,4 +1,4 @@
-import { baseName, NULL_DEVICE, slashed } from '../../../base/file-name.ts'
+import { baseName, NULL_DEVICE, slashed } from '../../../base/paths/file-name.ts'
 import type { CommandLine } from './command-line.ts'
 
 /** File names that configure scripts give their tests: autoconf, CMake, meson, distutils, cgo. */

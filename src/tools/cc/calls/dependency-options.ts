@@ -1,4 +1,4 @@
-import { baseName, isDevice, withSuffix } from '../../../base/file-name.ts'
+import { baseName, isDevice, withSuffix } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { DependencyOutput } from './invocation.ts'

@@ -1,5 +1,5 @@
-import { COMPILE_ARGUMENTS_MAX_BYTES } from '../../../base/limits.ts'
-import { isProcessPath } from '../../../base/process-path.ts'
+import { COMPILE_ARGUMENTS_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { isProcessPath } from '../../../base/paths/process-path.ts'
 
 /** Variables that affect a compiler's diagnostics but not its output files. */
 const DIAGNOSTICS_VARIABLES: ReadonlySet<string> = new Set([

@@ -1,4 +1,4 @@
-import { bytesOf, type Content } from '../../../base/content.ts'
+import { bytesOf, type Content } from '../../../base/data/content.ts'
 import type { ExpectedOutput } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation } from './invocation.ts'
 

@@ -1,4 +1,4 @@
-import type { SyncFiles } from '../../../base/sync-files.ts'
+import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 
 /** The reads that parsing a command line needs. A worker cannot `identify` the client's files. */

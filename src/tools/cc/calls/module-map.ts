@@ -1,4 +1,4 @@
-import { inFolder } from '../../../base/file-name.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import type { FileReader } from './local-files.ts'
 
 /** The compiled module interfaces (CMIs) of one gcc compile, as its module map names them. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { inFolder, isDevice } from '../../../base/file-name.ts'
+import { inFolder, isDevice } from '../../../base/paths/file-name.ts'
 import type { FileReader } from './local-files.ts'
 
 type Files = Pick<FileReader, 'identify'>

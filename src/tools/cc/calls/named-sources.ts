@@ -1,4 +1,4 @@
-import { isFileName } from '../../../base/file-name.ts'
+import { isFileName } from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
 import { matchOption } from '../option-allowlist/option.ts'
 import { inputKind } from './source-language.ts'

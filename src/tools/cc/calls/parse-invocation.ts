@@ -9,7 +9,7 @@ import {
   NULL_DEVICE,
   STDOUT_NAME,
   withSuffix,
-} from '../../../base/file-name.ts'
+} from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
 import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
 import { type CommandLine, parseCommandLine } from './command-line.ts'

@@ -1,4 +1,4 @@
-import { baseName, inFolder, withSuffix } from '../../../base/file-name.ts'
+import { baseName, inFolder, withSuffix } from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ClassifiedOption, CompileInvocation } from './invocation.ts'
 

@@ -1,6 +1,6 @@
 import { delimiter } from 'node:path'
-import { hasDotParts } from '../../../base/dot-parts.ts'
-import { baseName, inFolder } from '../../../base/file-name.ts'
+import { hasDotParts } from '../../../base/paths/dot-parts.ts'
+import { baseName, inFolder } from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
 import { choosesXcode } from '../toolchain/xcode-choice.ts'
 import { oversizedVariable } from './environment.ts'

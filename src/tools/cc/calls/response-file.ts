@@ -1,11 +1,11 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { inFolder } from '../../../base/file-name.ts'
 import {
   ARGUMENTS_MAX,
   COMPILE_ARGUMENTS_MAX_BYTES,
   RESPONSE_FILE_MAX_BYTES,
   RESPONSE_FILE_MAX_DEPTH,
-} from '../../../base/limits.ts'
+} from '../../../base/limits/limits.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import type { FileReader } from './local-files.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { AgingMap } from '../../../base/aging-map.ts'
-import { getOrInsert, oncePerObject } from '../../../base/memoize.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { getOrInsert, oncePerObject } from '../../../base/collections/memoize.ts'
 import type { OptionTable } from '../option-allowlist/option.ts'
 import type { ClassifiedOption } from './invocation.ts'
 

@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { baseName } from '../../../base/file-name.ts'
+import { baseName } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { Language } from './invocation.ts'

@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { inFolder } from '../../../base/file-name.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import { NEEDS_TREE } from '../cause-advice.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sanitizerLists } from '../includes/sanitizer-lists.ts'

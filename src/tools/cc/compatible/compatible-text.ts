@@ -1,4 +1,4 @@
-import { asBuffer } from '../../../base/bytes.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { pragmaLines } from '../preprocessed/pragma-lines.ts'
 import type { ShippableText } from '../preprocessed/shippable-text.ts'
 import { withKnownPlatforms } from './availability.ts'

@@ -1,5 +1,5 @@
-import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits.ts'
-import { added, fields, list, nullable, number, type Shaped, text } from '../../../base/shape.ts'
+import { added, fields, list, nullable, number, type Shaped, text } from '../../../base/data/shape.ts'
+import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
 import type { ProbeState } from './qualifications.ts'
 
 /** One probe of a peer's compiler for `--compatible`. */

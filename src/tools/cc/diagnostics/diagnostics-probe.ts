@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts'
-import { statStamp } from '../../../base/file-stamp.ts'
-import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits.ts'
+import { statStamp } from '../../../base/files/file-stamp.ts'
+import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'

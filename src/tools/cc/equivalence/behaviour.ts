@@ -1,6 +1,6 @@
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import { sha256 } from '../../../base/digest.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import { objectDigest } from '../../../toolchain/formats/object-formats.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
 import { inScratchFolder } from '../../../toolchain/scratch-folder.ts'

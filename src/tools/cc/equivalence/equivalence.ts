@@ -1,4 +1,4 @@
-import { sha256 } from '../../../base/digest.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'

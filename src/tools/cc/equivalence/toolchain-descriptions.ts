@@ -1,10 +1,14 @@
-import { AgingMap } from '../../../base/aging-map.ts'
+import { withDeadline } from '../../../base/async/deadline.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { withDeadline } from '../../../base/deadline.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { text } from '../../../base/data/shape.ts'
 import { HybridgridError, messageOf } from '../../../base/errors.ts'
-import { TOOLCHAIN_DESCRIPTION_MAX_BYTES, TOOLCHAIN_DESCRIPTION_MS, TOOLCHAINS_MAX } from '../../../base/limits.ts'
+import {
+  TOOLCHAIN_DESCRIPTION_MAX_BYTES,
+  TOOLCHAIN_DESCRIPTION_MS,
+  TOOLCHAINS_MAX,
+} from '../../../base/limits/limits.ts'
 import type { Logger } from '../../../base/log.ts'
-import { text } from '../../../base/shape.ts'
 import { type CodecFailure, frameCodec } from '../../../protocols/cbor.ts'
 import type { Mesh, MeshSession, PeerId } from '../../../protocols/mesh.ts'
 import { map, optional } from '../../../protocols/schema.ts'

@@ -1,4 +1,4 @@
-import { asBuffer } from '../../../base/bytes.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 
 /** What a group's process has printed for one source. Strings hold one byte in each character. */
 export interface SourceOutput {

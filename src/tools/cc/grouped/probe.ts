@@ -1,8 +1,8 @@
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
-import { makeFolder } from '../../../base/make-folder.ts'
-import type { ToolComponents } from '../../../scheduler/planning/tool.ts'
+import { makeFolder } from '../../../base/files/make-folder.ts'
+import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import type { ToolComponents } from '../../../execution/planning/tool.ts'
 import { groupCommand, type SharedCommand } from './group-command.ts'
 import { differenceOf, runGroup, type SourceResult } from './run-group.ts'
 

@@ -1,4 +1,4 @@
-import { absolutePath } from '../../../base/file-name.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { CPATH_MARK, type DefaultSearchPath } from './default-search-path.ts'

@@ -1,5 +1,5 @@
-import { absolutePath } from '../../../base/file-name.ts'
-import { isAmongDrives, UNKNOWN_DRIVE } from '../../../base/windows-path.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
+import { isAmongDrives, UNKNOWN_DRIVE } from '../../../base/paths/windows-path.ts'
 import type { SearchStart } from './directive-scan.ts'
 import { frameworkHeaders } from './frameworks.ts'
 import type { SearchFolder, SearchPath } from './search-path.ts'

@@ -1,5 +1,5 @@
-import { absolutePath } from '../../../base/file-name.ts'
-import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits.ts'
+import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits/limits.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'

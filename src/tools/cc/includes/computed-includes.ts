@@ -1,4 +1,4 @@
-import { INCLUDE_DEFINITIONS_MAX, INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
+import { INCLUDE_DEFINITIONS_MAX, INCLUDE_SCANS_MAX } from '../../../base/limits/limits.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import type { ComputedRequest, IncludeRequest } from './directive-scan.ts'

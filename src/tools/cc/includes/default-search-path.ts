@@ -1,5 +1,5 @@
-import type { Sha256Hex } from '../../../base/digest.ts'
-import { folderOf } from '../../../base/file-name.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
+import { folderOf } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { isAppleTarget } from '../calls/call-target.ts'
 import { INCLUDE_VARIABLES } from '../calls/environment.ts'

@@ -1,4 +1,4 @@
-import { tidyPath } from '../../../base/file-name.ts'
+import { tidyPath } from '../../../base/paths/file-name.ts'
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 

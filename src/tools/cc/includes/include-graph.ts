@@ -1,5 +1,5 @@
-import { tidyPath } from '../../../base/file-name.ts'
-import { PairMap } from '../../../base/pair-map.ts'
+import { PairMap } from '../../../base/collections/pair-map.ts'
+import { tidyPath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'

@@ -1,5 +1,4 @@
-import { AgingMap } from '../../../base/aging-map.ts'
-import { absolutePath } from '../../../base/file-name.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
 import {
   INCLUDE_COMPUTED_ROUNDS_MAX,
   INCLUDE_GRAPH_FILES_MAX,
@@ -7,7 +6,8 @@ import {
   INCLUDE_PATHS_MAX,
   INCLUDE_SCANS_MAX,
   SEARCH_ANSWERS_MAX,
-} from '../../../base/limits.ts'
+} from '../../../base/limits/limits.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { FAMILIES } from '../families/families.ts'

@@ -1,5 +1,5 @@
-import { asBuffer } from '../../../base/bytes.ts'
-import { absolutePath } from '../../../base/file-name.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import { type BitstreamRecord, bitstreamRecords } from '../../../toolchain/formats/bitstream-records.ts'

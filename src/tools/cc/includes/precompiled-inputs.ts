@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts'
-import { absolutePath } from '../../../base/file-name.ts'
-import { PRECOMPILED_ANSWERS_MAX } from '../../../base/limits.ts'
+import { PRECOMPILED_ANSWERS_MAX } from '../../../base/limits/limits.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { Language } from '../calls/invocation.ts'

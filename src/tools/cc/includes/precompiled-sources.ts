@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
-import { AgingMap } from '../../../base/aging-map.ts'
-import { PRECOMPILED_KNOWN_MAX } from '../../../base/cache-limits.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { PRECOMPILED_KNOWN_MAX } from '../../../base/limits/cache-limits.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
 import type { Language } from '../calls/invocation.ts'

@@ -1,5 +1,5 @@
-import { REPORTED_INCLUDES_AT_ONCE_MAX, REPORTED_INCLUDES_TEXT_MAX_BYTES } from '../../../base/limits.ts'
-import { Slots } from '../../../base/slots.ts'
+import { Slots } from '../../../base/async/slots.ts'
+import { REPORTED_INCLUDES_AT_ONCE_MAX, REPORTED_INCLUDES_TEXT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'

@@ -1,5 +1,5 @@
-import { INCLUDE_FILE_REQUESTS_MAX } from '../../../base/limits.ts'
-import { listOf } from '../../../base/list-of.ts'
+import { listOf } from '../../../base/data/list-of.ts'
+import { INCLUDE_FILE_REQUESTS_MAX } from '../../../base/limits/limits.ts'
 import type {
   ComputedForm,
   ComputedRequest,

@@ -1,5 +1,5 @@
-import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { BatchCheck, type StatBatch } from '../../../inputs/batch-checks.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'

@@ -1,4 +1,4 @@
-import { INCLUDE_SCANS_MAX } from '../../../base/limits.ts'
+import { INCLUDE_SCANS_MAX } from '../../../base/limits/limits.ts'
 import type { Fact } from '../../../inputs/path-table.ts'
 import { visitDirectives } from './directive-lines.ts'
 import type { DirectiveScan, IncludePurpose, SearchStart } from './directive-scan.ts'

@@ -1,4 +1,4 @@
-import { INCLUDE_FILE_REQUESTS_MAX } from '../../../base/limits.ts'
+import { INCLUDE_FILE_REQUESTS_MAX } from '../../../base/limits/limits.ts'
 import type {
   ComputedRequest,
   DirectiveScan,

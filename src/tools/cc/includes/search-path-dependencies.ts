@@ -1,4 +1,4 @@
-import { absolutePath, folderOf } from '../../../base/file-name.ts'
+import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 

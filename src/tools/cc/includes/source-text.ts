@@ -1,4 +1,4 @@
-import { asBuffer } from '../../../base/bytes.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 
 const GCC_SPLICE = /\\[ \t\v\f\0]*\r?\n/g
 /** clang also ends lines with a lone CR or with LF CR, and does not treat NUL as whitespace here. */

@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { isNormalPath } from '../../../base/normal-path.ts'
+import { isNormalPath } from '../../../base/paths/normal-path.ts'
 
 /** Whether a header is under `/usr`, so that its path does not depend on the project's directory. */
 export function isSystemHeader(path: string): boolean {

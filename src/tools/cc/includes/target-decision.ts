@@ -1,4 +1,4 @@
-import { absolutePath, folderOf } from '../../../base/file-name.ts'
+import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 import { driverCommands } from '../toolchain/driver-commands.ts'
 import { decisionIn, mayCallLibgccAtomics } from '../toolchain/driver-decision.ts'

@@ -1,4 +1,4 @@
-import { PATH_MAX_BYTES } from '../../../base/limits.ts'
+import { PATH_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inertRanges, isInert } from './inert-text.ts'
 import type { ScanFindings } from './scan-findings.ts'
 import { isBlank, isNewline, isWord } from './source-text.ts'

@@ -1,4 +1,4 @@
-import { asBuffer } from '../../../base/bytes.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { commentEnd, isInNumber, lineEnd, literalEnd } from './inert-text.ts'
 import { readingsOf } from './source-text.ts'
 

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
-import { asBuffer } from '../../../base/bytes.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { movedPath, type PathMap } from '../../shared/path-map.ts'
 import type { DirectoryFacts } from './movable.ts'
 

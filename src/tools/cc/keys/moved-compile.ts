@@ -1,5 +1,5 @@
-import { asBuffer } from '../../../base/bytes.ts'
-import { loaded } from '../../../base/content.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
+import { loaded } from '../../../base/data/content.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { decompressedSections, type ElfSection, elfSections } from '../../../toolchain/formats/elf.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'

@@ -1,4 +1,4 @@
-import { isBelow } from '../../../base/is-below.ts'
+import { isBelow } from '../../../base/paths/is-below.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type DirectoryFacts, prefixMaps } from './movable.ts'

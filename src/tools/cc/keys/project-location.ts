@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { inFolder } from '../../../base/file-name.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { plainForm, ROOT_SEPARATOR, type StoredForm } from '../../../cache/lookup.ts'
 import { belowRoot, movedOutputs, movedPath } from '../../shared/path-map.ts'

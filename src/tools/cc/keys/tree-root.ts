@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type { InputTree } from '../../../action/input-tree.ts'
 import { Tree } from '../../../action/tree.ts'
-import { isPrecompiledName } from '../../../base/file-name.ts'
+import { isPrecompiledName } from '../../../base/paths/file-name.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 
 /**

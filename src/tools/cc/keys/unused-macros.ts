@@ -1,5 +1,5 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
-import { isPrecompiledName } from '../../../base/file-name.ts'
+import { isPrecompiledName } from '../../../base/paths/file-name.ts'
 import { readingsWithoutComments } from '../includes/without-comments.ts'
 import type { DirectoryFacts } from './movable.ts'
 

@@ -1,4 +1,4 @@
-import { inFolder, isDevice, isFileName } from '../../../base/file-name.ts'
+import { inFolder, isDevice, isFileName } from '../../../base/paths/file-name.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { isConfigureTest } from '../calls/configure-test.ts'
 import type { CompilerCall } from '../calls/invocation.ts'

@@ -1,5 +1,5 @@
-import { asBuffer } from '../../../base/bytes.ts'
-import type { Sha256Hex } from '../../../base/digest.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
 import { readLinkerScript, type ScriptInput, scriptWords } from './linker-script.ts'

@@ -1,4 +1,4 @@
-import { absolutePath, folderOf, isDevice } from '../../../base/file-name.ts'
+import { absolutePath, folderOf, isDevice } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { joinedPath } from '../includes/header-name.ts'

@@ -1,4 +1,4 @@
-import { asBuffer, unlessMalformed } from '../../../base/bytes.ts'
+import { asBuffer, unlessMalformed } from '../../../base/data/bytes.ts'
 import { ElfReader, isElf } from '../../../toolchain/formats/elf.ts'
 
 /** The name and dependencies of a shared object. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { inflateSync, zstdDecompressSync } from 'node:zlib'
-import type { Sha256Hex } from '../../../base/digest.ts'
-import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
+import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { type ElfSection, elfSections } from '../../../toolchain/formats/elf.ts'
 
 /** What matters about gcc's bytecode in an object or a partition. */

@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { baseName } from '../../../base/file-name.ts'
+import { baseName } from '../../../base/paths/file-name.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 
 /** A call by which gcc's lto-wrapper compiles one partition (LTRANS). The calls of one link differ only in the number. */

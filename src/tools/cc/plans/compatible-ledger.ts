@@ -1,5 +1,5 @@
-import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
 
 const ENTRIES_MAX = 256
 /** The decay of the moving average per compile. */

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts'
 import type { ClockUse } from '../../../cache/cacheable.ts'
-import type { LauncherHello } from '../../../scheduler/calls/launcher-connection.ts'
+import type { LauncherHello } from '../../../execution/calls/launcher-connection.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 

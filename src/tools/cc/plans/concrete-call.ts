@@ -1,4 +1,4 @@
-import type { Call } from '../../../scheduler/calls/call.ts'
+import type { Call } from '../../../execution/calls/call.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { withDeploymentTarget } from '../calls/deployment-target.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'

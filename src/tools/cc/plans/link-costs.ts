@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/aging-map.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
 
 const MIB = 1024 * 1024
 /** Asking the driver and checking the system's libraries takes a third of this for a new link. */

@@ -1,4 +1,4 @@
-import type { ChildResult } from '../../../scheduler/calls/launcher-connection.ts'
+import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 

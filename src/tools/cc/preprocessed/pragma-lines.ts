@@ -1,5 +1,5 @@
-import { asBuffer } from '../../../base/bytes.ts'
-import { oncePerObject } from '../../../base/memoize.ts'
+import { oncePerObject } from '../../../base/collections/memoize.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 
 /** Each occurrence of `pragma` in preprocessed source, with the rest of its line. Several checks share this one search. */
 export const pragmaLines = oncePerObject((output: Uint8Array): readonly string[] => {

@@ -1,5 +1,5 @@
-import { sha256 } from '../../../base/digest.ts'
-import { SDK_SETTINGS_MAX_BYTES } from '../../../base/limits.ts'
+import { sha256 } from '../../../base/data/digest.ts'
+import { SDK_SETTINGS_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Sdk } from '../../../protocols/compile.ts'
 import type { ClassifiedOption } from '../calls/invocation.ts'
 

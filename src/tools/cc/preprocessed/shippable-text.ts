@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { asBuffer } from '../../../base/bytes.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isPreprocessed } from '../calls/source-language.ts'

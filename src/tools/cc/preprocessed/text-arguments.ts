@@ -1,5 +1,5 @@
-import { baseName, isFileName, withSuffix } from '../../../base/file-name.ts'
-import { ARGUMENTS_MAX } from '../../../base/limits.ts'
+import { ARGUMENTS_MAX } from '../../../base/limits/limits.ts'
+import { baseName, isFileName, withSuffix } from '../../../base/paths/file-name.ts'
 import type { Sdk } from '../../../protocols/compile.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation, OptionStage } from '../calls/invocation.ts'

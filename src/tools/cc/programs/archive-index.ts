@@ -1,5 +1,5 @@
-import { asBuffer, unlessMalformed } from '../../../base/bytes.ts'
-import { INPUT_MAX_BYTES } from '../../../base/limits.ts'
+import { asBuffer, unlessMalformed } from '../../../base/data/bytes.ts'
+import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { readArchive } from '../../../toolchain/formats/archive.ts'
 import { ElfReader, isElf } from '../../../toolchain/formats/elf.ts'
 

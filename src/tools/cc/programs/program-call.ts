@@ -1,6 +1,6 @@
 import { withCause } from '../../../action/local-reason.ts'
-import { baseName, isDevice, isFileName, withSuffix } from '../../../base/file-name.ts'
-import { OUTPUTS_MAX } from '../../../base/limits.ts'
+import { OUTPUTS_MAX } from '../../../base/limits/limits.ts'
+import { baseName, isDevice, isFileName, withSuffix } from '../../../base/paths/file-name.ts'
 import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { LOCAL_REASONS } from '../../reasons.ts'

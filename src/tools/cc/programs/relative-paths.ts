@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { isInstalled } from '../../../action/shown-paths.ts'
-import { amongDrives } from '../../../base/windows-path.ts'
+import { amongDrives } from '../../../base/paths/windows-path.ts'
 
 /** The parts of a call that contain paths. */
 interface CallPaths {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { isInstalled } from '../../../action/shown-paths.ts'
-import { isBelow } from '../../../base/is-below.ts'
+import { isBelow } from '../../../base/paths/is-below.ts'
 import type { SharingAdvice } from '../../../cache/miss-reason.ts'
 import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
 import { FAMILIES } from '../families/families.ts'

@@ -1,8 +1,8 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { ifThere } from '../../../base/if-there.ts'
-import { isBelow } from '../../../base/is-below.ts'
-import { namesIn } from '../../../base/names-in.ts'
+import { ifThere } from '../../../base/files/if-there.ts'
+import { namesIn } from '../../../base/files/names-in.ts'
+import { isBelow } from '../../../base/paths/is-below.ts'
 
 /**
  * Compilers match prefix maps as text, so that of `build` also renames `buildinfo.c`. Returns the sources and directories

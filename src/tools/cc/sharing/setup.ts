@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
-import { ifThere } from '../../../base/if-there.ts'
-import { isBelow } from '../../../base/is-below.ts'
-import { fields, text } from '../../../base/shape.ts'
-import { projectRoot, systemMarkerFiles } from '../../../scheduler/privacy/marker.ts'
+import { fields, text } from '../../../base/data/shape.ts'
+import { ifThere } from '../../../base/files/if-there.ts'
+import { isBelow } from '../../../base/paths/is-below.ts'
+import { projectRoot, systemMarkerFiles } from '../../../execution/privacy/marker.ts'
 import type { SharingRequest, SharingSetup } from '../../definition.ts'
 import { renamedNeighbours } from './neighbours.ts'
 

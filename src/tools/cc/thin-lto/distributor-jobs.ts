@@ -1,5 +1,5 @@
-import { parseJson } from '../../../base/json.ts'
-import { fields, list, text } from '../../../base/shape.ts'
+import { parseJson } from '../../../base/data/json.ts'
+import { fields, list, text } from '../../../base/data/shape.ts'
 import { type BackendFiles, type BackendOptions, TRIPLE } from './backend-args.ts'
 
 export interface DistributorJobs {

@@ -1,4 +1,4 @@
-import { unlessMalformed } from '../../../base/bytes.ts'
+import { unlessMalformed } from '../../../base/data/bytes.ts'
 import { BITCODE_MAGIC, type Block, ENTER_BLOCK, enterBlock } from '../../../toolchain/formats/bitstream.ts'
 import { PLAIN_RECORD, RecordReader } from '../../../toolchain/formats/bitstream-records.ts'
 import { type BitcodeRecord, readRecords, writeRecords } from './records.ts'

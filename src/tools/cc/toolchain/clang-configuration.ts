@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import { CONFIGURATION_FILES_MAX } from '../../../base/limits.ts'
+import { CONFIGURATION_FILES_MAX } from '../../../base/limits/limits.ts'
 import { disk } from '../../../inputs/reads.ts'
 
 /** The configuration files that clang has read, from its output for `-v`. */

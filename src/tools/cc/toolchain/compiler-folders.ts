@@ -1,5 +1,5 @@
 import { isAbsolute, join } from 'node:path'
-import { CONDA_ENVIRONMENTS_MAX } from '../../../base/limits.ts'
+import { CONDA_ENVIRONMENTS_MAX } from '../../../base/limits/limits.ts'
 import { disk } from '../../../inputs/reads.ts'
 
 /**

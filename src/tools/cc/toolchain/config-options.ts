@@ -1,4 +1,4 @@
-import { oncePerObject } from '../../../base/memoize.ts'
+import { oncePerObject } from '../../../base/collections/memoize.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import type { CompilerCall } from '../calls/invocation.ts'

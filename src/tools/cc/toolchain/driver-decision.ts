@@ -1,4 +1,4 @@
-import { type Sha256Hex, sha256 } from '../../../base/digest.ts'
+import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Language } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'

@@ -1,6 +1,6 @@
 import { delimiter, dirname, isAbsolute } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
-import { DRIVER_RUNS_MAX, QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { DRIVER_RUNS_MAX, QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { disk, type Reads } from '../../../inputs/reads.ts'
 import { type ConfigFolder, haveSameConfigFiles, listConfigFolder } from '../../../toolchain/config-folders.ts'

@@ -1,15 +1,15 @@
 import { isAbsolute } from 'node:path'
-import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { sha256 } from '../../../base/digest.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { getOrInsert, memoize, oncePerObject } from '../../../base/collections/memoize.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import {
   DRIVER_RUNS_MAX,
   HARMLESS_VALUES_MAX,
   OBSERVED_VARIABLES_MAX,
   QUERY_RETRY_MS,
   SEARCH_ANSWERS_MAX,
-} from '../../../base/limits.ts'
-import { getOrInsert, memoize, oncePerObject } from '../../../base/memoize.ts'
+} from '../../../base/limits/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { Variables } from '../../../inputs/variables.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'

@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path'
-import { oncePerObject } from '../../../base/memoize.ts'
+import { oncePerObject } from '../../../base/collections/memoize.ts'
 import { isAppleTarget, targetOf } from '../calls/call-target.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'

@@ -1,4 +1,4 @@
-import { oncePerObject } from '../../../base/memoize.ts'
+import { oncePerObject } from '../../../base/collections/memoize.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import type { ToolchainInventory } from '../../../toolchain/shipping/inventory.ts'
 import { parseCommandLine } from '../calls/command-line.ts'

@@ -1,4 +1,4 @@
-import type { Sha256Hex } from '../../../base/digest.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { objectDigest } from '../../../toolchain/formats/object-formats.ts'
 import type { ToolchainKind } from '../../../toolchain/toolchain-kind.ts'
 import { type ProbeComponents, runProbe, type ToolchainProbe } from '../../../toolchain/toolchain-probe.ts'

@@ -1,5 +1,5 @@
 import { delimiter, isAbsolute } from 'node:path'
-import { QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'

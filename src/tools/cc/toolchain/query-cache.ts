@@ -1,6 +1,6 @@
-import { AgingMap } from '../../../base/aging-map.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { QUERY_RETRY_MS } from '../../../base/limits.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
 
 interface Entry<T> {
   readonly askedAt: number

@@ -1,8 +1,8 @@
 import { isAbsolute } from 'node:path'
-import { sha256 } from '../../../base/digest.ts'
-import { inFolder } from '../../../base/file-name.ts'
-import { statStamp } from '../../../base/file-stamp.ts'
-import { isSettled } from '../../../base/settled.ts'
+import { sha256 } from '../../../base/data/digest.ts'
+import { statStamp } from '../../../base/files/file-stamp.ts'
+import { isSettled } from '../../../base/files/settled.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { driverFolders } from '../../../toolchain/program-folders.ts'
 

@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path'
-import { getOrInsert } from '../../../base/memoize.ts'
+import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'

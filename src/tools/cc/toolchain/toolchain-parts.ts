@@ -1,5 +1,5 @@
 import { basename, dirname, isAbsolute, join } from 'node:path'
-import { tidyPath } from '../../../base/file-name.ts'
+import { tidyPath } from '../../../base/paths/file-name.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { compilerLibraries, preferredLibraries } from '../../../toolchain/compiler-libraries.ts'
 import { type ConfigFolder, listConfigFolder } from '../../../toolchain/config-folders.ts'

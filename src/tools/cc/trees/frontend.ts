@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { folderOf } from '../../../base/file-name.ts'
+import { folderOf } from '../../../base/paths/file-name.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { joinedPath } from '../includes/header-name.ts'
 

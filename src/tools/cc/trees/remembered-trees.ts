@@ -1,5 +1,5 @@
-import { AgingMap } from '../../../base/aging-map.ts'
-import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits.ts'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { type ExaminedPaths, ungrouped } from './closure-tree.ts'
 

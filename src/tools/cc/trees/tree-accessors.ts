@@ -1,4 +1,4 @@
-import { sha256 } from '../../../base/digest.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import {
   type PathState,
   seenFile,
@@ -6,7 +6,7 @@ import {
   seenNothing,
   seenSomeFolder,
   unclear,
-} from '../../../base/path-states.ts'
+} from '../../../base/files/path-states.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { FileEntry, Folder } from '../../../inputs/entries.ts'
 import type { Reads } from '../../../inputs/reads.ts'

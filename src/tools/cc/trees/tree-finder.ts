@@ -1,5 +1,5 @@
 import { Tree } from '../../../action/tree.ts'
-import { absolutePath } from '../../../base/file-name.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { fileRoute } from '../../../inputs/routes.ts'

@@ -1,4 +1,4 @@
-import { amongDrives, fromDrives, isOnDrive } from '../../../base/windows-path.ts'
+import { amongDrives, fromDrives, isOnDrive } from '../../../base/paths/windows-path.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { FAMILIES } from '../families/families.ts'

@@ -1,4 +1,4 @@
-import { isNormalPath } from '../../../base/normal-path.ts'
+import { isNormalPath } from '../../../base/paths/normal-path.ts'
 import { PTXAS_OPTIONS } from '../options.ts'
 
 /** A run of cicc or ptxas that reads and writes only the files that it names. */

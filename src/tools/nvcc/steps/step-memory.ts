@@ -1,4 +1,4 @@
-import { untilAborted } from '../../../base/until-aborted.ts'
+import { untilAborted } from '../../../base/async/until-aborted.ts'
 
 /** Keeps the steps that run on this machine within its memory. One step may always run. */
 export class StepMemory {

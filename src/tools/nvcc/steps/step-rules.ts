@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { WorkerRules } from '../../../scheduler/worker/worker-rules.ts'
-import { refused } from '../../../scheduler/worker/worker-tool.ts'
+import type { WorkerRules } from '../../../worker/worker-rules.ts'
+import { refused } from '../../../worker/worker-tool.ts'
 import { partOf } from '../toolkit.ts'
 import { parseDeviceStep } from './device-step.ts'
 

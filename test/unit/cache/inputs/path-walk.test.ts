@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ROOT_OF_DRIVES } from '../../../../src/base/system-sync-files.ts'
+import { ROOT_OF_DRIVES } from '../../../../src/base/files/system-sync-files.ts'
 import { PathWalk } from '../../../../src/cache/inputs/path-walk.ts'
 
 const linkTo = (link: string) => ({ ...ROOT_OF_DRIVES, kind: 'other', link }) as const

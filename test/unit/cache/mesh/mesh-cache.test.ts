@@ -9,7 +9,7 @@ import {
   CACHE_REPLICAS_ASKED,
   CACHE_WAIT_MS,
   WAIT_BUDGET_INITIAL_MS,
-} from '../../../../src/base/cache-limits.ts'
+} from '../../../../src/base/limits/cache-limits.ts'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import type { Found } from '../../../../src/cache/mesh/mesh-cache.ts'
 import { type BenchNode, MeshCacheBench, NEVER, writesMain } from '../mesh-cache-rig.ts'

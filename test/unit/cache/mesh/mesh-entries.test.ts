@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { ENTRY_ASKS_AT_ONCE_MAX } from '../../../../src/base/limits.ts'
+import { ENTRY_ASKS_AT_ONCE_MAX } from '../../../../src/base/limits/limits.ts'
 import { blobDigest } from '../../../../src/cache/digest.ts'
 import { type EntryName, entryKey, entryResult } from '../../../../src/cache/entry.ts'
 import { LocalEntries } from '../../../../src/cache/gateway-store.ts'

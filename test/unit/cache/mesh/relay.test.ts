@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { decode } from 'cborg'
-import { CACHE_RELAY_KEPT_MS } from '../../../../src/base/cache-limits.ts'
+import { CACHE_RELAY_KEPT_MS } from '../../../../src/base/limits/cache-limits.ts'
 import { storeEntry } from '../../../../src/cache/mesh/cache-entry.ts'
 import { askToRelay } from '../../../../src/cache/mesh/replica-calls.ts'
 import { signedResult } from '../../../../src/cache/mesh/signatures.ts'

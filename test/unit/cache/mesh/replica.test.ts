@@ -8,7 +8,7 @@ import {
   CACHE_STORE_MS,
   CACHE_STORES_PER_PEER_BYTES,
   CACHE_STORES_WINDOW_MS,
-} from '../../../../src/base/cache-limits.ts'
+} from '../../../../src/base/limits/cache-limits.ts'
 import type { ActionResult } from '../../../../src/cache/action-result.ts'
 import { encodeActionResult } from '../../../../src/cache/action-result-codec.ts'
 import { type ActionKey, blobDigest } from '../../../../src/cache/digest.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CACHE_SHARES_AT_ONCE_MAX, CACHE_SHARES_QUEUED_MAX } from '../../../../src/base/cache-limits.ts'
+import { CACHE_SHARES_AT_ONCE_MAX, CACHE_SHARES_QUEUED_MAX } from '../../../../src/base/limits/cache-limits.ts'
 import { ShareQueue } from '../../../../src/cache/mesh/share-queue.ts'
 import { settle } from '../../../sim/clock.ts'
 import { keyOf } from '../actions.ts'

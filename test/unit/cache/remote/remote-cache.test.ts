@@ -4,8 +4,8 @@ import {
   WAIT_BUDGET_INITIAL_MS,
   WAIT_BUDGET_MAX_MS,
   WAIT_BUDGET_REFILL_SHARE,
-} from '../../../../src/base/cache-limits.ts'
-import { PREFETCH_LIST_KEYS, STORAGE_PAUSE_MS } from '../../../../src/base/storage-limits.ts'
+} from '../../../../src/base/limits/cache-limits.ts'
+import { PREFETCH_LIST_KEYS, STORAGE_PAUSE_MS } from '../../../../src/base/limits/storage-limits.ts'
 import { type Bucket, parseBucketUrl, StorageError } from '../../../../src/cache/remote/bucket.ts'
 import { NOT_SHARED } from '../../../../src/cache/sharing.ts'
 import { SimClock } from '../../../sim/clock.ts'

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../src/base/clock.ts'
-import { bytesOf } from '../../../../src/base/content.ts'
-import { sha256 } from '../../../../src/base/digest.ts'
+import { bytesOf } from '../../../../src/base/data/content.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { CompileCache } from '../../../../src/cache/compile-cache.ts'
 import type { CompileResult } from '../../../../src/cache/compile-result.ts'

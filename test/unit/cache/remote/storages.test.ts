@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { encode } from 'cborg'
-import { sha256 } from '../../../../src/base/digest.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { type Bucket, StorageError } from '../../../../src/cache/remote/bucket.ts'
 import { Storages } from '../../../../src/cache/remote/storages.ts'

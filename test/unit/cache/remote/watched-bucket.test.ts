@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { STORAGE_FAILURES_MAX, STORAGE_READABLE_MS } from '../../../../src/base/limits/storage-limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
-import { STORAGE_FAILURES_MAX, STORAGE_READABLE_MS } from '../../../../src/base/storage-limits.ts'
 import { type Bucket, StorageError } from '../../../../src/cache/remote/bucket.ts'
 import { WatchedBucket } from '../../../../src/cache/remote/watched-bucket.ts'
 import { SimClock } from '../../../sim/clock.ts'

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { unsafeNode } from '../../../../src/cli/build/unsafe-node.ts'
-import { MARKER_NAME } from '../../../../src/scheduler/privacy/marker.ts'
+import { MARKER_NAME } from '../../../../src/execution/privacy/marker.ts'
 
 test('a private build bypasses the peers and cache of a node from before the upgrade', async (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'hg-unsafe-'))

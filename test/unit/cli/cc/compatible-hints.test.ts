@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { sha256 } from '../../../../src/base/digest.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import { type CompatibleView, compatibleHints } from '../../../../src/cli/cc/compatible-hints.ts'
 import { installClang } from '../../../../src/cli/cc/install-clang.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/protocols/announcement-codec.ts'

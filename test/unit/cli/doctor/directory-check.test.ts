@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { seenLocally } from '../../../../src/base/path-states.ts'
+import { seenLocally } from '../../../../src/base/files/path-states.ts'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
 import { checkDirectory } from '../../../../src/cli/doctor/directory-check.ts'
 

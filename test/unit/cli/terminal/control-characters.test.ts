@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
-import { printable, printableLines } from '../../../../src/base/printable.ts'
+import { printable, printableLines } from '../../../../src/base/data/printable.ts'
 import { ProgressLine } from '../../../../src/cli/build/progress-line.ts'
 import { jobsTable } from '../../../../src/cli/commands/jobs.ts'
 import { shownLine } from '../../../../src/cli/commands/node-logs.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { nearest } from '../../../../src/base/nearest.ts'
+import { nearest } from '../../../../src/base/data/nearest.ts'
 import { summaryLine } from '../../../../src/cli/build/build-summary.ts'
 import { nodeBanner } from '../../../../src/cli/nodes/node-banner.ts'
 import { textTable } from '../../../../src/cli/terminal/text-table.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { NetworkInterfaceInfo } from 'node:os'
 import { suite, test } from 'node:test'
 import { multiaddr } from '@multiformats/multiaddr'
-import { ADDRESSES_PER_PEER_MAX } from '../../../../src/base/limits.ts'
+import { ADDRESSES_PER_PEER_MAX } from '../../../../src/base/limits/limits.ts'
 import {
   AddressError,
   announcedAddresses,

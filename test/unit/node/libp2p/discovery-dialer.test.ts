@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DIALS_AT_ONCE, PEERS_MAX, REDIAL_FOR_MS, REDIAL_MAX_MS, REDIAL_MIN_MS } from '../../../../src/base/limits.ts'
+import {
+  DIALS_AT_ONCE,
+  PEERS_MAX,
+  REDIAL_FOR_MS,
+  REDIAL_MAX_MS,
+  REDIAL_MIN_MS,
+} from '../../../../src/base/limits/limits.ts'
 import { mdnsServiceTag, searchIntervalMs } from '../../../../src/node/libp2p/discovery-mdns.ts'
 import { redialDelayMs } from '../../../../src/node/libp2p/redial-timing.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'

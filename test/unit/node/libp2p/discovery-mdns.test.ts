@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { repeat } from '../../../../src/base/async/repeat.ts'
 import { silentLog } from '../../../../src/base/log.ts'
-import { repeat } from '../../../../src/base/repeat.ts'
 import { MdnsDiscovery, mdnsServiceTag } from '../../../../src/node/libp2p/discovery-mdns.ts'
 import type { Advertisement } from '../../../../src/node/libp2p/mdns-message.ts'
 import type { MdnsSocketsComponents, Sender } from '../../../../src/node/libp2p/mdns-sockets.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
-import { PEERS_MAX } from '../../../../src/base/limits.ts'
+import { PEERS_MAX } from '../../../../src/base/limits/limits.ts'
 import { peerSignatures } from '../../../../src/node/libp2p/peer-signatures.ts'
 
 const BYTES = Buffer.from('a statement')

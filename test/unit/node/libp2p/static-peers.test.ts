@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PEERS_WANTED, RESOLVE_INTERVAL_MS } from '../../../../src/base/discovery-limits.ts'
+import { PEERS_WANTED, RESOLVE_INTERVAL_MS } from '../../../../src/base/limits/discovery-limits.ts'
 import { nameIn, parsePeerAddress, tcpAddress } from '../../../../src/node/libp2p/discovery-addresses.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { node } from './dialing-node.ts'

@@ -6,8 +6,8 @@ import {
   SUGGESTED_AGAIN_MS,
   SUGGESTED_DIAL_INTERVAL_MS,
   SUGGESTED_DIALS_BURST,
-} from '../../../../src/base/discovery-limits.ts'
-import { PEERS_MAX, REDIAL_MAX_MS } from '../../../../src/base/limits.ts'
+} from '../../../../src/base/limits/discovery-limits.ts'
+import { PEERS_MAX, REDIAL_MAX_MS } from '../../../../src/base/limits/limits.ts'
 import { addressesFromMember, dialableAddresses } from '../../../../src/node/libp2p/discovery-addresses.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { SimRandom } from '../../../sim/random.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../../../src/base/limits.ts'
+import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { UnreachedPeers } from '../../../../src/node/libp2p/unreached-peers.ts'
 import { SimClock } from '../../../sim/clock.ts'

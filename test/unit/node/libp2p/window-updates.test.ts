@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { StreamState, YamuxStream } from '@chainsafe/libp2p-yamux/stream'
 import type { Logger } from '@libp2p/interface'
-import { STREAM_WINDOW_BYTES } from '../../../../src/base/limits.ts'
+import { STREAM_WINDOW_BYTES } from '../../../../src/base/limits/limits.ts'
 import { rareWindowUpdates } from '../../../../src/node/libp2p/libp2p-session.ts'
 
 const log: Logger = Object.assign(() => undefined, {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { cpuQuota } from '../../../../src/base/cpu-quota.ts'
+import { cpuQuota } from '../../../../src/base/system/cpu-quota.ts'
 import { system, VERSION_1, VERSION_2 } from './control-group-files.ts'
 
 test('version 2: the quota of the own group, and the time that it has used', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { cpus } from 'node:os'
 import { test } from 'node:test'
-import { ANNOUNCE_INTERVAL_MS, SLOTS_MAX } from '../../../../src/base/limits.ts'
+import { ANNOUNCE_INTERVAL_MS, SLOTS_MAX } from '../../../../src/base/limits/limits.ts'
 import { machineCpu } from '../../../../src/node/machine/machine-cpu.ts'
 import { MachineLoad } from '../../../../src/node/machine/machine-load.ts'
 import { SimClock } from '../../../sim/clock.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { totalmem } from 'node:os'
 import { test } from 'node:test'
-import { memoryLimits } from '../../../../src/base/memory-limit.ts'
+import { memoryLimits } from '../../../../src/base/system/memory-limit.ts'
 import { machineMemory, memoryBytes } from '../../../../src/node/machine/machine-memory.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { system, VERSION_1, VERSION_2 } from './control-group-files.ts'

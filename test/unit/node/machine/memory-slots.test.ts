@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Slots } from '../../../../src/base/slots.ts'
+import { Slots } from '../../../../src/base/async/slots.ts'
 import { MemorySlots, PEAKS_KEPT_MS } from '../../../../src/node/machine/memory-slots.ts'
 
 const MIB = 1024 ** 2

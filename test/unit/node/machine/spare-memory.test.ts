@@ -7,7 +7,7 @@ import {
   SPARE_MEMORY_LOOK_MS,
   SPARE_MEMORY_MIN_BYTES,
   SPARE_MEMORY_REST_MS,
-} from '../../../../src/base/idle-limits.ts'
+} from '../../../../src/base/limits/idle-limits.ts'
 import { HEAP_FLAGS } from '../../../../src/cli/package-folder.ts'
 import { heapMaxBytes, returnSpareMemory } from '../../../../src/node/machine/spare-memory.ts'
 import { SimClock } from '../../../sim/clock.ts'

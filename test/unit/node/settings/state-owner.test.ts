@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { machineId } from '../../../../src/base/machine-id.ts'
+import { machineId } from '../../../../src/base/system/machine-id.ts'
 import { identityFile } from '../../../../src/node/settings/state-owner.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'hg-owner-'))

@@ -7,7 +7,7 @@ import { inProcessSessions } from '../../../../src/protocols/in-process-sessions
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { AnnouncementRecipients } from '../../../../src/scheduler/peers/announcement-recipients.ts'
 import { SimClock } from '../../../sim/clock.ts'
-import { GCC } from '../worker/worker-rig.ts'
+import { GCC } from '../../worker/worker-rig.ts'
 import { announcementOf } from './announcements.ts'
 
 const DRIVERS = ['/usr/bin/gcc', '/usr/lib/llvm-19/bin/clang-tidy']

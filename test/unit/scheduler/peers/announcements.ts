@@ -1,4 +1,4 @@
-import { sha256 } from '../../../../src/base/digest.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import type { Announcement } from '../../../../src/protocols/announcement.ts'
 import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
 

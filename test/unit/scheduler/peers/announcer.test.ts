@@ -8,7 +8,7 @@ import {
   ANNOUNCE_WRITE_MS,
   ANNOUNCEMENT_MAX_BYTES,
   NEWS_OF_LOAD_MS,
-} from '../../../../src/base/limits.ts'
+} from '../../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { ANNOUNCE_PROTOCOL } from '../../../../src/protocols/announcement.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/protocols/announcement-codec.ts'

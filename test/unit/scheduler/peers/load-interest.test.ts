@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LOAD_ANNOUNCED_MS, LOAD_INTEREST_MS } from '../../../../src/base/idle-limits.ts'
+import { LOAD_ANNOUNCED_MS, LOAD_INTEREST_MS } from '../../../../src/base/limits/idle-limits.ts'
 import { LoadInterest } from '../../../../src/scheduler/peers/load-interest.ts'
 import { SimClock } from '../../../sim/clock.ts'
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ANNOUNCE_RESTING_MAX_MS } from '../../../../src/base/idle-limits.ts'
+import { ANNOUNCE_RESTING_MAX_MS } from '../../../../src/base/limits/idle-limits.ts'
 import {
   ANNOUNCE_INTERVAL_MS,
   PEER_GONE_MS,
   PEER_QUIET_MS,
   PEER_RECONNECT_MS,
   PEERS_MAX,
-} from '../../../../src/base/limits.ts'
+} from '../../../../src/base/limits/limits.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { PeerTable } from '../../../../src/scheduler/peers/peer-table.ts'
 import { REPUTATION_HALF_LIFE_MS } from '../../../../src/scheduler/peers/reputation.ts'

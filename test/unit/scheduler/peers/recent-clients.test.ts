@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { NEWS_OF_LOAD_MS } from '../../../../src/base/limits.ts'
+import { NEWS_OF_LOAD_MS } from '../../../../src/base/limits/limits.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { RecentClients } from '../../../../src/scheduler/peers/recent-clients.ts'
 import { SimClock } from '../../../sim/clock.ts'
-import { compiled, REQUEST, shipmentOf, workerBench } from '../worker/worker-rig.ts'
+import { compiled, REQUEST, shipmentOf, workerBench } from '../../worker/worker-rig.ts'
 
 const ADA = 'ada' as PeerId
 const WORKER = 'worker' as PeerId

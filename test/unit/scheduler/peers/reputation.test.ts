@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PEERS_MAX } from '../../../../src/base/limits.ts'
+import { PEERS_MAX } from '../../../../src/base/limits/limits.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { REPUTATION_HALF_LIFE_MS, Reputation } from '../../../../src/scheduler/peers/reputation.ts'
 

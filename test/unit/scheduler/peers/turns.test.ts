@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ANNOUNCE_RESTING_AT_ONCE, ANNOUNCE_RESTING_MAX_MS } from '../../../../src/base/idle-limits.ts'
-import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../../../src/base/limits.ts'
+import { ANNOUNCE_RESTING_AT_ONCE, ANNOUNCE_RESTING_MAX_MS } from '../../../../src/base/limits/idle-limits.ts'
+import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../../../src/base/limits/limits.ts'
 import { restMs, turnsOf } from '../../../../src/scheduler/peers/announcement-recipients.ts'
 
 test('in a small mesh everybody is told with each beat, in a large one each in turn', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { sha256 } from '../../../../src/base/digest.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { CompatibleTerms } from '../../../../src/scheduler/placing/compatible-terms.ts'
 import type { PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'

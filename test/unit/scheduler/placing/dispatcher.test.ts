@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Slot, Slots } from '../../../../src/base/slots.ts'
+import { type Slot, Slots } from '../../../../src/base/async/slots.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { KnownPeer, PeerTableListener } from '../../../../src/scheduler/peers/peer-table.ts'
 import { type Assignment, Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'

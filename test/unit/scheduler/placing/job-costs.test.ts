@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sha256 } from '../../../../src/base/digest.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import { JobCosts, JobMemory, sizeOf } from '../../../../src/scheduler/placing/job-costs.ts'
 
 test('what is larger is dearer, until it was compiled', () => {

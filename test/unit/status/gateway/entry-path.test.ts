@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { sha256 } from '../../../../src/base/digest.ts'
-import { ENTRY_NAME_MAX_LENGTH } from '../../../../src/base/limits.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
+import { ENTRY_NAME_MAX_LENGTH } from '../../../../src/base/limits/limits.ts'
 import { entryKey } from '../../../../src/cache/entry.ts'
 import { entryPath } from '../../../../src/status/gateway/gateway.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import { suite, test } from 'node:test'
-import { ENTRIES_HELD_MAX_BYTES, ENTRY_MAX_BYTES } from '../../../../src/base/limits.ts'
+import { ENTRIES_HELD_MAX_BYTES, ENTRY_MAX_BYTES } from '../../../../src/base/limits/limits.ts'
 import { GatewayBench } from './gateway-rig.ts'
 
 /** As many as fit. */

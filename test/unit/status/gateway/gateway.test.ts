@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { BLOB_RECENT_MAX_BYTES } from '../../../../src/base/cache-limits.ts'
-import { sha256 } from '../../../../src/base/digest.ts'
-import { ENTRY_MAX_BYTES } from '../../../../src/base/limits.ts'
+import { sha256 } from '../../../../src/base/data/digest.ts'
+import { BLOB_RECENT_MAX_BYTES } from '../../../../src/base/limits/cache-limits.ts'
+import { ENTRY_MAX_BYTES } from '../../../../src/base/limits/limits.ts'
 import { KIB } from '../../cache/cache-rig.ts'
 import { GatewayBench } from './gateway-rig.ts'
 

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { silentLog } from '../../../../src/base/log.ts'
-import type { Call } from '../../../../src/scheduler/calls/call.ts'
+import type { Call } from '../../../../src/execution/calls/call.ts'
 import { untouched } from '../../../../src/tools/cc/plans/parsed-compile.ts'
 import { WarmUp } from '../../../../src/tools/cc/warm-up.ts'
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { untilAborted } from '../../../../src/base/until-aborted.ts'
+import { untilAborted } from '../../../../src/base/async/until-aborted.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import { GCC, REQUEST, shipmentOf, workerBench } from '../../scheduler/worker/worker-rig.ts'
+import { GCC, REQUEST, shipmentOf, workerBench } from '../../worker/worker-rig.ts'
 
 const NEVER = new AbortController().signal
 

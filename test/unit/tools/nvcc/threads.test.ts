@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ChildRequest } from '../../../../src/scheduler/calls/launcher-connection.ts'
+import type { ChildRequest } from '../../../../src/execution/calls/launcher-connection.ts'
 import type { NvccComponents } from '../../../../src/tools/nvcc/scan-call.ts'
 import { RunningCall, type RunningCallInit } from '../../../../src/tools/nvcc/steps/running-call.ts'
 import { StepMemory } from '../../../../src/tools/nvcc/steps/step-memory.ts'

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
-import { asBuffer, unlessMalformed } from '../../../../base/bytes.ts'
-import { absolutePath } from '../../../../base/file-name.ts'
-import { INCLUDE_FILE_MAX_BYTES } from '../../../../base/limits.ts'
-import type { SyncFiles } from '../../../../base/sync-files.ts'
+import { asBuffer, unlessMalformed } from '../../../../base/data/bytes.ts'
+import type { SyncFiles } from '../../../../base/files/sync-files.ts'
+import { INCLUDE_FILE_MAX_BYTES } from '../../../../base/limits/limits.ts'
+import { absolutePath } from '../../../../base/paths/file-name.ts'
 import { type Archive, readArchive } from '../../../../toolchain/formats/archive.ts'
 
 // A Mach-O program holds no debug information. Its debug map names the objects that do, each in an N_OSO symbol with

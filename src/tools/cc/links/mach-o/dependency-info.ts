@@ -1,4 +1,4 @@
-import { asBuffer } from '../../../../base/bytes.ts'
+import { asBuffer } from '../../../../base/data/bytes.ts'
 
 /** What a Mach-O linker reports with `-dependency_info`. Paths are as it spelled them, each once. */
 export interface DependencyInfo {

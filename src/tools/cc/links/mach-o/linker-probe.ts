@@ -1,7 +1,7 @@
 import { copyFile, mkdir, mkdtemp, readFile, realpath, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../../../base/errors.ts'
-import type { SyncFiles } from '../../../../base/sync-files.ts'
+import type { SyncFiles } from '../../../../base/files/sync-files.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
 import type { LinkInputs } from '../link-inputs.ts'
 import { objectTimes, withObjectTimes, withoutUuid } from './debug-map.ts'

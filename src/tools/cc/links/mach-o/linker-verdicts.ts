@@ -1,9 +1,9 @@
 import type { Clock } from '../../../../base/clock.ts'
-import { sha256 } from '../../../../base/digest.ts'
+import { sha256 } from '../../../../base/data/digest.ts'
 import { messageOf } from '../../../../base/errors.ts'
-import { FORMAT_VERSIONS } from '../../../../base/format-versions.ts'
 import type { Logger } from '../../../../base/log.ts'
-import { SavedState, type StateFile } from '../../../../base/saved-state.ts'
+import { FORMAT_VERSIONS } from '../../../../base/state/format-versions.ts'
+import { SavedState, type StateFile } from '../../../../base/state/saved-state.ts'
 import { QueryCache } from '../../toolchain/query-cache.ts'
 import type { MachOLink } from './mach-o-linkers.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { announcedReason } from '../../../../../src/action/local-reason.ts'
-import { COMPILE_ARGUMENTS_MAX_BYTES } from '../../../../../src/base/limits.ts'
+import { COMPILE_ARGUMENTS_MAX_BYTES } from '../../../../../src/base/limits/limits.ts'
 import { localReason } from '../../../../../src/status/reasons.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 import { treeCauses } from '../../../../../src/tools/cc/calls/tree-needs.ts'

@@ -13,7 +13,7 @@ test('a call that is remembered has all variables that anybody asks it for, and 
     [
       '{action,toolchain}/**/*.ts',
       'tools/cc/{calls,diagnostics,includes,links,preprocessed,programs,toolchain,trees,.}/*.ts',
-      'scheduler/{agent,remote}/*.ts',
+      '{agent,execution/remote}/*.ts',
     ],
     { cwd: SRC },
   )

@@ -5,7 +5,7 @@ import {
   COMPILE_ARGUMENTS_MAX_BYTES,
   RESPONSE_FILE_MAX_BYTES,
   RESPONSE_FILE_MAX_DEPTH,
-} from '../../../../../src/base/limits.ts'
+} from '../../../../../src/base/limits/limits.ts'
 import { expandResponseFiles } from '../../../../../src/tools/cc/calls/response-file.ts'
 import { splitWords } from './command-table.ts'
 

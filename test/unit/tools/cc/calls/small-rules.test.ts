@@ -4,7 +4,7 @@ import { linkSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { baseName, inFolder, isDevice, withSuffix } from '../../../../../src/base/file-name.ts'
+import { baseName, inFolder, isDevice, withSuffix } from '../../../../../src/base/paths/file-name.ts'
 import { disk } from '../../../../../src/inputs/reads.ts'
 import { compilerFamily, isCxxDriver } from '../../../../../src/toolchain/compiler-names.ts'
 import { isConfigureTest } from '../../../../../src/tools/cc/calls/configure-test.ts'

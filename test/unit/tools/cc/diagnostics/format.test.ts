@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { asked, formatName, PLAIN_FORMAT } from '../../../../../src/action/diagnostic-format.ts'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import {
   type Audience,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { Slots } from '../../../../../src/base/async/slots.ts'
 import { nextTurn } from '../../../../../src/base/clock.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
-import { Slots } from '../../../../../src/base/slots.ts'
 import { ownBuffers } from '../../../../../src/node/machine/spare-memory.ts'
 import { switchesPreprocessorWarnings } from '../../../../../src/tools/cc/grouped/diagnostic-pragmas.ts'
 import { GroupOutput } from '../../../../../src/tools/cc/grouped/group-output.ts'
@@ -11,7 +11,7 @@ import { PreprocessorGroups } from '../../../../../src/tools/cc/grouped/preproce
 import { fakePreprocessor } from '../../../../sim/builds/fake-preprocessor.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 import { SimRandom } from '../../../../sim/random.ts'
-import { GCC } from '../../../scheduler/worker/worker-rig.ts'
+import { GCC } from '../../../worker/worker-rig.ts'
 
 test("a group's output is split alike however it arrives", () => {
   for (let seed = 0; seed < 300; seed += 1) {

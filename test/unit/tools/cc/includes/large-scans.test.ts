@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { LARGE_SCAN_MIN_BYTES } from '../../../../../src/inputs/path-table.ts'
 import { type ScanLarge, scansInThreads } from '../../../../../src/tools/cc/includes/large-scans.ts'
 import { treeBench, treeBenchOver } from '../trees/tree-rig.ts'

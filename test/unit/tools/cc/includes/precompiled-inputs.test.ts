@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { QUERY_RETRY_MS } from '../../../../../src/base/limits.ts'
+import { QUERY_RETRY_MS } from '../../../../../src/base/limits/limits.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { Answer } from '../../../../../src/toolchain/toolchain-process.ts'
 import { PrecompiledInputs } from '../../../../../src/tools/cc/includes/precompiled-inputs.ts'

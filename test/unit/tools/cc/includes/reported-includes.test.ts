@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { prerequisites } from '../../../../../src/action/make-rule.ts'
-import { REPORTED_INCLUDES_AT_ONCE_MAX } from '../../../../../src/base/limits.ts'
+import { REPORTED_INCLUDES_AT_ONCE_MAX } from '../../../../../src/base/limits/limits.ts'
 import type { Answer } from '../../../../../src/toolchain/toolchain-process.ts'
 import { ReportedIncludes } from '../../../../../src/tools/cc/includes/reported-includes.ts'
 import { compileOf, treeBench } from '../trees/tree-rig.ts'

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { ActionKey } from '../../../../../src/cache/digest.ts'
 import { plainForm } from '../../../../../src/cache/lookup.ts'
 import { failureLookup } from '../../../../../src/tools/cc/keys/cached-failures.ts'
-import { FakeLauncher } from '../../../scheduler/agent/fake-launcher.ts'
+import { FakeLauncher } from '../../../agent/fake-launcher.ts'
 
 const CALL = { key: 'a'.repeat(64) as ActionKey, outputs: ['conftest'] }
 const HEADER = `conftest.c:9:10: fatal error: sys/sockio.h: No such file or directory

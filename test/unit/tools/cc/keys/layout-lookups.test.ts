@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isSha256 } from '../../../../../src/base/digest.ts'
+import { isSha256 } from '../../../../../src/base/data/digest.ts'
 import type { Manifest, Manifests } from '../../../../../src/cache/manifests.ts'
 import type { CcIdentity } from '../../../../../src/tools/cc/keys/identity.ts'
 import { compileIdentity } from '../../../../../src/tools/cc/keys/identity.ts'

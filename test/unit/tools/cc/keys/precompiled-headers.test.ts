@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { InputTree, TreeFile } from '../../../../../src/action/input-tree.ts'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import type { CompileResult } from '../../../../../src/cache/compile-result.ts'
 import type { ActionKey } from '../../../../../src/cache/digest.ts'
 import { Dependencies } from '../../../../../src/inputs/dependencies.ts'

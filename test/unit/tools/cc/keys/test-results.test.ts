@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bytesOf } from '../../../../../src/base/content.ts'
+import { bytesOf } from '../../../../../src/base/data/content.ts'
 import { isDamaged } from '../../../../../src/toolchain/formats/outputs.ts'
 import { randomNamesOf } from '../../../../../src/tools/cc/calls/random-names.ts'
 import { formWithout } from '../../../../../src/tools/cc/keys/test-results.ts'

@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { untilAborted } from '../../../../../src/base/async/until-aborted.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
-import { untilAborted } from '../../../../../src/base/until-aborted.ts'
-import type { LauncherCall } from '../../../../../src/scheduler/calls/call.ts'
-import type { RunPart } from '../../../../../src/scheduler/planning/tool.ts'
+import type { LauncherCall } from '../../../../../src/execution/calls/call.ts'
+import type { RunPart } from '../../../../../src/execution/planning/tool.ts'
 import { Batch } from '../../../../../src/tools/cc/lto/batch.ts'
 import { eventually } from '../../../../lab/eventually.ts'
 

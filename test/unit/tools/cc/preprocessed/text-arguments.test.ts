@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { ARGUMENTS_MAX, PATH_MAX_BYTES } from '../../../../../src/base/limits.ts'
+import { ARGUMENTS_MAX, PATH_MAX_BYTES } from '../../../../../src/base/limits/limits.ts'
 import type { CompilerFamily } from '../../../../../src/toolchain/toolchain.ts'
 import { checkRemoteArguments, remoteArguments } from '../../../../../src/tools/cc/preprocessed/text-arguments.ts'
 import { compileOf } from '../calls/compile-of.ts'

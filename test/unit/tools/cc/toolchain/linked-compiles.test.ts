@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { LinkedCompiles } from '../../../../../src/tools/cc/toolchain/linked-compiles.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { QUERY_RETRY_MS } from '../../../../../src/base/limits.ts'
+import { QUERY_RETRY_MS } from '../../../../../src/base/limits/limits.ts'
 import type { CompilerFamily, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { Drivers } from '../../../../../src/tools/cc/toolchain/drivers.ts'
 import { NativeTuning } from '../../../../../src/tools/cc/toolchain/native-tuning.ts'

@@ -13,8 +13,8 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../../../../src/base/clock.ts'
-import type { SyncFiles } from '../../../../../src/base/sync-files.ts'
-import { systemSyncFiles } from '../../../../../src/base/system-sync-files.ts'
+import type { SyncFiles } from '../../../../../src/base/files/sync-files.ts'
+import { systemSyncFiles } from '../../../../../src/base/files/system-sync-files.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
 
 /** Files that a test edits and a tree builder watches. */

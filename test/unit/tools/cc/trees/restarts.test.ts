@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import {
   decodeMemory,
   encodeMemory,

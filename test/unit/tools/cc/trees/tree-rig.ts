@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../../src/base/clock.ts'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { CompilerFamily, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { Answer, ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { InputTree } from '../../../../../src/action/input-tree.ts'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { BatchCheck, statRows } from '../../../../../src/inputs/batch-checks.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'

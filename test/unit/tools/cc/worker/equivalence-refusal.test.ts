@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { decode } from 'cborg'
-import { sha256 } from '../../../../../src/base/digest.ts'
+import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { decodeCompileReply, encodeCompileReply } from '../../../../../src/protocols/compile-codec.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { equivalentToolchainRefusal } from '../../../../../src/tools/cc/worker/equivalence-refusal.ts'

@@ -1,0 +1,275 @@
+import assert from 'node:assert'
+import { untilAborted } from '../base/async/until-aborted.ts'
+import type { StatTrust } from '../base/files/stat-trust.ts'
+import { momentOf } from '../cache/cacheable.ts'
+import type { QuietTimes } from '../cache/store/quiet-times.ts'
+import { type Call, callOf, isTypedByUser, type LauncherCall } from '../execution/calls/call.ts'
+import type { JobLog } from '../execution/calls/job-log.ts'
+import { GAVE_UP, type LauncherConnection } from '../execution/calls/launcher-connection.ts'
+import { foldersIn, type NamedPaths } from '../execution/calls/named-paths.ts'
+import type { Executor, Finished } from '../execution/executors/action.ts'
+import type { ExecutorComponents } from '../execution/executors/components.ts'
+import { runLocally } from '../execution/executors/local-executor.ts'
+import { sparedMs } from '../execution/planning/spared-time.ts'
+import type { Described, Planned, PlanningComponents, RunPart, Untouched } from '../execution/planning/tool.ts'
+import { Dependencies } from '../inputs/dependencies.ts'
+import type { BuildObserver } from './build-observer.ts'
+import type { CallRecorder } from './call-recorder.ts'
+
+export type AgentComponents = ExecutorComponents &
+  PlanningComponents & {
+    readonly executor: Executor
+    readonly quiet: Pick<QuietTimes, 'enter'>
+    readonly statTrust?: Pick<StatTrust, 'enter'> | undefined
+    readonly jobs: JobLog
+    readonly wrappers?: WrapperFollower | undefined
+    readonly buildObserver: BuildObserver
+    readonly recorder?: Pick<CallRecorder, 'served'> | undefined
+    /** Describes a call by its command line alone. */
+    readonly describe: (call: Call) => Described
+  }
+
+/** Runs programs that are no known compiler, and catches the compilers that they start. */
+export interface WrapperFollower {
+  /** Gives a call the options of the wrapper that made it, if any. */
+  arrived(call: Call): Call
+  follow(call: Call, launcher: LauncherConnection): Promise<Finished | 'handed-over' | undefined>
+}
+
+/** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
+export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
+  const { clock, jobs, quiet, wrappers } = components
+  const leave = quiet.enter()
+  const given = callOf(launcher.hello, momentOf(clock))
+  const dependencies = new Dependencies()
+  const timeSlice = () => dependencies.pause(launcher.timeSlice?.())
+  const call = { ...(wrappers?.arrived(given) ?? given), launcher, timeSlice }
+  const ended = components.statTrust?.enter(call.options.build)
+  const tool = components.toolFor(call)
+  // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
+  const counted = jobs.expect(call.options.build, launcher.closed)
+  try {
+    if (!call.options.remote)
+      components.buildObserver.keptLocal(
+        foldersIn(call.hello.cwd, components.namedPaths(call.hello.compiler, call.hello.args)),
+      )
+    launcher.closed.throwIfAborted()
+    await launcher.timeSlice?.()
+    const planned = await untilAbandoned(
+      call,
+      dependencies.during(() => tool.plan(call)),
+    )
+    const finished = await serve(components, { ...call, timeSlice: undefined }, planned)
+    if (finished !== undefined) components.recorder?.served({ call, planned, dependencies, finished })
+  } catch (error) {
+    if (launcher.abandoned?.reason === GAVE_UP) recordGivenUp(components, call)
+    else if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
+  } finally {
+    counted()
+    ended?.()
+    leave()
+  }
+}
+
+/** Ends a job when its launcher goes away, even if a tool or an executor does not notice that. */
+function untilAbandoned<T>({ launcher: { abandoned } }: LauncherCall, work: Promise<T>): Promise<T> {
+  return abandoned === undefined ? work : untilAborted(work, abandoned)
+}
+
+/** Its inputs may not have been looked at, so it has to count as private. */
+function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
+  const reason = 'node-silent'
+  const planned = { ...components.describe(call), kind: 'untouched', reason, light: false, isPrivate: true } as const
+  record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
+}
+
+/** Resolves to the call's outcome, if it was one job and not private. */
+async function serve(
+  components: AgentComponents,
+  call: LauncherCall,
+  planned: Planned | Untouched,
+): Promise<Finished | undefined> {
+  const { split, reason } = planned.kind === 'untouched' ? planned : {}
+  const runPart = loggedParts(components, split?.isOneAction ? call : undefined)
+  if (split?.logsParts && (await untilAbandoned(call, split.serve(call, runPart)))) return undefined
+  // Only a whole call can be that of a wrapper, and parts have a limit.
+  const mayBeWrapper = reason === 'unknown-compiler' && call.localLimit === undefined
+  const followed = mayBeWrapper ? await components.wrappers?.follow(call, call.launcher) : undefined
+  return followed === 'handed-over' ? undefined : runAndRecord(components, call, planned, followed)
+}
+
+/** Serves each part as a call of its own. `whole` is the call that gets a record for it, if any. */
+function loggedParts(components: AgentComponents, whole: Call | undefined): RunPart {
+  return async (part, plan) => {
+    const call = { ...part, hello: part.launcher.hello, began: momentOf(components.clock), times: {} }
+    const planned = await (plan?.(call) ?? components.toolFor(call).plan(call))
+    const finished = await serve(components, call, planned)
+    if (whole !== undefined && finished !== undefined) components.recorder?.served({ call: whole, planned, finished })
+  }
+}
+
+/** Runs each part without a trace in the job log. */
+function unloggedParts(components: AgentComponents): RunPart {
+  return async (part, plan) => {
+    const call = { ...part, hello: part.launcher.hello, options: { ...part.options, announces: false }, times: {} }
+    await run(components, call, await (plan?.(call) ?? components.toolFor(call).plan(call)))
+  }
+}
+
+/** Lists a call as running until it has ended, and then records it. `followed` is its outcome if it has run already. */
+async function runAndRecord(
+  components: AgentComponents,
+  call: LauncherCall,
+  planned: Planned | Untouched,
+  followed?: Finished,
+): Promise<Finished | undefined> {
+  const { jobs, privacy, namedPaths } = components
+  const outputsEnded = privacy.trackOutputs(call, outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned))
+  const running = {
+    build: call.options.build,
+    startedAt: call.began.wallTime,
+    subject: planned.subject,
+    cwd: call.hello.cwd,
+    link: planned.isLink,
+    progress: call.times,
+    // An action is private until the privacy executor finds otherwise. A launcher that sees other files may see a
+    // marker that the node does not.
+    isPrivate: planned.kind === 'action' || planned.reason === 'other-files' || privacy.ofJob({ call }) !== undefined,
+  }
+  const onShareable = () => {
+    running.isPrivate = false
+  }
+  const ended = jobs.begin(running)
+  try {
+    const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
+    const isPrivate = outputsEnded(call.launcher.heldFiles) || running.isPrivate
+    record(components, call, { ...planned, isPrivate }, finished)
+    return isPrivate ? undefined : finished
+  } finally {
+    outputsEnded()
+    ended()
+  }
+}
+
+/** The files that a call may write, as far as they are known. Nothing is made from those of a configure test. */
+function outputsOf(named: NamedPaths, planned: Planned | Untouched): readonly string[] {
+  if (planned.isProbe) return []
+  const ofAction = planned.kind === 'action' ? (planned.action.localOutputs ?? planned.action.command.outputs) : []
+  const isNamed = ofAction.length === 0 ? named.areOutputsKnown : named.output !== undefined
+  return [...new Set([...ofAction, ...(isNamed ? named.outputs.filter((name) => !named.inputs.includes(name)) : [])])]
+}
+
+async function run(
+  components: AgentComponents,
+  call: LauncherCall,
+  planned: Planned | Untouched,
+  onShareable?: () => void,
+): Promise<Finished> {
+  const { closed } = call.launcher
+  const key = planned.kind === 'action' ? planned.action.identity?.key : undefined
+  const wasMadeAhead = () => key !== undefined && components.buildObserver.hasMade?.(key) === true
+  const outcome =
+    planned.kind === 'untouched'
+      ? ((await runAsOneJob(components, call, planned)) ?? (await runLocally(components, call, planned, closed)))
+      : await components.executor.execute({ ...planned, call, onShareable, wasMadeAhead }, closed)
+  planned.onOutcome?.(outcome)
+  assert(outcome.kind === 'finished', 'a job with a launcher ends that launcher')
+  return outcome
+}
+
+/** Runs the parts of a call that counts as one job. Undefined if it has none, or has to run as one after all. */
+async function runAsOneJob(
+  components: AgentComponents,
+  call: LauncherCall,
+  { split, reason }: Untouched,
+): Promise<Finished | undefined> {
+  const begun = components.clock.now()
+  if (split === undefined || split.logsParts || !(await split.serve(call, unloggedParts(components)))) return undefined
+  call.times.localMs = components.clock.now() - begun
+  return { kind: 'finished', place: { at: 'local', reason } }
+}
+
+/** Adds a finished call to the job log, and remembers a compile so that it can be repeated ahead of the next build. */
+function record(
+  components: AgentComponents,
+  call: LauncherCall,
+  planned: (Planned | Untouched) & { readonly isPrivate: boolean },
+  finished: Finished,
+): void {
+  const { place, miss, exitCode, lookup, stored } = finished
+  const { clock, costs, jobs, log, buildObserver } = components
+  const { hello, launcher, options, began, times } = call
+  const { subject, isCompile, isPrivate } = planned
+  const { at, atSince, resultCpuMs: _, guess, ...measured } = times
+  const callMs = clock.now() - began.now
+  const phases = guess === undefined ? { ...measured, totalMs: callMs } : { ...guess.phases, callMs }
+  const startedAt = began.wallTime
+  const costMs = place.at === 'local' ? (phases.localMs ?? 0) : sparedMs(costs, call, planned, place.at)
+
+  let ahead = false
+  const variables = isPrivate ? undefined : components.privacy.destinationVariables(call)
+  if (planned.kind === 'action' && lookup !== undefined && variables !== undefined) {
+    const { invocation, action } = planned
+    const files = action.identity?.description.tree.files ?? []
+    const { toolchain } = action.command
+    const compatible = planned.ahead?.allowsAlternatives === true
+    ahead =
+      invocation !== undefined &&
+      buildObserver.ended({
+        key: lookup.key,
+        toolchain,
+        invocation,
+        env: planned.rememberedEnv?.(),
+        files,
+        hello,
+        compatible,
+        variables,
+        place,
+        startedAt,
+        costMs,
+      })
+  }
+  const probe = planned.isProbe ?? (planned.kind === 'untouched' && planned.reason === 'configure-test')
+  const reason = place.at === 'local' ? place.reason : undefined
+  const isUntouched = planned.kind === 'untouched' && isCompile
+  const uncached = planned.uncached ?? (isUntouched ? ({ reason: 'untouched' } as const) : finished.uncached)
+  const job = {
+    build: options.build,
+    startedAt: guess?.startedAt ?? startedAt,
+    subject,
+    compile: isCompile,
+    place,
+    miss,
+    exitCode,
+    phases,
+    ...(planned.noTree && { noTree: planned.noTree }),
+    ...(uncached && isCompile && { uncached }),
+    ...(ahead && { ahead }),
+    ...(probe && { probe }),
+    ...(planned.isLink && { link: true }),
+    ...(planned.runsResults && { runsResults: true }),
+    ...(planned.hasSerialLto && { serialLto: true }),
+    ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) !== undefined && { needsOptIn: true }),
+  }
+  const output = planned.kind === 'action' ? planned.invocation?.output : undefined
+  const command = [hello.compiler, ...hello.args]
+  // A compatible compiler's result has another key, and so has tomorrow's compile of a source that uses the date.
+  const isDated = planned.kind === 'action' && planned.action.identity?.description.date !== undefined
+  const result = lookup && !isDated && !('compatible' in place) ? { key: lookup.key, stored } : undefined
+  const action = planned.kind === 'action' ? planned.action : undefined
+  jobs.add(job, {
+    cwd: hello.cwd,
+    command,
+    output,
+    result,
+    unstored: isCompile ? stored : undefined,
+    costMs,
+    isPrivate,
+    askedAt: startedAt,
+    ranAt: at === 'here' ? atSince : undefined,
+    toolchains: action && [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
+    isScripted: !isTypedByUser(call) && options.peer === undefined,
+  })
+  const details = isPrivate ? {} : { subject, miss, command }
+  log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
+}

@@ -1,0 +1,28 @@
+import type { LauncherConnection } from '../execution/calls/launcher-connection.ts'
+
+/**
+ * A launcher that was called for a whole build. It runs the command that it is sent, and exits as that command does.
+ */
+export interface BuildLauncher extends Pick<LauncherConnection, 'hello' | 'closed' | 'run' | 'print' | 'exit'> {
+  /** Whether it has a terminal for the progress line. */
+  readonly hasScreen: boolean
+  /** Shows the build's progress. */
+  show(text: string): void
+}
+
+/** Starts a build without a new Node process, by repeating how `hgbuild` started the same build before. */
+export interface BuildStarter {
+  /** Records how `hgbuild` has just started a build. */
+  remember(build: unknown): void
+  /** Starts a recorded build again. Sends the launcher nothing if the build is new or anything has changed. */
+  serve(launcher: BuildLauncher, answer: (name: string, args: unknown) => Promise<unknown>): Promise<void>
+  /** Saves the records. */
+  stop(): Promise<void>
+}
+
+/** Starts no builds, so that every launcher starts Node. */
+export const STARTS_NO_BUILDS: BuildStarter = {
+  remember: () => undefined,
+  serve: async () => undefined,
+  stop: async () => undefined,
+}

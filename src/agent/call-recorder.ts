@@ -1,0 +1,21 @@
+import type { Call } from '../execution/calls/call.ts'
+import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
+import type { Finished } from '../execution/executors/action.ts'
+import type { Planned, Untouched } from '../execution/planning/tool.ts'
+import type { Dependencies } from '../inputs/dependencies.ts'
+
+/** A call that is not private, after its launcher has exited. */
+export interface ServedCall {
+  readonly call: Call
+  readonly planned: Planned | Untouched
+  /** Undefined if `planned` is the plan of its only part. */
+  readonly dependencies?: Dependencies
+  readonly finished: Finished
+}
+
+/** Leaves the records from which launchers repeat hits. */
+export interface CallRecorder {
+  served(served: ServedCall): void
+  /** Plans a call that its launcher is about to repeat. Resolves to what is wrong with the record, if anything. */
+  check(hello: LauncherHello): Promise<string | undefined>
+}

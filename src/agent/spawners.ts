@@ -1,0 +1,76 @@
+import { spawn } from 'node:child_process'
+import type { Socket } from 'node:net'
+import { SPAWNER_OPTION } from '../base/launcher/launcher-constants.ts'
+import type { RunInNode } from '../execution/planning/run-in-node.ts'
+import { encodeToLauncher, LauncherFrames } from '../protocols/launcher-codec.ts'
+import { LauncherChildren } from './launcher-children.ts'
+
+const GONE = new Error('the spawner is gone')
+
+interface Spawner {
+  readonly socket: Socket
+  readonly children: LauncherChildren
+}
+
+/**
+ * Runs the node's own compilers through idle launchers, one at a time in each. Forking the node costs a fifth of a
+ * preprocessor run, and Node does not report a child's CPU time.
+ */
+export class Spawners {
+  readonly #launcherPath: string
+  readonly #idle = new Set<Spawner>()
+  #isStopped = false
+
+  constructor({ launcherPath }: { readonly launcherPath: string }) {
+    this.#launcherPath = launcherPath
+  }
+
+  readonly run: RunInNode = async (argv, { cwd, ...init }, signal) => {
+    if (signal.aborted) return undefined
+    const [spawner = this.#start()] = this.#idle
+    if (spawner === undefined) return undefined
+    this.#idle.delete(spawner)
+    const request = { ...init, argv: [cwd, ...argv], stdout: 'send', stderr: 'send', signal } as const
+    const child = await spawner.children.run(request).catch(() => undefined) // It exits if it cannot start a program.
+    if (child === undefined || this.#isStopped) spawner.socket.destroy()
+    else this.#idle.add(spawner)
+    return child?.exitCode !== undefined || child?.overflowed ? child : undefined
+  }
+
+  /** Ends each launcher once it is idle. Safe to repeat. */
+  stop(): void {
+    this.#isStopped = true
+    for (const { socket } of this.#idle) socket.destroy()
+  }
+
+  /** Undefined if the node is out of file descriptors. */
+  #start(): Spawner | undefined {
+    const child = spawn(this.#launcherPath, [SPAWNER_OPTION], {
+      env: {},
+      windowsHide: true,
+      stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
+    })
+    const socket = child.stdio?.[3] as Socket | undefined
+    child.on('error', () => socket?.destroy())
+    if (socket === undefined) return undefined
+    const closing = new AbortController()
+    const spawner = {
+      socket,
+      children: new LauncherChildren((message) => socket.write(encodeToLauncher(message)), closing.signal),
+    }
+    const frames = new LauncherFrames()
+    socket.on('data', (chunk) => {
+      try {
+        for (const message of frames.push(chunk)) spawner.children.receive(message)
+      } catch {
+        socket.destroy() // Its run then has no result.
+      }
+    })
+    socket.on('error', () => undefined) // `close` follows.
+    socket.on('close', () => {
+      this.#idle.delete(spawner)
+      closing.abort(GONE)
+    })
+    return spawner
+  }
+}

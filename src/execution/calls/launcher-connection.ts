@@ -1,0 +1,99 @@
+import type { Content } from '../../base/data/content.ts'
+import type { Sha256Hex } from '../../base/data/digest.ts'
+import type { PathState } from '../../base/files/path-states.ts'
+import type { CheckableFile } from '../../cache/store/blob-store.ts'
+import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
+import type { Suspension } from './suspension.ts'
+
+export type LauncherHello = Extract<FromLauncher, { type: 'hello' }> & {
+  /** `cwd` without symlinks. Undefined for launchers up to 0.6.0, and on Windows. */
+  readonly realCwd?: string | undefined
+  /** How far the launcher's local time is ahead of UTC. Undefined if it does not know, and for launchers up to 0.6.0. */
+  readonly utcOffsetSeconds?: number | undefined
+  /** Set if the launcher can repeat hits. With `crc`, it only wants to know whether that version of the record is right. */
+  readonly record?: { readonly name: Sha256Hex; readonly crc: number | undefined } | undefined
+}
+
+export interface ChildRequest {
+  readonly argv: readonly string[]
+  /** `NAME=value` sets, `NAME` alone unsets. */
+  readonly env?: readonly string[]
+  readonly stdout: StreamUse
+  readonly stderr: StreamUse
+  /** The most bytes of stdout and stderr together. A child that prints more is killed. */
+  readonly maxBytes: number
+  /** Receives all output as it comes. Such a child is not killed for printing too much; only its result lacks the rest. */
+  readonly onOutput?: (stream: 'stdout' | 'stderr', bytes: Uint8Array) => void
+  /** Kills the child and its descendants when aborted. */
+  readonly signal?: AbortSignal
+}
+
+export interface ChildResult {
+  /** Undefined if a signal ended it, or it was killed for printing too much. */
+  readonly exitCode: number | undefined
+  readonly signal: number | undefined
+  readonly stdout: Uint8Array
+  readonly stderr: Uint8Array
+  readonly overflowed: boolean
+  readonly cpuMs: number
+  /** The peak memory of its largest process. Zero or undefined if that is not known. */
+  readonly maxRssBytes?: number
+  /** Whether `cpuMs` is only the elapsed time. */
+  readonly isElapsed?: boolean | undefined
+}
+
+/** Why a launcher has abandoned its call, if it went on without the node. */
+export const GAVE_UP = new Error('the launcher gave up on the node')
+
+/** The commands that the agent can give to one launcher. Once it is gone, every command that waits for it rejects. */
+export interface LauncherConnection {
+  readonly hello: LauncherHello
+  /** Aborted when the launcher has exited, was interrupted, or has fallen back to the local compiler by itself. */
+  readonly closed: AbortSignal
+  /** Waits for this call's turn on the main thread. It precedes long work that many calls may reach at once. */
+  readonly timeSlice?: (() => Promise<void>) | undefined
+  /** The calls of all launchers that wait for such a slice. */
+  readonly arrivals?: { readonly waiting: number; batch(): Promise<void> } | undefined
+  /** Aborted just before `closed`, unless the launcher ended on command. */
+  readonly abandoned?: AbortSignal | undefined
+  /** Undefined for launchers up to 0.3.0, and on Windows. */
+  readonly pid?: number | undefined
+  /** Undefined if the launcher cannot be watched. */
+  readonly suspension?: Suspension | undefined
+  /** Set if it only keeps its commands, and writes no file. */
+  readonly isRecording?: boolean
+  /** The files that it has been told to write and holds back, as the launcher of a part does. */
+  readonly heldFiles?: ReadonlyMap<string, Uint8Array> | undefined
+  /** Runs a child of the launcher. Undefined when it could not be started. */
+  run(request: ChildRequest): Promise<ChildResult | undefined>
+  /** Whether the launcher finds the same files at these paths as the node did. */
+  sees(pathStates: readonly PathState[]): Promise<boolean>
+  /** Has the launcher `exec` a program. Resolves when that program has exited. */
+  become(argv: readonly string[]): Promise<void>
+  /**
+   * Writes a file under a temporary name, until `commit` or `exit` renames it. `from` is a file with the same bytes to
+   * copy.
+   */
+  write(path: string, mode: number, content: Content, from?: CheckableFile): Promise<void>
+  commit(): void
+  /** Names a file, or a directory of files, to be removed when the launcher ends. */
+  temporary(path: string): void
+  print(stream: 'stdout' | 'stderr', text: string | Uint8Array): void
+  /** Shows now what was printed. If the launcher loses the agent later, it runs `fallback` in place of the call. */
+  flush?(fallback: readonly string[]): void
+  /**
+   * Ends the launcher. False if a file could not be written: nothing was printed then, and another command may follow.
+   */
+  exit(code: number): Promise<boolean>
+}
+
+/** Prints what a compiler printed, and then our own note, if there is one. */
+export function printAll(
+  launcher: Pick<LauncherConnection, 'print'>,
+  { stdout, stderr }: Pick<ChildResult, 'stdout' | 'stderr'>,
+  note?: string,
+): void {
+  if (stdout.length > 0) launcher.print('stdout', stdout)
+  if (stderr.length > 0) launcher.print('stderr', stderr)
+  if (note !== undefined) launcher.print('stderr', note)
+}

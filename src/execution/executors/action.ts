@@ -1,0 +1,347 @@
+import type { DiagnosticsFormat } from '../../action/diagnostic-format.ts'
+import type { LocalReason } from '../../action/local-reason.ts'
+import type { OnEarlyOutput } from '../../action/runner.ts'
+import type { Slot } from '../../base/async/slots.ts'
+import type { Moment } from '../../cache/cacheable.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import type { Lookup } from '../../cache/lookup.ts'
+import type { Manifest, Manifests, RecentManifests } from '../../cache/manifests.ts'
+import type { ActionFacts, MissReason } from '../../cache/miss-reason.ts'
+import type { BuildStep } from '../../cache/previous-actions.ts'
+import type { Sharing } from '../../cache/sharing.ts'
+import type { Uncached } from '../../cache/uncached.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { DispatchJob, Lease } from '../../scheduler/placing/dispatcher.ts'
+import type { CompileSize } from '../../scheduler/placing/job-costs.ts'
+import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import type { Call } from '../calls/call.ts'
+import type { JobPlace, MadeBy } from '../calls/job-log.ts'
+import type { LauncherConnection } from '../calls/launcher-connection.ts'
+import type { RemoteResult } from '../remote/remote-result.ts'
+import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
+import type { OutputMemory, Writing } from './pending-outputs.ts'
+
+/** A command with its inputs, outputs and toolchain. It is data: nothing in it refers to a launcher. */
+export interface Action {
+  /** Toolchain, arguments, working directory and environment. */
+  readonly command: RemoteRequest
+  /** Undefined when the files that it reads are not known. */
+  readonly inputs: Shipment | undefined
+  readonly outputs: readonly ExpectedOutput[]
+  /** Where a local run writes `command.outputs`, if that is under other names. */
+  readonly localOutputs?: readonly string[] | undefined
+  /** Arguments that a local run gets in addition if its result may be stored. They change no output. */
+  readonly localArgs?: readonly string[] | undefined
+  /** Files that its inputs were derived from. It is private if one of them is. */
+  readonly origins?: readonly string[] | undefined
+  readonly size: CompileSize
+  /** Undefined when the result depends on more than is known. */
+  readonly identity?: ActionIdentity | undefined
+  /** Their results will do if the action's own is not cached. */
+  readonly alternatives?: readonly Alternative[] | undefined
+  /** Set if this is the command of one of another action's alternatives. */
+  readonly alternative?: Alternative | undefined
+}
+
+/** Another toolchain, whose outputs are valid for an action although their bytes may differ. */
+export interface Alternative {
+  readonly toolchain: ToolchainId
+  /** Where its result is stored. Undefined if the action has no identity. */
+  readonly lookup: Lookup | undefined
+  /** How the job log marks its results. */
+  readonly madeBy: MadeBy
+}
+
+/** How the cache knows an action. A new result is stored under its own key. */
+export interface ActionIdentity extends Lookup {
+  readonly description: ActionFacts
+  /** Where to look, in order; by default, under its own key. Each lookup is computed only when those before it have missed. */
+  readonly lookups?: (manifests: Manifests) => AsyncIterable<Lookup>
+  /** Takes this one's place if its key leaves out a directory, and has a result that cannot move. */
+  readonly inDirectory?: (() => ActionIdentity) | undefined
+  /** Where a failure is stored, if that is a result too. It stays on this machine. */
+  readonly failure?: () => Lookup
+  /** Called before the action runs, to lead later lookups on this machine to its key. */
+  readonly onRun?: (recent: RecentManifests) => void
+  /** Stored and shared with a new result, to lead later lookups to its key. */
+  readonly manifest?: ((result: CompileResult) => Manifest | undefined) | undefined
+  /** Whether a worker derives the same key from the request. */
+  readonly isKnownToWorkers?: boolean
+  /** Whether the user accepts a cached result that differs from a run's. */
+  readonly isInexact?: boolean
+  /** Its step in the build, by which a miss is explained. */
+  readonly step?: BuildStep | undefined
+}
+
+/** How an action may be executed. */
+export interface Policy {
+  /** `remote`: it cannot run locally, and waits for a peer. */
+  readonly where: 'local' | 'any' | 'remote'
+  /** `speculative`: a running build will probably ask for it. `idle`: a later one may. Workers preempt both. */
+  readonly priority: 'build' | 'speculative' | 'idle'
+  /** The reason to report if it runs locally. Without one, the reason is whatever kept it from peers. */
+  readonly localReason?: LocalReason | undefined
+  readonly localCause?: string | undefined
+  /** Whether it is much cheaper than a compile, and runs locally beside compiles. */
+  readonly light?: boolean
+  /** Whether another peer is tried when one fails. */
+  readonly retries?: boolean
+  /** Whether a second attempt may start beside a slow one. */
+  readonly hedges?: boolean
+  /** How long one peer is waited for. */
+  readonly timeoutMs?: number
+  readonly cache?: CachePolicy | undefined
+}
+
+export interface CachePolicy {
+  /** `exclusive`: look in the mesh, wait for whoever runs the same action, and make others wait after a miss. */
+  readonly lookup: 'local' | 'mesh' | 'exclusive'
+  /** Set if no peer has the toolchain. Then none runs the same action, and only one that has left can have stored it. */
+  readonly isUnshared?: boolean
+  /** `later`: when the build pauses. */
+  readonly store: 'now' | 'later' | 'never'
+  /** A configure test: its inputs vanish when the launcher exits, and its failure is a result, too. */
+  readonly isProbe?: boolean
+  /** Whether its inputs are checked before the launcher exits, because the build may remove them next. */
+  readonly checksFirst?: boolean
+  /** Larger outputs are neither read nor stored. */
+  readonly outputMaxBytes?: number
+  /** Whether a local run does more than the action (it links, too), so that only a peer's result is stored. */
+  readonly remoteOnly?: boolean
+  /** Whether peers must learn neither the key nor the result. The privacy executor sets it for private jobs. */
+  readonly isPrivate?: boolean
+  /** The caches that its build may use. The privacy executor sets it. */
+  readonly sharing?: Sharing
+}
+
+/** What a tool makes of a call: an action, a policy, and the steps that only the tool knows how to do. */
+export interface Plan {
+  readonly action: Action
+  readonly policy: Policy
+  readonly reader: DiagnosticsReader
+  /** Required unless `policy.where` is `local`. */
+  readonly remote?: RemotePlan | undefined
+  /** Required with a cache policy. */
+  readonly caching?: CachingPlan | undefined
+  /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
+  readonly comparison?: Comparison | undefined
+  readonly prepareLocalRun?: PrepareLocalRun | undefined
+  /**
+   * Makes a guess at a call that runs locally but sends its steps to peers. It is called in place of a request to a peer,
+   * when one has room.
+   */
+  readonly runsAhead?: Executor['execute'] | undefined
+  /** Called when inputs of the job go to a peer. */
+  readonly onSent?: ((peer: PeerId) => void) | undefined
+  /** Runs the call locally and ends its launcher, for a tool that learns the inputs from that run. */
+  readonly capture?: ((run: CapturedRun) => Promise<CapturedEnd>) | undefined
+  /** What the tool can add to the scheduler's reasons to run it locally. */
+  readonly causes?: Readonly<Partial<Record<LocalReason, string>>>
+  /** The hint to allow alternatives, if that would remove this reason to run it locally. */
+  readonly hintFor?: ((reason: LocalReason) => string | undefined) | undefined
+  /** Ends the launcher with a result, and prints `note`. False if the outputs could not be written: nothing was printed then. */
+  deliver(
+    launcher: LauncherConnection,
+    produced: Pick<Produced, 'result' | 'exitCode'>,
+    note?: string,
+  ): Promise<boolean>
+}
+
+export interface CapturedRun extends Pick<Job, 'onResult'> {
+  readonly launcher: LauncherConnection
+  readonly writing: Writing
+}
+
+/** `place` is set if the run has shown a better reason than the plan had. */
+export type CapturedEnd = Partial<Pick<Finished, 'exitCode' | 'place' | 'uncached'>>
+
+/** Called before a call runs locally in `slot`. Resolves to undefined if it should run as it is. */
+export type PrepareLocalRun = (slot: Slot) => Promise<PreparedRun | undefined>
+
+export interface PreparedRun {
+  /** The command to run in place of `argv`. */
+  command(argv: readonly string[]): readonly string[]
+  /** Set if the command's steps run as jobs of their own. It takes the place of the launcher's `run` if the result is captured. */
+  readonly run?: LauncherConnection['run']
+  /** Called when that command has ended. Never rejects. */
+  end(): Promise<void>
+}
+
+export interface RemotePlan {
+  /** Does what `peer` needs done first, such as preprocessing; without a peer, what all need. Resolves to a reason if it cannot. */
+  prepare?(peer?: PeerId): Promise<LocalReason | undefined>
+  /** Whether preparing several actions like this one for `peer` at the same moment costs less. */
+  prefersBatches?(peer: PeerId): boolean
+  /** The action in the form that a peer takes; undefined if that form has not been prepared. */
+  actionFor(action: Action, peer: PeerId): Action | undefined
+  /** Receives the request's `earlyOutput`, at most once for each attempt. */
+  readonly onEarlyOutput?: OnEarlyOutput
+  /** What a peer's answer is worth, or why the local compiler has to run after all. */
+  accept(answer: RemoteResult, action: Action, peer: PeerId): Accepted | Promise<Accepted>
+  /** Reports that the local compiler has succeeded where this one's answer was of no use. */
+  blame?(alternative: Alternative): void
+  /** Narrows where the action may go. */
+  placement?(job: DispatchJob, tried: ReadonlySet<PeerId>): DispatchJob
+}
+
+export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'identity'> | LocalReason
+
+export interface CachingPlan {
+  /** Starts the plan's `InputCheck`. Called before a program reads the user's files. */
+  watchInputs(): void
+  /** Why a result may not belong to the action's key, such as an input that changed while it ran. Never rejects. */
+  objection(produced: Produced, ended: Moment): Promise<Uncached | undefined>
+  /** Stores a result, in place of the compile cache. */
+  store?(result: CompileResult, costMs: number): Promise<void>
+}
+
+/** How to check a result against the local compiler. */
+export interface Comparison {
+  /** The outputs whose bytes are the same on every machine, the object first. */
+  readonly outputs: readonly string[]
+  /** Whether the call links the object, and so never writes these outputs itself. */
+  readonly links: boolean
+  /**
+   * The compile with other output paths, which begin with `prefix`. It also writes a dependency file to `inputList`, if
+   * given. Undefined if the paths affect the bytes.
+   */
+  readonly redirectedTo: ((prefix: string, inputList?: string) => Redirected) | undefined
+  /** For a tool that learns a result's inputs, and so its key, from the compile. The call then runs with no added arguments. */
+  readonly learnsInputs?: {
+    /** A local result, whose outputs are named by their paths, in the form of those from peers and the cache. */
+    storedForm(result: CompileResult): CompileResult
+    /** Whether the inputs of such a result have not changed since the call began. */
+    isValid(result: CompileResult): Promise<boolean>
+  }
+}
+
+/** A command line that writes a compile's outputs to other paths. */
+export interface Redirected {
+  /** Without the compiler. */
+  readonly args: readonly string[]
+  /** The path of the object, then that of the dependency file if there is one. */
+  readonly paths: readonly string[]
+}
+
+/** Whoever reads a call's diagnostics: a terminal or a pipe, in some locale. */
+export interface DiagnosticsReader {
+  /** The format to ask any compiler for; undefined when only the compiler itself can tell, at the real stderr. */
+  readonly format: DiagnosticsFormat | undefined
+  /** The same for a local compiler, without options that would be recorded in the object. */
+  readonly ownFormat: DiagnosticsFormat | undefined
+  /** Whether these diagnostics are the same on every machine, whatever translations are installed. */
+  isCommon(stderr: Uint8Array): Promise<boolean>
+  /** Diagnostics in `format` as the reader would have got them; undefined when only the compiler itself can print them. */
+  show(stderr: Uint8Array): Promise<Uint8Array | undefined>
+  /** The same for diagnostics in `ownFormat`. */
+  showOwn(stderr: Uint8Array): Promise<Uint8Array | undefined>
+}
+
+/** A plan on its way through the executors, with what the outer ones add for the inner ones. */
+export interface Job extends Plan {
+  readonly call: Call
+  /** The slot to use for the first attempt. Whoever took it releases it at the latest. */
+  readonly lease?: Lease | undefined
+  /** An attempt at the same action that is under way on `lease`, and counts as the first. */
+  readonly started?: Attempt | undefined
+  /** A compile of the same action that is under way on this machine. Resolves to undefined if it is of no use. */
+  readonly startedLocally?: Promise<Produced | undefined> | undefined
+  /** Peers that have failed this job. */
+  readonly tried?: ReadonlySet<PeerId>
+  /** Called when the first attempt has begun. */
+  readonly onAttempt?: (attempt: Attempt) => void
+  /** Called before anything else happens if the job is not private, so that other machines may learn of it. */
+  readonly onShareable?: (() => void) | undefined
+  /** Whether its result was compiled when a file was saved. */
+  readonly wasMadeAhead?: (() => boolean) | undefined
+  /** Asked before a new result is read into memory. */
+  readonly resultMemory?: OutputMemory
+  /** Called after a cache miss. */
+  readonly onMiss?: () => void
+  /** Called with a new result before it is delivered. Resolves to the result to deliver. */
+  readonly onResult?: ((produced: Produced) => Promise<CompileResult>) | undefined
+}
+
+/** One request to one peer. */
+export interface Attempt {
+  readonly lease: Lease
+  readonly since: number
+  readonly outcome: Promise<Outcome>
+}
+
+/** What one run of an action produced. */
+export interface Produced {
+  readonly result: CompileResult
+  readonly exitCode: number
+  /** The format of its diagnostics. */
+  readonly format: DiagnosticsFormat | undefined
+  /** Whether the compiler read verified copies or the user's files; undefined if the result must not be stored. */
+  readonly readFrom: 'copies' | 'files' | undefined
+  /** When the user's files were last read, on the monotonic clock, if that was well before the run ended. */
+  readonly readUntil?: number | undefined
+  /** A make rule with every file that the compiler found, if the run was asked for one. The plan's `objection` checks it. */
+  readonly inputList?: Uint8Array | undefined
+  /** Replaces the action's identity, if only the run has shown all inputs. */
+  readonly identity?: ActionIdentity | undefined
+  /** Whether the guess that made it sees to storing it. */
+  readonly isStored?: boolean | undefined
+  /** A replica of the key that has stored it already. */
+  readonly replica?: PeerId | undefined
+  /** The alternative that made it, if any. */
+  readonly alternative?: Alternative | undefined
+}
+
+export type Outcome = Answered | Declined | Finished
+
+/** A peer has answered with a usable result, which has not been delivered yet. */
+export interface Answered {
+  readonly kind: 'answered'
+  readonly place: JobPlace
+  readonly produced: Produced
+  readonly answer: RemoteResult
+}
+
+/** There is no usable result, and the launcher has written and printed nothing. */
+export interface Declined {
+  readonly kind: 'declined'
+  /** What users are told. It decides nothing about where the job runs next. */
+  readonly reason: LocalReason
+  readonly cause?: string | undefined
+  /** Where the job may still succeed: on another peer, or in the local place that the queue has given it. */
+  readonly next?: 'peer' | 'local' | undefined
+  /** The peers that failed, each with its refusal or error. */
+  readonly failures?: ReadonlyMap<PeerId, string>
+  /** What a peer answered, if that was not good enough. */
+  readonly answer?: RemoteResult
+  /** The name of the peer that gave this answer. */
+  readonly from?: string
+  /** The alternative that gave this answer, if any. */
+  readonly alternative?: Alternative | undefined
+}
+
+/** The job is over, and its launcher has ended. */
+export interface Finished {
+  readonly kind: 'finished'
+  readonly place: JobPlace
+  /** Undefined when it is not known, because the launcher became the compiler. */
+  readonly exitCode?: number | undefined
+  /** The result, if there was no launcher to deliver it to. */
+  readonly result?: CompileResult
+  /** The key that was looked up, and whether the cache had it. */
+  readonly lookup?: { readonly key: ActionKey; readonly found: boolean } | undefined
+  readonly miss?: MissReason | undefined
+  /** Why its result is not stored, if that is known already. */
+  readonly uncached?: Uncached | undefined
+  /** Resolves when the result is in the cache, or to the reason why it will not be. Never rejects. */
+  readonly stored?: Promise<Uncached | undefined> | undefined
+}
+
+/**
+ * Runs jobs. A fault of a peer is an outcome, never a rejection. When `signal` is aborted, the executor stops all that it started
+ * and rejects with the signal's reason. It holds no slot or lease once it has settled.
+ */
+export interface Executor {
+  execute(job: Job, signal: AbortSignal): Promise<Outcome>
+}

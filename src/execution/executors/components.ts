@@ -1,0 +1,66 @@
+import type { LocalReason, ReasonText } from '../../action/local-reason.ts'
+import type { Slots } from '../../base/async/slots.ts'
+import type { Clock } from '../../base/clock.ts'
+import type { SyncFiles } from '../../base/files/sync-files.ts'
+import type { Logger } from '../../base/log.ts'
+import type { ToolName } from '../../base/programs/tool-names.ts'
+import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { RecentManifests } from '../../cache/manifests.ts'
+import type { PreviousActions } from '../../cache/previous-actions.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { Producer } from '../../protocols/producer.ts'
+import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
+import type { JobCosts, JobMemory } from '../../scheduler/placing/job-costs.ts'
+import type { RelativeSpeeds } from '../../scheduler/placing/relative-speeds.ts'
+import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import type { NamedPathsOf } from '../calls/named-paths.ts'
+import type { Privacy } from '../privacy/privacy.ts'
+import type { RemoteCompile } from '../remote/remote-compile.ts'
+import type { LookupThrottle } from './lookup-throttle.ts'
+import type { PeerFailures } from './peer-failures.ts'
+import type { PeerRefusals } from './peer-refusals.ts'
+import type { PendingOutputs } from './pending-outputs.ts'
+
+/** What the executors use of a node. */
+export interface ExecutorComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly privacy: Privacy
+  readonly namedPaths: NamedPathsOf
+  readonly reasonText: (reason: LocalReason, tool: ToolName, cause?: string) => ReasonText
+
+  readonly cache: Pick<
+    CompileCache,
+    'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'
+  > &
+    Partial<Pick<CompileCache, 'offload' | 'has'>>
+  /** Which results the cache refuses. */
+  readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
+  readonly recentManifests?: RecentManifests
+  /** Explains cache misses. */
+  readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere' | 'isSampled'>
+  /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
+  readonly compileLookups: LookupThrottle
+
+  readonly dispatcher: Pick<Dispatcher, 'acquire' | 'look' | 'reserve' | 'tryAcquire'>
+  readonly costs: JobCosts
+  readonly memory: JobMemory
+  readonly relativeSpeeds: Pick<RelativeSpeeds, 'asLocal' | 'noteAt' | 'noteLocal'>
+  /** The fixed part of the time after which a job on a peer is overdue. */
+  readonly overdueMarginMs: number
+  readonly compileOn: RemoteCompile
+  readonly treeRefused: (peer: PeerId, toolchain: ToolchainId) => void
+  readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }
+  readonly peerFailures?: Pick<PeerFailures, 'retrying' | 'onSuccess'> | undefined
+  readonly refusals?: PeerRefusals | undefined
+  readonly nameOf: (peer: PeerId) => string
+  /** A worker, as the producer of what it compiles. */
+  readonly producerOf: (peer: PeerId) => Producer
+
+  /** Slots for local compiles. */
+  readonly localSlots: Pick<Slots, 'acquire' | 'used'>
+  /** Slots for preprocessing and other short work. */
+  readonly lightSlots: Pick<Slots, 'acquire' | 'used'>
+  readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
+  readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read'>
+}

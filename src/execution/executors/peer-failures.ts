@@ -1,0 +1,95 @@
+import { stripVTControlCharacters } from 'node:util'
+import { printable } from '../../base/data/printable.ts'
+import { statStamp } from '../../base/files/file-stamp.ts'
+import type { SyncFiles } from '../../base/files/sync-files.ts'
+import type { Logger } from '../../base/log.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
+import type { NamedPathsOf } from '../calls/named-paths.ts'
+import type { RemoteResult } from '../remote/remote-result.ts'
+import type { Job } from './action.ts'
+
+export interface PeerFailuresComponents {
+  readonly log: Logger
+  readonly namedPaths: NamedPathsOf
+  readonly treeFiles: Pick<SyncFiles, 'stat'>
+}
+
+/** Compiles that failed on one peer with one compiler, and the latest of them. */
+export interface PeerFailure {
+  readonly peer: string
+  readonly compiler: string
+  readonly count: number
+  readonly source: string
+  /** The peer's first error, in one printable line. */
+  readonly message: string
+}
+
+/** One fault usually hits every compile of a toolchain on a peer, so few pairs tell the whole story. */
+export const PEER_FAILURES_MAX = 8
+/** Enough for a path and an error message. */
+const MESSAGE_MAX_LENGTH = 300
+/** How much of a peer's diagnostics is searched for the first error. */
+const SEARCHED_MAX_BYTES = 64 * 1024
+
+/** Remembers the compiles that failed on a peer and then succeeded locally. The build hides each of these bugs. */
+export class PeerFailures {
+  readonly #components: PeerFailuresComponents
+  readonly #failures = new Map<string, PeerFailure>()
+
+  constructor(components: PeerFailuresComponents) {
+    this.#components = components
+  }
+
+  /** The latest last. */
+  all(): readonly PeerFailure[] {
+    return [...this.#failures.values()]
+  }
+
+  /** Runs the local compile of a job that has failed on `peer`. */
+  retrying<T>(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<T>): Promise<T> {
+    return this.onSuccess(job, compile, () => this.#note(job, peer, answer))
+  }
+
+  /**
+   * Runs a job's local compile, and calls `succeeded` unless the source has errors. The launcher becomes the compiler, so
+   * its exit code is unknown; but only a compiler that succeeds leaves a new output.
+   */
+  async onSuccess<T>(job: Job, compile: () => Promise<T>, succeeded: () => void): Promise<T> {
+    const before = this.#outputState(job)
+    const outcome = await compile()
+    const after = this.#outputState(job)
+    if (after !== undefined && after !== before) succeeded()
+    return outcome
+  }
+
+  #outputState({ action, comparison, call: { hello } }: Job): string | undefined {
+    const named = this.#components.namedPaths(hello.compiler, hello.args).output
+    const output = action.localOutputs?.[0] ?? named ?? (comparison?.links ? 'a.out' : action.command.outputs[0])
+    const stat = output === undefined ? undefined : this.#components.treeFiles.stat(inFolder(hello.cwd, output))
+    return typeof stat === 'object' && stat.size > 0 ? statStamp(stat) : undefined
+  }
+
+  #note({ action, call: { hello } }: Job, peer: string, answer: RemoteResult): void {
+    const { compiler } = hello
+    const key = `${peer}\0${compiler}`
+    const count = (this.#failures.get(key)?.count ?? 0) + 1
+    const message = firstError(answer)
+    this.#failures.delete(key)
+    this.#failures.set(key, { peer, compiler, count, source: action.size.source, message })
+    const [oldest = ''] = this.#failures.keys()
+    if (this.#failures.size > PEER_FAILURES_MAX) this.#failures.delete(oldest)
+    if (count === 1)
+      this.#components.log.warn('a compile failed on a peer but succeeded locally', { peer, compiler, why: message })
+  }
+}
+
+/** The first error of a failed compile, without colours and without the source lines that follow it. */
+export function firstError({ exitCode, signal, stderr }: Pick<RemoteResult, 'exitCode' | 'signal' | 'stderr'>): string {
+  const text = stripVTControlCharacters(Buffer.from(stderr.subarray(0, SEARCHED_MAX_BYTES)).toString())
+  const lines = text.split(/\r?\n/).filter((line) => /^\S/.test(line))
+  const line = lines.find((each) => /(?:^|: )(?:fatal |internal compiler )?error: /i.test(each)) ?? lines[0]
+  const silent =
+    exitCode === undefined ? `ended by signal ${signal}` : `exit code ${exitCode}, no output and no message`
+  const message = printable(line ?? silent)
+  return message.length > MESSAGE_MAX_LENGTH ? `${message.slice(0, MESSAGE_MAX_LENGTH).toWellFormed()}…` : message
+}

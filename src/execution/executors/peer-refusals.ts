@@ -1,0 +1,47 @@
+import { extname } from 'node:path'
+import type { Clock } from '../../base/clock.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { Action } from './action.ts'
+
+/** A refusal may have been about one source only, and a peer's compilers may change. */
+export const REFUSAL_REMEMBERED_MS = 60_000
+/** A build has few distinct sets of options. */
+const KINDS_MAX = 256
+/** Options that vary from source to source, and for which no worker refuses a compile. */
+const IRRELEVANT = /^-(?:[DUIMo]|W(?![alp],)|isystem|iquote|frandom-seed=)/
+
+type Refused = Pick<Action, 'command' | 'inputs' | 'size'>
+
+/** Remembers which kinds of actions peers have refused for their options, so that no more are prepared and sent. */
+export class PeerRefusals {
+  readonly #clock: Pick<Clock, 'now'>
+  /** Until when each peer is left out. */
+  readonly #byKind = new AgingMap<string, ReadonlyMap<PeerId, number>>(KINDS_MAX)
+  #lastEndsAt = Number.NEGATIVE_INFINITY
+
+  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
+    this.#clock = clock
+  }
+
+  note(peer: PeerId, action: Refused): void {
+    const kind = kindOf(action)
+    this.#lastEndsAt = this.#clock.now() + REFUSAL_REMEMBERED_MS
+    this.#byKind.set(kind, new Map([...this.#current(kind), [peer, this.#lastEndsAt]]))
+  }
+
+  /** The peers that have recently refused an action like this one. Undefined if none has. */
+  of(action: Refused): ReadonlySet<PeerId> | undefined {
+    const current = this.#clock.now() < this.#lastEndsAt ? this.#current(kindOf(action)) : []
+    return current.length === 0 ? undefined : new Set(current.map(([peer]) => peer))
+  }
+
+  #current(kind: string): readonly (readonly [PeerId, number])[] {
+    return [...(this.#byKind.get(kind) ?? [])].filter(([, until]) => this.#clock.now() < until)
+  }
+}
+
+function kindOf({ command: { toolchain, args }, inputs, size }: Refused): string {
+  const options = args.filter((arg) => arg.startsWith('-') && !IRRELEVANT.test(arg))
+  return [toolchain, inputs?.kind, extname(size.source), ...options].join('\0')
+}

@@ -1,0 +1,19 @@
+import { COMPILE_CPU_MAX_SECONDS } from '../../base/limits/limits.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
+import type { JobCosts } from '../../scheduler/placing/job-costs.ts'
+import type { Call } from '../calls/call.ts'
+import type { Planned, Untouched } from './tool.ts'
+
+/** The CPU time that a call would have taken on this machine. Light calls are not measured, and count as free. */
+export function sparedMs(
+  costs: JobCosts,
+  { hello, times }: Call,
+  planned: Planned | Untouched,
+  at: 'peer' | 'cache',
+): number {
+  if (planned.kind === 'untouched' || planned.policy.light) return 0
+  if (at === 'cache' && times.resultCpuMs) return Math.min(times.resultCpuMs, 1000 * COMPILE_CPU_MAX_SECONDS)
+  return costs.estimate(
+    at === 'peer' ? planned.action.size : { source: inFolder(hello.cwd, planned.subject), bytes: 0 },
+  )
+}

@@ -1,0 +1,148 @@
+import type { LocalReason } from '../../action/local-reason.ts'
+import type { Random } from '../../base/random.ts'
+import type { InputCheckComponents } from '../../cache/inputs/input-check.ts'
+import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
+import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
+import type { ToolchainsInUse } from '../../shipping/toolchains-in-use.ts'
+import type { Call, LauncherCall } from '../calls/call.ts'
+import type { ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
+import type { Outcome, Plan, PrepareLocalRun } from '../executors/action.ts'
+import type { ExecutorComponents } from '../executors/components.ts'
+import type { RunInNode } from './run-in-node.ts'
+
+/** Understands the calls of one kind of program. On a worker, its `WorkerRules` validate the actions. */
+export interface Tool {
+  /**
+   * Returns an action and a policy, or a reason to run the call untouched. The plan also has the steps that only the tool
+   * knows: `deliver` writes a result, `remote` adapts the action to a peer and judges the answer, and `caching` checks
+   * that the inputs did not change.
+   */
+  plan(call: Call): Promise<Planned | Untouched>
+  /** Plans a call that no launcher has made, if `plan` would split it first. */
+  planGuess?(call: Call): Promise<Planned | Untouched>
+  /** Ends a call after an error, be it ours or the user's. */
+  giveUp(launcher: LauncherConnection, error: unknown): Promise<void>
+}
+
+/** How a call appears in the job log. */
+export interface Described {
+  /** The source, or the program's name where there is none. */
+  readonly subject: string
+  /** Whether summaries count it as a compile. */
+  readonly isCompile: boolean
+  /** Whether it is a configure test, which summaries count separately. By default, the reason of an untouched call decides. */
+  readonly isProbe?: boolean
+  /** Whether it only links. Its subject is then its output. */
+  readonly isLink?: boolean
+  /** Whether it links with clang's full LTO. */
+  readonly hasSerialLto?: boolean
+  /** Whether builds with this tool run some of its results, so that whoever can store a result can run code here. */
+  readonly runsResults?: boolean
+  /** Why its inputs could not be listed without running a preprocessor, as one of its tool's codes. */
+  readonly noTree?: ReasonWithCause | undefined
+  /** Why it has no cache key. */
+  readonly uncached?: Uncached | undefined
+  /** Called with the outcome. It may throw, to end the call by `giveUp`. */
+  onOutcome?(outcome: Outcome): void
+}
+
+export interface Planned extends Plan, Described {
+  readonly kind: 'action'
+  /** Set for the compile of one translation unit, which may be repeated ahead of the next build. */
+  readonly invocation?: CallFiles | undefined
+  /** Whether the compiler's dependency file names every file that it finds, so that a guess may run on the user's files. */
+  readonly listsAllInputs?: boolean
+  /** The variables with which to repeat it when a file is saved. Undefined if only its build may run it. */
+  readonly rememberedEnv?: () => readonly string[] | undefined
+  /** Set with `invocation`. */
+  readonly ahead?: AheadPlan | undefined
+  /** Set if the build probably repeats this call for other sources, so that those calls can be guessed. */
+  readonly series?: Series | undefined
+  /** Whether running it leaves it unchanged, so that it can then deliver the stored result as a hit. */
+  readonly isStateless?: boolean
+  /** Called after a cache miss. */
+  readonly onMiss?: () => void
+}
+
+/** As the command line names them. */
+export interface CallFiles {
+  readonly source: string
+  readonly output: string
+}
+
+/** What it takes to repeat a compile when one of its files is saved. */
+export interface AheadPlan {
+  readonly allowsAlternatives: boolean
+  /** Whether a toolchain of this version gives the exact result from preprocessed source. */
+  isExactAsText(version: string): boolean
+  /** Asks the local compiler for the diagnostics alone. Undefined if it would have to write files. */
+  checkSyntax(): Promise<ChildResult | undefined>
+}
+
+/** Calls that differ only in their source, which is their last argument. Each is known by its `output`. */
+export interface Series extends CallFiles {
+  all(): readonly CallFiles[]
+}
+
+/** A call that runs locally just as it is, and is not cached. */
+export interface Untouched extends Described {
+  readonly kind: 'untouched'
+  readonly reason: LocalReason
+  /** The option or the environment variable behind `reason`. */
+  readonly cause?: string | undefined
+  readonly light: boolean
+  readonly prepareLocalRun?: PrepareLocalRun | undefined
+  /** It is tried first. The call runs as one only if that fails. */
+  readonly split?: Split | undefined
+}
+
+/** A way to serve a call as several parts, each with a plan of its own. `splitInto` makes the usual kind. */
+export interface Split {
+  /**
+   * Whether the parts are jobs in the log, in place of the call. Each then begins when its turn comes, so its `plan` must
+   * not rely on files that were read earlier. Otherwise the parts begin with the call, which counts as one local job.
+   */
+  readonly logsParts: boolean
+  /** Whether it has one part, and the tool plans the whole call as that action if its launcher is recording. */
+  readonly isOneAction?: boolean
+  /** Runs the parts and ends the launcher. False if the call has to run as one after all; nothing was printed then. */
+  serve(call: LauncherCall, run: RunPart): Promise<boolean>
+}
+
+/** Plans and runs the command line of `part.launcher`, and ends that launcher. Without `plan`, it is planned like any call. */
+export type RunPart = (part: LauncherCall, plan?: Tool['plan']) => Promise<void>
+
+/** What the tools use of a node. */
+export interface ToolComponents
+  extends Pick<
+      ExecutorComponents,
+      | 'clock'
+      | 'log'
+      | 'localSlots'
+      | 'lightSlots'
+      | 'pendingOutputs'
+      | 'treeFiles'
+      | 'nameOf'
+      | 'privacy'
+      | 'cacheRules'
+    >,
+    Pick<InputCheckComponents, 'folderEvents'> {
+  /** All planning reads files through it. */
+  readonly table: PathTable
+  readonly random: Random
+  /** The node's view of the file system. A launcher in a container or a sandbox has another. */
+  readonly fileView: string
+  readonly temporaryFolder: string
+  readonly runInNode: RunInNode
+
+  /** The peers in the mesh, including those that are silent for the moment. */
+  readonly peers: () => readonly KnownPeer[]
+  /** Undefined unless this node ships its compilers to workers. */
+  readonly toolchainsInUse?: Pick<ToolchainsInUse, 'note'> | undefined
+}
+
+/** What the scheduler needs to plan calls. */
+export interface PlanningComponents extends ToolComponents {
+  toolFor(call: Call): Tool
+}

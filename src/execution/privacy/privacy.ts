@@ -1,0 +1,327 @@
+import { basename, dirname, join } from 'node:path'
+import type { InputTree } from '../../action/input-tree.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
+import type { Call } from '../calls/call.ts'
+import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
+import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
+import { CallInputs, type RecordedInputs, type RepeatedInputs } from './call-inputs.ts'
+import type { BuildDestinations, Destinations } from './destinations.ts'
+import type { InputFolders } from './input-folders.ts'
+import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
+import { MarkerSearch } from './marker-search.ts'
+import type { NamedDestinations } from './named-destinations.ts'
+import type { OutputRecords, RunningOutputs } from './output-records.ts'
+import type { RecordFailure } from './record-failure.ts'
+import type { ResultFolders } from './result-folders.ts'
+import { fileFinder } from './scanned-files.ts'
+
+/** Why nothing about a call may leave this machine: `--no-remote`, a marker, an input, the node's key, state or disk. */
+export type PrivateReason =
+  | 'remote-off'
+  | 'local-only'
+  | 'private-input'
+  | 'other-mesh'
+  | 'node-unsafe'
+  | 'records-unavailable'
+
+export interface PrivacyComponents {
+  readonly files: MarkerFiles
+  readonly namedPaths: NamedPathsOf
+  readonly destinations: BuildDestinations
+  readonly resultFolders: Pick<ResultFolders, 'note' | 'isAvailable' | 'check'>
+  readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'isAvailable' | 'check'>
+  /** Whether the node may be connected to machines that the user has shut out. */
+  readonly isNodeUnsafe?: () => boolean
+  /** The directory of a build that began under an earlier node. */
+  readonly folderOfBuild?: (build: string) => string | undefined
+}
+
+/** A build whose end is never reported is dropped after this many others. */
+const BUILDS_MAX = 256
+/** Line markers name these, but they are no files. */
+const PSEUDO_FILES: ReadonlySet<string> = new Set(['<built-in>', '<command line>', '<command-line>'])
+
+/** The parts of an action that tell which files it reads. */
+interface ActionSources {
+  readonly command: Pick<RemoteRequest, 'args'>
+  readonly inputs: Shipment | undefined
+  readonly origins?: readonly string[] | undefined
+}
+
+export interface JobSources {
+  readonly call: Call
+  readonly action?: ActionSources | undefined
+  readonly batch?: RepeatedBatch
+}
+
+/** What was found for earlier hits, after the launchers of all of them had reported. */
+export class RepeatedBatch {
+  readonly unmarked = new Set<string>()
+  isNodeSafe = false
+  readonly realFolders = new Map<string, string>()
+}
+
+interface RepeatedOutput {
+  readonly name: string
+  readonly bytes: number
+  digest(): string | undefined
+}
+
+/** What `hgbuild` says about a build. Older versions name no destinations. */
+interface BuildFacts {
+  readonly cwd: string
+  readonly named: NamedDestinations | undefined
+}
+
+type Files = Pick<InputTree, 'files' | 'links'>
+
+/**
+ * Decides where a job may go. What is made from private input is private: a call has the input directories of every output that it
+ * reads, and passes it on to its own outputs and results. Only the places where a marker could be are remembered, never the
+ * answer, so a new marker holds from the next question on.
+ */
+export class Privacy {
+  readonly #components: PrivacyComponents
+  /** A call is known by its `times`, which all copies of it share. */
+  readonly #inputsOfCalls = new WeakMap<Call['times'], CallInputs>()
+  readonly #outputsOfCalls = new WeakMap<Call['times'], RunningOutputs>()
+  /** The directory in which each build has started, and its real path. */
+  readonly #buildFolders = new AgingMap<string, readonly string[]>(BUILDS_MAX)
+  /** The directories of each running build with `--no-remote`. */
+  readonly #privateBuilds = new AgingMap<string, readonly string[]>(BUILDS_MAX)
+  #markers: MarkerSearch
+  #hasMarkedBitcode = false
+
+  constructor(components: PrivacyComponents) {
+    this.#components = components
+    this.#markers = new MarkerSearch(components.files)
+  }
+
+  /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
+  buildBegins(build: string, keptLocal: readonly string[], facts?: BuildFacts): void {
+    this.#markers = new MarkerSearch(this.#components.files)
+    if (facts?.cwd) this.#buildFolders.set(build, this.#withRealPath(facts.cwd))
+    // An argument such as `--prefix=/usr` names the root, which would take in every other build.
+    const folders = keptLocal.map(this.#components.files.realPath).filter((folder) => dirname(folder) !== folder)
+    if (folders.length > 0) this.#privateBuilds.set(build, folders)
+    if (facts?.named === undefined) return
+    this.#components.destinations.buildBegins(build, facts.cwd, facts.named)
+    if (keptLocal.length === 0 && !this.marksFolders([facts.cwd]))
+      this.#components.destinations.storageOf(facts.named)?.prepare()
+  }
+
+  buildEnded(build: string): void {
+    this.#privateBuilds.delete(build)
+    this.#components.destinations.buildEnded(build)
+  }
+
+  /** Whether a marked project has used ThinLTO. Its headers may then be in any bitcode, which does not name them. */
+  get hasMarkedBitcode(): boolean {
+    return this.#hasMarkedBitcode
+  }
+
+  /**
+   * Passes a call's input directories on to the files that it may write. The returned function ends that, and tells whether they are private.
+   * It takes the files that the call's launcher still holds back, by name.
+   */
+  trackOutputs(call: Call, names: readonly string[]): (held?: ReadonlyMap<string, Uint8Array>) => boolean {
+    const inputs = this.#inputsOf(call)
+    const realFolders = new Map<string, string>()
+    const outputs = this.#components.outputs.begin(
+      inputs.inputFolders(),
+      names.map((name) => this.#outputPath(call, name, realFolders)),
+    )
+    this.#outputsOfCalls.set(call.times, outputs)
+    const pathOf = (name: string) => this.#outputPath(call, name, realFolders)
+    return (held) => outputs.end(held && new Map(Array.from(held, ([name, contents]) => [pathOf(name), contents])))
+  }
+
+  /** Makes a call count as made from all that another one has read so far. One of them is a part of the other. */
+  inherit(call: Call, from: Call): void {
+    this.ofJob({ call: from }) // Completes its input directories.
+    this.#inputsOf(call).inputFolders().inherit(this.#inputsOf(from).inputFolders())
+  }
+
+  /** Call this with the contents of a private job's outputs, before its launcher ends. */
+  noteOutputs(call: Call, outputs: ReadonlyMap<string, Uint8Array>): void {
+    for (const [name, contents] of outputs)
+      this.#outputsOfCalls.get(call.times)?.wrote(this.#outputPath(call, name), contents)
+  }
+
+  /** What a call's record keeps for `noteRepeated`. Undefined if that would not tell all. */
+  inputsOf(job: JobSources & { readonly action: ActionSources }): RecordedInputs | undefined {
+    const { compiler, args } = job.call.hello
+    const inputFolders = this.#inputFoldersOf(job)
+    if (inputFolders.isPrivate || inputFolders.deferred.size > 0) return undefined
+    const expanded = this.#components.namedPaths(compiler, args).responseFiles.length > 0 && {
+      args: job.action.command.args,
+    }
+    return { folders: inputFolders.innermostFolders(), files: this.#inputsOf(job.call).files, ...expanded }
+  }
+
+  /** Like `destinationsOf` and `trackOutputs`, for a hit that a launcher has served by itself. */
+  noteRepeated(
+    call: Call,
+    recorded: RepeatedInputs,
+    outputs: readonly RepeatedOutput[],
+    batch: RepeatedBatch,
+  ): Destinations | PrivateReason {
+    const inputs = this.#inputsOf(call)
+    const { args = call.hello.args } = recorded
+    inputs.restore([call.hello.args, args], recorded)
+    const allowed = this.destinationsOf({ call, action: { command: { args }, inputs: undefined }, batch })
+    const isPrivate = typeof allowed === 'string'
+    const inputFolders = inputs.inputFolders()
+    batch.isNodeSafe ||= !isPrivate
+    this.#components.outputs.addFinished(
+      inputFolders,
+      outputs.map(({ name, bytes, digest }) => ({
+        path: this.#outputPath(call, name, batch.realFolders),
+        bytes,
+        digest: isPrivate ? (digest() ?? '') : undefined,
+      })),
+    )
+    return allowed
+  }
+
+  #outputPath({ hello }: Call, name: string, realFolders = new Map<string, string>()): string {
+    const path = inFolder(hello.cwd, name)
+    return join(getOrInsert(realFolders, dirname(path), this.#components.files.realPath), basename(path))
+  }
+
+  /** Where a job may go, or why it is private. Inputs that an earlier question about its call has named still count. */
+  destinationsOf(job: JobSources): Destinations | PrivateReason {
+    const allowed = this.#whyPrivate(job) ?? this.#components.destinations.ofCall(job.call)
+    if (allowed === 'node-unsafe') return allowed
+    if (typeof allowed !== 'string') {
+      const isComplete = this.#inputsOf(job.call).inputFolders().deferred.size === 0
+      return isComplete && this.#areRecordsAvailable() ? allowed : 'records-unavailable'
+    }
+    if (allowed !== 'local-only') this.#inputsOf(job.call).inputFolders().isPrivate = true
+    this.#outputsOfCalls.get(job.call.times)?.provedPrivate()
+    return allowed
+  }
+
+  /** Why a job is private, if it is. */
+  ofJob(job: JobSources): PrivateReason | undefined {
+    const allowed = this.destinationsOf(job)
+    return typeof allowed === 'string' ? allowed : undefined
+  }
+
+  /** Like `ofJob`, but relies on nothing that the job's scan has seen. */
+  beforeSending(job: JobSources): PrivateReason | undefined {
+    this.#inputFoldersOf(job)
+    return this.ofJob({ call: job.call })
+  }
+
+  /** The variables that give a call the same destinations when it is repeated. Undefined if it must not be compiled ahead. */
+  destinationVariables(call: Call): readonly string[] | undefined {
+    const allowed = this.#components.destinations.ofCall(call)
+    return typeof allowed === 'string' || allowed.peer !== undefined ? undefined : allowed.variables
+  }
+
+  /** Gives the results under these keys a job's input directories, which are checked again whenever a result is about to leave. */
+  noteResults(keys: readonly string[], job: JobSources): void {
+    const folders = this.#inputFoldersOf(job).innermostFolders()
+    for (const key of keys) this.#components.resultFolders.note(key, folders)
+  }
+
+  #whyPrivate(job: JobSources): PrivateReason | undefined {
+    const { options, hello } = job.call
+    const { inputs, command = hello } = job.action ?? {}
+    const named = ({ args }: typeof command) => this.#components.namedPaths(hello.compiler, args)
+    if (
+      !options.remote ||
+      this.#isInPrivateBuild(() => [hello, command].flatMap((each) => foldersIn(hello.cwd, named(each))))
+    )
+      return 'remote-off'
+    const inputFolders = this.#inputFoldersOf(job)
+    const unmarked = job.batch?.unmarked
+    const folders = unmarked ? withAncestors(inputFolders.innermostFolders(), unmarked) : inputFolders.folders
+    if (this.#markers.findsIn(folders, inputs?.kind === 'tree' ? inputs.lacked : undefined)) {
+      if (named(command).hidesOrigins) this.#hasMarkedBitcode = true
+      return 'local-only'
+    }
+    if (unmarked) for (const folder of folders) unmarked.add(folder)
+    if (inputFolders.isPrivate) return 'private-input'
+    return !job.batch?.isNodeSafe && this.#components.isNodeUnsafe?.() ? 'node-unsafe' : undefined
+  }
+
+  #areRecordsAvailable(): boolean {
+    return this.#components.outputs.isAvailable && this.#components.resultFolders.isAvailable
+  }
+
+  /** Tries the records without which nothing may leave, and lists those that fail. */
+  checkRecords(): readonly RecordFailure[] {
+    return [this.#components.outputs, this.#components.resultFolders].flatMap((record) => record.check() ?? [])
+  }
+
+  #inputFoldersOf({ call, action }: JobSources): InputFolders {
+    const known = this.#inputsOf(call)
+    const { inputs, command, origins = [] } = action ?? {}
+    // The action's arguments include those from response files.
+    for (const { args } of [call.hello, command ?? call.hello])
+      known.addCommand(call.hello.compiler, args, inputs?.kind === 'tree' ? inputs.tree : undefined)
+    if (inputs?.kind === 'project') known.addFiles(inputs.files.map(({ path }) => path))
+    known.addFiles(origins)
+    return known.inputFolders()
+  }
+
+  #inputsOf({ times, hello, options, env }: Call): CallInputs {
+    const known = this.#inputsOfCalls.get(times)
+    if (known !== undefined) return known
+    const inputs = new CallInputs(this.#components, hello.cwd)
+    const startOf = (build: string) => this.#withRealPath(this.#components.folderOfBuild?.(build))
+    if (options.build) inputs.inputFolders().addFolders(getOrInsert(this.#buildFolders, options.build, startOf))
+    inputs.inputFolders().addFolders(this.#withRealPath(env.get(MARKED_BUILD)))
+    this.#inputsOfCalls.set(times, inputs)
+    return inputs
+  }
+
+  #withRealPath(folder: string | undefined): readonly string[] {
+    return folder ? [folder, this.#components.files.realPath(folder)] : []
+  }
+
+  /** Whether the node may send work of its own accord for the project in this absolute directory. */
+  allowsSendingFrom(folder: string): boolean {
+    if (this.#components.isNodeUnsafe?.() || !this.#areRecordsAvailable()) return false
+    return !this.#isInPrivateBuild(() => [folder]) && !this.marksFolders([folder])
+  }
+
+  /** Why a call is private, now that it has turned out to read these files. Those of `checked` are known already. */
+  ofFilesRead(call: Call, names: readonly string[], checked?: Files): PrivateReason | undefined {
+    const find = checked && fileFinder(checked, { cwd: call.hello.cwd, realPath: this.#components.files.realPath })
+    const unknown = names.filter((name) => !PSEUDO_FILES.has(name) && find?.(name) === undefined)
+    if (checked !== undefined && unknown.length === 0) return undefined // `beforeSending` looks for new markers.
+    this.#inputsOf(call).addFiles(unknown)
+    return this.ofJob({ call })
+  }
+
+  /** Whether one of these files is private, or may be. For work that belongs to no call. */
+  marksFiles(cwd: string, names: readonly string[]): boolean {
+    const inputs = new CallInputs(this.#components, cwd)
+    inputs.addFiles(names)
+    const { folders, isPrivate, deferred } = inputs.inputFolders()
+    return isPrivate || deferred.size > 0 || this.#markers.findsIn(folders)
+  }
+
+  /** Whether one of these absolute directories, or what it links to, belongs to a marked project. */
+  marksFolders(folders: readonly string[]): boolean {
+    const around = withAncestors(folders.flatMap((folder) => this.#withRealPath(folder)))
+    return this.#markers.findsIn(around)
+  }
+
+  /** The directory that stands for the whole project of an absolute directory. */
+  projectOf(folder: string): string {
+    return projectRoot(this.#components.files, folder)
+  }
+
+  #isInPrivateBuild(folders: () => readonly string[]): boolean {
+    const keptLocal = [...this.#privateBuilds.values()].flat()
+    if (keptLocal.length === 0) return false
+    const around = withAncestors(folders())
+    return keptLocal.some((folder) => around.has(folder))
+  }
+}

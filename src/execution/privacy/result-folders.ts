@@ -1,0 +1,134 @@
+import { join } from 'node:path'
+import type { Clock } from '../../base/clock.ts'
+import type { Logger } from '../../base/log.ts'
+import { damagedCopyOf, FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
+import { nulSeparated, type Tables } from '../../base/state/tables.ts'
+import { foldersOf, isRecentIn, RepeatedRows } from './folder-lists.ts'
+import { type MarkerFiles, withAncestors } from './marker.ts'
+import { MarkerSearch } from './marker-search.ts'
+import type { RecordFailure } from './record-failure.ts'
+import { RecordFile, type RecordKind, recordsIn } from './record-file.ts'
+
+const KIND: RecordKind = {
+  name: 'record of results’ directories',
+  file: 'result-folders.sqlite',
+  format: FORMAT_VERSIONS['result-folders.sqlite'],
+  migrations: [
+    `CREATE TABLE folders (id INTEGER PRIMARY KEY, paths TEXT NOT NULL UNIQUE) STRICT;
+  CREATE TABLE results (id INTEGER PRIMARY KEY, folders INTEGER NOT NULL, key BLOB NOT NULL, UNIQUE (folders, key)) STRICT;`,
+  ],
+  indexes: ['results_by_key ON results (key)'],
+}
+
+/** More results than a cache of the default size holds. They take about 50 MB. */
+const RESULTS_MAX = 500_000
+/** How long a misspelt marker may go unnoticed. */
+const LISTINGS_VALID_MS = 10_000
+
+export interface ResultFoldersComponents {
+  readonly clock: Clock
+  readonly log: Logger
+  readonly files: MarkerFiles
+}
+
+interface NotedResult {
+  readonly key: string
+  readonly folders: readonly string[]
+}
+
+/** Records the directories that each shared result was made from, so that a later marker covers that result too. */
+export class ResultFolders {
+  readonly #components: ResultFoldersComponents
+  readonly #file: RecordFile<NotedResult>
+  /** While this exists, a result without a row may have lost it. */
+  readonly #damagedCopy: string
+  #markers: { readonly search: MarkerSearch; readonly since: number } | undefined
+
+  constructor(components: ResultFoldersComponents, { stateDirectory }: { readonly stateDirectory: string }) {
+    const { clock, log, files } = components
+    this.#components = components
+    this.#damagedCopy = damagedCopyOf(join(stateDirectory, KIND.file))
+    this.#file = new RecordFile(
+      { clock, log, open: recordsIn(stateDirectory, log) },
+      { kind: KIND, apply: (tables, results) => insert(tables, files, results), prune },
+    )
+  }
+
+  get isAvailable(): boolean {
+    return this.#file.isAvailable
+  }
+
+  note(key: string, folders: readonly string[]): void {
+    this.#file.add({ key, folders })
+  }
+
+  /** Whether a result was made from a directory which is marked now. True also if that is not known. */
+  isMarked(key: string): boolean {
+    const { clock, files } = this.#components
+    const written = this.#file.read((tables) => foldersOf(tables, rowsOf(tables, key)))
+    if (written === undefined) return true
+    const folders = written.concat(
+      ...this.#file.unwritten.filter((each) => each.key === key).map((each) => each.folders),
+    )
+    if (folders.length === 0) return files.mayExist(this.#damagedCopy)
+    if (this.#markers === undefined || clock.now() - this.#markers.since > LISTINGS_VALID_MS)
+      this.#markers = { search: new MarkerSearch(files), since: clock.now() }
+    return this.#markers.search.findsIn(withAncestors(folders))
+  }
+
+  /** Like `isMarked`, for all keys at once. Undefined if the record is unavailable. */
+  markedKeys(): Pick<ReadonlySet<string>, 'has'> | undefined {
+    const { files } = this.#components
+    this.#file.write()
+    return this.#file.read((tables) => {
+      const keysOf = (condition: string, ...values: number[]) =>
+        tables.all(`SELECT lower(hex(key)) AS key FROM results ${condition}`, ...values).map(({ key }) => String(key))
+      const marked = new Set(markedLists(tables, files).flatMap((id) => keysOf('WHERE folders = ?', id)))
+      if (!files.mayExist(this.#damagedCopy)) return marked
+      const known = new Set(keysOf(''))
+      return { has: (key) => marked.has(key) || !known.has(key) }
+    })
+  }
+
+  check(): RecordFailure | undefined {
+    return this.#file.check()
+  }
+
+  stop(): void {
+    this.#file.stop()
+  }
+}
+
+function rowsOf(tables: Tables, key: string) {
+  return tables.all('SELECT folders FROM results WHERE key = ?', Buffer.from(key, 'hex'))
+}
+
+/** The ids of the lists that have a marked directory. */
+function markedLists(tables: Tables, files: MarkerFiles): readonly number[] {
+  const rows = tables.all('SELECT id, CAST(paths AS BLOB) AS paths FROM folders')
+  const lists = rows.map(({ id, paths }) => ({ id: Number(id), folders: nulSeparated(paths) }))
+  const all = new Set(lists.flatMap(({ folders }) => folders))
+  const search = new MarkerSearch(files)
+  const marked = new Set([...all].filter((folder) => search.findsIn(withAncestors([folder, files.realPath(folder)]))))
+  return lists.filter(({ folders }) => folders.some((folder) => marked.has(folder))).map(({ id }) => id)
+}
+
+function insert(tables: Tables, files: MarkerFiles, results: readonly NotedResult[]): void {
+  const repeats = new RepeatedRows(tables, files)
+  for (const { key, folders } of results) {
+    const bytes = Buffer.from(key, 'hex')
+    const row = [repeats.listId(folders), bytes]
+    if (tables.get(IS_UNCHANGED).get(...row)) continue
+    tables.get('REPLACE INTO results (folders, key) VALUES (?, ?)').run(...row)
+    repeats.trim({ table: 'results', condition: 'key = ?', values: [bytes] }, (_row, listed) => listed)
+  }
+}
+
+const IS_UNCHANGED = `SELECT 1 FROM results WHERE folders = ? AND key = ? AND ${isRecentIn('results', RESULTS_MAX)}`
+
+function prune(tables: Tables): void {
+  tables
+    .get('DELETE FROM results WHERE id <= (SELECT id FROM results ORDER BY id DESC LIMIT 1 OFFSET ?)')
+    .run(RESULTS_MAX)
+  tables.get('DELETE FROM folders WHERE NOT EXISTS (SELECT 1 FROM results WHERE results.folders = folders.id)').run()
+}

@@ -1,0 +1,61 @@
+import { encode } from 'cborg'
+import { SavedState, type StateFile } from '../../base/state/saved-state.ts'
+import { decodeAs } from '../../protocols/cbor.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import type { Provenance } from '../../scheduler/peers/provenance.ts'
+import type { ResultChecks } from '../executors/executors.ts'
+import { Sampler, type SamplerComponents } from './sampler.ts'
+import { isSavedLedger, SamplingLedger, type SamplingTotals } from './sampling-ledger.ts'
+import { VerifiedBuilds } from './verified-builds.ts'
+import { verifyingExecutor } from './verifying-executor.ts'
+import { WrongResults, type WrongResultsComponents } from './wrong-results.ts'
+
+export type VerificationComponents = Omit<SamplerComponents, 'ledger' | 'wrongResults' | 'distrusted'> &
+  Pick<WrongResultsComponents, 'cache'> & {
+    readonly provenance: Pick<Provenance, 'distrusted' | 'names' | 'notices' | 'standingAccusations'>
+    /** Where the ledger is kept. */
+    readonly file: StateFile
+  }
+
+/** Checks the results of peers: a sample in idle time, and all of them under `--verify`. */
+export interface Verification extends ResultChecks {
+  readonly totals: Readonly<SamplingTotals>
+  readonly verified: Pick<VerifiedBuilds, 'of'>
+  /** The peers that were accused, suspected or quarantined since the last call, even before a restart. */
+  takeUnreported(): readonly string[]
+  /** The peers that gave a wrong result, but could not be quarantined for it. */
+  suspects(): readonly string[]
+  stop(): Promise<void>
+}
+
+export function createVerification(parts: VerificationComponents, init: { readonly sampling: boolean }): Verification {
+  const { provenance, self } = parts
+  const { distrusted } = provenance
+  const saved = new SavedState(parts, () => encode(ledger.saved()))
+  const ledger: SamplingLedger = new SamplingLedger(decodeAs(isSavedLedger, parts.file.read()), () => saved.changed())
+  ledger.forgetWhere((worker) => provenance.names.get(worker) === undefined)
+  const wrongResults = new WrongResults({ ...parts, distrusted, ledger })
+  const verified = new VerifiedBuilds()
+  const components = { ...parts, distrusted, ledger, wrongResults, verified }
+  const sampler = init.sampling ? new Sampler(components) : undefined
+
+  // Another node's accusation is hearsay: it may be wrong itself, or lie.
+  const heed = () => {
+    for (const { by, id, at } of provenance.standingAccusations()) if (by !== self) ledger.accused(id as PeerId, at)
+  }
+  heed()
+  provenance.notices.subscribe(heed)
+
+  return {
+    totals: ledger.totals,
+    verified,
+    takeUnreported: () => ledger.takeUnreported(),
+    suspects: () => ledger.suspects(),
+    sampling: (remote) => sampler?.around(remote) ?? remote,
+    verifying: (inner, local) => verifyingExecutor(components, inner, local),
+    async stop() {
+      await sampler?.stop()
+      await saved.flush()
+    },
+  }
+}

@@ -1,0 +1,157 @@
+import assert from 'node:assert'
+import type { TreeFile } from '../../action/input-tree.ts'
+import { markedFiles } from '../../action/line-markers.ts'
+import { sha256 } from '../../base/data/digest.ts'
+import { messageOf } from '../../base/errors.ts'
+import { type Moment, momentOf } from '../../cache/cacheable.ts'
+import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
+import { type Call, callOf, type EarlyText, type GuessedCall } from '../../execution/calls/call.ts'
+import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
+import type { CachingPlan, Executor, Job, Outcome, Plan, Policy, Produced } from '../../execution/executors/action.ts'
+import type { Planned, PlanningComponents } from '../../execution/planning/tool.ts'
+import { type FileNames, fileFinder } from '../../execution/privacy/scanned-files.ts'
+import type { TreeShipment } from '../../execution/remote/shipment.ts'
+
+/** A call that no launcher has made yet, with its plan. */
+export type GuessedJob = Planned & { readonly call: Call }
+
+/** Whether a peer may run a job, or its steps. */
+export function usesPeers({ policy, runsAhead }: Plan): boolean {
+  return policy.where === 'any' || runsAhead !== undefined
+}
+
+/** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
+export async function planGuess(
+  components: PlanningComponents,
+  hello: LauncherHello,
+  guess: Call['guess'],
+): Promise<GuessedJob | undefined> {
+  const call = { ...callOf(hello, momentOf(components.clock)), guess }
+  try {
+    const tool = components.toolFor(call)
+    const planned = await (tool.planGuess?.(call) ?? tool.plan(call))
+    const isUsable = planned.kind === 'action' && usesPeers(planned) && planned.action.identity
+    return isUsable && (planned.invocation ?? planned.series) ? { ...planned, call } : undefined
+  } catch (error) {
+    components.log.debug('a guess could not be planned', { args: hello.args, why: messageOf(error) })
+    return undefined
+  }
+}
+
+export interface EarlyCompileInit extends Omit<GuessedCall, 'onText'> {
+  readonly hello: LauncherHello
+  readonly realPath: (path: string) => string
+  /** Returns a function that withdraws the job's cached results. That is kept for long, and must not hold the job. */
+  readonly withdrawalOf?: (job: GuessedJob) => () => void
+}
+
+export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt'> {
+  readonly policy: Omit<Policy, 'where'>
+  /** Whether doubtful preprocessed source is confirmed at once, so that its result can be stored. */
+  readonly confirmsText: boolean
+}
+
+/**
+ * Runs a compile before a build asks for it, for looking ahead and for compiling on save. Files may change meanwhile, so
+ * its result counts only if both `isValid` and `confirmText` are true.
+ */
+export class EarlyCompile {
+  readonly planned: Promise<GuessedJob | undefined>
+  /** Whether its result was passed on to the cache. */
+  isStored = false
+  /** Set if it was preprocessed in a group. */
+  group: { isRejected: boolean } | undefined
+  readonly #init: EarlyCompileInit
+  #job: GuessedJob | undefined
+  #objection: Promise<Uncached | undefined> | undefined
+  #confirm: (() => Promise<boolean>) | undefined
+
+  constructor(components: PlanningComponents, init: EarlyCompileInit) {
+    this.#init = init
+    this.planned = planGuess(components, init.hello, { ...init, onText: (text) => this.#noteText(text) })
+  }
+
+  /** Whether its preprocessed source may have come from other files than its key covers. */
+  get hasDoubtfulText(): boolean {
+    return this.#confirm !== undefined
+  }
+
+  /** Preprocesses doubtful source again, and compares. */
+  async confirmText(): Promise<boolean> {
+    if (this.group?.isRejected) return false
+    return (await this.#confirm?.().catch(() => false)) ?? true // An error is no proof.
+  }
+
+  /** Whether its inputs were those of its key all the while. It has one result, so this is checked once. */
+  async isValid(produced: Produced, ended: Moment): Promise<boolean> {
+    this.#objection ??= this.#job?.caching?.objection(produced, ended) ?? Promise.resolve(UNPROVEN)
+    return !(await this.#objection) && !this.group?.isRejected
+  }
+
+  /** Runs the planned job. It writes nothing but the cache. */
+  run(executor: Executor, job: GuessedJob, { policy, confirmsText, ...attempt }: EarlyRun): Promise<Outcome> {
+    this.#job = job
+    const objection: CachingPlan['objection'] = async (produced, ended) => {
+      const isCertain = confirmsText ? await this.confirmText() : !this.hasDoubtfulText
+      this.isStored = isCertain && (await this.isValid(produced, ended))
+      return this.isStored ? undefined : UNPROVEN
+    }
+    return executor.execute(
+      {
+        ...job,
+        ...attempt,
+        caching: { objection, watchInputs: () => job.caching?.watchInputs() },
+        policy: { ...policy, where: 'remote' },
+      },
+      this.#init.cancelled,
+    )
+  }
+
+  #noteText(text: EarlyText): void {
+    const inputs = this.#job?.action.inputs
+    assert(inputs?.kind === 'tree', 'a guess has a key, and so an input tree')
+    this.#confirm = doubtsAbout(text, inputs, { cwd: this.#init.hello.cwd, realPath: this.#init.realPath })
+    if (text.onGroupsRejected === undefined) return
+    this.group ??= { isRejected: false }
+    text.onGroupsRejected(rejection(this.group, this.#job && this.#init.withdrawalOf?.(this.#job)))
+  }
+}
+
+function rejection(group: { isRejected: boolean }, withdraw: (() => void) | undefined): () => void {
+  return () => {
+    group.isRejected = true
+    withdraw?.()
+  }
+}
+
+/** Whether a file tests for headers. A file's object is replaced when it changes. */
+const testsForHeaders = new WeakMap<TreeFile, boolean>()
+
+/**
+ * A guess is preprocessed while other recipes run. A header that they create and remove meanwhile is in neither the
+ * scan before nor the scan after. Its name then shows in the text, unless it was only tested for with `__has_include`.
+ * System headers test for other system headers, which no build creates.
+ *
+ * Returns a check for the moment when the build asks, or undefined if the text surely came from the tree's files.
+ */
+export function doubtsAbout(
+  { text, again }: EarlyText,
+  { tree, contents }: TreeShipment,
+  names: FileNames,
+): (() => Promise<boolean>) | undefined {
+  const find = fileFinder(tree, names)
+  const isCertain = ([name, { isSystem }]: readonly [string, { readonly isSystem: boolean }]) => {
+    if (/^<.*>$|\/$/.test(name)) return true // `<built-in>`, or the working directory.
+    const index = find(name) ?? -1
+    const file = tree.files[index]
+    if (file === undefined || isSystem) return file !== undefined
+    const tests = testsForHeaders.get(file) ?? Buffer.from(contents(index) ?? HAS_INCLUDE).includes(HAS_INCLUDE)
+    testsForHeaders.set(file, tests)
+    return !tests
+  }
+  if ([...markedFiles(text)].every(isCertain)) return undefined
+  const digest = sha256(text)
+  return async () => sha256((await again()) ?? '') === digest
+}
+
+const HAS_INCLUDE = Buffer.from('__has_include')

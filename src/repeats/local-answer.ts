@@ -1,0 +1,124 @@
+import { basename, dirname } from 'node:path'
+import { isInStore } from '../base/data/content.ts'
+import { sha256 } from '../base/data/digest.ts'
+import { momentOf } from '../cache/cacheable.ts'
+import type { CallRecords } from '../cache/call-records.ts'
+import { type ActionKey, asBlobDigest, type BlobDigest, blobDigest } from '../cache/digest.ts'
+import { EVERY_RESULT, ruleName } from '../cache/result-rules.ts'
+import { NOT_SHARED, WITH_REPLICAS } from '../cache/sharing.ts'
+import { type Call, callOf } from '../execution/calls/call.ts'
+import type { JobPlace } from '../execution/calls/job-log.ts'
+import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
+import type { Executor, Job } from '../execution/executors/action.ts'
+import { cachingExecutor } from '../execution/executors/caching-executor.ts'
+import type { ExecutorComponents } from '../execution/executors/components.ts'
+import type { Planned, PlanningComponents, Untouched } from '../execution/planning/tool.ts'
+import { Dependencies } from '../inputs/dependencies.ts'
+import type { NodeState } from '../inputs/node-state.ts'
+import { type RecordedCommand, RecordingLauncher } from './recording-launcher.ts'
+
+export type LocalAnswerComponents = ExecutorComponents &
+  PlanningComponents & {
+    readonly records: Pick<CallRecords, 'resultFiles'>
+    readonly nodeState: Pick<NodeState, 'note'>
+  }
+
+/** A plan, and what it has read. */
+export interface NotedPlan {
+  readonly call: Call
+  readonly planned: Planned | Untouched
+  readonly dependencies: Dependencies
+}
+
+/** What the node tells a launcher whose result is in the local store. */
+export interface LocalAnswer {
+  readonly place: JobPlace
+  readonly commands: readonly (RecordedCommand & { readonly digest: BlobDigest })[]
+  /** Equal for answers that write and print the same. */
+  readonly digest: string
+  readonly resultCpuMs: number | undefined
+}
+
+/** Plans a call that has ended, or that its launcher is about to repeat. Undefined if that takes a real launcher. */
+export async function planAgain(
+  components: LocalAnswerComponents,
+  hello: LauncherHello,
+): Promise<NotedPlan | undefined> {
+  const launcher = new RecordingLauncher(hello)
+  const call = callOf(hello, momentOf(components.clock), launcher)
+  const dependencies = new Dependencies()
+  const planned = await dependencies.during(() => components.toolFor(call).plan(call)).catch(() => undefined)
+  return planned === undefined || launcher.hasRefused ? undefined : { call, planned, dependencies }
+}
+
+/**
+ * Serves a plan from the local store as a hit would be, without any effect, and adds what that reads to its dependencies.
+ * `unrecordable` if the hit takes more than writing and printing.
+ */
+export async function localAnswer(
+  components: LocalAnswerComponents,
+  { call, planned, dependencies }: NotedPlan,
+): Promise<LocalAnswer | 'miss' | 'unrecordable'> {
+  if (planned.kind !== 'action' || planned.policy.cache === undefined) return 'miss'
+  const { cache, records, nodeState } = components
+  const launcher = new RecordingLauncher(call.hello)
+  const { action, reader, policy } = planned
+  const noted = <T>(work: () => Promise<T>) => dependencies.during(work)
+  const look = async (...[key, names, , signal, sharing]: Parameters<typeof cache.look>) => {
+    nodeState.note(ruleName(key), dependencies)
+    const hit = await cache.look(key, names, 'here', signal, NOT_SHARED)
+    const { paths, exists } = records.resultFiles(key)
+    // A result that waits to be stored gets a check that fails until then.
+    for (const path of paths) dependencies.add({ kind: 'type', path, found: exists || hit ? 'file' : 'absent' })
+    if (hit !== undefined) dependencies.results.set(key, sharing !== NOT_SHARED)
+    return hit
+  }
+  const lookup = planned.policy.cache.lookup === 'local' ? 'local' : 'mesh'
+  const job: Job = {
+    call: { ...call, launcher, times: {} },
+    action,
+    policy: {
+      ...policy,
+      priority: 'idle',
+      cache: { lookup, store: 'never', isPrivate: true, sharing: WITH_REPLICAS },
+    },
+    reader: {
+      ...reader,
+      isCommon: (stderr) => noted(() => reader.isCommon(stderr)),
+      show: (stderr) => noted(() => reader.show(stderr)),
+    },
+    deliver: (...delivery) => noted(() => planned.deliver(...delivery)),
+  }
+  nodeState.note(EVERY_RESULT, dependencies)
+  const outcome = await cachingExecutor({ ...components, cache: { ...STORES_NOTHING, look } }, DECLINES)
+    .execute(job, launcher.closed)
+    .catch(() => undefined)
+  if (outcome === undefined || launcher.hasRefused) return 'unrecordable'
+  if (outcome.kind !== 'finished') return 'miss'
+  const commands = launcher.commands.map((command) => ({ ...command, digest: digestOf(command) }))
+  const effects = commands.map((each) => [each.type === 'write' ? [each.path, each.mode] : each.stream, each.digest])
+  const { resultCpuMs } = job.call.times
+  return { place: outcome.place, commands, digest: sha256(JSON.stringify(effects)), resultCpuMs }
+}
+
+const refuse = () => Promise.reject(new Error('a record is made only from what is stored'))
+const STORES_NOTHING = {
+  lookUpAndClaim: refuse,
+  storeLarge: refuse,
+  store: refuse,
+  storeLater: refuse,
+  storeLocally: refuse,
+}
+const DECLINES: Executor = { execute: async () => ({ kind: 'declined', reason: 'no-peers' }) }
+
+function digestOf(command: RecordedCommand): BlobDigest {
+  if (command.type === 'print') return blobDigest(command.bytes)
+  const { content, from } = command
+  if (isInStore(content)) return asBlobDigest(content.digest)
+  return from === undefined ? blobDigest(content) : ((basename(dirname(from.path)) + basename(from.path)) as BlobDigest)
+}
+
+/** The keys of the results that an answer has used, each with whether the storage may learn of that. */
+export function usedResults({ results }: Dependencies): readonly { key: ActionKey; isShared: boolean }[] {
+  return Array.from(results, ([key, isShared]) => ({ key: key as ActionKey, isShared }))
+}

@@ -1,0 +1,182 @@
+import { getOrInsert } from '../base/collections/memoize.ts'
+import { SHA256_BYTES, type Sha256Hex } from '../base/data/digest.ts'
+import { lowerHalf, upperHalf } from '../base/files/inodes.ts'
+import { isLargeSettled, isSettled } from '../base/files/settled.ts'
+import type { FileStat } from '../base/files/sync-files.ts'
+import { PATH_CHECKS, PATH_TYPES } from '../base/launcher/record-constants.ts'
+import type { Dependencies, NotedFile, NotedFolder, Observation } from '../inputs/dependencies.ts'
+import type { RecordWriter } from './record-writer.ts'
+
+// The paths of a call record are a sequence of checks, which src/launcher/records/recorded-paths.c carries out. A name is
+// relative to the last directory. A link is the target of a symlink, or empty. A stamp has a flag that tells whether it proves
+// anything, and the device, inode, size, mtime and ctime.
+//
+//   folder       path, link, stamp, and the names that are absent as long as the stamp is unchanged
+//   file         name, link, stamp, a flag, and with that flag a digest that will do in place of the stamp
+//   type         name, and what it leads to
+//   noFolder     path
+//   realPath     path, and where it leads
+//   replaceable  path
+//   noName       path of a directory, a shell pattern for names that it lacks, and one for exceptions
+//   answer       the digest of a driver's answer, in place of the unknown paths that the driver has probed
+
+/** `unsettled`: a later attempt may succeed. */
+export type PathsObstacle = 'unsettled' | 'unprovable'
+
+/** A file that a record knows by its digest. */
+export interface RecordedFile {
+  readonly path: string
+  readonly digest: Sha256Hex
+  readonly bytes: number
+}
+
+/** Why a launcher could not check these paths, if so. `began` is a wall time from before they were read. */
+export function pathsObstacle(dependencies: Dependencies, began: number): PathsObstacle | undefined {
+  const { files, folders, observations, readsTimes } = dependencies
+  if (folders.some(({ state }) => state === 'blocked')) return 'unprovable'
+  // A launcher would start from another directory than the node.
+  if (observations.some(({ path }) => !path.startsWith('/'))) return 'unprovable'
+  const byStamp = observations.flatMap((each) => (each.kind === 'stat' ? each.stat : []))
+  for (const { state, stat, content, version, recordedVersion } of files) {
+    if (recordedVersion === version && !readsTimes) continue // It was found fit for an earlier record.
+    if (state === 'blocked' || stat?.period !== undefined) return 'unprovable'
+    if (stat !== undefined && (content === undefined || readsTimes)) byStamp.push(stat)
+  }
+  if (byStamp.some(({ period }) => period !== undefined)) return 'unprovable'
+  return byStamp.every((stat) => isSettled(stat, began) || isLargeSettled(stat, began)) ? undefined : 'unsettled'
+}
+
+/** Writes the checks for paths without an obstacle. Returns the files that `recordedFiles` will find. */
+export function writePaths(writer: RecordWriter, dependencies: Dependencies): readonly NotedFile[] {
+  const { files, absences, folders, observations, readsTimes } = dependencies
+  for (const digest of dependencies.answers) writer.u8(PATH_CHECKS.answer).text(digest)
+  const written = new Set<string>()
+  for (const each of observations)
+    if (written.size < written.add(`${each.kind}${each.path}${resultOf(each)}`).size) writeObservation(writer, each)
+
+  const byFolder = new Map<NotedFolder, Group>()
+  const groupOf = (folder: NotedFolder) => getOrInsert(byFolder, folder, newGroup)
+  const outdated = absences.flatMap(({ areUnlisted, entries }) => (areUnlisted ? [] : entries))
+  for (const file of outdated.length === 0 ? files : files.concat(outdated)) {
+    const { folder, state } = file
+    if (state === 'absent' && folder.state === 'absent') {
+      groupOf(folder)
+    } else if (state === 'absent' && folder.state !== 'blocked' && file.listedAt === folder.changes) {
+      groupOf(folder).unlisted.push(file.name)
+    } else if (file.recordedVersion === file.version && !readsTimes && typeof folder.state === 'object') {
+      const group = groupOf(folder)
+      group.known.push(file)
+      group.knownChecks += file.recorded
+    } else groupOf(folder).others.push(file)
+  }
+  for (const { folder, entries, areUnlisted } of absences) {
+    const { unlisted } = groupOf(folder)
+    if (areUnlisted && folder.state !== 'absent') for (const { name } of entries) unlisted.push(name)
+  }
+  for (const folder of folders) groupOf(folder)
+
+  const digested: NotedFile[] = []
+  let missing = ''
+  byFolder.forEach(({ unlisted, known, knownChecks, others }, { path, state }) => {
+    const isThere = typeof state === 'object'
+    if (isThere) {
+      writeStamp(writer.u8(PATH_CHECKS.folder).text(path), state, state.period === undefined)
+      writer.texts(unlisted)
+      writer.binary(knownChecks)
+      for (const file of known) digested.push(file)
+    } else if (state === 'absent') missing += `${NO_FOLDER}${path}\0`
+    for (const file of others) {
+      const { stat, content } = file
+      const name = isThere && file.name !== '' ? file.name : file.path
+      if (stat === undefined) writer.u8(PATH_CHECKS.type).text(name).u8(PATH_TYPES[file.state])
+      else if (content === undefined || readsTimes) writeFile(writer, name, stat)
+      else {
+        const start = writer.length
+        writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, file.settled)
+        writer.u8(1).hex(content.digest)
+        digested.push(file)
+        if (!file.settled || !isThere) continue
+        file.recorded = writer.binaryFrom(start)
+        file.recordedVersion = file.version
+      }
+    }
+  })
+  if (missing !== '') writer.text(missing.slice(0, -1))
+  return digested
+}
+
+/** The noted files of one directory. */
+interface Group {
+  /** The names that its listing lacks. */
+  readonly unlisted: string[]
+  /** The files that an earlier record has described, and their checks. */
+  readonly known: NotedFile[]
+  knownChecks: string
+  readonly others: NotedFile[]
+}
+
+const newGroup = (): Group => ({ unlisted: [], known: [], knownChecks: '', others: [] })
+const NO_FOLDER = String.fromCharCode(PATH_CHECKS.noFolder)
+
+function resultOf(observation: Observation): string | number {
+  if (observation.kind === 'stat') return observation.stat.ctimeMs
+  if (observation.kind === 'no-name') return `/${observation.pattern}/${observation.except}`
+  return observation.kind === 'type' ? observation.found : observation.kind === 'real-path' ? observation.real : ''
+}
+
+function writeObservation(writer: RecordWriter, observation: Observation): void {
+  const { kind, path } = observation
+  if (kind === 'stat') writeFile(writer, path, observation.stat)
+  else if (kind === 'type') writer.u8(PATH_CHECKS.type).text(path).u8(PATH_TYPES[observation.found])
+  else if (kind === 'real-path') writer.u8(PATH_CHECKS.realPath).text(path).text(observation.real)
+  else if (kind === 'no-name')
+    writer.u8(PATH_CHECKS.noName).text(path).text(observation.pattern).text(observation.except)
+  else writer.u8(PATH_CHECKS.replaceable).text(path)
+}
+
+function writeFile(writer: RecordWriter, name: string, stat: FileStat): void {
+  writeStamp(writer.u8(PATH_CHECKS.file).text(name), stat, true)
+  writer.u8(0)
+}
+
+function writeStamp(writer: RecordWriter, { link = '', dev, ino, size, mtimeMs, ctimeMs }: FileStat, isProof: boolean) {
+  writer.text(link).u8(Number(isProof)).double(dev).u32(lowerHalf(ino)).u32(upperHalf(ino))
+  writer.double(size).double(mtimeMs).double(ctimeMs)
+}
+
+const STAMP_BYTES = 1 + 5 * 8
+const SIZE_OFFSET = 1 + 2 * 8
+
+/** The files that these checks know by their digests. Throws if the checks are malformed. */
+export function recordedFiles(checks: Buffer): readonly RecordedFile[] {
+  let at = 0
+  const skip = (count: number) => {
+    at += count
+    return at - count
+  }
+  const text = () => {
+    const end = checks.indexOf(0, at)
+    if (end < 0) throw new RangeError('a text has no end')
+    return checks.toString('utf8', skip(end + 1 - at), end)
+  }
+  const files: RecordedFile[] = []
+  let folder = '/'
+  while (at < checks.length) {
+    const check = checks.readUInt8(skip(1))
+    const name = text()
+    if (check === PATH_CHECKS.type) skip(1)
+    if (check === PATH_CHECKS.realPath || check === PATH_CHECKS.noName) text()
+    if (check === PATH_CHECKS.noName) text()
+    if (check !== PATH_CHECKS.folder && check !== PATH_CHECKS.file) continue
+    text()
+    const bytes = checks.readDoubleLE(skip(STAMP_BYTES) + SIZE_OFFSET)
+    if (check === PATH_CHECKS.folder) {
+      folder = name.endsWith('/') ? name : `${name}/`
+      skip(checks.readUInt32LE(skip(4)))
+    } else if (checks.readUInt8(skip(1)) !== 0) {
+      const digest = checks.toString('hex', skip(SHA256_BYTES), at) as Sha256Hex
+      files.push({ path: name.startsWith('/') ? name : folder + name, digest, bytes })
+    }
+  }
+  return files
+}

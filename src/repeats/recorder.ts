@@ -1,0 +1,153 @@
+import type { CallRecorder, ServedCall } from '../agent/call-recorder.ts'
+import { Batcher } from '../base/async/batcher.ts'
+import { pause } from '../base/async/repeat.ts'
+import { RunningTasks } from '../base/async/running-tasks.ts'
+import { nextTurn } from '../base/clock.ts'
+import type { Sha256Hex } from '../base/data/digest.ts'
+import { messageOf } from '../base/errors.ts'
+import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../base/files/settled.ts'
+import type { CompileCache } from '../cache/compile-cache.ts'
+import type { ActionKey } from '../cache/digest.ts'
+import type { QuietTimes } from '../cache/store/quiet-times.ts'
+import { hasOtherView } from '../execution/calls/call.ts'
+import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
+import { CallEnvironments } from './call-environments.ts'
+import { type NotedPlan, planAgain } from './local-answer.ts'
+import { RecordWriter } from './record-writer.ts'
+import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
+
+export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
+  readonly quiet: Pick<QuietTimes, 'wait'>
+  readonly cache: Pick<CompileCache, 'stored' | 'flush'>
+}
+
+interface Waiting {
+  readonly hello: LauncherHello
+  /** The call's own plan, if that will do. */
+  readonly plan: NotedPlan | undefined
+  /** By then, the files that it has read have settled. */
+  readonly settledAt: number
+}
+
+/** A call takes about 10 KB, and its plan ten times as much. */
+const WAITING_MAX = 4_096
+const PLANS_MAX = 256
+const STOP_MAX_MS = 3_000
+/** Nothing waits for a record: until it is written, its call goes through the node. */
+const RECORD_DELAY_MS = 800
+
+/**
+ * Leaves a record of each call whose result is in the local store. Most are written soon after their calls end. The others
+ * wait until the build pauses: for their results to be stored, or to be planned again with warm caches and settled files.
+ */
+export class Recorder implements Pick<CallRecorder, 'served'> {
+  readonly #components: RecorderComponents & WriteRecordComponents
+  /** By the record's name, the oldest first. */
+  readonly #waiting = new Map<Sha256Hex, Waiting>()
+  readonly #tasks = new RunningTasks()
+  readonly #stopping = new AbortController()
+  /** The calls of a build read mostly the same headers, so a record costs much less right after another. */
+  readonly #batcher: Batcher
+  #latest: Promise<void> = Promise.resolve()
+  #draining: Promise<void> | undefined
+  #stopBy = Number.POSITIVE_INFINITY
+
+  constructor(components: RecorderComponents) {
+    this.#components = { ...components, writer: new RecordWriter(), environments: new CallEnvironments(components) }
+    this.#batcher = new Batcher(components, { delayMs: RECORD_DELAY_MS })
+  }
+
+  served(served: ServedCall): void {
+    const { call, planned, finished } = served
+    const { cache, recache, verify, peer } = call.options
+    const name = call.hello.record?.name
+    if (name === undefined || !cache || recache || verify || peer || hasOtherView(this.#components, call)) return
+    // A configure test has new inputs for the same command line each time.
+    if (planned.kind !== 'action' || planned.isProbe || planned.noTree) return
+    if (finished.lookup === undefined || finished.exitCode || finished.uncached) return
+    void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
+  }
+
+  /** Resolves when the calls so far have their records, or cannot get any. That may wait for their files to settle. */
+  async flush(): Promise<void> {
+    this.#batcher.release()
+    await this.#tasks.ended()
+    await this.#draining
+  }
+
+  /** Writes the waiting records, as far as that takes little time. */
+  async stop(): Promise<void> {
+    this.#stopBy = this.#components.clock.now() + STOP_MAX_MS
+    this.#stopping.abort(new Error('the node is stopping'))
+    await this.flush()
+  }
+
+  async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, dependencies, ...own }: ServedCall): Promise<void> {
+    const settledAt = this.#components.clock.now() + TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS
+    if (await finished.stored) return
+    const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
+    const plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
+    if (plan?.dependencies.obstacle !== undefined) return // Neither waiting nor another plan would remove it.
+    const waiting = { hello: own.call.hello, plan, settledAt }
+    if (plan === undefined) return this.#postpone(name, waiting)
+    const { cache, records } = this.#components
+    const isLocalHit = finished.place.at === 'cache' && finished.place.name === 'local'
+    if (finished.place.at === 'cache' && !isLocalHit) await cache.stored()
+    await this.#batcher.join()
+    // One at a time, because each takes notes of its own.
+    this.#latest = this.#latest.then(nextTurn).then(async () => {
+      if (!isLocalHit && !records.resultFiles(key).exists) this.#postpone(name, waiting)
+      else if (!isFinal(await this.#attempt(name, waiting.hello, plan)))
+        this.#postpone(name, { ...waiting, plan: undefined })
+    })
+    await this.#latest
+  }
+
+  #postpone(name: Sha256Hex, waiting: Waiting): void {
+    this.#waiting.delete(name)
+    if (this.#waiting.size >= WAITING_MAX) return
+    this.#waiting.set(name, this.#waiting.size < PLANS_MAX ? waiting : { ...waiting, plan: undefined })
+    this.#draining ??= this.#drain()
+  }
+
+  async #drain(): Promise<void> {
+    const { clock, quiet, cache } = this.#components
+    const { signal } = this.#stopping
+    await nextTurn()
+    for (const [name, { hello, plan, settledAt }] of this.#waiting) {
+      const whenQuiet = () => quiet.wait(signal, () => this.#waiting.size >= WAITING_MAX / 2).catch(() => undefined)
+      if (!signal.aborted) await whenQuiet()
+      if (clock.now() > this.#stopBy) break
+      this.#waiting.delete(name)
+      await cache.flush(whenQuiet) // The pause may be shorter than it takes to store them all.
+      if (plan !== undefined && isFinal(await this.#attempt(name, hello, plan))) continue
+      if (isFinal(await this.#attemptAnew(name, hello)) || clock.now() >= settledAt || signal.aborted) continue
+      await pause(clock, settledAt - clock.now(), signal)
+      await this.#attemptAnew(name, hello)
+    }
+    this.#draining = undefined
+  }
+
+  /** A plan that had to wait has filled the caches for the next one. */
+  async #attemptAnew(name: Sha256Hex, hello: LauncherHello): Promise<RecordOutcome> {
+    const outcome = await this.#attempt(name, hello)
+    return outcome === 'incomplete' ? this.#attempt(name, hello) : outcome
+  }
+
+  /** Never rejects. */
+  async #attempt(name: Sha256Hex, hello: LauncherHello, given?: NotedPlan): Promise<RecordOutcome> {
+    const components = this.#components
+    const write = async () => {
+      if (given === undefined) await nextTurn()
+      const plan = given ?? (await planAgain(components, hello))
+      return plan === undefined ? { obstacle: 'its plan needs a launcher' } : writeRecord(components, name, plan)
+    }
+    const outcome = await write().catch((error: unknown) => ({ obstacle: messageOf(error) }))
+    if (outcome !== 'written') components.log.debug('a call has no record', { name, outcome })
+    return outcome
+  }
+}
+
+function isFinal(outcome: RecordOutcome): boolean {
+  return outcome === 'written' || typeof outcome === 'object'
+}

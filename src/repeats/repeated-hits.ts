@@ -1,0 +1,189 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { AgentComponents } from '../agent/agent.ts'
+import { getOrInsert } from '../base/collections/memoize.ts'
+import { isSha256, type Sha256Hex } from '../base/data/digest.ts'
+import { parseJson } from '../base/data/json.ts'
+import { LAUNCHERS_MAX } from '../base/limits/limits.ts'
+import type { CallRecords } from '../cache/call-records.ts'
+import type { ActionKey } from '../cache/digest.ts'
+import type { ActionFacts } from '../cache/miss-reason.ts'
+import type { PreviousActions } from '../cache/previous-actions.ts'
+import type { Call } from '../execution/calls/call.ts'
+import type { Writing } from '../execution/executors/pending-outputs.ts'
+import type { Destinations } from '../execution/privacy/destinations.ts'
+import { headDigest, wholeFile } from '../execution/privacy/file-parts.ts'
+import { RepeatedBatch } from '../execution/privacy/privacy.ts'
+import type { Speculator } from '../look-ahead/speculation/speculator.ts'
+import type { LoadInterest } from '../scheduler/peers/load-interest.ts'
+import { isReportedSummary, type ReportedSummary } from './hit-summary.ts'
+import { decodeDetails } from './record-details.ts'
+import { versionsIn } from './record-format.ts'
+import { reportedCall } from './reported-call.ts'
+
+export interface RepeatedHitsComponents
+  extends Pick<AgentComponents, 'clock' | 'privacy' | 'pendingOutputs' | 'jobs' | 'quiet' | 'buildObserver'> {
+  readonly records: Pick<CallRecords, 'read' | 'use' | 'useResult'>
+  readonly previousActions: Pick<PreviousActions, 'rememberLazily'>
+  readonly loadInterest: Pick<LoadInterest, 'renew'>
+  readonly noteRepeatedLink: (key: ActionKey) => void
+  readonly speculator: Pick<Speculator, 'noteRepeated'> | undefined
+}
+
+interface Report {
+  readonly startUs: number
+  readonly name: string
+  readonly crc: number
+  readonly build: string | undefined
+  readonly summary: string
+}
+
+/** What the reports of one read share. */
+interface Batch {
+  readonly privacy: RepeatedBatch
+  /** One call for each build and directory, so that its destinations are chosen once. */
+  readonly calls: Map<string, Call>
+}
+
+/** A hit whose launcher is putting the outputs in place. */
+interface Begun {
+  readonly name: Sha256Hex
+  readonly call: Call
+  readonly summary: ReportedSummary
+  /** Undefined if it is private. */
+  readonly destinations: Destinations | undefined
+  readonly facts: () => ActionFacts | undefined
+  readonly writing: Writing
+}
+
+/** A launcher that takes longer to rename its outputs has been killed. */
+const RENAME_MAX_MS = 60_000
+
+/** Does for a hit that a launcher has reported all that the node does for one that it serves. */
+export class RepeatedHits {
+  readonly #components: RepeatedHitsComponents
+  /** By start and process ID, the oldest first. */
+  readonly #begun = new Map<string, Begun>()
+  /** When the last report was read, by `clock.now()`. */
+  readAt = Number.NEGATIVE_INFINITY
+
+  constructor(components: RepeatedHitsComponents) {
+    this.#components = components
+  }
+
+  /** Takes lines that were all written before this call. Damaged ones are skipped. */
+  read(lines: readonly string[]): void {
+    const { clock, quiet, loadInterest } = this.#components
+    const batch: Batch = { privacy: new RepeatedBatch(), calls: new Map() }
+    this.readAt = clock.now()
+    for (const line of lines) {
+      const [start = '', pid, first = '', crc, build, summary] = line.split('\t')
+      const id = `${start} ${pid}`
+      if (summary !== undefined)
+        this.#begin(id, { startUs: Number(start), name: first, crc: Number(crc), build, summary }, batch)
+      else if (first !== '') this.#end(id, Number(first) / 1000)
+    }
+    for (const [id, { call }] of this.#begun)
+      if (this.#begun.size > LAUNCHERS_MAX || this.readAt - call.began.now > RENAME_MAX_MS) this.#end(id, -1)
+    quiet.enter()()
+    loadInterest.renew()
+  }
+
+  #begin(id: string, report: Report, batch: Batch): void {
+    const { privacy, pendingOutputs, records } = this.#components
+    const { startUs, name, crc, build } = report
+    const summary = parseJson(report.summary)
+    if (!isReportedSummary(summary) || !isSha256(name) || !Number.isSafeInteger(startUs) || this.#begun.has(id)) return
+    const began = { now: this.readAt, wallTime: Math.floor(startUs / 1000) }
+    const alike = [build, summary.hello.cwd, ...summary.destinations].join('\0')
+    const first = getOrInsert(batch.calls, alike, () => reportedCall(summary, build, began))
+    const call = { ...first, hello: { ...summary.hello, fileView: '', env: first.hello.env }, began, times: {} }
+    const facts = factsOfVersion(records, name, crc)
+    const outputs = summary.outputs.map(({ name, bytes, file, head }) => ({
+      name,
+      bytes,
+      digest: () => head ?? headDigest(wholeFile(file ?? '', bytes)),
+    }))
+    const headers = () => facts()?.tree.files.map(({ path }) => path)
+    const allowed = privacy.noteRepeated(call, { ...summary.inputs, headers }, outputs, batch.privacy)
+    const writing = pendingOutputs.begin(
+      call.hello.cwd,
+      outputs.map((output) => output.name),
+    )
+    const destinations = typeof allowed === 'string' ? undefined : allowed
+    this.#begun.set(id, { name, call, summary, destinations, facts, writing })
+  }
+
+  #end(id: string, totalMs: number): void {
+    const begun = this.#begun.get(id)
+    if (begun === undefined) return
+    this.#begun.delete(id)
+    begun.writing.end()
+    if (!(totalMs >= 0)) return
+    this.#use(begun)
+    this.#log(begun, totalMs)
+  }
+
+  #use({ name, call, summary, destinations, facts }: Begun): void {
+    const { records, privacy, previousActions, speculator } = this.#components
+    const { key, results, blobs, costMs, step, pastCompile } = summary
+    records.use('records', name)
+    for (const blob of blobs) records.use('blobs', blob)
+    if (destinations !== undefined) privacy.noteResults([key], { call })
+    // A node that has started in mid-build may find another storage than the call's.
+    const storage = isDeepStrictEqual(destinations?.variables, summary.destinations) ? destinations?.storage : undefined
+    for (const result of results) {
+      records.useResult(result.key)
+      if (result.isShared) storage?.noteLocalHit(result.key, costMs)
+    }
+    if (summary.job.link) this.#components.noteRepeatedLink(key)
+    if (step !== undefined) previousActions.rememberLazily(step, step.digest, facts)
+    if (pastCompile !== undefined) speculator?.noteRepeated(call, pastCompile)
+  }
+
+  #log({ call, summary, destinations, facts }: Begun, totalMs: number): void {
+    const { jobs, buildObserver } = this.#components
+    const { hello, options, began } = call
+    const { job, key, costMs, toolchains, pastCompile } = summary
+    const [toolchain] = toolchains
+    const startedAt = began.wallTime
+    if (destinations !== undefined && pastCompile !== undefined && toolchain !== undefined) {
+      buildObserver.ended({
+        key,
+        toolchain,
+        invocation: pastCompile,
+        env: pastCompile.env,
+        get files() {
+          return facts()?.tree.files ?? []
+        },
+        isRepeated: true,
+        hello,
+        compatible: pastCompile.compatible,
+        variables: summary.destinations,
+        place: job.place,
+        startedAt,
+        costMs,
+      })
+    }
+    jobs.add(
+      { ...job, build: options.build, startedAt, exitCode: 0, phases: { totalMs }, repeated: true },
+      {
+        cwd: hello.cwd,
+        command: [hello.compiler, ...hello.args],
+        output: pastCompile?.output,
+        costMs,
+        isPrivate: destinations === undefined,
+        askedAt: startedAt,
+        toolchains,
+        isScripted: !summary.isTyped || options.build !== undefined,
+      },
+    )
+  }
+}
+
+/** Thousands of these are kept, so it is made where it can capture nothing else. */
+function factsOfVersion(records: Pick<CallRecords, 'read'>, name: Sha256Hex, crc: number): Begun['facts'] {
+  return () => {
+    const version = versionsIn(name, records.read(name)).find((each) => each.crc === crc)
+    return version && decodeDetails(version)?.facts
+  }
+}

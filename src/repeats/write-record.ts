@@ -1,0 +1,117 @@
+import { hash } from 'node:crypto'
+import type { Sha256Hex } from '../base/data/digest.ts'
+import type { CallRecords } from '../cache/call-records.ts'
+import type { BlobStore } from '../cache/store/blob-store.ts'
+import { type Call, isTypedByUser } from '../execution/calls/call.ts'
+import { sparedMs } from '../execution/planning/spared-time.ts'
+import type { Planned } from '../execution/planning/tool.ts'
+import type { NodeState } from '../inputs/node-state.ts'
+import type { CallEnvironments } from './call-environments.ts'
+import type { HitSummary } from './hit-summary.ts'
+import { type LocalAnswerComponents, localAnswer, type NotedPlan, usedResults } from './local-answer.ts'
+import { recordCommands } from './record-commands.ts'
+import { encodeDetails } from './record-details.ts'
+import { newVersion, versionsIn, withVersion } from './record-format.ts'
+import type { RecordWriter } from './record-writer.ts'
+import { pathsObstacle, writePaths } from './recorded-paths.ts'
+
+export type WriteRecordComponents = LocalAnswerComponents & {
+  readonly records: Pick<CallRecords, 'read' | 'replace'>
+  /** One buffer serves all records, because each new one of this size costs page faults. */
+  readonly writer: RecordWriter
+  readonly environments: Pick<CallEnvironments, 'of'>
+  readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
+  readonly nodeState: Pick<NodeState, 'markEnvironment'>
+}
+
+/** `incomplete` and `miss`: another plan may succeed. `unsettled`: so may one that waits for files to settle. */
+export type RecordOutcome = 'written' | 'incomplete' | 'miss' | 'unsettled' | { readonly obstacle: string }
+
+/** Stands for all that the node was started or configured with. */
+export const SETTINGS_STATE = 'settings'
+/** Has another value after each start. */
+export const START_STATE = 'start'
+
+/** Adds a version to a call's record, if its result is in the local store and all that it depends on can be checked. */
+export async function writeRecord(
+  components: WriteRecordComponents,
+  name: Sha256Hex,
+  plan: NotedPlan,
+): Promise<RecordOutcome> {
+  const { privacy, records, nodeState } = components
+  const { call, planned, dependencies } = plan
+  if (dependencies.wasInterrupted) return 'incomplete'
+  const identity = planned.kind === 'action' ? planned.action.identity : undefined
+  if (planned.kind !== 'action' || identity === undefined) return { obstacle: 'it has no key' }
+  if (identity.description.date !== undefined) return { obstacle: 'the date' }
+  const answer = await localAnswer(components, plan)
+  if (answer === 'miss') return answer
+  if (answer === 'unrecordable' || answer.place.at !== 'cache') return { obstacle: 'its launcher has more to do' }
+  const commands = await recordCommands(components.blobs, answer)
+  if (commands === undefined) return { obstacle: 'the cache has no room' }
+  const inputs = privacy.inputsOf({ call, action: planned.action })
+  const environment = await components.environments.of(call, dependencies)
+  if (inputs === undefined || environment === undefined) return { obstacle: 'its environment or its destinations' }
+  const { variables, destinations } = environment
+
+  // From here on, nothing else may run: the table's entries change in place.
+  if (!dependencies.areComplete) return 'incomplete'
+  const obstacle = dependencies.obstacle ?? pathsObstacle(dependencies, call.began.wallTime)
+  if (obstacle !== undefined) return obstacle === 'unsettled' ? obstacle : { obstacle }
+  const summary: HitSummary = {
+    ...summaryOfPlan(call, planned),
+    job: { subject: planned.subject, compile: planned.isCompile, ...kindOf(planned), place: answer.place },
+    costMs: sparedMs(components.costs, { ...call, times: { resultCpuMs: answer.resultCpuMs } }, planned, 'cache'),
+    key: identity.key,
+    results: usedResults(dependencies),
+    blobs: commands.blobs,
+    outputs: commands.outputs,
+    inputs,
+    destinations,
+  }
+  nodeState.note(SETTINGS_STATE, dependencies)
+  if (dependencies.endsWithNode) nodeState.note(START_STATE, dependencies)
+  const { writer } = components
+  writer.clear()
+  let digested: ReturnType<typeof writePaths> = []
+  writer
+    .block(() => [...dependencies.states].map(([slot, value]) => writer.u32(slot).u32(value)))
+    .block(() => writer.bytes(variables.bytes))
+    .block(() => (digested = writePaths(writer, dependencies)))
+    .block(() => commands.frames.map((frame) => writer.bytes(frame)))
+    .text(JSON.stringify(summary))
+  const versionId = hash('sha256', Buffer.concat([Buffer.from(identity.key), variables.values]), 'buffer')
+  const details = encodeDetails(answer.digest, identity.description, digested)
+  const version = newVersion(name, writer.written, versionId, details)
+  if (version === undefined) return { obstacle: 'its size' }
+  nodeState.markEnvironment(variables.whole)
+  await records.replace(name, withVersion(versionsIn(name, records.read(name)), version))
+  return 'written'
+}
+
+function kindOf({ isLink, runsResults }: Planned) {
+  return { ...(isLink && { link: true }), ...(runsResults && { runsResults }) }
+}
+
+function summaryOfPlan(call: Call, { action, invocation, ahead, rememberedEnv }: Planned) {
+  const { env: _env, fileView: _view, realCwd: _cwd, utcOffsetSeconds: _offset, record: _record, ...hello } = call.hello
+  const { step, description } = action.identity ?? {}
+  const { source = '', output = '' } = invocation ?? {}
+  return {
+    hello,
+    isTyped: isTypedByUser({ ...call, options: { ...call.options, build: undefined } }),
+    toolchains: [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
+    step: step && {
+      cwd: step.cwd,
+      source: step.source,
+      output: step.output,
+      digest: description?.tree.files[0]?.digest,
+    },
+    pastCompile: invocation && {
+      source,
+      output,
+      env: rememberedEnv?.(),
+      compatible: ahead?.allowsAlternatives === true,
+    },
+  }
+}
