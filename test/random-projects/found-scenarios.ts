@@ -12,13 +12,13 @@ export const FOUND_SCENARIOS: Readonly<Record<string, Scenario>> = {
     { 'a.S': '.macro take what\n.inc\\what "a.bin"\n.endm\ntake bin\n', 'a.bin': 'first' },
     ['$GRID gcc -c a.S', 'printf other >a.bin; $GRID gcc -c a.S'],
   ),
-  // Until files have settled, the node reads them again for each call.
+  // Until files have settled, the node reads them again for each call. The scan thread checks only unchanged directories.
   'a settled header that is edited without a change of its size or modification time': scenario(
-    { 'a.c': '#include "limit.h"\nint limit = LIMIT;\n', 'limit.h': '#define LIMIT 1\n' },
+    { 'a.c': '#include "include/limit.h"\nint limit = LIMIT;\n', 'include/limit.h': '#define LIMIT 1\n' },
     [
-      `touch -r a.c limit.h; sleep ${(TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS) / 1000}; $GRID clang -MD -c a.c`,
+      `touch -r a.c include/limit.h; sleep ${(TIMESTAMP_GRANULE_MS + FINE_GRANULE_MS) / 1000}; $GRID clang -MD -c a.c`,
       '$GRID clang -MD -c a.c',
-      "echo '#define LIMIT 2' >limit.h; touch -r a.c limit.h; $GRID clang -MD -c a.c",
+      "echo '#define LIMIT 2' >include/limit.h; touch -r a.c include/limit.h; $GRID clang -MD -c a.c",
     ],
   ),
   'mistyped calls': scenario({}, slips('gcc')),

@@ -61,7 +61,7 @@ export const LEVELS: readonly Level[] = [
       onLargeMachine(ORACLE, ['--test-name-pattern=shipping trees'], [`HG_ORACLE_EVERY=${RUNS_SLOW_TESTS ? 1 : 9}`]),
       onLargeMachine(
         'test/random-projects/random-projects.test.ts',
-        RUNS_SLOW_TESTS ? [] : ['--test-name-pattern=trees:'],
+        RUNS_SLOW_TESTS ? [] : ['--test-name-pattern=trees:|alone: a settled header'],
       ),
     ],
     obstacle: namespacesMissing,

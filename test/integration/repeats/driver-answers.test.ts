@@ -5,7 +5,9 @@ import { flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
 const SOURCE = '#include <version>\nint release = RELEASE;\n'
-const FILES = { 'a.cc': SOURCE, 'b.cc': SOURCE, 'c.cc': SOURCE, 'fallback/version': '#define RELEASE 0\n' }
+/** clang would report these two include directories if they were absent. */
+const SYSROOT = { 'root/usr/include/a.h': '', 'root/usr/local/include/a.h': '' }
+const FILES = { ...SYSROOT, 'a.cc': SOURCE, 'b.cc': SOURCE, 'c.cc': SOURCE, 'fallback/version': '#define RELEASE 0\n' }
 
 const make = (flags: string, targets: string) =>
   `make -B CXX=clang-19 CXXFLAGS="${flags} -idirafter fallback" ${targets}`
