@@ -36,8 +36,10 @@ export interface InputSnapshot extends FileSnapshot {
 
 export interface LinkSnapshot extends InputSnapshot {
   readonly linker: Pick<LinkerKind, 'colours'>
-  /** The linker's options, and the stamps of further programs and libraries, or their digests where stamps prove nothing. */
+  /** The sizes and times of further programs and their libraries, which are hashed only where those prove nothing. */
   readonly programs: string
+  /** The options that the driver gives an ELF linker. */
+  readonly settings?: string
   /** The main output first. */
   readonly outputs: readonly string[]
   /** Set for Mach-O. The files are then only those that the command names, and the linker has to report the others. */
@@ -91,7 +93,8 @@ export class LinkInputs {
     return {
       ...snapshot,
       linker,
-      programs: JSON.stringify([stamps, answer.settings]),
+      programs: JSON.stringify(stamps),
+      settings: answer.settings,
       outputs: [output, ...answer.call.extraOutputs],
       isComplete: this.#completeness(linked.keys()),
     }

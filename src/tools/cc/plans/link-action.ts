@@ -67,6 +67,7 @@ export async function linkAction(
     ],
     tree: { files: found.files, links: [], folders: [] },
     hasNoHeaders: true,
+    ...(found.settings !== undefined && { facts: [found.settings] }),
   }
   const paths = joinPaths(found.paths, responses.paths, { probed: pathsIn(cwd, [compiler]) })
   return { ...found, paths, description, key: actionKey(description) }

@@ -48,7 +48,7 @@ test('the advice fits the option', () => {
     ['-march=native', /: -march=native\. .*-march=x86-64-v3/],
     ['-mcpu=native', /: -mcpu=native\. .*-mcpu=cortex/],
     ['-fno-integrated-as', /: -fno-integrated-as\. Use clang’s integrated assembler/],
-    ['-specs=x.specs', /: -specs=x.specs\. .*specs file/],
+    ['-specs x.specs', /: -specs x.specs\. .*specs file/],
     ['-Btools', /not part of the compiler: -Btools\./],
     ['-working-directory x', /: -working-directory x\. Drop the option/],
     ['-fopenmp-targets=nvptx64', /accelerator: -fopenmp-targets=nvptx64\./],
