@@ -45,7 +45,10 @@ export const LEVELS: readonly Level[] = [
     commands: [
       program('tsc', '-p', '.'),
       program('tsc', '-p', 'src/page'),
-      program('env', `XDG_CACHE_HOME=${resolve('node_modules/.cache')}`, 'biome', 'check', '.'),
+      {
+        ...program('env', `XDG_CACHE_HOME=${resolve('node_modules/.cache')}`, 'biome', 'check', '.'),
+        title: 'biome check .',
+      },
       program('depcruise', 'src'),
       program('node', 'scripts/check-native.ts'),
     ],
