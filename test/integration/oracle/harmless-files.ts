@@ -10,11 +10,11 @@ const HARMLESS: readonly RegExp[] = [
   /\/zoneinfo\/| \/etc\/localtime$/,
   // clang's defaults for a distribution. They show in the object of the probe, which is in the identity.
   /\/(?:os|lsb|redhat)-release$| \/etc\/debian_version$/,
-  // Directories from which a driver builds its search path. It is asked again when those around its answer change, and the
+  // Directories from which a driver builds its search path. It is asked again when a path that it has probed changes, and the
   // headers that it then finds are inputs.
   /^(?:probed|listed) (?!.*[/-](?:specs|as|cc1\w*|objcopy)$).*\/(?:[^/.]+|[^/]*\.\d+|env\.d)$/,
-  // The same for the files by which clang recognizes a C library, a gcc, CUDA or HIP.
-  /^probed .*\/(?:crt(?:0|begin)\.o|_mingw\.h|libdevice[.\w]*\.bc)$|\/(?:cuda\.h|\.hipVersion)$/,
+  // The same for the files by which clang recognizes a C library, a gcc, MSVC, CUDA or HIP.
+  /^probed .*\/(?:crt(?:0|begin)\.o|_mingw\.h|cl\.exe|libdevice[.\w]*\.bc)$|\/(?:cuda\.h|\.hipVersion)$/,
   // Comes with every gcc for x86. Without it, clang before 19 does not assume that -ffast-math flushes denormals.
   /^probed .*\/crtfastmath\.o$/,
   // Files of `-specs=` and those beside a link that `-no-canonical-prefixes` names: the options that they amount to are in the
